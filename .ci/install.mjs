@@ -1,5 +1,5 @@
-// Installs what takes long or needs the network, each into an empty project outside the clone: mockube from the clone's git URL, which npm builds, and from that of a release; and the
-// wheel, with the pytest that pip downloads.
+// Installs what takes long or needs the network, each into an empty project outside the clone: mockube from the clone's
+// git URL, which npm builds, and from that of a release; and the wheel, with the pytest that pip downloads.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
@@ -24,7 +24,9 @@ try {
   writeFileSync(path.join(scratch, "test_node.py"), TEST);
   run(`npm install -D "git+file://${root}"`);
   run("npx --no mockube exec -- kubectl get nodes");
-  run(`node "${root}/scripts/release.mjs" --dist "${root}/dist" --out packages --repository https://git.example.com/team/mockube`);
+  run(
+    `node "${root}/scripts/release.mjs" --dist "${root}/dist" --out packages --repository https://git.example.com/team/mockube`,
+  );
   run("rm -r node_modules package-lock.json && echo {} >package.json");
   run('npm install -D "git+file://$PWD/packages/mockube.git#$(git --git-dir packages/mockube.git tag --list "v*")"');
   run("npx --no mockube exec -- kubectl get nodes");

@@ -1,4 +1,5 @@
-// Runs the README's main command for real: waits until the cluster is ready, applies the example with kubectl, asks DNS, ends it with Ctrl-C.
+// Runs the README's main command for real: waits until the cluster is ready, applies the example with kubectl, asks
+// DNS, ends it with Ctrl-C.
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import net from "node:net";
@@ -81,13 +82,19 @@ try {
     if (Date.now() > until || child.exitCode !== null) throw new Error(`not ready (exit code ${child.exitCode})`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
-  expect(run("kubectl", ["apply", "-f", "examples/statefulset/as-printed.yaml"], { fails: true }), /unknown field "spec\.template\.spec\.volumeMounts"/);
+  expect(
+    run("kubectl", ["apply", "-f", "examples/statefulset/as-printed.yaml"], { fails: true }),
+    /unknown field "spec\.template\.spec\.volumeMounts"/,
+  );
   run("kubectl", ["apply", "-f", "examples/statefulset/corrected.yaml"]);
   run("kubectl", ["rollout", "status", "statefulset/web", "--timeout=60s"]);
   expect(run("kubectl", ["get", "pods"]), /web-0 +1\/1 +Running[\s\S]*web-1 +1\/1 +Running[\s\S]*web-2 +1\/1 +Running/);
   expect(run("kubectl", ["get", "pvc"]), /data-web-0 +Bound[\s\S]*data-web-1 +Bound[\s\S]*data-web-2 +Bound/);
   const dns = /DNS +127\.0\.0\.1:(\d+)/.exec(output)?.[1] ?? "";
-  expect(run("dig", ["@127.0.0.1", "-p", dns, "+short", "web-0.nginx.default.svc.cluster.local"]), /^10\.\d+\.\d+\.\d+\n$/);
+  expect(
+    run("dig", ["@127.0.0.1", "-p", dns, "+short", "web-0.nginx.default.svc.cluster.local"]),
+    /^10\.\d+\.\d+\.\d+\n$/,
+  );
   group("SIGINT");
   const end = await Promise.race([ended, new Promise((resolve) => setTimeout(() => resolve("still running"), 10_000))]);
   // npm hands the signal on to its shell once the cluster has ended; the cluster's own exit code is test/cli's

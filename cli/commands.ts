@@ -30,7 +30,10 @@ const COMMANDS: Readonly<Record<string, LoadCommand>> = {
   "envtest-assets": async () => (await import("./envtest-assets.js")).envtestAssetsCommand(),
 };
 
-/** An empty argument is usually an unset shell variable. As a name it could select every object, and as a folder the working directory. */
+/**
+ * An empty argument is usually an unset shell variable. As a name it could select every object, and as a folder the
+ * working directory.
+ */
 function refuseEmptyArguments(_top: Command, command: Command): void {
   if (command.opts().state === "") throw new UserError("--state may not be empty");
   for (const [i, argument] of command.registeredArguments.entries()) {
@@ -40,7 +43,10 @@ function refuseEmptyArguments(_top: Command, command: Command): void {
   }
 }
 
-/** The last value of a repeated option wins, which surprises those who know `kubectl apply -f a -f b`. Options that can be repeated have their own parser. */
+/**
+ * The last value of a repeated option wins, which surprises those who know `kubectl apply -f a -f b`. Options that can
+ * be repeated have their own parser.
+ */
 function warnOfIgnoredFiles(command: Command): Command {
   for (const option of command.options) {
     if (option.parseArg || !(option.flags.endsWith("<file>") || option.flags === "--from <dir>")) continue;
@@ -54,8 +60,13 @@ function warnOfIgnoredFiles(command: Command): Command {
   return command;
 }
 
-/** The command that the first word names, or all commands if it names none: the help and the error for a mistyped command list them. */
+/**
+ * The command that the first word names, or all commands if it names none: the help and the error for a mistyped
+ * command list them.
+ */
 export async function commandsFor(word = ""): Promise<readonly Command[]> {
   const asked = Object.hasOwn(COMMANDS, word) ? [COMMANDS[word]] : Object.values(COMMANDS);
-  return Promise.all(asked.map(async (load) => warnOfIgnoredFiles(await load()).hook("preAction", refuseEmptyArguments)));
+  return Promise.all(
+    asked.map(async (load) => warnOfIgnoredFiles(await load()).hook("preAction", refuseEmptyArguments)),
+  );
 }

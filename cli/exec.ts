@@ -2,20 +2,20 @@ import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
-import { environmentFor } from "../cluster/identity/environment.js";
-import { keepFolder, removeFolder, temporaryFolder } from "../cluster/state/temporary/index.js";
-import { addAuditFlags } from "./audit.js";
-import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
-import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { UserError } from "../client/user-error.js";
-import { addClusterFlags, type ClusterFlags } from "./flags.js";
+import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
+import { environmentFor } from "../cluster/identity/environment.js";
 import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { makeFolder } from "../cluster/state/make-folder.js";
+import { keepFolder, removeFolder, temporaryFolder } from "../cluster/state/temporary/index.js";
+import { quote } from "../testing/process/shell-quote.js";
+import { withWatchdog } from "../testing/process/watchdog.js";
+import { addAuditFlags } from "./audit.js";
+import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
+import { addClusterFlags, type ClusterFlags } from "./flags.js";
 import { programsOf } from "./images.js";
 import { withPools } from "./node-pools.js";
 import { warn } from "./print.js";
-import { quote } from "../testing/process/shell-quote.js";
-import { withWatchdog } from "../testing/process/watchdog.js";
 
 export function execCommand(): Command {
   const command = new Command("exec")
@@ -27,7 +27,11 @@ export function execCommand(): Command {
         const unknown = /unknown option '.*'/.exec(text);
         // probably an option of the command that is to be run
         const isOurs = !unknown || process.argv.includes("--");
-        write(isOurs ? text : `error: ${unknown[0]}. Write -- before the command, and its options are left to it: mockube exec -- kubectl get pods -o wide\n`);
+        write(
+          isOurs
+            ? text
+            : `error: ${unknown[0]}. Write -- before the command, and its options are left to it: mockube exec -- kubectl get pods -o wide\n`,
+        );
       },
     });
   return addDataFlags(addAuditFlags(addClusterFlags(command, "instant")))
@@ -44,7 +48,10 @@ Examples:
     .action(exec);
 }
 
-async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlags & { readonly keepOnFailure?: boolean }): Promise<void> {
+async function exec(
+  words: string[],
+  given: ClusterFlags & AuditFlags & DataFlags & { readonly keepOnFailure?: boolean },
+): Promise<void> {
   const flags = await withPools(given);
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
   const audit = await openAuditLog(flags, warn);
@@ -90,8 +97,15 @@ async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlag
   warn(`the command failed. Its cluster is in ${folder}; to open it: ${open}`);
 }
 
-/** Runs the command with this process's stdin, stdout and stderr. Signals are passed to it, and its exit code is returned. */
-export function runInTerminal([command = "", ...args]: readonly string[], env: NodeJS.ProcessEnv, cwd?: string): Promise<number> {
+/**
+ * Runs the command with this process's stdin, stdout and stderr. Signals are passed to it, and its exit code is
+ * returned.
+ */
+export function runInTerminal(
+  [command = "", ...args]: readonly string[],
+  env: NodeJS.ProcessEnv,
+  cwd?: string,
+): Promise<number> {
   return new Promise((resolve, reject) => {
     const child = withWatchdog(() => spawn(command, args, { stdio: "inherit", env, cwd }));
     const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
@@ -99,7 +113,12 @@ export function runInTerminal([command = "", ...args]: readonly string[], env: N
     const done = (): void => void process.off("SIGINT", forward).off("SIGTERM", forward);
     child.on("error", (error: NodeJS.ErrnoException) => {
       done();
-      reject(new UserError(error.code === "ENOENT" ? `${command}: command not found` : `${command}: ${error.message}`, error.code === "ENOENT" ? 127 : 126));
+      reject(
+        new UserError(
+          error.code === "ENOENT" ? `${command}: command not found` : `${command}: ${error.message}`,
+          error.code === "ENOENT" ? 127 : 126,
+        ),
+      );
     });
     child.on("exit", (code, signal) => {
       done();

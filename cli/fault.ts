@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../server/faults/options.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
+import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../server/faults/options.js";
 import { print, tell } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 interface FaultRow {
   readonly id: string;
@@ -10,7 +10,8 @@ interface FaultRow {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
-const usageOf = (types: typeof REQUEST_FAULT_TYPES): string => types.map((name) => FAULT_TYPES[name].usage).join(`\n${" ".repeat(15)}`);
+const usageOf = (types: typeof REQUEST_FAULT_TYPES): string =>
+  types.map((name) => FAULT_TYPES[name].usage).join(`\n${" ".repeat(15)}`);
 
 const EXAMPLES = `
 What is hit:   verb, resource (as for kubectl: pods, po, pods/status), subresource, namespace, name, user; a star may end a value
@@ -28,13 +29,18 @@ Examples:
 `;
 
 export function faultCommand(): Command {
-  const command = new Command("fault").description("let requests of clients fail on purpose, and DNS, volumes and nodes");
+  const command = new Command("fault").description(
+    "let requests of clients fail on purpose, and DNS, volumes and nodes",
+  );
   const add = new Command("add")
     .description("add a fault. It lasts until it is removed, or the cluster stops")
     .argument("<option=value...>", "what is hit, and how")
     .action(addFault);
   const list = new Command("list").description("list the faults, and how often each has hit").action(listFaults);
-  const remove = new Command("remove").description("end faults").argument("<id...>", "faults, as in `mockube fault list`").action(removeFaults);
+  const remove = new Command("remove")
+    .description("end faults")
+    .argument("<id...>", "faults, as in `mockube fault list`")
+    .action(removeFaults);
   for (const one of [add, list, remove]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }

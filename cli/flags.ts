@@ -1,12 +1,12 @@
 import os from "node:os";
 import path from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { ClusterOptions } from "../cluster/index.js";
-import { normalizeHost } from "../cluster/identity/certificate-names.js";
-import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options/index.js";
-import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../api/kinds/releases/index.js";
 import { UserError } from "../client/user-error.js";
+import { normalizeHost } from "../cluster/identity/certificate-names.js";
+import type { ClusterOptions } from "../cluster/index.js";
+import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options/index.js";
+import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import { addImageFlag, type ImageFlags } from "./images.js";
 
 /** The default folder of a cluster. */
@@ -61,29 +61,48 @@ export function host(text: string): string {
 export const hosts = (text: string, before: readonly string[] = []): readonly string[] => [...before, host(text)];
 
 export const kubernetesVersionOption = (): Option =>
-  new Option("--kubernetes-version <version>", `the version of Kubernetes, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST.version} (the default)`).argParser(
-    (text) => {
-      const release = findRelease(text);
-      if (!release) throw new InvalidArgumentError(`mockube has the versions ${KUBERNETES_VERSIONS.join(", ")}.`);
-      return release.version;
-    },
-  );
+  new Option(
+    "--kubernetes-version <version>",
+    `the version of Kubernetes, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST.version} (the default)`,
+  ).argParser((text) => {
+    const release = findRelease(text);
+    if (!release) throw new InvalidArgumentError(`mockube has the versions ${KUBERNETES_VERSIONS.join(", ")}.`);
+    return release.version;
+  });
 
 export function addClusterFlags(command: Command, pace: string): Command {
   return addImageFlag(command)
     .addOption(kubernetesVersionOption())
     .addOption(
-      new Option("--environment <name>", "whose storage classes, drivers and load balancers the cluster has").choices([...ENVIRONMENTS]).default("eks"),
+      new Option("--environment <name>", "whose storage classes, drivers and load balancers the cluster has")
+        .choices([...ENVIRONMENTS])
+        .default("eks"),
     )
-    .addOption(new Option("--nodes <count>", "number of simulated nodes, spread over three zones").argParser(number(5000)).default(3))
-    .addOption(new Option("--node-pools <file>", "YAML file with the pools of a new cluster's nodes, in place of --nodes").conflicts("nodes"))
+    .addOption(
+      new Option("--nodes <count>", "number of simulated nodes, spread over three zones")
+        .argParser(number(5000))
+        .default(3),
+    )
+    .addOption(
+      new Option(
+        "--node-pools <file>",
+        "YAML file with the pools of a new cluster's nodes, in place of --nodes",
+      ).conflicts("nodes"),
+    )
     .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default(pace))
     .addOption(
-      new Option("--images <which>", "any: every image exists and runs. known: a version that never existed cannot be pulled")
+      new Option(
+        "--images <which>",
+        "any: every image exists and runs. known: a version that never existed cannot be pulled",
+      )
         .choices([...IMAGE_MODES])
         .default("known"),
     )
-    .addOption(new Option("--authorization <mode>", "who decides what users may do").choices([...AUTHORIZATION_MODES]).default("RBAC"))
+    .addOption(
+      new Option("--authorization <mode>", "who decides what users may do")
+        .choices([...AUTHORIZATION_MODES])
+        .default("RBAC"),
+    )
     .addOption(
       new Option(
         "--clock <kind>",
@@ -98,14 +117,23 @@ export function addDnsFlags(command: Command): Command {
   return command
     .option("--corefile <file>", "Corefile that says how DNS answers (default: the ConfigMap kube-system/coredns)")
     .addOption(
-      new Option("--dns-pods <mode>", "which names of pods are answered: all, only those of existing pods, or none. Wins over the Corefile").choices([
-        ...PODS_MODES,
-      ]),
+      new Option(
+        "--dns-pods <mode>",
+        "which names of pods are answered: all, only those of existing pods, or none. Wins over the Corefile",
+      ).choices([...PODS_MODES]),
     )
-    .addOption(new Option("--grpc-port <port>", "port for DNS over gRPC (CoreDNS's DnsService); 0 takes a free one").argParser(number(65535)))
+    .addOption(
+      new Option("--grpc-port <port>", "port for DNS over gRPC (CoreDNS's DnsService); 0 takes a free one").argParser(
+        number(65535),
+      ),
+    )
     .option("--grpc-plaintext", "gRPC without TLS")
     .option("--dns-upstream <address>", "DNS server for names outside the cluster; without it, such names are refused")
-    .addOption(new Option("--dns-extra <mode=port,...>", "more DNS ports, each with its own mode for names of pods").argParser(extraPorts));
+    .addOption(
+      new Option("--dns-extra <mode=port,...>", "more DNS ports, each with its own mode for names of pods").argParser(
+        extraPorts,
+      ),
+    );
 }
 
 /** `verified=10054,disabled=10055`. */
@@ -113,15 +141,24 @@ function extraPorts(text: string): Partial<Record<PodsMode, number>> {
   const ports: Partial<Record<PodsMode, number>> = {};
   for (const part of text.split(",")) {
     const [mode, port] = part.split("=") as [PodsMode, string | undefined];
-    if (!PODS_MODES.includes(mode) || port === undefined) throw new InvalidArgumentError(`write it as MODE=PORT, with ${PODS_MODES.join(", ")} for MODE.`);
+    if (!PODS_MODES.includes(mode) || port === undefined)
+      throw new InvalidArgumentError(`write it as MODE=PORT, with ${PODS_MODES.join(", ")} for MODE.`);
     if (ports[mode] !== undefined) throw new InvalidArgumentError(`${mode} is named twice.`);
     ports[mode] = number(65535)(port);
   }
   return ports;
 }
 
-export function dnsSettings({ corefile, dnsPods, dnsUpstream, dnsExtra, grpcPort, grpcPlaintext }: DnsFlags): NonNullable<ClusterOptions["dns"]> {
-  if (grpcPlaintext && grpcPort === undefined) throw new UserError("--grpc-plaintext is about --grpc-port, which is not given");
+export function dnsSettings({
+  corefile,
+  dnsPods,
+  dnsUpstream,
+  dnsExtra,
+  grpcPort,
+  grpcPlaintext,
+}: DnsFlags): NonNullable<ClusterOptions["dns"]> {
+  if (grpcPlaintext && grpcPort === undefined)
+    throw new UserError("--grpc-plaintext is about --grpc-port, which is not given");
   const grpc = grpcPort === undefined ? undefined : { port: grpcPort, plaintext: grpcPlaintext };
   return { corefile, pods: dnsPods, upstream: dnsUpstream, grpc, extra: dnsExtra };
 }

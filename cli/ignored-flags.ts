@@ -21,20 +21,29 @@ export async function ignoredByOld(
   const found: string[] = [];
   if (given("nodes")) {
     const { items } = await client.resource({ group: "", version: "v1", resource: "nodes" }).list("");
-    if (items.length !== flags.nodes) found.push(`--nodes ${flags.nodes} has no effect: the cluster is there already, and has ${items.length} nodes`);
+    if (items.length !== flags.nodes)
+      found.push(`--nodes ${flags.nodes} has no effect: the cluster is there already, and has ${items.length} nodes`);
   }
   if (given("nodePools")) {
     const { items } = await client.resource({ group: "", version: "v1", resource: "nodes" }).list("");
     const there = (pool: string): number => items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
     if (flags.pools?.some(({ name, count = 1 }) => there(name) !== count))
-      found.push(`--node-pools ${flags.nodePools} has no effect: the cluster is there already, and keeps its nodes. \`mockube node add\` adds some`);
+      found.push(
+        `--node-pools ${flags.nodePools} has no effect: the cluster is there already, and keeps its nodes. \`mockube node add\` adds some`,
+      );
   }
   if (given("environment")) {
-    const { items } = await client.resource({ group: "storage.k8s.io", version: "v1", resource: "storageclasses" }).list("");
+    const { items } = await client
+      .resource({ group: "storage.k8s.io", version: "v1", resource: "storageclasses" })
+      .list("");
     const wanted = storageClassesFor(flags.environment);
-    const there = wanted.every((one) => items.some((item) => item.metadata.name === one.metadata.name && item.provisioner === one.provisioner));
+    const there = wanted.every((one) =>
+      items.some((item) => item.metadata.name === one.metadata.name && item.provisioner === one.provisioner),
+    );
     if (!there || (wanted.length === 0 && items.length > 0))
-      found.push(`--environment ${flags.environment} has no effect on storage classes: the cluster is there already, and keeps its own`);
+      found.push(
+        `--environment ${flags.environment} has no effect on storage classes: the cluster is there already, and keeps its own`,
+      );
   }
   if (found.length > 0) found.push("for a new cluster, name another folder: --state DIR");
   return found;

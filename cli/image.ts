@@ -1,10 +1,10 @@
 import { Command } from "commander";
-import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
-import { parseReference } from "../kubelet/images/reference.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
+import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
+import { parseReference } from "../kubelet/images/reference.js";
 import { print, tell } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
 
@@ -18,7 +18,9 @@ interface ImageNode {
 
 interface ImagePod {
   readonly spec: { readonly nodeName?: string };
-  readonly status?: Readonly<Record<string, readonly { readonly image?: string; readonly imageID?: string }[] | undefined>>;
+  readonly status?: Readonly<
+    Record<string, readonly { readonly image?: string; readonly imageID?: string }[] | undefined>
+  >;
 }
 
 interface LoadFlags extends TargetFlags {
@@ -42,7 +44,10 @@ export function imageCommand(): Command {
     .argument("<name...>", "images, as in the manifests of pods")
     .option("--nodes <names>", "only these nodes, separated by commas")
     .action(loadImages);
-  const list = new Command("list").alias("ls").description("list the images on the nodes: those that were loaded, and those of pods").action(listImages);
+  const list = new Command("list")
+    .alias("ls")
+    .description("list the images on the nodes: those that were loaded, and those of pods")
+    .action(listImages);
   for (const one of [load, list]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
@@ -56,13 +61,18 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
     if (typeof reference === "string") throw new UserError(`${name} is no name of an image: ${reference}`);
   }
   const api = await connect(kubeconfigOf(self, flags));
-  const there = (await listOf<ImageNode>(api, NODES)).filter(({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube");
+  const there = (await listOf<ImageNode>(api, NODES)).filter(
+    ({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube",
+  );
   const asked = flags.nodes?.split(",").filter(Boolean) ?? there.map(({ metadata }) => metadata.name);
   const missing = asked.find((name) => !there.some(({ metadata }) => metadata.name === name));
   if (missing !== undefined) throw new UserError(`no simulated node ${missing}`);
   if (asked.length === 0) throw new UserError("the cluster has no simulated nodes");
   for (const node of asked) await loadInto(api, node, names);
-  for (const name of names) print(`image ${canonicalImage(name)} loaded on ${asked.length === 1 ? `node ${asked[0]}` : `${asked.length} nodes`}`);
+  for (const name of names)
+    print(
+      `image ${canonicalImage(name)} loaded on ${asked.length === 1 ? `node ${asked[0]}` : `${asked.length} nodes`}`,
+    );
 }
 
 /** How often a node's status can change while images are added to it. */
@@ -70,13 +80,23 @@ const TRIES = 5;
 
 async function loadInto(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {
   for (let i = 1; ; i++) {
-    const { metadata, status } = (await requireSuccess(api.ask("GET", `${NODES}/${encodeURIComponent(name)}`))) as ImageNode;
+    const { metadata, status } = (await requireSuccess(
+      api.ask("GET", `${NODES}/${encodeURIComponent(name)}`),
+    )) as ImageNode;
     const old = status?.images ?? [];
     const added = images.filter((image) => !old.some(({ names = [] }) => names.includes(canonicalImage(image))));
     if (added.length === 0) return;
-    const all = [...old, ...added.map((image) => ({ names: [imageID(image), canonicalImage(image)], sizeBytes: imageSize(image) }))];
+    const all = [
+      ...old,
+      ...added.map((image) => ({ names: [imageID(image), canonicalImage(image)], sizeBytes: imageSize(image) })),
+    ];
     const patch = { metadata: { resourceVersion: metadata.resourceVersion }, status: { images: all } };
-    const answer = api.ask("PATCH", `${NODES}/${encodeURIComponent(name)}/status?fieldManager=mockube`, patch, "application/merge-patch+json");
+    const answer = api.ask(
+      "PATCH",
+      `${NODES}/${encodeURIComponent(name)}/status?fieldManager=mockube`,
+      patch,
+      "application/merge-patch+json",
+    );
     if ((await answer).code === 409 && i < TRIES) continue;
     await requireSuccess(answer);
     return;
@@ -92,7 +112,8 @@ async function listImages(flags: TargetFlags, self: Command): Promise<void> {
       for (const name of names.filter((one) => names.length === 1 || !one.includes("@"))) add(name, metadata.name);
   for (const { spec, status = {} } of await listOf<ImagePod>(api, "/api/v1/pods"))
     for (const kind of ["initContainerStatuses", "containerStatuses", "ephemeralContainerStatuses"])
-      for (const { image, imageID: id } of status[kind] ?? []) if (image && id) add(canonicalImage(image), spec.nodeName ?? "");
+      for (const { image, imageID: id } of status[kind] ?? [])
+        if (image && id) add(canonicalImage(image), spec.nodeName ?? "");
   if (nodes.size === 0) tell("there are no images on the nodes");
   const width = Math.max(...[...nodes.keys()].map(({ length }) => length));
   for (const [image, on] of [...nodes].sort(([one], [other]) => (one < other ? -1 : 1)))

@@ -27,7 +27,10 @@ function imageFlag(text: string, before: ImageModules = {}): ImageModules {
 
 export const addImageFlag = (command: Command): Command =>
   command.addOption(
-    new Option("--image <name=file>", "run a JavaScript module of your own in the containers of an image; can be repeated").argParser(imageFlag),
+    new Option(
+      "--image <name=file>",
+      "run a JavaScript module of your own in the containers of an image; can be repeated",
+    ).argParser(imageFlag),
   );
 
 /** The modules of running containers, each with a function that ends its container. */
@@ -37,8 +40,8 @@ const files = new Set<string>();
 const OURS = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
 /**
- * Ends the container whose module is in the stack of an uncaught error, which comes from a timer or a promise. Returns false if the error is not from any
- * container.
+ * Ends the container whose module is in the stack of an uncaught error, which comes from a timer or a promise. Returns
+ * false if the error is not from any container.
  */
 export function endFailedContainer(error: unknown): boolean {
   const stack = error instanceof Error ? String(error.stack) : "";
@@ -56,7 +59,10 @@ export function endFailedContainer(error: unknown): boolean {
 
 const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgram | undefined)?.fetch === "function";
 
-/** Each container loads its module again, as each would have its own process. So it starts with fresh state and the current text of the file. */
+/**
+ * Each container loads its module again, as each would have its own process. So it starts with fresh state and the
+ * current text of the file.
+ */
 function programOf(file: string): PodProgram {
   let containers = 0;
   return async (process, pod) => {
@@ -67,7 +73,9 @@ function programOf(file: string): PodProgram {
       if (typeof given === "function") return (given as PodProgram)(process, pod);
       // loaded here, so that --help does not wait for it
       if (isWeb(given)) return (await import("../containers/own/run.js")).serving(given)(process, pod);
-      throw new TypeError(`the default export of ${fileURLToPath(file)} is neither a function nor an object with a function fetch`);
+      throw new TypeError(
+        `the default export of ${fileURLToPath(file)} is neither a function nor an object with a function fetch`,
+      );
     };
     try {
       return await Promise.race([run(), failed]);

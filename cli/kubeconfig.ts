@@ -3,11 +3,11 @@ import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { Command } from "commander";
-import { kubeconfigFiles } from "./target.js";
 import { UserError } from "../client/user-error.js";
+import { quote } from "../testing/process/shell-quote.js";
 import { DEFAULT_STATE } from "./flags.js";
 import { print, printFile } from "./print.js";
-import { quote } from "../testing/process/shell-quote.js";
+import { kubeconfigFiles } from "./target.js";
 
 interface KubeconfigFlags {
   readonly state: string;
@@ -21,7 +21,10 @@ export function kubeconfigCommand(): Command {
     .description("print the kubeconfig of a cluster, or remove the cluster from your own kubeconfig")
     .option("--state <dir>", "folder that keeps the cluster", DEFAULT_STATE)
     .option("--path", "print the path of the file, not its content")
-    .option("--remove", "remove mockube's clusters from your kubeconfig, and go back to the context that was current before; with --state: only that cluster")
+    .option(
+      "--remove",
+      "remove mockube's clusters from your kubeconfig, and go back to the context that was current before; with --state: only that cluster",
+    )
     .option("--kubeconfig <file>", "with --remove: the file to change (default: $KUBECONFIG, or ~/.kube/config)")
     .addHelpText(
       "after",
@@ -40,25 +43,35 @@ async function show({ state, path: where, kubeconfig }: KubeconfigFlags): Promis
   const file = path.resolve(state, "kubeconfig");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
-    throw new UserError(`no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up --state ${quote(state)}\``);
+    throw new UserError(
+      `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up --state ${quote(state)}\``,
+    );
   });
   if (where) print(file);
   else printFile(text);
 }
 
 /** Whether this is the kubeconfig in a state folder, which only contains mockube's own context. */
-const isOwn = (file: string): boolean => path.basename(file) === "kubeconfig" && existsSync(path.join(path.dirname(file), "store.db"));
+const isOwn = (file: string): boolean =>
+  path.basename(file) === "kubeconfig" && existsSync(path.join(path.dirname(file), "store.db"));
 
 async function remove({ state, path: where, kubeconfig }: KubeconfigFlags, command: Command): Promise<void> {
   if (where) throw new UserError("--path and --remove do not go together");
   const only = command.getOptionValueSource("state") === "cli" ? path.resolve(state) : undefined;
   const { cleanKubeconfig } = await import("../client/kubeconfig/index.js");
   if (kubeconfig !== undefined && isOwn(kubeconfig))
-    throw new UserError(`${kubeconfig} belongs to the cluster itself; to remove both, delete ${path.dirname(kubeconfig)}`);
-  const files = kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isOwn(file)) : [kubeconfig];
+    throw new UserError(
+      `${kubeconfig} belongs to the cluster itself; to remove both, delete ${path.dirname(kubeconfig)}`,
+    );
+  const files =
+    kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isOwn(file)) : [kubeconfig];
   for (const file of files.length > 0 ? files : [path.join(os.homedir(), ".kube/config")]) {
     const { contexts, current } = await cleanKubeconfig(file, only);
     const now = current ? `the current context is ${current}` : "there is no current context";
-    print(contexts.length > 0 ? `removed ${contexts.join(", ")} from ${file}; ${now}` : `no cluster of mockube's in ${file}`);
+    print(
+      contexts.length > 0
+        ? `removed ${contexts.join(", ")} from ${file}; ${now}`
+        : `no cluster of mockube's in ${file}`,
+    );
   }
 }

@@ -6,4 +6,5 @@ function spoken(): string {
   return /^[a-z]{2}/.exec(MOCKUBE_LANGUAGE || LC_ALL || LC_MESSAGES || LANG || "")?.[0] ?? "en";
 }
 
-export const languageOption = (): Option => new Option("--language <code>", "en, ko, …: the language of the texts").default(spoken(), "that of your system");
+export const languageOption = (): Option =>
+  new Option("--language <code>", "en, ko, …: the language of the texts").default(spoken(), "that of your system");

@@ -1,5 +1,5 @@
-import type { Logger } from "../cluster/index.js";
 import { quietJson } from "../api/kinds/text.js";
+import type { Logger } from "../cluster/index.js";
 
 /** Levels of --log-level, quietest first. */
 export const LEVELS = ["silent", "error", "warn", "info", "debug"] as const;

@@ -1,10 +1,10 @@
 import { Command, CommanderError } from "commander";
-import { commandsFor } from "./commands.js";
-import { printError, printCrash, printUsageError } from "./print-error.js";
 import { UserError } from "../client/user-error.js";
-import { endFailedContainer } from "./images.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
+import { commandsFor } from "./commands.js";
+import { endFailedContainer } from "./images.js";
 import { print, tell, warn } from "./print.js";
+import { printCrash, printError, printUsageError } from "./print-error.js";
 
 const program = new Command("mockube")
   .description("A Kubernetes control plane in one process: API server, controllers, volumes and DNS. It works offline.")
@@ -42,7 +42,8 @@ async function main(): Promise<void> {
   });
   // the two programs that envtest starts take Go's flags, which Commander cannot parse
   const [, , name, ...words] = process.argv;
-  if (name === "kube-apiserver") return (await import("../testing/envtest/apiserver.js")).runApiServer(words, { print, printError: tell });
+  if (name === "kube-apiserver")
+    return (await import("../testing/envtest/apiserver.js")).runApiServer(words, { print, printError: tell });
   if (name === "etcd") {
     const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(words, tell);
     return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);

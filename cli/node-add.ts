@@ -1,13 +1,13 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { NodePool } from "../cluster/index.js";
-import type { Node } from "../client/api.js";
-import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
 import { BETA_ZONE, HOSTNAME, ZONE } from "../api/kinds/core/node/labels.js";
-import { kubeconfigOf, type TargetFlags } from "./target.js";
+import type { Node } from "../client/api.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
+import type { NodePool } from "../cluster/index.js";
+import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
 import { number } from "./flags.js";
 import { print } from "./print.js";
+import { kubeconfigOf, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
 
@@ -21,7 +21,8 @@ interface AddNodeFlags extends TargetFlags {
 /** `cpu=4,memory=16Gi` */
 function amounts(text: string): Record<string, string> {
   const pairs = text.split(",").map((pair) => pair.split("="));
-  if (pairs.some((pair) => pair.length !== 2 || pair.includes(""))) throw new InvalidArgumentError("write it as cpu=4,memory=16Gi.");
+  if (pairs.some((pair) => pair.length !== 2 || pair.includes("")))
+    throw new InvalidArgumentError("write it as cpu=4,memory=16Gi.");
   return Object.fromEntries(pairs);
 }
 
@@ -30,8 +31,16 @@ export const nodeAddCommand = (): Command =>
     .description("add nodes, as an autoscaler does")
     .addOption(new Option("--count <count>", "how many").argParser(number(5000)).default(1))
     .option("--pool <name>", "add them to this pool: they are like its newest node")
-    .option("--node-pools <file>", "take the pool from this file, as `mockube up --node-pools` does. The cluster may have no node of it yet")
-    .addOption(new Option("--capacity <resources>", "what each machine has, such as cpu=4,memory=16Gi,nvidia.com/gpu=1").argParser(amounts))
+    .option(
+      "--node-pools <file>",
+      "take the pool from this file, as `mockube up --node-pools` does. The cluster may have no node of it yet",
+    )
+    .addOption(
+      new Option(
+        "--capacity <resources>",
+        "what each machine has, such as cpu=4,memory=16Gi,nvidia.com/gpu=1",
+      ).argParser(amounts),
+    )
     .action(addNodes);
 
 /** What new nodes are like, and where they go. */
@@ -41,16 +50,22 @@ interface NodeTemplate {
 }
 
 /** Taints that the control plane sets, and those of `kubectl cordon`. */
-const isPassing = (key: string): boolean => key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
+const isPassing = (key: string): boolean =>
+  key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
 /** Labels that each node has for itself. */
 const OWN = [HOSTNAME, ZONE, BETA_ZONE];
 
 /** What further nodes of a pool are like. */
 function likeNewest(nodes: readonly Node[]): NodeTemplate {
-  const { metadata, spec, status } = nodes.reduce((newest, node) => (createdAt(node) > createdAt(newest) ? node : newest));
+  const { metadata, spec, status } = nodes.reduce((newest, node) =>
+    createdAt(node) > createdAt(newest) ? node : newest,
+  );
   const labels = Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(([key]) => !OWN.includes(key)));
   const zones = [...new Set(nodes.map((node) => node.metadata.labels?.[ZONE] ?? ZONES[0]))].sort();
-  return { machine: { labels, taints: spec?.taints?.filter(({ key }) => !isPassing(key)), capacity: status?.capacity }, zones };
+  return {
+    machine: { labels, taints: spec?.taints?.filter(({ key }) => !isPassing(key)), capacity: status?.capacity },
+    zones,
+  };
 }
 
 const createdAt = ({ metadata }: Node): string => metadata.creationTimestamp ?? "";
@@ -71,7 +86,11 @@ async function poolInFile(file: string, pool: string | undefined): Promise<NodeT
   const found = pools.find(({ name }) => name === pool);
   if (found) return fromFile(found);
   const there = pools.map(({ name }) => name).join(", ");
-  throw new UserError(pool === undefined ? `say which pool of ${file} with --pool: ${there}` : `${file} has no pool ${pool}; it has ${there || "none"}`);
+  throw new UserError(
+    pool === undefined
+      ? `say which pool of ${file} with --pool: ${there}`
+      : `${file} has no pool ${pool}; it has ${there || "none"}`,
+  );
 }
 
 async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
@@ -87,7 +106,9 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const alike = all.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
   if (pool !== undefined && alike.length === 0 && !described) {
     const pools = [...new Set(all.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
-    throw new UserError(`no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`);
+    throw new UserError(
+      `no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`,
+    );
   }
   const { machine, zones } = described ?? (pool === undefined ? { machine: {}, zones: ZONES } : likeNewest(alike));
   const wanted = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;

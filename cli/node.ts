@@ -1,11 +1,11 @@
 import { Command } from "commander";
 import { objectPath } from "../client/paths.js";
-import { STOPPED } from "../kubelet/node/status.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
+import { STOPPED } from "../kubelet/node/status.js";
 import { nodeAddCommand } from "./node-add.js";
 import { print } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
 
@@ -15,9 +15,13 @@ interface NodeSummary {
 }
 
 export function nodeCommand(): Command {
-  const command = new Command("node").description("add simulated nodes and remove them, make them unreachable, and reachable again");
+  const command = new Command("node").description(
+    "add simulated nodes and remove them, make them unreachable, and reachable again",
+  );
   const stop = new Command("stop")
-    .description("stop the kubelet of nodes. They are NotReady within a minute; five minutes later their pods are evicted")
+    .description(
+      "stop the kubelet of nodes. They are NotReady within a minute; five minutes later their pods are evicted",
+    )
     .argument("<name...>", "nodes, as in `kubectl get nodes`")
     .action((names: string[], flags: TargetFlags, self: Command) => change(self, flags, names, true));
   const start = new Command("start")
@@ -29,7 +33,8 @@ export function nodeCommand(): Command {
     .description("remove nodes, as a cloud does with its machines. Controllers replace their pods within a minute")
     .argument("<name...>", "nodes, as in `kubectl get nodes`")
     .action(removeNodes);
-  for (const one of [nodeAddCommand(), remove, stop, start]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
+  for (const one of [nodeAddCommand(), remove, stop, start])
+    command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
 
@@ -54,7 +59,14 @@ async function change(command: Command, flags: TargetFlags, names: readonly stri
     const is = metadata.annotations?.[STOPPED] === "true";
     if (is !== stopped) {
       const patch = { metadata: { annotations: { [STOPPED]: stopped ? "true" : null } } };
-      await requireSuccess(api.ask("PATCH", `${objectPath(NODES, metadata.name)}?fieldManager=mockube`, patch, "application/merge-patch+json"));
+      await requireSuccess(
+        api.ask(
+          "PATCH",
+          `${objectPath(NODES, metadata.name)}?fieldManager=mockube`,
+          patch,
+          "application/merge-patch+json",
+        ),
+      );
     }
     const said = stopped ? (is ? "is stopped already" : "stopped") : is ? "started" : "is not stopped";
     print(`node/${metadata.name} ${said}`);
@@ -76,13 +88,17 @@ async function find(api: ClusterApi, name: string): Promise<NodeSummary> {
   if (answer.code === 404) {
     const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: NodeSummary[] };
     const there = items.map((node) => node.metadata.name);
-    throw new UserError(`no node ${name}; ${there.length === 0 ? "there are none" : `there ${there.length === 1 ? "is" : "are"} ${shortened(there)}`}`);
+    throw new UserError(
+      `no node ${name}; ${there.length === 0 ? "there are none" : `there ${there.length === 1 ? "is" : "are"} ${shortened(there)}`}`,
+    );
   }
   const node = (await requireSuccess(Promise.resolve(answer))) as NodeSummary;
   const image = node.status?.nodeInfo?.osImage;
-  if (image !== undefined && image !== "mockube") throw new UserError(`node ${name} is not simulated by mockube (it runs ${image}): it would not listen`);
+  if (image !== undefined && image !== "mockube")
+    throw new UserError(`node ${name} is not simulated by mockube (it runs ${image}): it would not listen`);
   return node;
 }
 
 /** The first names of a long list. */
-const shortened = (names: readonly string[]): string => (names.length > 5 ? `${names.slice(0, 5).join(", ")} and ${names.length - 5} more` : names.join(", "));
+const shortened = (names: readonly string[]): string =>
+  names.length > 5 ? `${names.slice(0, 5).join(", ")} and ${names.length - 5} more` : names.join(", ");

@@ -22,6 +22,8 @@ export function printCrash(error: unknown): void {
   const { stack = "" } = error instanceof Error ? error : {};
   warn(String(error));
   // stack traces name the bundle by a fixed relative path (entry/load.ts)
-  const located = stack.replace(/(?<=[ (])node_modules\/mockube\/dist\/bundle\/mockube\.cjs/g, () => fileURLToPath(import.meta.url));
+  const located = stack.replace(/(?<=[ (])node_modules\/mockube\/dist\/bundle\/mockube\.cjs/g, () =>
+    fileURLToPath(import.meta.url),
+  );
   tell(...linesOf(located).filter((line) => /^ +at /.test(line)));
 }

@@ -1,9 +1,15 @@
-/** Prints the output of all commands, line by line: names, paths and messages from outside can neither begin a line nor contain codes for the terminal. */
+/**
+ * Prints the output of all commands, line by line: names, paths and messages from outside can neither begin a line nor
+ * contain codes for the terminal.
+ */
 import { randomUUID } from "node:crypto";
 import pc from "picocolors";
 import { oneLine, quietJson } from "../api/kinds/text.js";
 
-/** Replaces the beginning of mockube's own terminal codes until a line is written. It is random for each process, so no text from outside can contain it. */
+/**
+ * Replaces the beginning of mockube's own terminal codes until a line is written. It is random for each process, so no
+ * text from outside can contain it.
+ */
 const CODE = pc.isColorSupported ? randomUUID() : undefined;
 
 const style =
@@ -20,7 +26,8 @@ export const cyan = style(36, 39);
 /** A line as it is sent to a terminal, without its end. */
 export const written = (line: string): string => (CODE ? oneLine(line).replaceAll(CODE, "\x1b[") : oneLine(line));
 
-const write = (stream: NodeJS.WriteStream, lines: readonly string[]): void => void stream.write(lines.map((line) => `${written(line)}\n`).join(""));
+const write = (stream: NodeJS.WriteStream, lines: readonly string[]): void =>
+  void stream.write(lines.map((line) => `${written(line)}\n`).join(""));
 
 /** Prints the result of a command on standard output. */
 export const print = (...lines: readonly string[]): void => write(process.stdout, lines);

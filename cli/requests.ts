@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
-import type { AuditEvent } from "../cluster/index.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { connect } from "../client/remote/cluster-api.js";
+import type { AuditEvent } from "../cluster/index.js";
 import { dim, green, print, printJson, red, tell } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 interface RequestFlags extends TargetFlags {
   readonly all?: boolean;
@@ -25,7 +25,9 @@ export function requestsCommand(): Command {
     .option("-n, --namespace <name>", "only those in this namespace")
     .option("--resource <name>", "only those about this resource, in the words of kubectl: pods, deploy, pods/status")
     .option("--objects", "show what they bring, too")
-    .addOption(new Option("-o, --output <format>", "json: audit events, one a line").choices(["text", "json"]).default("text"));
+    .addOption(
+      new Option("-o, --output <format>", "json: audit events, one a line").choices(["text", "json"]).default("text"),
+    );
   return addTargetFlags(command)
     .addHelpText(
       "after",
@@ -43,7 +45,10 @@ async function requests(flags: RequestFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   // there is no output until a client sends a request
   if (process.stdout.isTTY) tell(dim(`Requests to ${api.access.url}, until Ctrl-C:`));
-  const query = new URLSearchParams({ objects: String(flags.objects === true), ...(flags.resource && { resource: flags.resource }) });
+  const query = new URLSearchParams({
+    objects: String(flags.objects === true),
+    ...(flags.resource && { resource: flags.resource }),
+  });
   for await (const line of api.lines(`/mockube/requests?${query}`)) {
     const event: AuditEvent = JSON.parse(line);
     if (!isWanted(event, flags)) continue;
@@ -72,7 +77,10 @@ export function isWanted(event: AuditEvent, flags: Omit<RequestFlags, "output" |
 const isEndless = ({ verb, objectRef }: AuditEvent): boolean =>
   verb === "watch" || ["attach", "exec", "log", "portforward", "proxy"].includes(objectRef?.subresource ?? "");
 
-/** The user and the program, as in `admin (kubectl)`: several programs may use one kubeconfig. mockube's own controllers have users of their own. */
+/**
+ * The user and the program, as in `admin (kubectl)`: several programs may use one kubeconfig. mockube's own controllers
+ * have users of their own.
+ */
 function whoAsks(event: AuditEvent): string {
   const user = userOf(event);
   const [program] = event.userAgent?.split(/[/ ]/) ?? [];
@@ -81,14 +89,35 @@ function whoAsks(event: AuditEvent): string {
 
 const userOf = ({ user, impersonatedUser }: AuditEvent): string => (impersonatedUser ?? user).username ?? "unknown";
 
-/** One line for a request, as in `12:00:01.234  201     3 ms  admin  create deployments/web -n shop`, and the reason if it is refused. */
+/**
+ * One line for a request, as in `12:00:01.234  201     3 ms  admin  create deployments/web -n shop`, and the reason if it is refused.
+ */
 export function formatRequest(event: AuditEvent): readonly string[] {
-  const { verb, objectRef, requestURI, responseStatus, requestObject, requestReceivedTimestamp = "", stageTimestamp = "" } = event;
+  const {
+    verb,
+    objectRef,
+    requestURI,
+    responseStatus,
+    requestObject,
+    requestReceivedTimestamp = "",
+    stageTimestamp = "",
+  } = event;
   const code = responseStatus?.code ?? 0;
   const took = Date.parse(stageTimestamp) - Date.parse(requestReceivedTimestamp);
   const { resource, name, subresource, namespace } = objectRef ?? {};
-  const what = objectRef ? [resource, name, subresource].filter(Boolean).join("/") + (namespace ? ` -n ${namespace}` : "") : requestURI;
-  const line = [requestReceivedTimestamp.slice(11, 23), (code >= 400 ? red : green)(String(code)), `${took} ms`.padStart(7), whoAsks(event), `${verb} ${what}`];
-  const more = [code >= 400 ? responseStatus?.message : undefined, requestObject === undefined ? undefined : JSON.stringify(requestObject)];
+  const what = objectRef
+    ? [resource, name, subresource].filter(Boolean).join("/") + (namespace ? ` -n ${namespace}` : "")
+    : requestURI;
+  const line = [
+    requestReceivedTimestamp.slice(11, 23),
+    (code >= 400 ? red : green)(String(code)),
+    `${took} ms`.padStart(7),
+    whoAsks(event),
+    `${verb} ${what}`,
+  ];
+  const more = [
+    code >= 400 ? responseStatus?.message : undefined,
+    requestObject === undefined ? undefined : JSON.stringify(requestObject),
+  ];
   return [line.join("  "), ...more.flatMap((text) => (text ? [`              ${text}`] : []))];
 }

@@ -1,4 +1,6 @@
-/** Two signals within this time count as one: a terminal sends Ctrl-C to all its processes, and some of them pass it on. */
+/**
+ * Two signals within this time count as one: a terminal sends Ctrl-C to all its processes, and some of them pass it on.
+ */
 const ONE_MS = 500;
 
 /** Resolves on the first Ctrl-C or SIGTERM; a second one ends the process at once. */

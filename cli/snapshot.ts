@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print, tell } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 interface SnapshotRow {
   readonly name: string;
@@ -18,7 +18,9 @@ Examples:
 `;
 
 export function snapshotCommand(): Command {
-  const command = new Command("snapshot").description("keep what a cluster is now, and bring it back to that: objects, and the files of pods");
+  const command = new Command("snapshot").description(
+    "keep what a cluster is now, and bring it back to that: objects, and the files of pods",
+  );
   const all = [
     new Command("save")
       .description("keep what the cluster is now. Without --memory, it is still there after a restart")
@@ -50,7 +52,12 @@ const SAVE: SnapshotChange = { method: "POST", route: "snapshots", done: "saved"
 const RESTORE: SnapshotChange = { method: "POST", route: "snapshots/restore", done: "restored" };
 const REMOVE: SnapshotChange = { method: "DELETE", route: "snapshots", done: "removed" };
 
-async function changeSnapshot(command: Command, flags: TargetFlags, { method, route, done }: SnapshotChange, name: string): Promise<void> {
+async function changeSnapshot(
+  command: Command,
+  flags: TargetFlags,
+  { method, route, done }: SnapshotChange,
+  name: string,
+): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await requireSuccess(api.ask(method, `/mockube/${route}?name=${encodeURIComponent(name)}`));
   print(`${name} ${done}`);
@@ -58,7 +65,9 @@ async function changeSnapshot(command: Command, flags: TargetFlags, { method, ro
 
 async function listSnapshots(flags: TargetFlags, self: Command): Promise<void> {
   const api = await connect(kubeconfigOf(self, flags));
-  const { snapshots } = (await requireSuccess(api.ask("GET", "/mockube/snapshots"))) as { snapshots: readonly SnapshotRow[] };
+  const { snapshots } = (await requireSuccess(api.ask("GET", "/mockube/snapshots"))) as {
+    snapshots: readonly SnapshotRow[];
+  };
   if (snapshots.length === 0) tell("there are no snapshots");
   const width = Math.max(...snapshots.map(({ name }) => name.length));
   for (const { name, created } of snapshots) print(`${name.padEnd(width)}  ${created.slice(0, 19)}Z`);

@@ -1,4 +1,5 @@
 import { print, written } from "./print.js";
+
 interface Spinner {
   step(text: string): void;
   done(text: string): void;

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Command } from "commander";
-import { UserError } from "../client/user-error.js";
 import { decodeText } from "../api/kinds/text.js";
+import { UserError } from "../client/user-error.js";
 import { DEFAULT_STATE } from "./flags.js";
 
 /** Flags that select a running cluster. */
@@ -15,13 +15,24 @@ export interface TargetFlags {
 
 export const addTargetFlags = (command: Command): Command =>
   command
-    .option("--kubeconfig <file>", "kubeconfig of the cluster (default: that of kubectl if it is for mockube, or in the state folder)")
+    .option(
+      "--kubeconfig <file>",
+      "kubeconfig of the cluster (default: that of kubectl if it is for mockube, or in the state folder)",
+    )
     .option("--state <dir>", "folder that keeps the cluster", DEFAULT_STATE);
 
-/** The files of `KUBECONFIG`, each once, without empty entries. Source: client-go tools/clientcmd/loader.go NewDefaultClientConfigLoadingRules. */
-export const kubeconfigFiles = (variable = ""): string[] => [...new Set(variable.split(path.delimiter).filter(Boolean))];
+/**
+ * The files of `KUBECONFIG`, each once, without empty entries. Source: client-go tools/clientcmd/loader.go
+ * NewDefaultClientConfigLoadingRules.
+ */
+export const kubeconfigFiles = (variable = ""): string[] => [
+  ...new Set(variable.split(path.delimiter).filter(Boolean)),
+];
 
-/** The file that kubectl reads where `KUBECONFIG` is not set. Only if its current context is a mockube cluster: most users have other clusters there. */
+/**
+ * The file that kubectl reads where `KUBECONFIG` is not set. Only if its current context is a mockube cluster: most
+ * users have other clusters there.
+ */
 function ownKubeconfig(): string[] {
   const file = path.join(homedir(), ".kube/config");
   try {
@@ -32,8 +43,8 @@ function ownKubeconfig(): string[] {
 }
 
 /**
- * The kubeconfig of a command: the one in its flags, else the one that kubectl would use, else that of the cluster in the home folder. Some of the files that
- * kubectl would read may be missing.
+ * The kubeconfig of a command: the one in its flags, else the one that kubectl would use, else that of the cluster in
+ * the home folder. Some of the files that kubectl would read may be missing.
  */
 export function kubeconfigOf(command: Command, { kubeconfig, state = DEFAULT_STATE }: TargetFlags): readonly string[] {
   const given = kubeconfig === undefined ? [] : [kubeconfig];

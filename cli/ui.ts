@@ -1,14 +1,19 @@
 import { spawn } from "node:child_process";
 import { Command } from "commander";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 /** The program that opens a link in the default browser. */
-const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = { darwin: ["open"], win32: ["cmd", "/c", "start", ""] };
+const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
+  darwin: ["open"],
+  win32: ["cmd", "/c", "start", ""],
+};
 
 export function uiCommand(): Command {
-  const command = new Command("ui").description("open a page that shows what happens in the cluster").option("--no-open", "only print its address");
+  const command = new Command("ui")
+    .description("open a page that shows what happens in the cluster")
+    .option("--no-open", "only print its address");
   return addTargetFlags(command).action(async (flags: TargetFlags & { readonly open: boolean }, self: Command) => {
     const api = await connect(kubeconfigOf(self, flags));
     const { url } = await requireSuccess(api.ask("GET", "/mockube/page"));

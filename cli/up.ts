@@ -1,34 +1,45 @@
 import path from "node:path";
 import { Command, Option } from "commander";
-import type { Cluster, ClusterOptions } from "../cluster/index.js";
+import { UserError } from "../client/user-error.js";
+import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
+import { giveBackWhenIdle, restrainHeap } from "../cluster/gc-tuning.js";
 import type { ServiceAccountOptions } from "../cluster/identity/service-accounts.js";
+import type { Cluster, ClusterOptions } from "../cluster/index.js";
+import { admissionSettings } from "../cluster/options/admission-config.js";
+import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
+import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { readTextFile } from "../cluster/options/text-file.js";
+import { makeFolder, removeEmpty } from "../cluster/state/make-folder.js";
+import { resolveKubernetesVersion } from "../cluster/state/version-file.js";
 import { readTokenFile } from "../server/auth/token-file.js";
 import { StorageError, sqliteName } from "../storage/index.js";
-import { resolveKubernetesVersion } from "../cluster/state/version-file.js";
-import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
-import { admissionSettings } from "../cluster/options/admission-config.js";
-import { addAuditFlags } from "./audit.js";
-import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
-import { missingClassesIn } from "./data/storage-classes.js";
-import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";
-import { UserError } from "../client/user-error.js";
-import { addClusterFlags, addDnsFlags, type ClusterFlags, DEFAULT_STATE, type DnsFlags, dnsSettings, host, hosts, names, number } from "./flags.js";
-import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
-import { makeFolder, removeEmpty } from "../cluster/state/make-folder.js";
-import { giveBackWhenIdle, restrainHeap } from "../cluster/gc-tuning.js";
+import { quote } from "../testing/process/shell-quote.js";
+import { type ClusterPage, mustBeFree, openPage } from "../ui/server/index.js";
+import { addAuditFlags } from "./audit.js";
+import { probePipe, untilBrokenPipe } from "./broken-pipe.js";
+import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
+import { missingClassesIn } from "./data/storage-classes.js";
+import {
+  addClusterFlags,
+  addDnsFlags,
+  type ClusterFlags,
+  DEFAULT_STATE,
+  type DnsFlags,
+  dnsSettings,
+  host,
+  hosts,
+  names,
+  number,
+} from "./flags.js";
 import { ignoredByOld, ignoredInMemory } from "./ignored-flags.js";
 import { programsOf } from "./images.js";
 import { createLog, LEVELS } from "./log.js";
-import { mustBeFree, openPage, type ClusterPage } from "../ui/server/index.js";
 import { withPools } from "./node-pools.js";
 import { dim, print, tell, warn } from "./print.js";
 import { addServiceAccountFlags, serviceAccountOptions } from "./serviceaccounts.js";
-import { quote } from "../testing/process/shell-quote.js";
 import { untilSignal } from "./signals.js";
 import { spinner } from "./spinner.js";
-import { probePipe, untilBrokenPipe } from "./broken-pipe.js";
 import { addWebhookFlags, type WebhookFlags } from "./webhooks.js";
 
 interface UpFlags extends ClusterFlags, DnsFlags, ServiceAccountOptions, WebhookFlags, AuditFlags, DataFlags {
@@ -63,34 +74,90 @@ export function upCommand(): Command {
     .option("--state <dir>", "folder that keeps the cluster", DEFAULT_STATE)
     .option("--memory", "keep nothing: the cluster is gone when it stops")
     .option("--fsync", "every write waits for the disk: slower, but a power cut loses nothing")
-    .addOption(new Option("--host <address>", "address or name to listen on; 0.0.0.0 means all addresses of the machine").argParser(host).default("127.0.0.1"))
     .addOption(
-      new Option("--san <name>", "another name or address for the server's certificate, for clients on other machines; can be repeated").argParser(hosts),
+      new Option("--host <address>", "address or name to listen on; 0.0.0.0 means all addresses of the machine")
+        .argParser(host)
+        .default("127.0.0.1"),
     )
-    .addOption(new Option("--port <port>", "port of the API; 0 takes a free one").argParser(number(65535)).default(6443))
-    .addOption(new Option("--dns-port <port>", "port of DNS (UDP and TCP); 0 takes a free one").argParser(number(65535)).default(10053))
-    .addOption(new Option("--control-port <port>", "port for the control API over gRPC; 0 takes a free one").argParser(number(65535)))
-    .addOption(new Option("--etcd-port <port>", "port for etcd's API, for etcdctl; 0 takes a free one").argParser(number(65535)))
-    .addOption(new Option("--page-port <port>", "port of the page that shows the cluster (default: 6480, or any free one)").argParser(number(65535)))
-    .addOption(new Option("--page-host <address>", "address on which the page is served. It has no TLS").argParser(host).default("127.0.0.1"))
+    .addOption(
+      new Option(
+        "--san <name>",
+        "another name or address for the server's certificate, for clients on other machines; can be repeated",
+      ).argParser(hosts),
+    )
+    .addOption(
+      new Option("--port <port>", "port of the API; 0 takes a free one").argParser(number(65535)).default(6443),
+    )
+    .addOption(
+      new Option("--dns-port <port>", "port of DNS (UDP and TCP); 0 takes a free one")
+        .argParser(number(65535))
+        .default(10053),
+    )
+    .addOption(
+      new Option("--control-port <port>", "port for the control API over gRPC; 0 takes a free one").argParser(
+        number(65535),
+      ),
+    )
+    .addOption(
+      new Option("--etcd-port <port>", "port for etcd's API, for etcdctl; 0 takes a free one").argParser(number(65535)),
+    )
+    .addOption(
+      new Option(
+        "--page-port <port>",
+        "port of the page that shows the cluster (default: 6480, or any free one)",
+      ).argParser(number(65535)),
+    )
+    .addOption(
+      new Option("--page-host <address>", "address on which the page is served. It has no TLS")
+        .argParser(host)
+        .default("127.0.0.1"),
+    )
     .option("--no-page", "serve no page")
     .option("--from-snapshot <file>", "begin a new cluster with what `etcdctl snapshot save` has written")
     .option("--publish-nodeports", "open the node ports of Services on 127.0.0.1 of this machine")
-    .addOption(new Option("--publish-ingress <port>", "Ingresses answer on this port of 127.0.0.1; 0 takes a free one").argParser(number(65535)))
-    .addOption(new Option("--publish-ingress-tls <port>", "the same over HTTPS, with the certificates that they name").argParser(number(65535)))
-    .option("--kubeconfig <file>", "add the cluster to this kubeconfig; everything else in it stays (default: a file in the state folder)")
+    .addOption(
+      new Option(
+        "--publish-ingress <port>",
+        "Ingresses answer on this port of 127.0.0.1; 0 takes a free one",
+      ).argParser(number(65535)),
+    )
+    .addOption(
+      new Option("--publish-ingress-tls <port>", "the same over HTTPS, with the certificates that they name").argParser(
+        number(65535),
+      ),
+    )
+    .option(
+      "--kubeconfig <file>",
+      "add the cluster to this kubeconfig; everything else in it stays (default: a file in the state folder)",
+    )
     .addOption(
       new Option(
         "--controllers <names>",
         "the controllers that run, as kube-controller-manager's --controllers names them; none: an API server alone (default: all)",
       ).argParser(names),
     )
-    .option("--client-ca-file <file>", "accept client certificates of these authorities (PEM), as well as the cluster's own")
-    .option("--token-auth-file <file>", 'users with tokens that do not expire; each line is TOKEN,NAME,UID or TOKEN,NAME,UID,"GROUP,GROUP"')
-    .option("--admission-control-config-file <file>", "an AdmissionConfiguration with defaults and exemptions of Pod Security")
-    .option("--end-with-parent", "stop when the program that has started it ends, however it does: for tests that run mockube")
-    .addOption(new Option("--log-level <level>", "write a log to stderr, as JSON lines").choices(LEVELS).default("silent"));
-  return addDataFlags(addAuditFlags(addWebhookFlags(addServiceAccountFlags(addDnsFlags(addClusterFlags(command, "brisk"))))))
+    .option(
+      "--client-ca-file <file>",
+      "accept client certificates of these authorities (PEM), as well as the cluster's own",
+    )
+    .option(
+      "--token-auth-file <file>",
+      'users with tokens that do not expire; each line is TOKEN,NAME,UID or TOKEN,NAME,UID,"GROUP,GROUP"',
+    )
+    .option(
+      "--admission-control-config-file <file>",
+      "an AdmissionConfiguration with defaults and exemptions of Pod Security",
+    )
+    .option(
+      "--end-with-parent",
+      "stop when the program that has started it ends, however it does: for tests that run mockube",
+    )
+    .addOption(
+      new Option("--log-level <level>", "write a log to stderr, as JSON lines").choices(LEVELS).default("silent"),
+    );
+  return addDataFlags(
+    addAuditFlags(addWebhookFlags(addServiceAccountFlags(addDnsFlags(addClusterFlags(command, "brisk"))))),
+  )
     .addHelpText(
       "after",
       `
@@ -114,7 +181,11 @@ async function up(given: UpFlags, command: Command): Promise<void> {
   if (unsupportedNode) tell(`Warning: ${unsupportedNode}`);
   const flags = await withPools(given);
   if (flags.memory) warn(...ignoredInMemory(command));
-  const wanted = [!flags.memory && flags.state, flags.exportOnExit, flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig))];
+  const wanted = [
+    !flags.memory && flags.state,
+    flags.exportOnExit,
+    flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig)),
+  ];
   const made: string[] = [];
   for (const folder of wanted) if (folder) made.unshift(...(await makeFolder(path.resolve(folder))));
   const audit = await openAuditLog(flags, warn);
@@ -157,7 +228,9 @@ async function up(given: UpFlags, command: Command): Promise<void> {
       from: flags.from,
       kubeconfig: flags.kubeconfig,
       clientCaFile: flags.clientCaFile,
-      tokens: flags.tokenAuthFile ? readTokenFile(await readTextFile(flags.tokenAuthFile), flags.tokenAuthFile) : undefined,
+      tokens: flags.tokenAuthFile
+        ? readTokenFile(await readTextFile(flags.tokenAuthFile), flags.tokenAuthFile)
+        : undefined,
       admission: await admissionSettings(flags.admissionControlConfigFile, warn),
       ...serviceAccountOptions(flags),
       audit: audit.settings,
@@ -202,7 +275,8 @@ async function up(given: UpFlags, command: Command): Promise<void> {
 
 function ingressOf({ publishIngress: port, publishIngressTls: tlsPort }: UpFlags): ClusterOptions["publishIngress"] {
   if (port !== undefined) return { port, tlsPort };
-  if (tlsPort !== undefined) throw new UserError("--publish-ingress-tls goes with --publish-ingress, which is not given");
+  if (tlsPort !== undefined)
+    throw new UserError("--publish-ingress-tls goes with --publish-ingress, which is not given");
   return undefined;
 }
 
@@ -214,22 +288,35 @@ async function summary(cluster: Cluster, flags: UpFlags, page: ClusterPage | und
     line("API", cluster.url),
     ...(page ? [line("page", page.url)] : []),
     line("DNS", `${at}:${cluster.dnsPort} (UDP and TCP)`),
-    ...(cluster.grpcPort ? [line("", `${at}:${cluster.grpcPort} (gRPC${flags.grpcPlaintext ? ", plain text" : ""})`)] : []),
+    ...(cluster.grpcPort
+      ? [line("", `${at}:${cluster.grpcPort} (gRPC${flags.grpcPlaintext ? ", plain text" : ""})`)]
+      : []),
     ...Object.entries(cluster.dnsExtra).map(([mode, port]) => line("", `${at}:${port} (pods ${mode})`)),
     ...(cluster.controlPort ? [line("control", `${at}:${cluster.controlPort} (gRPC)`)] : []),
-    ...(cluster.etcd ? [line("etcd", `https://${at}:${cluster.etcd.port}`), line("", `for etcdctl: . ${quote(path.join(cluster.etcd.folder, "env"))}`)] : []),
+    ...(cluster.etcd
+      ? [
+          line("etcd", `https://${at}:${cluster.etcd.port}`),
+          line("", `for etcdctl: . ${quote(path.join(cluster.etcd.folder, "env"))}`),
+        ]
+      : []),
     ...(cluster.ingress ? [line("ingress", `http://localhost:${cluster.ingress.port}`)] : []),
     ...(cluster.ingress?.tlsPort ? [line("", `https://localhost:${cluster.ingress.tlsPort}`)] : []),
     line("state", where),
     ...(flags.auditLogPath && flags.auditLogPath !== "-" ? [line("audit log", flags.auditLogPath)] : []),
-    ...(!flags.memory && sqliteName() === "node:sqlite" ? [line("", "in the SQLite of Node, as better-sqlite3 does not run here")] : []),
+    ...(!flags.memory && sqliteName() === "node:sqlite"
+      ? [line("", "in the SQLite of Node, as better-sqlite3 does not run here")]
+      : []),
     line("cluster", `${await contents(cluster, flags)}, pace ${flags.pace}`),
     ...kubeconfigLines(cluster, flags, line),
   ];
 }
 
 /** Where the kubeconfig is, and what has changed in its contexts. */
-function kubeconfigLines({ context }: Cluster, flags: UpFlags, line: (name: string, value: string) => string): string[] {
+function kubeconfigLines(
+  { context }: Cluster,
+  flags: UpFlags,
+  line: (name: string, value: string) => string,
+): string[] {
   if (!context) return ["", "  no kubeconfig was written: say where with --kubeconfig FILE"];
   const file = path.resolve(flags.kubeconfig || path.join(flags.state, "kubeconfig"));
   const { context: name, previous } = context;

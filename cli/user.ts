@@ -3,12 +3,12 @@ import { homedir } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
 import { objectPath } from "../client/paths.js";
-import { addTargetFlags, kubeconfigFiles, kubeconfigOf, type TargetFlags } from "./target.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
-import { print, printFile, tell } from "./print.js";
-import { quote } from "../testing/process/shell-quote.js";
 import type { UserCredential } from "../cluster/identity/users.js";
+import { quote } from "../testing/process/shell-quote.js";
+import { print, printFile, tell } from "./print.js";
+import { addTargetFlags, kubeconfigFiles, kubeconfigOf, type TargetFlags } from "./target.js";
 
 interface AddFlags extends TargetFlags {
   readonly group?: readonly string[];
@@ -23,9 +23,15 @@ export function userCommand(): Command {
   const add = new Command("add")
     .description("make a user who logs in with a client certificate, and write a kubeconfig for them")
     .argument("<name>", "name of the user")
-    .option("-g, --group <name>", "a group of the user; can be repeated", (group, before: readonly string[] = []) => [...before, group])
+    .option("-g, --group <name>", "a group of the user; can be repeated", (group, before: readonly string[] = []) => [
+      ...before,
+      group,
+    ])
     .option("--role <name>", "a ClusterRole that the user gets in the namespace, such as view, edit or admin")
-    .option("-n, --namespace <name>", "the namespace of the role, which kubectl also uses when the user names none (default: that of the kubeconfig)")
+    .option(
+      "-n, --namespace <name>",
+      "the namespace of the role, which kubectl also uses when the user names none (default: that of the kubeconfig)",
+    )
     .option("--for <duration>", "how long the user can log in, such as 8h (default: a year)")
     .option("-o, --output <file>", "where to write the kubeconfig; - is the standard output (default: NAME.kubeconfig)")
     .option("--merge", "write no file of its own: add the context NAME@CLUSTER to the kubeconfig of the cluster")
@@ -86,12 +92,18 @@ async function mayReplace(file: string, name: string): Promise<void> {
     throw error;
   });
   if (text.trim() !== "" && !text.includes(`\ncurrent-context: ${JSON.stringify(contextOf(name, "mockube"))}\n`))
-    throw new UserError(`${file} is there already and holds something else: choose another file with --output, or --merge`);
+    throw new UserError(
+      `${file} is there already and holds something else: choose another file with --output, or --merge`,
+    );
 }
 
 async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
   const { renderUserKubeconfig: userKubeconfig } = await import("../client/kubeconfig/render.js");
-  const text = userKubeconfig({ server: access.url, ca: access.insecure ? undefined : access.ca?.toString() }, user, namespace);
+  const text = userKubeconfig(
+    { server: access.url, ca: access.insecure ? undefined : access.ca?.toString() },
+    user,
+    namespace,
+  );
   if (file === "-") printFile(text);
   else await writeFile(file, text, { mode: 0o600 });
   return file === "-" ? "the kubeconfig is above" : `kubectl --kubeconfig ${quote(path.normalize(file))}`;
@@ -116,10 +128,16 @@ interface RbacBinding {
 
 /** The rights that the user has in addition to those of every user. */
 async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
-  const spec = { user: name, groups: [...groups, "system:authenticated"], resourceAttributes: { verb: "*", group: "*", resource: "*" } };
+  const spec = {
+    user: name,
+    groups: [...groups, "system:authenticated"],
+    resourceAttributes: { verb: "*", group: "*", resource: "*" },
+  };
   const review = await requireSuccess(api.ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec }));
   if (review.status.allowed) return `${name} may do everything`;
-  const lists = await Promise.all(["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.ask("GET", `${RBAC}/${list}`))));
+  const lists = await Promise.all(
+    ["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.ask("GET", `${RBAC}/${list}`))),
+  );
   const bindings: RbacBinding[] = lists.flatMap(({ items }) => items);
   const isTheirs = ({ kind, name: subject }: { kind: string; name: string }): boolean =>
     kind === "User" ? subject === name : kind === "Group" && groups.includes(subject);

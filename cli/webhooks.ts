@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type ClusterOptions, WEBHOOKS_MODES } from "../cluster/options/index.js";
 import { parseServiceOverrides } from "../cluster/network/service-overrides.js";
+import { type ClusterOptions, WEBHOOKS_MODES } from "../cluster/options/index.js";
 
 export interface WebhookFlags {
   readonly service?: NonNullable<ClusterOptions["services"]>;
@@ -27,7 +27,8 @@ export function addWebhookFlags(command: Command): Command {
 
 function service(text: string, before: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {
   const [name = "", address, ...more] = text.split("=");
-  if (address === undefined || more.length > 0) throw new InvalidArgumentError("write it as NAME.NAMESPACE=HOST:PORT, such as webhook.default=127.0.0.1:9443.");
+  if (address === undefined || more.length > 0)
+    throw new InvalidArgumentError("write it as NAME.NAMESPACE=HOST:PORT, such as webhook.default=127.0.0.1:9443.");
   if (Object.hasOwn(before, name)) throw new InvalidArgumentError(`${name} is named twice.`);
   try {
     parseServiceOverrides({ [name]: address });

@@ -1,10 +1,10 @@
 import { Command, Option } from "commander";
-import type { Explanation } from "../cluster/index.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { parseTargetArguments } from "../cluster/calls/target-arguments.js";
+import type { Explanation } from "../cluster/index.js";
 import { languageOption } from "./language.js";
 import { linesOf, print, printJson } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 interface WhyFlags extends TargetFlags {
   readonly namespace?: string;
@@ -41,12 +41,20 @@ async function why(words: readonly string[], flags: WhyFlags, command: Command):
   const api = await connect(file);
   const namespace = flags.namespace || api.namespace;
   // programs that read JSON expect the same text on each machine
-  const language = flags.output === "json" && command.getOptionValueSource("language") === "default" ? "en" : flags.language;
+  const language =
+    flags.output === "json" && command.getOptionValueSource("language") === "default" ? "en" : flags.language;
   const explanations: Explanation[] = [];
   for (const object of objects) {
     const query = new URLSearchParams({ object, namespace, language });
     explanations.push((await requireSuccess(api.ask("GET", `/mockube/why?${query}`))) as Explanation);
   }
   if (flags.output === "text") print(...explanations.flatMap((one) => linesOf(one.text)));
-  else printJson(JSON.stringify(explanations.length === 1 ? explanations[0] : { apiVersion: "v1", kind: "List", items: explanations }, null, 2));
+  else
+    printJson(
+      JSON.stringify(
+        explanations.length === 1 ? explanations[0] : { apiVersion: "v1", kind: "List", items: explanations },
+        null,
+        2,
+      ),
+    );
 }

@@ -1,12 +1,12 @@
 /** The kinds of the API as controllers use them: generated interfaces with one common ObjectMeta. */
 
-import type { ResourceRef } from "./client.js";
 import type { KubeObject, ObjectMeta, OwnerReference } from "../api/kinds/object.js";
 import type * as apps from "../api/kinds/schema/api/apps.v1.js";
 import type * as batch from "../api/kinds/schema/api/batch.v1.js";
 import type * as core from "../api/kinds/schema/api/core.v1.js";
 import type * as policy from "../api/kinds/schema/api/policy.v1.js";
 import type * as storage from "../api/kinds/schema/api/storage.v1.js";
+import type { ResourceRef } from "./client.js";
 
 /** A generated interface as an object for the client. */
 export type WithObjectMeta<T extends { metadata?: unknown }> = Omit<T, "metadata"> & { metadata: ObjectMeta };
@@ -66,7 +66,8 @@ export interface Gvk {
 }
 
 /** The object with its apiVersion and kind, which Events need; items of lists may lack them. */
-export const withGvk = <T extends KubeObject>(object: T, gvk: Gvk): T => (object.kind ? object : { apiVersion: gvk.apiVersion, kind: gvk.kind, ...object });
+export const withGvk = <T extends KubeObject>(object: T, gvk: Gvk): T =>
+  object.kind ? object : { apiVersion: gvk.apiVersion, kind: gvk.kind, ...object };
 
 /** `namespace/name`, or `name`. */
 export const keyOf = (object: { metadata: ObjectMeta }): string =>

@@ -22,4 +22,6 @@ export const bindClient = (client: Client): Client => ({
 });
 
 export const bindResource = <T extends KubeObject>(resource: ResourceClient<T>): ResourceClient<T> =>
-  Object.fromEntries(METHODS.map((name) => [name, (resource[name] as () => unknown).bind(resource)])) as unknown as ResourceClient<T>;
+  Object.fromEntries(
+    METHODS.map((name) => [name, (resource[name] as () => unknown).bind(resource)]),
+  ) as unknown as ResourceClient<T>;

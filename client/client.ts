@@ -28,24 +28,34 @@ export interface ClientListOptions {
 }
 
 /**
- * One resource, as an API client sees it. Every call takes the same path as an external request, with admission, validation and events for watchers. Returned
- * objects are shared and must not be changed. Errors are ApiErrors (client/index.ts exports predicates for them). `namespace` is "" for cluster-scoped
- * resources, and for lists over all namespaces. Integers are numbers up to 2^53 and bigints beyond, so that an object can be written back without loss.
+ * One resource, as an API client sees it. Every call takes the same path as an external request, with admission,
+ * validation and events for watchers. Returned objects are shared and must not be changed. Errors are ApiErrors
+ * (client/index.ts exports predicates for them). `namespace` is "" for cluster-scoped resources, and for lists over all
+ * namespaces. Integers are numbers up to 2^53 and bigints beyond, so that an object can be written back without loss.
  */
 export interface ResourceClient<T extends KubeObject = KubeObject> {
   get(namespace: string, name: string): Promise<T>;
-  list(namespace: string, options?: ClientListOptions): Promise<{ readonly items: readonly T[]; readonly resourceVersion: string }>;
+  list(
+    namespace: string,
+    options?: ClientListOptions,
+  ): Promise<{ readonly items: readonly T[]; readonly resourceVersion: string }>;
   create(namespace: string, object: T, options?: WriteOptions): Promise<T>;
   /** PUT; checks metadata.resourceVersion if it is set. */
   update(namespace: string, object: T, options?: WriteOptions): Promise<T>;
   /** PUT on the `status` subresource. */
   updateStatus(namespace: string, object: T, options?: WriteOptions): Promise<T>;
   /**
-   * Reads and writes an object in one step inside the commit, so there is never a conflict. `change` gets the current object (shared: copy what you change),
-   * and returns the new one, or undefined for no change. Admission and validation apply as for an update. `subresource`: "", "status" or another view. Resolves
-   * to the current object. Throws 404 if it does not exist.
+   * Reads and writes an object in one step inside the commit, so there is never a conflict. `change` gets the current
+   * object (shared: copy what you change), and returns the new one, or undefined for no change. Admission and
+   * validation apply as for an update. `subresource`: "", "status" or another view. Resolves to the current object.
+   * Throws 404 if it does not exist.
    */
-  modify(namespace: string, name: string, change: (current: T) => T | undefined, options?: WriteOptions & { readonly subresource?: string }): Promise<T>;
+  modify(
+    namespace: string,
+    name: string,
+    change: (current: T) => T | undefined,
+    options?: WriteOptions & { readonly subresource?: string },
+  ): Promise<T>;
   patch(
     namespace: string,
     name: string,
@@ -59,12 +69,21 @@ export interface ResourceClient<T extends KubeObject = KubeObject> {
   /** PUT on `scale`; checks metadata.resourceVersion if it is set. */
   updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject>;
   /** POST to a subresource such as pods/binding, pods/eviction, serviceaccounts/token. */
-  createSubresource(namespace: string, name: string, subresource: string, body: KubeObject, options?: WriteOptions): Promise<KubeObject>;
+  createSubresource(
+    namespace: string,
+    name: string,
+    subresource: string,
+    body: KubeObject,
+    options?: WriteOptions,
+  ): Promise<KubeObject>;
 }
 
 export interface Client {
   resource<T extends KubeObject = KubeObject>(ref: ResourceRef): ResourceClient<T>;
-  /** The same API as another user and field manager: `system:serviceaccount:kube-system:statefulset-controller`, manager `kube-controller-manager`. */
+  /**
+   * The same API as another user and field manager:
+   * `system:serviceaccount:kube-system:statefulset-controller`, manager `kube-controller-manager`.
+   */
   as(user: string, fieldManager: string): Client;
 }
 
@@ -80,19 +99,23 @@ export interface InformerHandler<T extends KubeObject> {
 }
 
 /**
- * A cache of one resource. It changes in the turn of each commit, before the write's promise settles, so a caller that has awaited a write finds it here.
- * Objects are parsed once, shared by all, and must not be changed. Handlers run synchronously, must be short (enqueue a key) and must not throw.
+ * A cache of one resource. It changes in the turn of each commit, before the write's promise settles, so a caller that
+ * has awaited a write finds it here. Objects are parsed once, shared by all, and must not be changed. Handlers run
+ * synchronously, must be short (enqueue a key) and must not throw.
  */
 export interface Informer<T extends KubeObject = KubeObject> {
   get(namespace: string, name: string): T | undefined;
   /** The objects of a namespace, or of all with "" or undefined, sorted by key. */
   list(namespace?: string): readonly T[];
-  /** Adds an index, once for each name; an object may have several keys. It is filled at its first use, so `keys` must depend on the object alone. */
+  /**
+   * Adds an index, once for each name; an object may have several keys. It is filled at its first use, so `keys` must
+   * depend on the object alone.
+   */
   addIndex(name: string, keys: (object: T) => readonly string[]): void;
   byIndex(name: string, key: string): readonly T[];
   /**
-   * Adds a handler, and calls its `add` for the existing objects. Returns a function that removes it. `mentioning`: of the existing objects, only those whose
-   * JSON contains one of these texts, so that the others need not be parsed.
+   * Adds a handler, and calls its `add` for the existing objects. Returns a function that removes it. `mentioning`: of
+   * the existing objects, only those whose JSON contains one of these texts, so that the others need not be parsed.
    */
   handle(handler: InformerHandler<T>, mentioning?: readonly string[]): () => void;
 }

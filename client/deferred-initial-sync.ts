@@ -1,4 +1,7 @@
-/** In a large cluster that starts again, most objects are as the controllers left them. Their first look at those can wait until new work is done. */
+/**
+ * In a large cluster that starts again, most objects are as the controllers left them. Their first look at those can
+ * wait until new work is done.
+ */
 import { listPages } from "../storage/pages.js";
 import type { KeyValue, Store } from "../storage/store.js";
 
@@ -25,7 +28,9 @@ export class DeferredInitialSync {
   /** Whether a handler is just being told of an old object. Queues put such keys behind all others. */
   readonly isOldWork = (): boolean => this.#isTelling;
 
-  /** Tells a new handler of the entries below a prefix. If it can wait, it hears of the old ones in `replayDeferred`. */
+  /**
+   * Tells a new handler of the entries below a prefix. If it can wait, it hears of the old ones in `replayDeferred`.
+   */
   replayExisting(prefix: string, tell: (entry: KeyValue) => void, canWait: boolean): void {
     const waiting = canWait ? this.#waiting : undefined;
     waiting?.push({ prefix, tell });

@@ -1,4 +1,6 @@
-/** What failed in a client's call. Controllers read the Status and not the class of an error, as they know only the API. */
+/**
+ * What failed in a client's call. Controllers read the Status and not the class of an error, as they know only the API.
+ */
 interface StatusLike {
   reason?: string;
   code?: number;
@@ -14,7 +16,8 @@ export const isInvalid = (error: unknown): boolean => hasReason(error, "Invalid"
 export const isForbidden = (error: unknown): boolean => hasReason(error, "Forbidden");
 /** Whether an object cannot be created because its namespace is being deleted. */
 export const isNamespaceTerminating = (error: unknown): boolean =>
-  hasReason(error, "Forbidden") && (statusOf(error)?.details?.causes ?? []).some((cause) => cause.reason === "NamespaceTerminating");
+  hasReason(error, "Forbidden") &&
+  (statusOf(error)?.details?.causes ?? []).some((cause) => cause.reason === "NamespaceTerminating");
 
 export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
@@ -25,7 +28,10 @@ export const ignoreErrors =
     if (!harmless.some((isHarmless) => isHarmless(error))) throw error;
   };
 
-/** Several errors as one, in Go's format: one stays as it is, several are in brackets, repeated texts appear once. Returns undefined for none. */
+/**
+ * Several errors as one, in Go's format: one stays as it is, several are in brackets, repeated texts appear once.
+ * Returns undefined for none.
+ */
 export function aggregate(errors: readonly unknown[]): Error | undefined {
   if (errors.length === 0) return undefined;
   if (errors.length === 1) return errors[0] instanceof Error ? errors[0] : new Error(errorMessage(errors[0]));

@@ -1,5 +1,5 @@
-import { contains } from "../api/machinery/lists.js";
 import type { KubeObject } from "../api/kinds/object.js";
+import { contains } from "../api/machinery/lists.js";
 import type { Informer, InformerHandler } from "./client.js";
 
 class InformerIndex {

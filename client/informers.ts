@@ -1,13 +1,13 @@
-import { isConvertedOutside, storageKey, storagePrefix, type Kind } from "../api/kinds/kind.js";
+import { isConvertedOutside, type Kind, storageKey, storagePrefix } from "../api/kinds/kind.js";
 import type { KubeObject } from "../api/kinds/object.js";
 import { KINDS } from "../api/kinds/registry.js";
 import { serves } from "../api/kinds/releases/index.js";
-import { readWrittenObject, isReadable, decodeEntry } from "../server/pipeline/objects.js";
+import { decodeEntry, isReadable, readWrittenObject } from "../server/pipeline/objects.js";
 import type { Services } from "../server/pipeline/types.js";
 import type { KeyValue, StoreEvent, Watcher } from "../storage/store.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "./client.js";
-import { IndexedInformer } from "./indexed-informer.js";
 import type { DeferredInitialSync } from "./deferred-initial-sync.js";
+import { IndexedInformer } from "./indexed-informer.js";
 
 /**
  * Creates informers that read the store directly. They receive events in the turn of the commit, so they never lag
@@ -34,7 +34,8 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
       if (!informer) {
         // a controller may watch a kind that this Kubernetes version does not serve yet; its informer stays empty
         const kind =
-          services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => gvrKey(one) === id && !serves(services.kinds.release, one));
+          services.kinds.find(ref.group, ref.version, ref.resource) ??
+          KINDS.find((one) => gvrKey(one) === id && !serves(services.kinds.release, one));
         if (!kind) throw new Error(`no informer for ${id}: not served`);
         informer = new StoreInformer(services, kind, initialSync);
         informers.set(id, informer);
@@ -50,8 +51,9 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
 }
 
 /**
- * Shows custom objects in the version in which they were written: an informer cannot wait for a conversion webhook, and must not fail if it cannot convert.
- * Users of these informers read only metadata, where a conversion can change nothing but labels and annotations.
+ * Shows custom objects in the version in which they were written: an informer cannot wait for a conversion webhook, and
+ * must not fail if it cannot convert. Users of these informers read only metadata, where a conversion can change
+ * nothing but labels and annotations.
  */
 const decodeForInformer = (entry: KeyValue, kind: Kind): KubeObject => {
   if (!isConvertedOutside(kind) && isReadable(entry, kind)) return decodeEntry(entry, kind);
@@ -59,7 +61,10 @@ const decodeForInformer = (entry: KeyValue, kind: Kind): KubeObject => {
   return entry.memo as KubeObject;
 };
 
-/** Whether the JSON contains one of the texts. Always true for an object that is parsed already, because the handler can check that itself. */
+/**
+ * Whether the JSON contains one of the texts. Always true for an object that is parsed already, because the handler can
+ * check that itself.
+ */
 function containsAny(entry: KeyValue, texts: readonly string[] | undefined): boolean {
   if (!texts || entry.memo !== undefined) return true;
   const content = entry.content ?? entry.bytes;
@@ -77,7 +82,11 @@ class StoreInformer extends IndexedInformer {
     private readonly initialSync: DeferredInitialSync | undefined,
   ) {
     super();
-    this.watcher = services.store.watch({ prefix: storagePrefix(kind), after: services.store.revision, onEvents: (events) => this.handleEvents(events) });
+    this.watcher = services.store.watch({
+      prefix: storagePrefix(kind),
+      after: services.store.revision,
+      onEvents: (events) => this.handleEvents(events),
+    });
   }
 
   get(namespace: string, name: string): KubeObject | undefined {
@@ -95,7 +104,9 @@ class StoreInformer extends IndexedInformer {
   }
 
   protected entries(): [string, KubeObject][] {
-    return this.services.store.list(storagePrefix(this.kind)).entries.map((entry) => [entry.key, decodeForInformer(entry, this.kind)]);
+    return this.services.store
+      .list(storagePrefix(this.kind))
+      .entries.map((entry) => [entry.key, decodeForInformer(entry, this.kind)]);
   }
 
   handle(handler: InformerHandler<KubeObject>, mentioning?: readonly string[]): () => void {
@@ -107,7 +118,8 @@ class StoreInformer extends IndexedInformer {
   private replayExisting(handler: InformerHandler<KubeObject>, mentioning: readonly string[] | undefined): void {
     const prefix = storagePrefix(this.kind);
     const notify = (entry: KeyValue): void => {
-      if (this.handlers.has(handler) && containsAny(entry, mentioning)) handler.add?.(decodeForInformer(entry, this.kind));
+      if (this.handlers.has(handler) && containsAny(entry, mentioning))
+        handler.add?.(decodeForInformer(entry, this.kind));
     };
     if (this.initialSync) this.initialSync.replayExisting(prefix, notify, handler.canWait === true);
     else for (const entry of this.services.store.list(prefix).entries) notify(entry);

@@ -1,5 +1,5 @@
-import type { Client, ResourceClient, ResourceRef, WriteOptions } from "./client.js";
 import type { KubeObject } from "../api/kinds/object.js";
+import type { Client, ResourceClient, ResourceRef, WriteOptions } from "./client.js";
 
 /** The user and the resource of a call. */
 export interface ClientScope {
@@ -16,8 +16,8 @@ export interface ClientCall {
   readonly subresource?: string;
   readonly body?: unknown;
   /**
-   * The object that was written, once `run` has resolved, for writes whose object is made in the commit. Undefined: nothing changed, and an HTTP client would
-   * have sent no write.
+   * The object that was written, once `run` has resolved, for writes whose object is made in the commit. Undefined:
+   * nothing changed, and an HTTP client would have sent no write.
    */
   written?(): unknown;
 }
@@ -35,7 +35,8 @@ export interface ClientInterceptor {
 export function interceptClient(inner: Client, wrapper: ClientInterceptor, user: string, agent: string): Client {
   return {
     as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), wrapper, nextUser, nextAgent),
-    resource: <T extends KubeObject>(ref: ResourceRef) => new InterceptedResourceClient<T>(inner.resource<T>(ref), wrapper, { ref, user, agent }),
+    resource: <T extends KubeObject>(ref: ResourceRef) =>
+      new InterceptedResourceClient<T>(inner.resource<T>(ref), wrapper, { ref, user, agent }),
   };
 }
 
@@ -68,15 +69,21 @@ class InterceptedResourceClient<T extends KubeObject> implements ResourceClient<
   }
 
   create(...args: Parameters<ResourceClient<T>["create"]>): Promise<T> {
-    return this.invoke(describeWrite("create", args[0], args[1]), (more) => this.inner.create(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("create", args[0], args[1]), (more) =>
+      this.inner.create(args[0], args[1], { ...args[2], ...more }),
+    );
   }
 
   update(...args: Parameters<ResourceClient<T>["update"]>): Promise<T> {
-    return this.invoke(describeWrite("update", args[0], args[1]), (more) => this.inner.update(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("update", args[0], args[1]), (more) =>
+      this.inner.update(args[0], args[1], { ...args[2], ...more }),
+    );
   }
 
   updateStatus(...args: Parameters<ResourceClient<T>["updateStatus"]>): Promise<T> {
-    return this.invoke(describeWrite("update", args[0], args[1], "status"), (more) => this.inner.updateStatus(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("update", args[0], args[1], "status"), (more) =>
+      this.inner.updateStatus(args[0], args[1], { ...args[2], ...more }),
+    );
   }
 
   modify(...[namespace, name, change, options]: Parameters<ResourceClient<T>["modify"]>): Promise<T> {
@@ -88,7 +95,9 @@ class InterceptedResourceClient<T extends KubeObject> implements ResourceClient<
       return next;
     };
     const call = { verb: "update", namespace, name, subresource: options?.subresource, written: () => written };
-    return this.wrapper.intercept(this.scope, call, (more) => this.inner.modify(namespace, name, changed, { ...options, ...more }));
+    return this.wrapper.intercept(this.scope, call, (more) =>
+      this.inner.modify(namespace, name, changed, { ...options, ...more }),
+    );
   }
 
   patch(...args: Parameters<ResourceClient<T>["patch"]>): Promise<T> {
@@ -98,20 +107,28 @@ class InterceptedResourceClient<T extends KubeObject> implements ResourceClient<
   }
 
   delete(...args: Parameters<ResourceClient<T>["delete"]>): Promise<void> {
-    return this.invoke({ verb: "delete", namespace: args[0], name: args[1] }, (more) => this.inner.delete(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke({ verb: "delete", namespace: args[0], name: args[1] }, (more) =>
+      this.inner.delete(args[0], args[1], { ...args[2], ...more }),
+    );
   }
 
   getScale(namespace: string, name: string): Promise<KubeObject> {
-    return this.invoke({ verb: "get", namespace, name, subresource: "scale" }, () => this.inner.getScale(namespace, name));
+    return this.invoke({ verb: "get", namespace, name, subresource: "scale" }, () =>
+      this.inner.getScale(namespace, name),
+    );
   }
 
   updateScale(...args: Parameters<ResourceClient<T>["updateScale"]>): Promise<KubeObject> {
-    return this.invoke(describeWrite("update", args[0], args[1], "scale"), (more) => this.inner.updateScale(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("update", args[0], args[1], "scale"), (more) =>
+      this.inner.updateScale(args[0], args[1], { ...args[2], ...more }),
+    );
   }
 
   createSubresource(...args: Parameters<ResourceClient<T>["createSubresource"]>): Promise<KubeObject> {
     const [namespace, name, subresource, body, options] = args;
     const call = { verb: "create", namespace, name, subresource, body };
-    return this.invoke(call, (more) => this.inner.createSubresource(namespace, name, subresource, body, { ...options, ...more }));
+    return this.invoke(call, (more) =>
+      this.inner.createSubresource(namespace, name, subresource, body, { ...options, ...more }),
+    );
   }
 }

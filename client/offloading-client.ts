@@ -1,7 +1,7 @@
-import { goJson } from "../api/machinery/go-json.js";
 import { isObject } from "../api/kinds/go-fmt.js";
 import { type Kind, storageKey } from "../api/kinds/kind.js";
 import type { KubeObject } from "../api/kinds/object.js";
+import { goJson } from "../api/machinery/go-json.js";
 import { isConflict } from "../server/errors.js";
 import { decodeEntry } from "../server/pipeline/objects.js";
 import type { OffloadedWrite, PipelineReplicas, Services } from "../server/pipeline/types.js";
@@ -29,8 +29,9 @@ interface OffloadContext extends Pick<OffloadedWrite, "user" | "userAgent"> {
 }
 
 /**
- * A client whose long writes are decided by another API server over the same store, like those of external clients. So a controller that makes pods from a
- * template with ten thousand variables does not delay other requests. All other calls go to the wrapped client.
+ * A client whose long writes are decided by another API server over the same store, like those of external clients. So
+ * a controller that makes pods from a template with ten thousand variables does not delay other requests. All other
+ * calls go to the wrapped client.
  */
 export class OffloadingResourceClient implements ResourceClient {
   readonly get: ResourceClient["get"];
@@ -49,7 +50,8 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 
   async create(namespace: string, object: KubeObject, options: WriteOptions = {}): Promise<KubeObject> {
-    if (options.dryRun || !this.writer.replicas.isLargeObject(object)) return this.inner.create(namespace, object, options);
+    if (options.dryRun || !this.writer.replicas.isLargeObject(object))
+      return this.inner.create(namespace, object, options);
     const made = await this.write(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
     return this.storedOrResponse(namespace, made);
   }
@@ -63,7 +65,12 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 
   /** Writes only the difference from the current object, if the new object was made from that one. */
-  private put(namespace: string, object: KubeObject, subresource: string, options: WriteOptions = {}): Promise<KubeObject> | undefined {
+  private put(
+    namespace: string,
+    object: KubeObject,
+    subresource: string,
+    options: WriteOptions = {},
+  ): Promise<KubeObject> | undefined {
     const { name = "", resourceVersion } = object.metadata;
     const entry = this.findLargeEntry(namespace, name, options);
     if (!entry || resourceVersion !== String(entry.revision)) return undefined;
@@ -86,10 +93,16 @@ export class OffloadingResourceClient implements ResourceClient {
     }
   }
 
-  async patch(...[namespace, name, type, body, options = {}]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
-    if (!this.findLargeEntry(namespace, name, options) && !this.writer.replicas.isLargeObject(body)) return this.inner.patch(namespace, name, type, body, options);
+  async patch(
+    ...[namespace, name, type, body, options = {}]: Parameters<ResourceClient["patch"]>
+  ): Promise<KubeObject> {
+    if (!this.findLargeEntry(namespace, name, options) && !this.writer.replicas.isLargeObject(body))
+      return this.inner.patch(namespace, name, type, body, options);
     const { subresource, force } = options;
-    return this.storedOrResponse(namespace, await this.write(namespace, { method: "PATCH", name, subresource, type, body, force }, options));
+    return this.storedOrResponse(
+      namespace,
+      await this.write(namespace, { method: "PATCH", name, subresource, type, body, force }, options),
+    );
   }
 
   async delete(...[namespace, name, options = {}]: Parameters<ResourceClient["delete"]>): Promise<void> {
@@ -99,8 +112,11 @@ export class OffloadingResourceClient implements ResourceClient {
     await this.write(namespace, { method: "DELETE", name, type: JSON_TYPE, body }, options);
   }
 
-  async createSubresource(...[namespace, name, subresource, body, options = {}]: Parameters<ResourceClient["createSubresource"]>): Promise<KubeObject> {
-    if (!this.findLargeEntry(namespace, name, options)) return this.inner.createSubresource(namespace, name, subresource, body, options);
+  async createSubresource(
+    ...[namespace, name, subresource, body, options = {}]: Parameters<ResourceClient["createSubresource"]>
+  ): Promise<KubeObject> {
+    if (!this.findLargeEntry(namespace, name, options))
+      return this.inner.createSubresource(namespace, name, subresource, body, options);
     return this.write(namespace, { method: "POST", name, subresource, type: JSON_TYPE, body, isWhole: true }, options);
   }
 
@@ -113,21 +129,50 @@ export class OffloadingResourceClient implements ResourceClient {
     return entry && this.writer.replicas.isLarge(entry) ? entry : undefined;
   }
 
-  /** The object as it is stored. If the write removed the last finalizer, the object is gone, and the answer of the write is returned. */
+  /**
+   * The object as it is stored. If the write removed the last finalizer, the object is gone, and the answer of the
+   * write is returned.
+   */
   private storedOrResponse(namespace: string, answer: KubeObject): KubeObject {
     const entry = this.entry(namespace, answer.metadata.name ?? "");
     return entry ? decodeEntry(entry, this.writer.kind()) : answer;
   }
 
-  private async change(namespace: string, name: string, entry: KeyValue, next: KubeObject, options: WriteOptions & { readonly subresource?: string }) {
-    const { metadata = {}, ...rest } = createMergePatch(decodeEntry(entry, this.writer.kind()), next) as { readonly metadata?: WriteDocument };
-    const body = { ...rest, metadata: { ...metadata, managedFields: undefined, resourceVersion: String(entry.revision) } };
-    return this.storedOrResponse(namespace, await this.write(namespace, { method: "PATCH", name, subresource: options.subresource, type: MERGE, body }, options));
+  private async change(
+    namespace: string,
+    name: string,
+    entry: KeyValue,
+    next: KubeObject,
+    options: WriteOptions & { readonly subresource?: string },
+  ) {
+    const { metadata = {}, ...rest } = createMergePatch(decodeEntry(entry, this.writer.kind()), next) as {
+      readonly metadata?: WriteDocument;
+    };
+    const body = {
+      ...rest,
+      metadata: { ...metadata, managedFields: undefined, resourceVersion: String(entry.revision) },
+    };
+    return this.storedOrResponse(
+      namespace,
+      await this.write(
+        namespace,
+        { method: "PATCH", name, subresource: options.subresource, type: MERGE, body },
+        options,
+      ),
+    );
   }
 
-  private write(namespace: string, { name, subresource, force, ...asked }: OffloadedRequest, { fieldManager, annotate }: WriteOptions): Promise<KubeObject> {
+  private write(
+    namespace: string,
+    { name, subresource, force, ...asked }: OffloadedRequest,
+    { fieldManager, annotate }: WriteOptions,
+  ): Promise<KubeObject> {
     const { replicas, user, userAgent } = this.writer;
-    const query = new URLSearchParams({ fieldManager: fieldManager ?? userAgent, fieldValidation: "Ignore", ...(force && { force: "true" }) });
+    const query = new URLSearchParams({
+      fieldManager: fieldManager ?? userAgent,
+      fieldValidation: "Ignore",
+      ...(force && { force: "true" }),
+    });
     const url = `${resourcePath(this.writer.kind(), namespace, name, subresource)}?${query}`;
     return replicas.write({ ...asked, body: goJson(asked.body), url, user, userAgent, annotate });
   }

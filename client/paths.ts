@@ -9,7 +9,10 @@ function validatePathSegment(what: string, text: string): string {
   return text;
 }
 
-/** Refuses a name that would change the path it is put in. Without a name, a request would be about all objects. Source: client-go rest/request.go Name. */
+/**
+ * Refuses a name that would change the path it is put in. Without a name, a request would be about all objects. Source:
+ * client-go rest/request.go Name.
+ */
 export function validateResourceName(name = ""): string {
   if (name === "") throw badRequest("resource name may not be empty");
   return validatePathSegment("resource name", name);
@@ -19,10 +22,22 @@ export function validateResourceName(name = ""): string {
 export const validateNamespaceSegment = (namespace: string): string => validatePathSegment("namespace", namespace);
 
 /** The path of one object in a collection, such as `/api/v1/nodes`. */
-export const objectPath = (collection: string, name: string | undefined): string => `${collection}/${encodeURIComponent(validateResourceName(name))}`;
+export const objectPath = (collection: string, name: string | undefined): string =>
+  `${collection}/${encodeURIComponent(validateResourceName(name))}`;
 
 /** The path of a resource's objects in a namespace, or in all with ""; of one object; or of an object's subresource. */
-export function resourcePath({ group, version, resource }: ResourceRef, namespace: string, name = "", subresource = ""): string {
-  const parts = [version, ...(namespace ? ["namespaces", validateNamespaceSegment(namespace)] : []), resource, name, subresource].filter(Boolean);
+export function resourcePath(
+  { group, version, resource }: ResourceRef,
+  namespace: string,
+  name = "",
+  subresource = "",
+): string {
+  const parts = [
+    version,
+    ...(namespace ? ["namespaces", validateNamespaceSegment(namespace)] : []),
+    resource,
+    name,
+    subresource,
+  ].filter(Boolean);
   return [group ? `/apis/${group}` : "/api", ...parts.map(encodeURIComponent)].join("/");
 }

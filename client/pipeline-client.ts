@@ -1,6 +1,6 @@
-import { cloneJson } from "../api/machinery/exact.js";
 import { apiVersionOf, type Kind } from "../api/kinds/kind.js";
 import type { KubeObject } from "../api/kinds/object.js";
+import { cloneJson } from "../api/machinery/exact.js";
 import { type ApiError, badRequest, unknownResource } from "../server/errors.js";
 import { create } from "../server/pipeline/create.js";
 import { remove } from "../server/pipeline/delete.js";
@@ -12,16 +12,29 @@ import { modify, put } from "../server/pipeline/put.js";
 import { read } from "../server/pipeline/read.js";
 import { getScale, writeScale } from "../server/pipeline/scale.js";
 import { parseSelection } from "../server/pipeline/selection.js";
-import type { RequestContext, Services, RequestTarget, UserInfo } from "../server/pipeline/types.js";
+import type { RequestContext, RequestTarget, Services, UserInfo } from "../server/pipeline/types.js";
+import type {
+  Client,
+  ClientDeleteOptions,
+  ClientListOptions,
+  ResourceClient,
+  ResourceRef,
+  WriteOptions,
+} from "./client.js";
 import { OffloadingResourceClient } from "./offloading-client.js";
-import type { Client, ClientDeleteOptions, ClientListOptions, ResourceClient, ResourceRef, WriteOptions } from "./client.js";
 
 /** The API without HTTP: the same verbs with the same checks, for components in this process. */
-export function createClient(services: Services, user = "system:apiserver", fieldManager = "mockube", phase: StartPhase = {}): Client {
+export function createClient(
+  services: Services,
+  user = "system:apiserver",
+  fieldManager = "mockube",
+  phase: StartPhase = {},
+): Client {
   const caller: ClientContext = { services, user, fieldManager, phase };
   return {
     as: (nextUser, nextManager) => createClient(services, nextUser, nextManager, phase),
-    resource: <T extends KubeObject>(ref: ResourceRef) => createResourceClient(caller, ref) as unknown as ResourceClient<T>,
+    resource: <T extends KubeObject>(ref: ResourceRef) =>
+      createResourceClient(caller, ref) as unknown as ResourceClient<T>,
   };
 }
 
@@ -35,14 +48,27 @@ interface ClientContext {
   readonly phase: StartPhase;
 }
 
-function createResourceClient({ services, user, fieldManager, phase }: ClientContext, ref: ResourceRef): ResourceClient {
+function createResourceClient(
+  { services, user, fieldManager, phase }: ClientContext,
+  ref: ResourceRef,
+): ResourceClient {
   const resource = new PipelineResourceClient({ services, user, fieldManager, phase }, ref);
   const { replicas } = services;
   if (!replicas || phase.starting) return resource;
-  return new OffloadingResourceClient(resource, { services, replicas, user: userInfoFor(user), userAgent: fieldManager, kind: () => resource.kind });
+  return new OffloadingResourceClient(resource, {
+    services,
+    replicas,
+    user: userInfoFor(user),
+    userAgent: fieldManager,
+    kind: () => resource.kind,
+  });
 }
 
-const withTypeMeta = (kind: Kind, object: KubeObject): KubeObject => ({ ...object, kind: kind.kind, apiVersion: apiVersionOf(kind) });
+const withTypeMeta = (kind: Kind, object: KubeObject): KubeObject => ({
+  ...object,
+  kind: kind.kind,
+  apiVersion: apiVersionOf(kind),
+});
 const ignoreWarning = (): void => {};
 
 /** A class, because a cluster makes hundreds of these when it starts. */
@@ -88,7 +114,12 @@ class PipelineResourceClient implements ResourceClient {
   async list(namespace: string, options: ClientListOptions = {}): ReturnType<ResourceClient["list"]> {
     const { kind } = this;
     const selection = parseSelection(kind, options.labelSelector ?? "", options.fieldSelector ?? "");
-    const page = await read(this.caller.services, kind, (state) => list(state, kind, namespace, undefined, selection), namespace);
+    const page = await read(
+      this.caller.services,
+      kind,
+      (state) => list(state, kind, namespace, undefined, selection),
+      namespace,
+    );
     return { items: page.entries.map((entry) => decodeEntry(entry, kind)), resourceVersion: page.resourceVersion };
   }
 
@@ -105,24 +136,41 @@ class PipelineResourceClient implements ResourceClient {
     return this.put(namespace, object, "status", options);
   }
 
-  private async put(namespace: string, object: KubeObject, subresource: string, options?: WriteOptions): Promise<KubeObject> {
+  private async put(
+    namespace: string,
+    object: KubeObject,
+    subresource: string,
+    options?: WriteOptions,
+  ): Promise<KubeObject> {
     const at = this.target(namespace, object.metadata.name, subresource);
     return (await put(this.caller.services, this.context(options), at, withTypeMeta(at.kind, object))).object;
   }
 
   async modify(...[namespace, name, change, options]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
-    return (await modify(this.caller.services, this.context(options), this.target(namespace, name, options?.subresource), change)).object;
+    return (
+      await modify(
+        this.caller.services,
+        this.context(options),
+        this.target(namespace, name, options?.subresource),
+        change,
+      )
+    ).object;
   }
 
   async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
     const { services, fieldManager } = this.caller;
     const change = { type, body, force: options?.force, manager: options?.fieldManager ?? fieldManager };
-    return (await patch(services, this.context(options), this.target(namespace, name, options?.subresource), change)).object;
+    return (await patch(services, this.context(options), this.target(namespace, name, options?.subresource), change))
+      .object;
   }
 
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
-    await remove(this.caller.services, this.context(options), this.target(namespace, name), { gracePeriodSeconds, propagationPolicy, preconditions });
+    await remove(this.caller.services, this.context(options), this.target(namespace, name), {
+      gracePeriodSeconds,
+      propagationPolicy,
+      preconditions,
+    });
   }
 
   async getScale(namespace: string, name: string): Promise<KubeObject> {
@@ -132,10 +180,17 @@ class PipelineResourceClient implements ResourceClient {
 
   async updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject> {
     const at = requireScale(this.target(namespace, scale.metadata.name, "scale"));
-    return (await writeScale(this.caller.services, this.context(options), at, { applied: false, next: () => cloneJson(scale) })).object;
+    return (
+      await writeScale(this.caller.services, this.context(options), at, {
+        applied: false,
+        next: () => cloneJson(scale),
+      })
+    ).object;
   }
 
-  async createSubresource(...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>): Promise<KubeObject> {
+  async createSubresource(
+    ...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>
+  ): Promise<KubeObject> {
     const { services } = this.caller;
     const at = this.target(namespace, name, subresource);
     const connect = services.resources.get(`${at.kind.group}/${at.kind.resource}`)?.connect?.[subresource];
@@ -149,7 +204,8 @@ function requireScale(target: RequestTarget): RequestTarget {
   return target;
 }
 
-const noSuchSubresource = (kind: Kind, subresource: string): ApiError => badRequest(`${kind.resource} has no subresource ${subresource}`);
+const noSuchSubresource = (kind: Kind, subresource: string): ApiError =>
+  badRequest(`${kind.resource} has no subresource ${subresource}`);
 
 export const userInfoFor = (name: string): UserInfo => ({ name, groups: defaultGroups(name) });
 

@@ -1,24 +1,29 @@
-import { type Client, bindClient, type Informers } from "../client/index.js";
 import type { Clock } from "../client/component/types.js";
+import { bindClient, type Client, type Informers } from "../client/index.js";
+import {
+  type AdminConnection,
+  type ContextChange,
+  renderKubeconfig,
+  renderUserKubeconfig,
+} from "../client/kubeconfig/index.js";
 import type { PodsMode } from "../dns/plugins/kubernetes/answer.js";
+import type { RecordedRequests } from "./audit/request-recorder.js";
 import { type App, createRequestHandler } from "./calls/app.js";
 import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
-import type { SharedClusterConfig } from "./shared-config.js";
-import type { ControlPlane, EtcdPort } from "./types.js";
-import type { AddFault } from "./faults/index.js";
-import type { Snapshot } from "./copies/snapshots/types.js";
-import { snapshotCluster } from "./copies/snapshots/take.js";
-import { restore } from "./copies/snapshots/restore.js";
-import type { IngressPorts } from "./network/ingress/types.js";
-import { type AdminConnection, renderKubeconfig, type ContextChange, renderUserKubeconfig } from "../client/kubeconfig/index.js";
-import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
-import { urlHost } from "./identity/certificate-names.js";
-import type { RecordedRequests } from "./audit/request-recorder.js";
-import { assertNoOptions } from "./options/rules.js";
-import { trackCalls } from "./time/skipping/track-calls.js";
-import type { ManualTime } from "./time/settle.js";
-import { validateUserOptions, type UserCredential, type UserOptions } from "./identity/users.js";
 import type { Why } from "./calls/why.js";
+import { restore } from "./copies/snapshots/restore.js";
+import { snapshotCluster } from "./copies/snapshots/take.js";
+import type { Snapshot } from "./copies/snapshots/types.js";
+import type { AddFault } from "./faults/index.js";
+import { urlHost } from "./identity/certificate-names.js";
+import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
+import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
+import type { IngressPorts } from "./network/ingress/types.js";
+import { assertNoOptions } from "./options/rules.js";
+import type { SharedClusterConfig } from "./shared-config.js";
+import type { ManualTime } from "./time/settle.js";
+import { trackCalls } from "./time/skipping/track-calls.js";
+import type { ControlPlane, EtcdPort } from "./types.js";
 
 /** A user's certificate and key in PEM, and a kubeconfig with them. */
 export interface User extends UserCredential {
@@ -55,20 +60,23 @@ export interface Cluster extends ClusterMethods {
   /** The text of a kubeconfig for this cluster. */
   readonly kubeconfig: string;
   /**
-   * The path of a kubeconfig for this cluster and no other: `{ ...process.env, KUBECONFIG: cluster.kubeconfigFile }`. It is the file of the option `kubeconfig`
-   * while this is the current cluster there. Otherwise a new file is written when this property is first read. That file stays until the process ends, so that
-   * programs do not fall back to another cluster.
+   * The path of a kubeconfig for this cluster and no other: `{ ...process.env, KUBECONFIG: cluster.kubeconfigFile
+   * }`. It is the file of the option `kubeconfig` while this is the current cluster there. Otherwise a new file is
+   * written when this property is first read. That file stays until the process ends, so that programs do not fall back
+   * to another cluster.
    */
   readonly kubeconfigFile: string;
-  /** The context of this cluster in the file of the option `kubeconfig`, and the context that was current there before. */
+  /**
+   * The context of this cluster in the file of the option `kubeconfig`, and the context that was current there before.
+   */
   readonly context: ContextChange | undefined;
   readonly volumesDir: string;
   readonly client: Client;
   readonly informers: Informers;
   readonly clock: Clock;
   /**
-   * Moves the time of a cluster whose `clock` is "manual", "skipping" or a manual clock. With any other clock it is undefined; the type leaves that out to keep
-   * tests short.
+   * Moves the time of a cluster whose `clock` is "manual", "skipping" or a manual clock. With any other clock it is
+   * undefined; the type leaves that out to keep tests short.
    */
   readonly time: ManualTime;
   /**
@@ -86,25 +94,29 @@ export interface Cluster extends ClusterMethods {
    * "pods", error: 409, times: 3 })`.
    */
   readonly fault: AddFault;
-  /** The requests of clients so far: `requests({ verb: "patch", resource: "pods" })`. Those of the cluster's own controllers are left out. */
+  /**
+   * The requests of clients so far: `requests({ verb: "patch", resource: "pods" })`. Those of the cluster's own
+   * controllers are left out.
+   */
   readonly requests: RecordedRequests;
   /** Resolves when no controller has queued or running work. Future timers do not count. */
   settle(): Promise<void>;
   /**
-   * Creates an isolated copy: changes in one cluster do not appear in the other. The copy has its own port and kubeconfig, and the same users and tokens. Its
-   * controllers, kubelets and DNS start with the first change. It stops when this cluster stops, or before.
+   * Creates an isolated copy: changes in one cluster do not appear in the other. The copy has its own port and
+   * kubeconfig, and the same users and tokens. Its controllers, kubelets and DNS start with the first change. It stops
+   * when this cluster stops, or before.
    */
   fork(): Promise<Cluster>;
   /** Saves the current state of the cluster, until the cluster stops. */
   snapshot(): Promise<Snapshot>;
   /**
-   * Restores a snapshot: its objects and the content of its volumes. Time and revisions keep advancing, and watchers receive the changes. For a test that needs its own
-   * cluster, `fork` is faster.
+   * Restores a snapshot: its objects and the content of its volumes. Time and revisions keep advancing, and watchers
+   * receive the changes. For a test that needs its own cluster, `fork` is faster.
    */
   restore(snapshot: Snapshot): Promise<void>;
   /**
-   * Stops the forks, then the cluster: streams, server, controllers, DNS and store, in this order, so that no acknowledged write is lost. A cluster in memory
-   * leaves nothing behind.
+   * Stops the forks, then the cluster: streams, server, controllers, DNS and store, in this order, so that no
+   * acknowledged write is lost. A cluster in memory leaves nothing behind.
    */
   stop(): Promise<void>;
   /** `await using cluster = await startCluster()` stops it at the end of the block. */
@@ -141,11 +153,18 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context"
 }
 
 /** Creates the public `Cluster` for a control plane whose API server listens on `port`. */
-export function createClusterHandle(plane: ControlPlane, { port, dnsPort, kubeconfigPath, forkCluster, ...rest }: ClusterHandleOptions): Cluster {
+export function createClusterHandle(
+  plane: ControlPlane,
+  { port, dnsPort, kubeconfigPath, forkCluster, ...rest }: ClusterHandleOptions,
+): Cluster {
   const { config, volumesDir, client, informers, clock, time, why, context } = plane;
   const connection = adminConnection(config, port);
   const kubeconfig = renderKubeconfig(connection);
-  const getKubeconfigFile = kubeconfigFileGetter({ server: connection.server, kubeconfig }, kubeconfigPath, rest.context);
+  const getKubeconfigFile = kubeconfigFileGetter(
+    { server: connection.server, kubeconfig },
+    kubeconfigPath,
+    rest.context,
+  );
   return {
     ...rest,
     [Symbol.asyncDispose]: () => rest.stop(),

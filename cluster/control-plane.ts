@@ -5,46 +5,46 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Client, createClient, createInformers } from "../client/index.js";
-import { Heartbeats } from "../client/component/heartbeats.js";
+import { isManual, systemClock } from "../client/clock/clock.js";
 import { createActivity } from "../client/component/activity.js";
-import { systemClock, isManual } from "../client/clock/clock.js";
 import { createControllerContext } from "../client/component/context.js";
+import { Heartbeats } from "../client/component/heartbeats.js";
 import { createJournal } from "../client/component/journal.js";
+import { type Client, createClient, createInformers } from "../client/index.js";
+import { createLimiter } from "../client/limiter.js";
 import { createUsage } from "../kubelet/usage.js";
 import { type ApiServer, createApiServer } from "../server/apiserver.js";
 import { AuditBroadcaster } from "../server/audit/index.js";
 import { type Authenticator, createAuthenticator } from "../server/auth/authenticator.js";
 import { bootstrapTokenAuthenticator } from "../server/auth/bootstrap-tokens.js";
 import { clientCertificateAuthenticator } from "../server/auth/client-certificates.js";
-import { createTokens, createObjectFinder, type ServiceAccountTokens } from "../server/auth/serviceaccounts/index.js";
+import { createObjectFinder, createTokens, type ServiceAccountTokens } from "../server/auth/serviceaccounts/index.js";
 import { ADMIN, staticTokenAuthenticator } from "../server/auth/tokens.js";
 import { badRequest } from "../server/errors.js";
 import type { ControlRoutes } from "../server/http/control.js";
 import { auditedClient } from "./audit/audited-client.js";
-import { watchRelevantChanges } from "./time/changes.js";
-import type { SharedClusterConfig } from "./shared-config.js";
+import { recordRequests, resolveRecordingOptions } from "./audit/request-recorder.js";
 import { createLibraryClient } from "./calls/library-client.js";
-import { createFaults } from "./faults/index.js";
-import { faultInjectingClient } from "./faults/fault-injecting-client.js";
-import { createChildForks } from "./copies/fork/child-forks.js";
-import type { ControlPlane, ControlPlaneOptions } from "./types.js";
-import { isHeapLow } from "./options/heap-limits.js";
-import { explainClosedPorts } from "./network/closed-ports.js";
-import { metricsReaderRole } from "./components/metrics-server.js";
-import { lazyNodeLeases } from "./components/lazy-node-leases.js";
-import { createSimulatedPods, type SimulatedPods } from "./components/simulated-pods.js";
-import { seededRandom, randomUuid } from "./random.js";
-import { resolveRecordingOptions, recordRequests } from "./audit/request-recorder.js";
-import { trackTokens } from "./identity/service-accounts.js";
-import { isSkipping } from "./time/skipping/clock.js";
-import { manualTime } from "./time/settle.js";
-import { createLimiter } from "../client/limiter.js";
-import type { ShutdownStack } from "./shutdown-stack.js";
-import { issueClientCertificate } from "./identity/users.js";
-import { createStartupGates } from "./components/startup-gates.js";
 import { createWhy } from "./calls/why.js";
+import { lazyNodeLeases } from "./components/lazy-node-leases.js";
+import { metricsReaderRole } from "./components/metrics-server.js";
+import { createSimulatedPods, type SimulatedPods } from "./components/simulated-pods.js";
+import { createStartupGates } from "./components/startup-gates.js";
+import { createChildForks } from "./copies/fork/child-forks.js";
+import { faultInjectingClient } from "./faults/fault-injecting-client.js";
+import { createFaults } from "./faults/index.js";
 import { certificateTime, credentialClock } from "./identity/credential-clock.js";
+import { trackTokens } from "./identity/service-accounts.js";
+import { issueClientCertificate } from "./identity/users.js";
+import { explainClosedPorts } from "./network/closed-ports.js";
+import { isHeapLow } from "./options/heap-limits.js";
+import { randomUuid, seededRandom } from "./random.js";
+import type { SharedClusterConfig } from "./shared-config.js";
+import type { ShutdownStack } from "./shutdown-stack.js";
+import { watchRelevantChanges } from "./time/changes.js";
+import { manualTime } from "./time/settle.js";
+import { isSkipping } from "./time/skipping/clock.js";
+import type { ControlPlane, ControlPlaneOptions } from "./types.js";
 
 /** Connections to Services have their own random sequence, so that their number does not change the names of pods. */
 const PROXY_SEED = 0x70726f;
@@ -63,7 +63,10 @@ const [LOOPBACK_USER, LOOPBACK_USER_AGENT] = ["system:apiserver", "kube-apiserve
  */
 const BRISK_RETRY_MS = 1000;
 
-/** In the bundle, this module and the script are in neighbouring folders of dist. When mockube runs from its sources, there is no such script. */
+/**
+ * In the bundle, this module and the script are in neighbouring folders of dist. When mockube runs from its sources,
+ * there is no such script.
+ */
 function replicaScript(): string | undefined {
   const file = fileURLToPath(new URL("../cluster/replica.js", import.meta.url));
   return existsSync(file) ? file : undefined;
@@ -98,7 +101,11 @@ interface ApiServerParts extends Pick<ControlPlane, "random" | "tokens"> {
   pods(): SimulatedPods["serving"] | undefined;
 }
 
-function createClusterApiServer(config: SharedClusterConfig, planeOptions: ControlPlaneOptions, parts: ApiServerParts): ApiServer {
+function createClusterApiServer(
+  config: SharedClusterConfig,
+  planeOptions: ControlPlaneOptions,
+  parts: ApiServerParts,
+): ApiServer {
   const { options, log, ranges, runs } = config;
   const { store, clock, deferredStart, ensureStarted } = planeOptions;
   const { random, tokens, usage, heartbeats, pods } = parts;
@@ -116,7 +123,12 @@ function createClusterApiServer(config: SharedClusterConfig, planeOptions: Contr
     authorization: options.authorization,
     admission: options.admission,
     podLimit: { maxPods: options.maxPods ?? DEFAULT_MAX_PODS, isHeapLow },
-    webhooks: { programs: config.programs, strict: options.webhooks === "strict", isClosed: options.outside === false, pods },
+    webhooks: {
+      programs: config.programs,
+      strict: options.webhooks === "strict",
+      isClosed: options.outside === false,
+      pods,
+    },
     replica: replicaScript(),
     usage: runs("kubelet") ? usage : undefined,
     roles: runs("kubelet") && config.environment !== "none" ? [metricsReaderRole] : undefined,
@@ -128,7 +140,11 @@ function createClusterApiServer(config: SharedClusterConfig, planeOptions: Contr
 }
 
 /** Creates the control plane. No controller runs yet, and the API server does not listen yet. */
-export function createControlPlane(config: SharedClusterConfig, planeOptions: ControlPlaneOptions, shutdown: ShutdownStack): ControlPlane {
+export function createControlPlane(
+  config: SharedClusterConfig,
+  planeOptions: ControlPlaneOptions,
+  shutdown: ShutdownStack,
+): ControlPlane {
   const { options, log, ranges, runs, credentials } = config;
   const { store, clock, folder, seed, ensureStarted = async () => {} } = planeOptions;
   const random = seededRandom(seed);
@@ -140,13 +156,26 @@ export function createControlPlane(config: SharedClusterConfig, planeOptions: Co
   };
   const usage = createUsage(options.pace ?? "instant", () => informers);
   const heartbeats = new Heartbeats();
-  const server = createClusterApiServer(config, planeOptions, { random, tokens, usage, heartbeats, pods: () => pods?.serving });
+  const server = createClusterApiServer(config, planeOptions, {
+    random,
+    tokens,
+    usage,
+    heartbeats,
+    pods: () => pods?.serving,
+  });
   shutdown.add(() => server.stop());
   const { services } = server;
   const activity = createActivity(ensureStarted);
-  const { waitForComponents, waitForQuiet } = createStartupGates(planeOptions, activity, (uid) => pods?.kubelet.inside.knows(uid) !== false);
+  const { waitForComponents, waitForQuiet } = createStartupGates(
+    planeOptions,
+    activity,
+    (uid) => pods?.kubelet.inside.knows(uid) !== false,
+  );
   const time = isManual(clock)
-    ? manualTime(clock, activity, { onMoved: planeOptions.onClockMoved, follow: (onChange) => watchRelevantChanges(store, onChange) })
+    ? manualTime(clock, activity, {
+        onMoved: planeOptions.onClockMoved,
+        follow: (onChange) => watchRelevantChanges(store, onChange),
+      })
     : undefined;
   const auditBroadcaster = new AuditBroadcaster();
   if (planeOptions.audit) auditBroadcaster.subscribe(planeOptions.audit);
@@ -214,10 +243,17 @@ export function createControlPlane(config: SharedClusterConfig, planeOptions: Co
     tokens,
     auditBroadcaster,
     externalAudit,
-    requests: recordRequests(recordingOptions, services.kinds, { all: auditBroadcaster, externalAudit }, () => clock.now()),
+    requests: recordRequests(recordingOptions, services.kinds, { all: auditBroadcaster, externalAudit }, () =>
+      clock.now(),
+    ),
     faults,
     client,
-    libraryClient: createLibraryClient(recordingOptions || {}, { client, rawClient, faults: faults.requests, externalAudit }),
+    libraryClient: createLibraryClient(recordingOptions || {}, {
+      client,
+      rawClient,
+      faults: faults.requests,
+      externalAudit,
+    }),
     informers,
     context: createControllerContext({
       client,

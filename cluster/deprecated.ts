@@ -1,9 +1,9 @@
 /** Earlier names of the library's exports. */
 import type { Logger } from "../client/component/types.js";
 import type { ProgramContext } from "../containers/own/types.js";
+import type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
 import type { ClusterMethods, KindsByName, NamespacedOptions } from "./calls/index.js";
 import { IMAGE_MODES } from "./options/index.js";
-import type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
 
 /** @deprecated Use `ProgramContext`. This is not a Kubernetes Pod, but what a program in a container receives. */
 export type Pod = ProgramContext;

@@ -19,8 +19,8 @@ export interface IdleSample {
 
 const LOOK_MS = 1000;
 /**
- * Measurements in a row that must show an idle process. V8 shrinks the young generation (16 MB) only if less than 1,000 bytes a millisecond were allocated
- * since the last collection (Heap::ReduceNewSpaceSize).
+ * Measurements in a row that must show an idle process. V8 shrinks the young generation (16 MB) only if less than 1,000
+ * bytes a millisecond were allocated since the last collection (Heap::ReduceNewSpaceSize).
  */
 const QUIET_LOOKS = 18;
 const QUIET = 0.03;
@@ -30,8 +30,8 @@ const WORTH_BYTES = 16 * 1024 * 1024;
 const MAX_LIVE_BYTES = 250 * 1024 * 1024;
 
 /**
- * Decides after each measurement whether to give memory back: after a load, when the process is idle and enough can be freed. Pure, apart from earlier
- * measurements.
+ * Decides after each measurement whether to give memory back: after a load, when the process is idle and enough can be
+ * freed. Pure, apart from earlier measurements.
  */
 export function idleRule(): (look: IdleSample) => boolean {
   let quiet = 0;
@@ -84,16 +84,23 @@ function followLive(): () => number {
   return () => live ?? used();
 }
 
-/** From this much memory in use on, the heap may grow by a fixed amount before V8 collects again. Left alone, V8 would let it grow to four times what is in use. */
+/**
+ * From this much memory in use on, the heap may grow by a fixed amount before V8 collects again. Left alone, V8 would
+ * let it grow to four times what is in use.
+ */
 const LARGE_BYTES = 200 * 1024 * 1024;
 const GROWTH_BYTES = 300 * 1024 * 1024;
 /** With fewer percent, V8 would do little else than collect. */
 const LEAST_GROWTH = 15;
 
 /** By how many percent the heap may grow until the next full collection; 0: as V8 decides. */
-export const heapGrowth = (live: number): number => (live > LARGE_BYTES ? Math.max(LEAST_GROWTH, Math.round((100 * GROWTH_BYTES) / live)) : 0);
+export const heapGrowth = (live: number): number =>
+  live > LARGE_BYTES ? Math.max(LEAST_GROWTH, Math.round((100 * GROWTH_BYTES) / live)) : 0;
 
-/** Keeps a large heap closer to what is in use. To be called before a cluster starts, because its state folder can be large. */
+/**
+ * Keeps a large heap closer to what is in use. To be called before a cluster starts, because its state folder can be
+ * large.
+ */
 export function restrainHeap(): void {
   let set = 0;
   afterCollections((live) => {
@@ -104,12 +111,16 @@ export function restrainHeap(): void {
   });
 }
 
-/** V8 starts an incremental collection when objects own this much new memory outside the heap (kExternalAllocationSoftLimit). */
+/**
+ * V8 starts an incremental collection when objects own this much new memory outside the heap
+ * (kExternalAllocationSoftLimit).
+ */
 const MARKING_BYTES = 65 * 1024 * 1024;
 
 /**
- * Makes V8 collect all garbage in steps, as it does under load, and resolves when it is done. `gc()` collects at once and would also discard the object shapes
- * and optimised code of requests (MarkCompactCollector::RetainMaps): the next thousands of requests would take twice as long.
+ * Makes V8 collect all garbage in steps, as it does under load, and resolves when it is done. `gc()` collects at once
+ * and would also discard the object shapes and optimised code of requests (MarkCompactCollector::RetainMaps): the next
+ * thousands of requests would take twice as long.
  */
 export function giveBack(): Promise<void> {
   return new Promise((resolve) => {

@@ -2,20 +2,20 @@
 import type { AddressInfo } from "node:net";
 import { systemClock } from "../client/clock/clock.js";
 import type { HttpOptions } from "../server/apiserver.js";
-import type { KeyAndCert } from "../server/auth/ca.js";
 import { PRIVILEGED_GROUP } from "../server/auth/authorizer.js";
+import type { KeyAndCert } from "../server/auth/ca.js";
 import type { ClientCaBundle } from "../server/auth/client-certificates.js";
 import { isInProcessSocket } from "../server/http/tls-terminator.js";
 import { API_ADDRESS } from "./components/bootstrap.js";
 import { routeForkRequests } from "./control/fork-paths.js";
-import type { ControlPlane } from "./types.js";
-import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
 import { urlHost } from "./identity/certificate-names.js";
-import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
-import { isSkipping } from "./time/skipping/clock.js";
-import { BACKLOG } from "./network/tcp-listener.js";
 import { issueClientCertificate } from "./identity/users.js";
+import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
+import { BACKLOG } from "./network/tcp-listener.js";
+import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
 import type { ShutdownStack } from "./shutdown-stack.js";
+import { isSkipping } from "./time/skipping/clock.js";
+import type { ControlPlane } from "./types.js";
 
 /** The settings of the HTTP server. `port` returns its port, `ready` the state for /readyz. */
 export function httpServerOptions(plane: ControlPlane, port: () => number, ready: () => boolean): HttpOptions {
@@ -37,7 +37,8 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
     }),
     metrics: () => plane.context.queues.text() + (plane.dns?.metrics.text() ?? ""),
     control: plane.controlRoutes(),
-    onInternalError: (error, request) => log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
+    onInternalError: (error, request) =>
+      log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
   };
 }
 
@@ -47,7 +48,11 @@ function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions[
   let identity: KeyAndCert | undefined;
   // source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient
   const made = (): KeyAndCert =>
-    issueClientCertificate(config.credentials.certificates.ca, { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] }, Date.now());
+    issueClientCertificate(
+      config.credentials.certificates.ca,
+      { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] },
+      Date.now(),
+    );
   return createRemoteKubeletRuntime(
     () => informers,
     () => (identity ??= made()),
@@ -57,11 +62,16 @@ function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions[
 const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 
 /** Listens at this port (0: any free port). Error: the operating system's. */
-export async function listen(plane: ControlPlane, wanted: number, ready: () => boolean, shutdown: ShutdownStack): Promise<number> {
+export async function listen(
+  plane: ControlPlane,
+  wanted: number,
+  ready: () => boolean,
+  shutdown: ShutdownStack,
+): Promise<number> {
   let port = wanted;
   const { tls } = plane.config;
-  // To send the list of client certificate authorities, Node first parses all authorities that it knows, which takes a tenth of the start. So the list is empty
-  // until the cluster is ready.
+  // To send the list of client certificate authorities, Node first parses all authorities that it knows, which takes a
+  // tenth of the start. So the list is empty until the cluster is ready.
   const clients = (): ClientCaBundle => (ready() ? tls.clients() : NO_CLIENT_CAS);
   const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, ready), tls: { ...tls, clients } });
   if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, ready);
@@ -70,6 +80,9 @@ export async function listen(plane: ControlPlane, wanted: number, ready: () => b
   shutdown.add(() => httpServer.close());
   shutdown.add(() => httpServer.closeStreams());
   port = (httpServer.server.address() as AddressInfo).port;
-  plane.apiListener = { port, enter: (connection) => plane.config.tlsTerminator().acceptInProcess(connection, httpServer.server) };
+  plane.apiListener = {
+    port,
+    enter: (connection) => plane.config.tlsTerminator().acceptInProcess(connection, httpServer.server),
+  };
   return port;
 }

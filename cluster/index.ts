@@ -1,23 +1,16 @@
 /** The library: `import { startCluster } from "mockube"`. */
 
-export { ApiError, type Client, type Informers, type ResourceClient, type ResourceRef } from "../client/index.js";
+export type { KubeObject } from "../api/kinds/object.js";
 export { type ManualClock, manualClock, systemClock } from "../client/clock/clock.js";
 export type { Clock, Logger } from "../client/component/types.js";
-export type { KubeObject } from "../api/kinds/object.js";
+export { ApiError, type Client, type Informers, type ResourceClient, type ResourceRef } from "../client/index.js";
+export type { PodProgram, ProgramContext, Programs, WebProgram } from "../containers/own/types.js";
+export type { Process as PodProcess } from "../containers/program.js";
 export type { NodePool } from "../kubelet/index.js";
 export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
-export type { AuditSettings } from "./audit/log.js";
-export type { Process as PodProcess } from "../containers/program.js";
-export type { ProgramContext, PodProgram, Programs, WebProgram } from "../containers/own/types.js";
-export type { Cluster, User } from "./cluster.js";
-export type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js";
-export { AUTHORIZATION_MODES, type AuthorizationMode, type ClusterOptions, ENVIRONMENTS, IMAGE_MODES, PACES } from "./options/index.js";
-export type { RequestRecordingOptions, RecordedRequests } from "./audit/request-recorder.js";
 export type { RequestSelection } from "../server/faults/selection.js";
-export type { Snapshot } from "./copies/snapshots/types.js";
-export { startCluster } from "./start.js";
-export type { UserOptions } from "./identity/users.js";
-export { startClusterInThread, type ThreadCluster, type ThreadOptions } from "./worker/index.js";
+export type { AuditSettings } from "./audit/log.js";
+export type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
 export {
   type AnyObject,
   type ClusterMethods,
@@ -32,4 +25,18 @@ export {
   type WaitOptions,
 } from "./calls/index.js";
 export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
+export type { Cluster, User } from "./cluster.js";
+export type { Snapshot } from "./copies/snapshots/types.js";
 export * from "./deprecated.js";
+export type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js";
+export type { UserOptions } from "./identity/users.js";
+export {
+  AUTHORIZATION_MODES,
+  type AuthorizationMode,
+  type ClusterOptions,
+  ENVIRONMENTS,
+  IMAGE_MODES,
+  PACES,
+} from "./options/index.js";
+export { startCluster } from "./start.js";
+export { startClusterInThread, type ThreadCluster, type ThreadOptions } from "./worker/index.js";

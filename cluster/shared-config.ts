@@ -1,25 +1,26 @@
 /** What is decided once at the start of a cluster. It never changes, and the cluster shares it with its forks. */
+
+import { type Release, releaseOf } from "../api/kinds/releases/index.js";
 import { silentLog } from "../client/component/context.js";
 import type { Logger } from "../client/component/types.js";
 import type { Environment } from "../controllers/volume/index.js";
-import { type Release, releaseOf } from "../api/kinds/releases/index.js";
 import type { Certificates, KeyAndCert } from "../server/auth/ca.js";
 import type { ClientCaBundle } from "../server/auth/client-certificates.js";
-import { createTlsTerminator, type TlsTerminator } from "../server/http/tls-terminator.js";
 import type { TlsOptions } from "../server/http/tls.js";
+import { createTlsTerminator, type TlsTerminator } from "../server/http/tls-terminator.js";
 import { serviceAddress } from "../server/pipeline/resources/service-ips.js";
 import { DEFAULT_RANGES, type ServiceRanges } from "../server/pipeline/resources/services.js";
 import type { ProgramAddress } from "../server/webhooks/programs.js";
 import { API_ADDRESS } from "./components/bootstrap.js";
-import { createClientCaProvider, FRONT_PROXY_USER } from "./identity/client-ca.js";
-import { type ControllerFilter, createControllerFilter } from "./options/controller-names.js";
-import { type Credentials, credentialsFromCertificate, loadCredentials } from "./state/credentials.js";
 import { PortHistory } from "./copies/fork/ports.js";
 import { normalizeHost, type ServerNames, serverNames } from "./identity/certificate-names.js";
-import type { ClusterOptions } from "./options/index.js";
-import { issueClientCertificate } from "./identity/users.js";
+import { createClientCaProvider, FRONT_PROXY_USER } from "./identity/client-ca.js";
 import { tokenSettings } from "./identity/service-accounts.js";
+import { issueClientCertificate } from "./identity/users.js";
 import { parseServiceOverrides } from "./network/service-overrides.js";
+import { type ControllerFilter, createControllerFilter } from "./options/controller-names.js";
+import type { ClusterOptions } from "./options/index.js";
+import { type Credentials, credentialsFromCertificate, loadCredentials } from "./state/credentials.js";
 
 /** The settings that follow from the options. */
 interface ClusterSettings {
@@ -46,7 +47,10 @@ export interface SharedClusterConfig extends ClusterSettings {
   readonly clientCas: () => ClientCaBundle;
   readonly tokens: Awaited<ReturnType<typeof tokenSettings>>;
   readonly tls: TlsOptions;
-  /** The certificate that the API server shows to the servers of aggregated APIs; undefined without its own certificate authority. */
+  /**
+   * The certificate that the API server shows to the servers of aggregated APIs; undefined without its own certificate
+   * authority.
+   */
   frontProxy(): KeyAndCert | undefined;
   /** Terminates TLS for all forks, which present the same certificate. */
   readonly tlsTerminator: () => TlsTerminator;
@@ -55,7 +59,10 @@ export interface SharedClusterConfig extends ClusterSettings {
 }
 
 /** The chain includes the certificate authority, because otherwise OpenSSL searches for it in each handshake. */
-const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({ key: server.key, cert: `${server.cert}\n${ca.cert}` });
+const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({
+  key: server.key,
+  cert: `${server.cert}\n${ca.cert}`,
+});
 
 /** Throws an error with one sentence about an invalid option. */
 export function resolveSettings(options: ClusterOptions): ClusterSettings {
@@ -82,15 +89,22 @@ export async function withCredentials(
   const { options, log, names, runs } = settings;
   const provided = canRunWithoutCa(options, runs) ? credentialsFromCertificate(options.certificate) : undefined;
   const { credentials, saved } = provided ?? (await loadCredentials(folder, names, Date.now()));
-  const clientCas = createClientCaProvider(provided ? "" : credentials.certificates.ca.cert, options.clientCaFile, ({ message }) =>
-    log.error({ error: message }, "the authorities of client certificates stay as they were"),
+  const clientCas = createClientCaProvider(
+    provided ? "" : credentials.certificates.ca.cert,
+    options.clientCaFile,
+    ({ message }) => log.error({ error: message }, "the authorities of client certificates stay as they were"),
   );
   const tokens = await tokenSettings(options, credentials.serviceAccountKey);
   const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients: clientCas };
   let tlsTerminator: TlsTerminator | undefined;
   let frontProxyCertificate: KeyAndCert | undefined;
   const frontProxy = (): KeyAndCert | undefined => {
-    if (!provided) frontProxyCertificate ??= issueClientCertificate(credentials.certificates.ca, { name: FRONT_PROXY_USER }, Date.now());
+    if (!provided)
+      frontProxyCertificate ??= issueClientCertificate(
+        credentials.certificates.ca,
+        { name: FRONT_PROXY_USER },
+        Date.now(),
+      );
     return frontProxyCertificate;
   };
   const own = {
@@ -106,8 +120,14 @@ export async function withCredentials(
   return { config: { ...settings, ...own }, saved };
 }
 
-/** Whether a cluster works without its own certificate authority, like kube-apiserver. Making one takes half of the start. */
-const canRunWithoutCa = (options: ClusterOptions, runs: ControllerFilter): options is ClusterOptions & { readonly certificate: KeyAndCert } =>
+/**
+ * Whether a cluster works without its own certificate authority, like kube-apiserver. Making one takes half of the
+ * start.
+ */
+const canRunWithoutCa = (
+  options: ClusterOptions,
+  runs: ControllerFilter,
+): options is ClusterOptions & { readonly certificate: KeyAndCert } =>
   options.certificate !== undefined &&
   options.clientCaFile !== undefined &&
   options.serviceAccountSigningKeyFile !== undefined &&

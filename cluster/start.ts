@@ -1,41 +1,41 @@
 import { randomInt } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
-import { createClient } from "../client/index.js";
+import { event } from "../api/kinds/core/event/index.js";
+import { storagePrefix } from "../api/kinds/kind.js";
 import { manualClock } from "../client/clock/clock.js";
 import { steadyClock } from "../client/clock/steady-clock.js";
 import type { Clock } from "../client/component/types.js";
+import { createClient } from "../client/index.js";
+import { type ContextChange, forgetKubeconfig, writeKubeconfig } from "../client/kubeconfig/index.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../dns/corefile/default.js";
-import { event } from "../api/kinds/core/event/index.js";
-import { storagePrefix } from "../api/kinds/kind.js";
 import { openStore, startCompaction } from "../storage/index.js";
 import { openAudit } from "./audit/log.js";
-import { startComponentsAndDns } from "./components/start.js";
+import { adminConnection, type Cluster, createClusterHandle } from "./cluster.js";
 import { bootstrap } from "./components/bootstrap.js";
-import { validateClusterOptions } from "./options/validate.js";
-import { type ClockFile, clockFile } from "./state/clock-file.js";
-import { type Cluster, createClusterHandle, adminConnection } from "./cluster.js";
-import { resolveSettings, withCredentials } from "./shared-config.js";
+import { createDeferredStart, idleOrBusy, isLargeCluster } from "./components/deferred-start.js";
+import { startComponentsAndDns } from "./components/start.js";
 import { listenControlGrpc } from "./control/grpc-listener.js";
-import type { ControlPlane } from "./types.js";
+import { createControlRoutes } from "./control/index.js";
 import { createControlPlane } from "./control-plane.js";
+import { forkCluster } from "./copies/fork/index.js";
 import { importStartObjects, readStartObjects } from "./copies/import-export/start.js";
+import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
+import { createDeferred } from "./deferred.js";
 import { listen } from "./http-server.js";
 import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
-import { forgetKubeconfig, type ContextChange, writeKubeconfig } from "../client/kubeconfig/index.js";
 import { publishNodePorts } from "./network/node-ports.js";
-import { createDeferredStart, idleOrBusy, isLargeCluster } from "./components/deferred-start.js";
-import { prepareStateCleanup } from "./state/cleanup.js";
 import type { ClusterOptions } from "./options/index.js";
-import { createDeferred } from "./deferred.js";
-import { skippingClock } from "./time/skipping/clock.js";
-import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
-import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
+import { validateClusterOptions } from "./options/validate.js";
+import { resolveSettings, withCredentials } from "./shared-config.js";
 import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
+import { prepareStateCleanup } from "./state/cleanup.js";
+import { type ClockFile, clockFile } from "./state/clock-file.js";
+import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
 import { beginUpgrade, type Upgrade } from "./state/upgrade.js";
-import { writeVersionFile, resolveKubernetesVersion } from "./state/version-file.js";
-import { createControlRoutes } from "./control/index.js";
-import { forkCluster } from "./copies/fork/index.js";
+import { resolveKubernetesVersion, writeVersionFile } from "./state/version-file.js";
+import { skippingClock } from "./time/skipping/clock.js";
+import type { ControlPlane } from "./types.js";
 
 /**
  * Starts a cluster: the store, the API server, the controllers and kubelets, then DNS. It is ready when this resolves.
@@ -43,13 +43,17 @@ import { forkCluster } from "./copies/fork/index.js";
  */
 export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cluster> {
   const validated = validateClusterOptions(userOptions);
-  const options = { ...validated, kubernetesVersion: resolveKubernetesVersion(validated.state, validated.kubernetesVersion) };
+  const options = {
+    ...validated,
+    kubernetesVersion: resolveKubernetesVersion(validated.state, validated.kubernetesVersion),
+  };
   const progress = options.onProgress ?? (() => {});
   const settings = resolveSettings(options);
   const { log, environment, ranges } = settings;
   const startObjects = await readStartObjects(options.from);
   const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
-  if (options.from !== undefined && startObjects.found.length === 0) onNotice(`${options.from} contains no objects, so nothing was imported`);
+  if (options.from !== undefined && startObjects.found.length === 0)
+    onNotice(`${options.from} contains no objects, so nothing was imported`);
   const shutdown = createShutdownStack();
   let upgrade: Upgrade | undefined;
   let cleanUp: (() => void) | undefined;
@@ -69,16 +73,22 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     if (folder) {
       // finishes a restore during which the last process was killed
       rollBackFiles(folder, store);
-      await removeStaging(folder, store).catch((error) => onNotice(`the staging folder of a restore was not removed: ${error.message}`));
+      await removeStaging(folder, store).catch((error) =>
+        onNotice(`the staging folder of a restore was not removed: ${error.message}`),
+      );
     }
     const previous = resolveKubernetesVersion(folder, undefined);
-    if (folder && store.count("") > 0 && previous !== options.kubernetesVersion) upgrade = beginUpgrade(folder, store, previous);
+    if (folder && store.count("") > 0 && previous !== options.kubernetesVersion)
+      upgrade = beginUpgrade(folder, store, previous);
     if (folder) writeVersionFile(folder, options.kubernetesVersion);
     if (options.fromSnapshot !== undefined) {
       const { restoreSnapshot } = await import("./control/etcd/restore.js");
       await restoreSnapshot(store, options.fromSnapshot);
     }
-    const compaction = startCompaction(store, { clock, onError: (error) => log.error({ error: String(error) }, "compaction failed") });
+    const compaction = startCompaction(store, {
+      clock,
+      onError: (error) => log.error({ error: String(error) }, "compaction failed"),
+    });
     shutdown.add(() => compaction.stop());
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
 
@@ -90,7 +100,10 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
     const { promise: whenReady, fulfill: markStarted } = createDeferred();
     // an import waits for controllers: for definitions to be established, and for the accounts of new namespaces
-    const deferredStart = isLargeCluster(store) && startObjects.found.length === 0 ? createDeferredStart(store, whenReady, shutdown) : undefined;
+    const deferredStart =
+      isLargeCluster(store) && startObjects.found.length === 0
+        ? createDeferredStart(store, whenReady, shutdown)
+        : undefined;
     const plane = createControlPlane(
       config,
       {
@@ -141,7 +154,12 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     }
     const connection = adminConnection(config, port);
     // a certificate that the user provided may not match the address, but the server runs in this process
-    await importStartObjects(startObjects, { ...connection, url: connection.server, insecure: options.certificate !== undefined, proxy: false });
+    await importStartObjects(startObjects, {
+      ...connection,
+      url: connection.server,
+      insecure: options.certificate !== undefined,
+      proxy: false,
+    });
     const { revision } = store;
     const settle = async (): Promise<void> => {
       if (deferredStart) return;
@@ -166,16 +184,31 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
       await plane.childForks.end();
       await shutdown.unwind();
     };
-    return createClusterHandle(plane, { port, made: isFirstStart, kubeconfigPath: files.at(0), context: contexts.at(0), stop, forkCluster });
+    return createClusterHandle(plane, {
+      port,
+      made: isFirstStart,
+      kubeconfigPath: files.at(0),
+      context: contexts.at(0),
+      stop,
+      forkCluster,
+    });
   } catch (error) {
     await shutdown.unwind();
     cleanUp?.();
-    await upgrade?.rollBack().catch((failure) => onNotice(`the upgrade to Kubernetes ${options.kubernetesVersion} was not undone: ${failure.message}`));
+    await upgrade
+      ?.rollBack()
+      .catch((failure) =>
+        onNotice(`the upgrade to Kubernetes ${options.kubernetesVersion} was not undone: ${failure.message}`),
+      );
     throw error;
   }
 }
 
-async function openNodePorts({ informers, pods, config }: ControlPlane, onWarning: true | ((warning: string) => void), shutdown: ShutdownStack): Promise<void> {
+async function openNodePorts(
+  { informers, pods, config }: ControlPlane,
+  onWarning: true | ((warning: string) => void),
+  shutdown: ShutdownStack,
+): Promise<void> {
   // without kubelets, no pod would answer
   if (!pods) return;
   const warn = onWarning === true ? (line: string) => config.log.warn({}, line) : onWarning;
@@ -188,7 +221,10 @@ async function openNodePorts({ informers, pods, config }: ControlPlane, onWarnin
  * Creates the clock that the option names. Throws if the real clock would take the cluster's time backwards, because it
  * was moved ahead earlier.
  */
-async function createClock(option: NonNullable<ClusterOptions["clock"]>, savedClock: ClockFile | undefined): Promise<Clock> {
+async function createClock(
+  option: NonNullable<ClusterOptions["clock"]>,
+  savedClock: ClockFile | undefined,
+): Promise<Clock> {
   if (typeof option === "object") return option;
   const saved = (await savedClock?.read()) ?? 0;
   // a clock that was ahead continues from its last time, and is never behind the machine's

@@ -1,28 +1,29 @@
 /** The state of a running cluster, which all parts of this folder work on. `control-plane.ts` creates it. */
-import type { Client, Informers } from "../client/index.js";
+
 import type { Clock, ControllerContext } from "../client/component/types.js";
+import type { DeferredInitialSync } from "../client/deferred-initial-sync.js";
+import type { Client, Informers } from "../client/index.js";
+import type { Limiter } from "../client/limiter.js";
 import type { DnsResponder } from "../dns/index.js";
 import type { ApiServer } from "../server/apiserver.js";
 import type { AuditBroadcaster, AuditSink } from "../server/audit/index.js";
 import type { ServiceAccountTokens } from "../server/auth/serviceaccounts/index.js";
 import type { ControlRoutes } from "../server/http/control.js";
 import type { Store } from "../storage/index.js";
-import type { SharedClusterConfig } from "./shared-config.js";
-import type { LeasedFork, ForkLease } from "./copies/fork/types.js";
-import type { ClusterFaults } from "./faults/index.js";
+import type { RecordedRequests } from "./audit/request-recorder.js";
+import type { Why } from "./calls/why.js";
+import type { SimulatedPods } from "./components/simulated-pods.js";
 import type { ChildForks } from "./copies/fork/child-forks.js";
+import type { ForkLease, LeasedFork } from "./copies/fork/types.js";
+import type { SnapshotsFolder } from "./copies/snapshots/types.js";
+import type { ClusterFaults } from "./faults/index.js";
+import type { UserCredential, UserOptions } from "./identity/users.js";
 import type { IngressPorts } from "./network/ingress/types.js";
 import type { InProcessListener } from "./network/pod-network.js";
-import type { SimulatedPods } from "./components/simulated-pods.js";
 import type { Random } from "./random.js";
-import type { RecordedRequests } from "./audit/request-recorder.js";
-import type { SnapshotsFolder } from "./copies/snapshots/types.js";
-import type { ManualTime } from "./time/settle.js";
-import type { Limiter } from "../client/limiter.js";
+import type { SharedClusterConfig } from "./shared-config.js";
 import type { ShutdownStack } from "./shutdown-stack.js";
-import type { UserCredential, UserOptions } from "./identity/users.js";
-import type { Why } from "./calls/why.js";
-import type { DeferredInitialSync } from "../client/deferred-initial-sync.js";
+import type { ManualTime } from "./time/settle.js";
 
 /** The inputs of one control plane: that of a cluster, or of a fork. */
 export interface ControlPlaneOptions {

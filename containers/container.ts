@@ -6,10 +6,15 @@ import type { Signal } from "./kernel/signals.js";
 import type { Connected } from "./kernel/wires.js";
 import type { Datagrams, Program } from "./program.js";
 
-export type { Datagrams } from "./program.js";
 export type { ByteSink as Sink } from "./kernel/descriptor.js";
-export type { Connected, NetworkAddress as Place, TransportProtocol as Protocol, ServiceRoute as Route } from "./kernel/wires.js";
 export type { Signal } from "./kernel/signals.js";
+export type {
+  Connected,
+  NetworkAddress as Place,
+  ServiceRoute as Route,
+  TransportProtocol as Protocol,
+} from "./kernel/wires.js";
+export type { Datagrams } from "./program.js";
 
 /** A file of a volume that comes from an object of the API. */
 export interface VolumeFile {
@@ -41,11 +46,17 @@ export interface FolderSource {
   /** The folder's own mode, until a program changes it; 0777 when absent, as for an emptyDir. */
   readonly mode?: number;
   readonly group?: number;
-  /** It is one folder of a whole disk, which has this content when it is new. The folder keeps the mode that it was made with. */
+  /**
+   * It is one folder of a whole disk, which has this content when it is new. The folder keeps the mode that it was made
+   * with.
+   */
   first?(): readonly FirstFile[];
 }
 
-/** Files from objects of the API. When `files` returns another list, they are written again as by upstream's atomic writer, with `..data` and links into it. */
+/**
+ * Files from objects of the API. When `files` returns another list, they are written again as by upstream's atomic
+ * writer, with `..data` and links into it.
+ */
 export interface FilesSource {
   readonly kind: "files";
   files(): readonly VolumeFile[];
@@ -116,7 +127,10 @@ export interface ContainerConfig {
   /** The container's ports, when other pods have the same address. */
   readonly ports?: readonly number[];
   readonly mounts: readonly Mount[];
-  /** Folders that a simulated init container may have put programs into. A command that needs one of those is simulated, too. */
+  /**
+   * Folders that a simulated init container may have put programs into. A command that needs one of those is simulated,
+   * too.
+   */
   readonly foreign?: readonly string[] | undefined;
   readonly isRootReadOnly?: boolean;
   readonly isPrivileged?: boolean;
@@ -125,7 +139,10 @@ export interface ContainerConfig {
   readonly capabilities?: CapabilityChanges;
   /** No program gets more rights than the process that starts it. */
   readonly isBound?: boolean;
-  /** Containers with the same name here see each other's processes. When a whole pod shares them, the pod's own process is the first. */
+  /**
+   * Containers with the same name here see each other's processes. When a whole pod shares them, the pod's own process
+   * is the first.
+   */
   readonly processes?: { readonly name: string; readonly isPod: boolean };
   /** The present limits. */
   limits?(): Limits;
@@ -186,7 +203,10 @@ export interface RunningContainer {
   kill(): void;
   /** Runs a command in the container. Error: SystemError when the command cannot be started. */
   exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize): ContainerCommand;
-  /** Connects a client to the container's program until the program ends, stdin ends, or `end` is called. `exited` is its exit code, or 0. */
+  /**
+   * Connects a client to the container's program until the program ends, stdin ends, or `end` is called. `exited` is
+   * its exit code, or 0.
+   */
   attach(streams: ProcessStreams): Execution;
   /** A client has read the log, so the first one that attaches does not need that output again. */
   heard(): void;
@@ -197,9 +217,9 @@ export interface RunningContainer {
 }
 
 /**
- * What a container's program does, known before it runs. `none`: mockube has no such program, and the kubelet simulates it. `waits`: it has no visible effect
- * until a client looks into the container or connects to it, so it is started only then; this includes a `sleep` of ten minutes or more. `acts`: it must run at
- * once.
+ * What a container's program does, known before it runs. `none`: mockube has no such program, and the kubelet simulates
+ * it. `waits`: it has no visible effect until a client looks into the container or connects to it, so it is started
+ * only then; this includes a `sleep` of ten minutes or more. `acts`: it must run at once.
  */
 export type ProgramActivity = "none" | "waits" | "acts";
 
@@ -226,14 +246,22 @@ export interface Where {
 }
 
 export interface Containers {
-  classifyCommand(image: string, command: readonly string[] | undefined, args: readonly string[] | undefined, where?: Where): ProgramActivity;
+  classifyCommand(
+    image: string,
+    command: readonly string[] | undefined,
+    args: readonly string[] | undefined,
+    where?: Where,
+  ): ProgramActivity;
   /** Whether the image is for a program of the user's. */
   isOwn(image: string): boolean;
   /** The ports on which the servers of an image listen, where mockube has these servers. */
   portsOf(image: string): readonly number[];
   /** What an image has at a path, after links; undefined when there is nothing. */
   kindAt(image: string, path: string): "file" | "directory" | undefined;
-  /** Starts a container. Error: SystemError when its program cannot be started; with a `place` when a volume cannot be mounted. */
+  /**
+   * Starts a container. Error: SystemError when its program cannot be started; with a `place` when a volume cannot be
+   * mounted.
+   */
   start(config: ContainerConfig): RunningContainer;
   /** How many bytes are in a folder on the machine's disk that containers have as a volume. */
   used(folder: string): number;
@@ -244,13 +272,13 @@ export interface Containers {
   /** All programs have been ended. Containers that start again under the same IDs get new PID namespaces. */
   forgetProcesses(): void;
   /**
-   * Connects to a port of a pod. `from`: the client's address; when absent, the connection comes from within the pod. Errors: SystemError ECONNREFUSED,
-   * EHOSTUNREACH.
+   * Connects to a port of a pod. `from`: the client's address; when absent, the connection comes from within the pod.
+   * Errors: SystemError ECONNREFUSED, EHOSTUNREACH.
    */
   connect(address: string, port: number, from?: string): Promise<Connected>;
   /**
-   * Connects to the address of a pod or service, as `from` reaches it. Errors: SystemError ECONNREFUSED, EHOSTUNREACH; ETIMEDOUT at once when there is never an
-   * answer.
+   * Connects to the address of a pod or service, as `from` reaches it. Errors: SystemError ECONNREFUSED, EHOSTUNREACH;
+   * ETIMEDOUT at once when there is never an answer.
    */
   dial(address: string, port: number, from: string): Promise<Connected>;
   /** Opens any free UDP port at an address that no container has. */

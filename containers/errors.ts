@@ -34,8 +34,8 @@ export type Errno = keyof typeof TEXTS;
 export const isErrno = (code: unknown): code is Errno => typeof code === "string" && Object.hasOwn(TEXTS, code);
 
 /**
- * The error of a failed system call. Its message is errno's text alone; commands add their names and the path. It has no stack trace, as programs fail often
- * and a trace takes longer than the call.
+ * The error of a failed system call. Its message is errno's text alone; commands add their names and the path. It has
+ * no stack trace, as programs fail often and a trace takes longer than the call.
  */
 export class SystemError extends Error {
   constructor(readonly code: Errno) {
@@ -56,7 +56,10 @@ export class MountError extends SystemError {
   }
 }
 
-/** A program needs a single value that is larger than mockube allows. If it is not caught, the OOM killer ends the container. */
+/**
+ * A program needs a single value that is larger than mockube allows. If it is not caught, the OOM killer ends the
+ * container.
+ */
 export class OutOfMemory extends Error {
   constructor() {
     super("out of memory");

@@ -1,6 +1,6 @@
 /**
- * What a container runs: a small program in this process. It sees only what its Process gives it, and nothing of the host. Only `files/disk.ts` touches the
- * machine's disk; no file of `programs` opens a socket or starts a process.
+ * What a container runs: a small program in this process. It sees only what its Process gives it, and nothing of the
+ * host. Only `files/disk.ts` touches the machine's disk; no file of `programs` opens a socket or starts a process.
  */
 import type { Duplex } from "node:stream";
 import type { ProcessFiles, ProcessUser } from "./files/files.js";
@@ -23,7 +23,10 @@ export interface ProgramOutput {
   write(data: string | Uint8Array): Promise<void>;
 }
 
-/** A running program. It must do all its waiting through this object: when the process ends, every wait throws `Ended`, which the program may not swallow. */
+/**
+ * A running program. It must do all its waiting through this object: when the process ends, every wait throws `Ended`,
+ * which the program may not swallow.
+ */
 export interface Process {
   readonly pid: number;
   readonly parent: number;
@@ -43,22 +46,35 @@ export interface Process {
   now(): number;
   /** Waits on the cluster's clock. */
   sleep(ms: number): Promise<void>;
-  /** Calls `run` after this time, unless the returned function is called first, or the process ends. An error in `run` ends the process. */
+  /**
+   * Calls `run` after this time, unless the returned function is called first, or the process ends. An error in `run`
+   * ends the process.
+   */
   after(ms: number, run: () => void): () => void;
   /** Lets other work run. Await it in every long loop that does not read, write or sleep. */
   turn(): Promise<void> | undefined;
   /**
-   * Declares that the process now holds this many more bytes, or fewer if negative. Call it for all data that grows with the input. Beyond the container's limit,
-   * or the memory of all containers, the OOM killer strikes, and the call may throw `ProcessEnded`.
+   * Declares that the process now holds this many more bytes, or fewer if negative. Call it for all data that grows
+   * with the input. Beyond the container's limit, or the memory of all containers, the OOM killer strikes, and the call
+   * may throw `ProcessEnded`.
    */
   allocate(bytes: number): void;
   /** Waits for something outside the container. */
   until<T>(promise: Promise<T>): Promise<T>;
-  /** Sets the action for a signal. The default ends the process, except for a container's first process, which ignores the signal. */
+  /**
+   * Sets the action for a signal. The default ends the process, except for a container's first process, which ignores
+   * the signal.
+   */
   on(signal: Signal, action: (() => void) | "ignore" | "default"): void;
-  /** Starts another program. Error: SystemError when it does not exist (ENOENT), or the user may not run it (EACCES, ENOEXEC). */
+  /**
+   * Starts another program. Error: SystemError when it does not exist (ENOENT), or the user may not run it (EACCES,
+   * ENOEXEC).
+   */
   run(start: ProcessStart): Child;
-  /** Continues as another program, as a shell's `exec` does; the caller must return its exit code. Errors: as for `run`, and then nothing has changed. */
+  /**
+   * Continues as another program, as a shell's `exec` does; the caller must return its exit code. Errors: as for `run`,
+   * and then nothing has changed.
+   */
   become(args: readonly string[], env?: ReadonlyMap<string, string>): Promise<number>;
   /** Replaces one of the process's streams, or closes it. */
   assign(number: number, descriptor: Descriptor | undefined): void;
@@ -127,7 +143,10 @@ export interface NetworkLink {
 /** What CoreDNS does in a pod. */
 export interface PodNames {
   /** Answers a DNS message; undefined: no answer. */
-  answer(message: Uint8Array, from: { readonly address: string; readonly port: number }): Promise<Uint8Array | undefined>;
+  answer(
+    message: Uint8Array,
+    from: { readonly address: string; readonly port: number },
+  ): Promise<Uint8Array | undefined>;
   /** Serves DNS over TCP. */
   accept(connection: Duplex): void;
   /** What it serves over HTTP: its health and metrics. */
@@ -152,30 +171,42 @@ export interface NetworkStack {
   ask(message: Uint8Array): Promise<Uint8Array | undefined>;
   /** Whether another pod gets the questions to this name server. All others are answered by `ask`. */
   isPodServer(address: string): Promise<boolean>;
-  /** Makes a name server from a Corefile. A text says what is wrong with the file. Undefined: the cluster has no DNS. */
+  /**
+   * Makes a name server from a Corefile. A text says what is wrong with the file. Undefined: the cluster has no DNS.
+   */
   serveNames?(options: PodNamesOptions): Promise<PodNames | string | undefined>;
-  /** Accepts connections until the returned function is called. `others`: all ports of the pod without another listener. Error: SystemError EADDRINUSE. */
+  /**
+   * Accepts connections until the returned function is called. `others`: all ports of the pod without another listener.
+   * Error: SystemError EADDRINUSE.
+   */
   listen(port: number | "others", accept: (connection: Duplex) => void): () => void;
   /**
-   * For a program outside of this process: `find` is asked for each connection to a port without a listener, until the returned function is called. It returns
-   * what accepts the connection, or undefined if that program does not listen there. `isLocal`: the client is within the pod.
+   * For a program outside of this process: `find` is asked for each connection to a port without a listener, until the
+   * returned function is called. It returns what accepts the connection, or undefined if that program does not listen
+   * there. `isLocal`: the client is within the pod.
    */
   relay(find: (port: number, isLocal: boolean) => Promise<((connection: Duplex) => void) | undefined>): () => void;
   /**
-   * Errors: SystemError ECONNREFUSED, EHOSTUNREACH; ETIMEDOUT when there is never an answer. This error also comes at once; `dial` in
-   * `shell/system/connection.ts` waits as a real program does.
+   * Errors: SystemError ECONNREFUSED, EHOSTUNREACH; ETIMEDOUT when there is never an answer. This error also comes at
+   * once; `dial` in `shell/system/connection.ts` waits as a real program does.
    */
   connect(address: string, port: number): Promise<Duplex>;
   /** The open ports of the pod. */
   ports(): Promise<{ readonly tcp: readonly number[]; readonly udp: readonly number[] }>;
   /** Opens a UDP port; 0: any free one. `hear` gets each message with its sender. Error: SystemError EADDRINUSE. */
-  bind(port: number, hear: (message: Uint8Array, from: { readonly address: string; readonly port: number }) => void): Datagrams;
+  bind(
+    port: number,
+    hear: (message: Uint8Array, from: { readonly address: string; readonly port: number }) => void,
+  ): Datagrams;
 }
 
 /** An open UDP port. */
 export interface Datagrams {
   readonly port: number;
-  /** False: the other side reports that no program listens there. The sender does not learn of messages that are lost on their way. */
+  /**
+   * False: the other side reports that no program listens there. The sender does not learn of messages that are lost on
+   * their way.
+   */
   send(message: Uint8Array, address: string, port: number): Promise<boolean>;
   close(): void;
 }

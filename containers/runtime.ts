@@ -3,10 +3,10 @@ import type { Containers } from "./container.js";
 import { Disks } from "./files/disk.js";
 import { folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
-import { imageOf as ourImageOf } from "./images/index.js";
-import { type Image, wordsOf } from "./images/image.js";
-import { laptopImage } from "./images/laptop.js";
 import { readNature } from "./images/classify.js";
+import { type Image, wordsOf } from "./images/image.js";
+import { imageOf as ourImageOf } from "./images/index.js";
+import { laptopImage } from "./images/laptop.js";
 import { lacksProgram } from "./images/present.js";
 import type { KernelOptions, Time } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
@@ -17,16 +17,18 @@ import { ownImages } from "./own/index.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
 import { textIn } from "./runtime/mounted.js";
+import { patient } from "./runtime/patience.js";
 import { mayWrite } from "./runtime/rights.js";
 import { kindAt } from "./runtime/root.js";
-import { patient } from "./runtime/patience.js";
 import { startContainer } from "./runtime/start.js";
 
 export interface ContainersOptions extends WiresOptions {
   readonly time: Time;
   /** The state folder, which contains the mounted folders. */
   readonly state: string;
-  /** Sends a question to the cluster's name server for the client at an address; question and answer are DNS messages. */
+  /**
+   * Sends a question to the cluster's name server for the client at an address; question and answer are DNS messages.
+   */
   ask(message: Uint8Array, from: string): ReturnType<NetworkStack["ask"]>;
   /** Makes the name server of a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
@@ -40,7 +42,10 @@ export interface ContainersOptions extends WiresOptions {
   readonly laptop?: Readonly<Record<string, Program>>;
 }
 
-/** The contents of files are outside the heap, so they get more than `memory`, and at least what one container can write. */
+/**
+ * The contents of files are outside the heap, so they get more than `memory`, and at least what one container can
+ * write.
+ */
 const MIN_FILE_BYTES = 320 * 1024 * 1024;
 /** The heap that a file in memory needs, apart from its content. */
 const ENTRY_BYTES = 512;
@@ -60,7 +65,12 @@ export function createContainers({
   ...network
 }: ContainersOptions): Containers {
   const wires = new Wires(network);
-  const shared = { time, turns: new ProgramTurns(), memory: new MemoryPool(memory), killsSingleProcess: laptop !== undefined };
+  const shared = {
+    time,
+    turns: new ProgramTurns(),
+    memory: new MemoryPool(memory),
+    killsSingleProcess: laptop !== undefined,
+  };
   let disks = new Disks(state, () => time.now());
   let numbers = new SharedNumbers(() => time.now());
   const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
@@ -72,7 +82,8 @@ export function createContainers({
       const image = imageOf(name);
       const nature = readNature(image, command, args, mounts && ((path) => textIn(mounts(), path)), foreign);
       const { settings, main } = image;
-      if (nature === "waits" && settings && places?.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`))) return "acts";
+      if (nature === "waits" && settings && places?.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`)))
+        return "acts";
       if (nature === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
       if (nature !== "none") return nature;
       // it fails at once
@@ -84,8 +95,17 @@ export function createContainers({
     kindAt: (image, path) => kindAt(imageOf(image).layer, path),
     start(config) {
       const { address, ports } = config;
-      const own = { ...wires.at(address, (message) => ask(message, address), ports), ...(serveNames ? { serveNames } : {}) };
-      return startContainer(config, imageOf, { ...shared, work: patient(work), network: own }, { disks, quota }, numbers);
+      const own = {
+        ...wires.at(address, (message) => ask(message, address), ports),
+        ...(serveNames ? { serveNames } : {}),
+      };
+      return startContainer(
+        config,
+        imageOf,
+        { ...shared, work: patient(work), network: own },
+        { disks, quota },
+        numbers,
+      );
     },
     used: (folder) => disks.used(folder),
     create: (source) => void folderVolume(source, disks),

@@ -13,7 +13,10 @@ export interface DnsRoute {
   /** The zone as metrics and logs name it, with the last dot. */
   readonly zone: string;
   readonly handle: DnsHandler;
-  /** The first plugin after the one that counts. Metrics name it as the plugin that answered, even if a later one did (CoreDNS plugin.NextOrFailure). */
+  /**
+   * The first plugin after the one that counts. Metrics name it as the plugin that answered, even if a later one did
+   * (CoreDNS plugin.NextOrFailure).
+   */
   readonly first: string;
 }
 
@@ -27,17 +30,21 @@ export const seesQuestions = (name: string): boolean => ORDER.indexOf(name) > OR
 
 function chain(plugins: readonly DnsPlugin[]): DnsHandler {
   // source: CoreDNS plugin.NextOrFailure
-  const end: DnsHandler = () => emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, fixed: true });
+  const end: DnsHandler = () =>
+    emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, fixed: true });
   return plugins.reduceRight<DnsHandler>((next, plugin) => (request) => plugin.serve(request, next), end);
 }
 
 /**
- * Sends each question to the block with the longest matching zone. Questions for DS go to the block of the parent zone if there is one, because the parent zone
- * has these records. Source: CoreDNS core/dnsserver/server.go ServeDNS.
+ * Sends each question to the block with the longest matching zone. Questions for DS go to the block of the parent zone
+ * if there is one, because the parent zone has these records. Source: CoreDNS core/dnsserver/server.go ServeDNS.
  */
 export class Blocks {
   readonly #routes = new Map<string, DnsRoute>();
-  /** Whether questions of classes other than IN are accepted, as blocks that forward do (CoreDNS core/dnsserver EnableChaos). */
+  /**
+   * Whether questions of classes other than IN are accepted, as blocks that forward do (CoreDNS core/dnsserver
+   * EnableChaos).
+   */
   readonly anyClass: boolean;
   readonly #nowhere: DnsRoute = { zone: "dropped", handle: () => refused, first: "" };
 

@@ -1,4 +1,7 @@
-/** The plugins for Corefiles of users who may not use this machine: they read no file here, open no port, and ask no other server. */
+/**
+ * The plugins for Corefiles of users who may not use this machine: they read no file here, open no port, and ask no
+ * other server.
+ */
 import type { Registry } from "./corefile/build.js";
 import { isBelow, zoneOf } from "./corefile/zones.js";
 import type { PluginSetup } from "./plugin.js";
@@ -9,7 +12,15 @@ import { emptyAnswer, RCODE } from "./wire/records.js";
 
 /** Valid, without an effect. */
 const idle = async (): Promise<PluginSetup> => () => undefined;
-export const IDLE: Registry = { bind: idle, debug: idle, health: idle, loop: idle, prometheus: idle, ready: idle, reload: idle };
+export const IDLE: Registry = {
+  bind: idle,
+  debug: idle,
+  health: idle,
+  loop: idle,
+  prometheus: idle,
+  ready: idle,
+  reload: idle,
+};
 
 const never = (): void => {};
 
@@ -24,7 +35,8 @@ const forward: PluginSetup = (_directive, _context, all) => {
   const zones = all.map(({ args: [from = "."] }) => zoneOf(from));
   return {
     name: "forward",
-    serve: (request, next) => (zones.some((zone) => isBelow(request.name, zone)) ? emptyAnswer(RCODE.REFUSED) : next(request)),
+    serve: (request, next) =>
+      zones.some((zone) => isBelow(request.name, zone)) ? emptyAnswer(RCODE.REFUSED) : next(request),
   };
 };
 

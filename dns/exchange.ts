@@ -1,9 +1,9 @@
 import type { Blocks, DnsRoute } from "./blocks.js";
-import type { Metrics, ExchangeSeries } from "./metrics.js";
-import { isOnlyCode, type DnsRequest } from "./plugin.js";
+import type { ExchangeSeries, Metrics } from "./metrics.js";
+import { type DnsRequest, isOnlyCode } from "./plugin.js";
 import { shuffled } from "./plugins/loadbalance/serve.js";
 import { finish, type QueryMessage, receive, type Transport } from "./wire/message.js";
-import { reuseAnswer, type ReusableAnswer, prepare } from "./wire/prepared.js";
+import { prepare, type ReusableAnswer, reuseAnswer } from "./wire/prepared.js";
 import { wantsSignatures } from "./wire/read.js";
 import { type Aging, type DnsAnswer, emptyAnswer, nameOf, RCODE } from "./wire/records.js";
 
@@ -12,8 +12,15 @@ export interface DnsPeer {
   readonly port: number;
 }
 
-/** Answers the bytes of one message, or returns undefined for no answer. It returns a promise only if it has to wait; the promise never rejects. */
-export type DnsExchange = (bytes: Buffer, transport: Transport, peer: DnsPeer) => Buffer | undefined | Promise<Buffer | undefined>;
+/**
+ * Answers the bytes of one message, or returns undefined for no answer. It returns a promise only if it has to wait;
+ * the promise never rejects.
+ */
+export type DnsExchange = (
+  bytes: Buffer,
+  transport: Transport,
+  peer: DnsPeer,
+) => Buffer | undefined | Promise<Buffer | undefined>;
 
 interface ExchangeOptions {
   /** The current server, which a reload replaces. */
@@ -36,8 +43,9 @@ const KEPT_ANSWERS = 10_000;
 const KEPT_BYTES = 8 << 20;
 
 /**
- * Answers messages. An answer that is `fixed` is kept by the bytes of its query, without the id, and sent again until the generation changes, so that a common
- * query is not even parsed. An answer from the cache is sent again until the cache ends it. All other queries go through the plugins.
+ * Answers messages. An answer that is `fixed` is kept by the bytes of its query, without the id, and sent again until
+ * the generation changes, so that a common query is not even parsed. An answer from the cache is sent again until the
+ * cache ends it. All other queries go through the plugins.
  */
 export function createExchange({ blocks, generation, metrics, server, random }: ExchangeOptions): DnsExchange {
   let kept = new Map<string, CachedAnswer>();
@@ -113,12 +121,20 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
   };
 }
 
-function requestOf({ header, question, edns }: QueryMessage, bytes: Buffer, transport: Transport, peer: DnsPeer): DnsRequest {
+function requestOf(
+  { header, question, edns }: QueryMessage,
+  bytes: Buffer,
+  transport: Transport,
+  peer: DnsPeer,
+): DnsRequest {
   const name = nameOf(question.labels).toLowerCase();
   return { question, name, id: header.id, flags: header.flags, edns, transport, peer, size: bytes.length, depth: 0 };
 }
 
-/** Queries with options (cookies) differ each time, so keeping their answers would be useless. Without options, the last two bytes are zero. */
+/**
+ * Queries with options (cookies) differ each time, so keeping their answers would be useless. Without options, the last
+ * two bytes are zero.
+ */
 function keepable(query: Buffer): boolean {
   const additionals = query.readUInt16BE(10);
   return additionals === 0 || (additionals === 1 && query.readUInt16BE(query.length - 2) === 0);

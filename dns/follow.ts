@@ -1,5 +1,5 @@
-import type { Informers, ResourceRef } from "../client/client.js";
 import type { KubeObject } from "../api/kinds/object.js";
+import type { Informers, ResourceRef } from "../client/client.js";
 import type { ClusterZone } from "./plugins/kubernetes/zone.js";
 
 const core = (resource: string): ResourceRef => ({ group: "", version: "v1", resource });
@@ -16,14 +16,16 @@ interface ZoneFeed {
 }
 
 /**
- * Updates the zone when the cluster changes, from `begin` on. Informers call this in the turn of the commit, so a client that has awaited a write gets answers from the new
- * state.
+ * Updates the zone when the cluster changes, from `begin` on. Informers call this in the turn of the commit, so a
+ * client that has awaited a write gets answers from the new state.
  */
 export function followCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
   const stops: (() => void)[] = [];
   const feed = (ref: ResourceRef, kind: "Namespace" | "Service" | "EndpointSlice" | "Pod"): void => {
     const put = (object: KubeObject): void => zone[`put${kind}`](object);
-    stops.push(informers.informer(ref).handle({ add: put, update: put, delete: (object) => zone[`remove${kind}`](object) }));
+    stops.push(
+      informers.informer(ref).handle({ add: put, update: put, delete: (object) => zone[`remove${kind}`](object) }),
+    );
   };
   let pods = false;
   let isStopped = false;

@@ -27,7 +27,8 @@ const query =
   (exchange: DnsExchange): GrpcHandler<typeof DnsService.method.query> =>
   async (call, callback) => {
     const bytes = Buffer.from(call.request.msg);
-    if (bytes.length > MAX_MESSAGE) return callback({ code: status.UNKNOWN, details: `dns message exceeds size limit: ${bytes.length}` });
+    if (bytes.length > MAX_MESSAGE)
+      return callback({ code: status.UNKNOWN, details: `dns message exceeds size limit: ${bytes.length}` });
     if (isRejected(bytes)) return callback({ code: status.UNKNOWN, details: "dns request rejected" });
     const msg = await exchange(bytes, "tcp", peerOf(call.getPeer()));
     callback(null, { msg });
@@ -44,6 +45,9 @@ interface GrpcDnsOptions {
   readonly serving: () => boolean;
 }
 
-/** Serves DNS over gRPC: CoreDNS's DnsService, health checks and reflection. Errors: the operating system's for a port in use. */
+/**
+ * Serves DNS over gRPC: CoreDNS's DnsService, health checks and reflection. Errors: the operating system's for a port
+ * in use.
+ */
 export const listenGrpcDns = ({ exchange, ...rest }: GrpcDnsOptions): Promise<Listening> =>
   listenGrpc({ ...rest, services: [implement(DnsService, { query: query(exchange) })] });

@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import type { Informers } from "../client/client.js";
-import type { Clock, Logger } from "../client/component/types.js";
 import type { GrpcTls } from "../api/grpc/server.js";
 import { decodeText } from "../api/kinds/text.js";
+import type { Informers } from "../client/client.js";
+import type { Clock, Logger } from "../client/component/types.js";
 import { DEFAULT_COREFILE, defaultCorefile, forwardBlock } from "./corefile/default.js";
 import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
@@ -41,14 +41,19 @@ interface DnsOptions {
   /** The serial of the SOA is the time of the last change, by this clock. */
   readonly clock: Clock;
   readonly host: string;
-  /** 0: any port that is free on UDP and TCP. False: no sockets, as for a responder that only pods in this process ask. */
+  /**
+   * 0: any port that is free on UDP and TCP. False: no sockets, as for a responder that only pods in this process ask.
+   */
   readonly port: number | false;
   readonly log: Logger;
   /** Receives the lines that the Corefile asks for (`log`); by default they go to the log. */
   readonly print?: Print;
   /** Random numbers from 0 up to 1, for the order of addresses. */
   readonly random: () => number;
-  /** The path of a Corefile, which is read again if it has `reload`. Default: the text in the `coredns` ConfigMap, else the default Corefile. */
+  /**
+   * The path of a Corefile, which is read again if it has `reload`. Default: the text in the `coredns` ConfigMap, else
+   * the default Corefile.
+   */
   readonly corefile?: string;
   /** Whether the Corefile of the ConfigMap may use files, ports and the network of this machine. Default true. */
   readonly outside?: boolean;
@@ -70,8 +75,9 @@ interface DnsOptions {
 const SERVER = "dns://:53";
 
 /**
- * Starts the cluster's DNS on UDP and TCP, as its Corefile says. It is ready when this resolves. Errors: CorefileError for a mistake in a file (a mistake in
- * the ConfigMap is logged, and the default is used); the operating system's for ports and files. After an error nothing keeps running.
+ * Starts the cluster's DNS on UDP and TCP, as its Corefile says. It is ready when this resolves. Errors: CorefileError
+ * for a mistake in a file (a mistake in the ConfigMap is logged, and the default is used); the operating system's for
+ * ports and files. After an error nothing keeps running.
  */
 export async function startDns(options: DnsOptions): Promise<DnsResponder> {
   const { informers, clock, host, log, random } = options;
@@ -92,11 +98,26 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     const folder = options.corefile ? path.dirname(path.resolve(options.corefile)) : process.cwd();
     const metrics = createMetrics();
     const print = options.print ?? intoLog(log);
-    const common = { cluster: zone, clock, random, log, print, metrics, server: SERVER, folder, followPods: () => following.pods() };
+    const common = {
+      cluster: zone,
+      clock,
+      random,
+      log,
+      print,
+      metrics,
+      server: SERVER,
+      folder,
+      followPods: () => following.pods(),
+    };
     const registry = isClosed(options) ? (await import("./closed.js")).CLOSED : undefined;
     const server = new CorefileServer({ ...common, pods: options.pods }, false, registry);
     undo.push(() => server.stop());
-    const besides = new Map((Object.keys(options.extra ?? {}) as PodsMode[]).map((pods) => [pods, new CorefileServer({ ...common, pods }, true, registry)]));
+    const besides = new Map(
+      (Object.keys(options.extra ?? {}) as PodsMode[]).map((pods) => [
+        pods,
+        new CorefileServer({ ...common, pods }, true, registry),
+      ]),
+    );
     for (const one of besides.values()) undo.push(() => one.stop());
     const all = [server, ...besides.values()];
     const use = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
@@ -105,7 +126,13 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     undo.push(await useCorefile(options, use));
 
     const exchangeOf = (one: CorefileServer): DnsExchange => {
-      const exchange = createExchange({ blocks: () => one.blocks, generation: () => current().generation, metrics, server: SERVER, random });
+      const exchange = createExchange({
+        blocks: () => one.blocks,
+        generation: () => current().generation,
+        metrics,
+        server: SERVER,
+        random,
+      });
       return options.faults ? withFaults(exchange, options.faults) : exchange;
     };
     const open = async (one: CorefileServer, port: number): Promise<Listening> => {
@@ -117,7 +144,13 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     };
     const openGrpc = async ({ port, tls }: NonNullable<DnsOptions["grpc"]>): Promise<number> => {
       const { listenGrpcDns } = await import("./grpc.js");
-      const sockets = await listenGrpcDns({ host, port, tls, exchange: exchangeOf(server), serving: () => current().synced });
+      const sockets = await listenGrpcDns({
+        host,
+        port,
+        tls,
+        exchange: exchangeOf(server),
+        serving: () => current().synced,
+      });
       undo.push(() => sockets.stop());
       return sockets.port;
     };
@@ -129,7 +162,8 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       following.begin();
       return server.blocks.resolve(request);
     };
-    const inPod: DnsResponder["inPod"] = async (pod) => (await import("./pod-server.js")).createPodServer(pod, { ...common, cluster: current(), resolve: ask });
+    const inPod: DnsResponder["inPod"] = async (pod) =>
+      (await import("./pod-server.js")).createPodServer(pod, { ...common, cluster: current(), resolve: ask });
     return { port, extra, grpcPort, zone, ask, exchange: exchangeOf(server), metrics, inPod, stop: unwind };
   } catch (error) {
     await unwind();
@@ -164,12 +198,19 @@ async function readCorefile(file: string): Promise<string> {
     return decodeText(await readFile(file));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const reasons: Readonly<Record<string, string>> = { ENOENT: "there is no such file", EISDIR: "it is a folder", EACCES: "permission denied" };
+    const reasons: Readonly<Record<string, string>> = {
+      ENOENT: "there is no such file",
+      EISDIR: "it is a folder",
+      EACCES: "permission denied",
+    };
     throw Object.assign(new Error(`cannot read the Corefile ${file}: ${reasons[code ?? ""] ?? message}`), { code });
   }
 }
 
-/** Uses a Corefile from a file, and checks the file regularly if it has `reload`, in real time. Returns a function that stops this. */
+/**
+ * Uses a Corefile from a file, and checks the file regularly if it has `reload`, in real time. Returns a function that
+ * stops this.
+ */
 async function useFile(
   file: string,
   blocksOf: (text: string) => readonly ServerBlock[],
@@ -210,17 +251,27 @@ async function useFile(
   };
 }
 
-/** Uses the Corefile of the ConfigMap, and each later one. After a mistake the last valid one stays in use. Returns a function that stops this. */
-async function useCorefile(options: DnsOptions, use: (blocks: readonly ServerBlock[], file?: string) => Promise<void>): Promise<() => void> {
+/**
+ * Uses the Corefile of the ConfigMap, and each later one. After a mistake the last valid one stays in use. Returns a
+ * function that stops this.
+ */
+async function useCorefile(
+  options: DnsOptions,
+  use: (blocks: readonly ServerBlock[], file?: string) => Promise<void>,
+): Promise<() => void> {
   const { informers, log, print, corefile, upstream } = options;
   const env = isClosed(options) ? {} : process.env;
   const outside = upstream === undefined ? [] : await upstreamBlocks(upstream);
   const plain = defaultCorefile(DEFAULT_COREFILE);
   /**
-   * Adds the upstream server if the Corefile has no block for names outside the cluster. The default Corefile then forwards addresses outside the cluster, too.
+   * Adds the upstream server if the Corefile has no block for names outside the cluster. The default Corefile then
+   * forwards addresses outside the cluster, too.
    */
   const blocksOf = (text: string, file?: string): readonly ServerBlock[] => {
-    const blocks = parseCorefile(text === plain ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text, { file, env });
+    const blocks = parseCorefile(text === plain ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text, {
+      file,
+      env,
+    });
     return blocks.some(({ zones }) => zones.includes("")) ? blocks : [...blocks, ...outside];
   };
   const say = print ?? intoLog(log);
@@ -230,7 +281,10 @@ async function useCorefile(options: DnsOptions, use: (blocks: readonly ServerBlo
       await use(blocksOf(text));
       return true;
     } catch (error) {
-      say("error", `the Corefile of the ConfigMap kube-system/coredns is not used: ${error instanceof Error ? error.message : error}`);
+      say(
+        "error",
+        `the Corefile of the ConfigMap kube-system/coredns is not used: ${error instanceof Error ? error.message : error}`,
+      );
       return false;
     }
   };

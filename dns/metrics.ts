@@ -1,4 +1,11 @@
-import { Histogram, labelText, type MetricFamily, type MetricLabels, type MetricSample, formatMetrics } from "../api/kinds/prometheus.js";
+import {
+  formatMetrics,
+  Histogram,
+  labelText,
+  type MetricFamily,
+  type MetricLabels,
+  type MetricSample,
+} from "../api/kinds/prometheus.js";
 import { typeNumber } from "./wire/types.js";
 
 export interface SeriesLabels {
@@ -28,7 +35,10 @@ export interface Metrics {
   series(labels: SeriesLabels): ExchangeSeries;
   /** Counts a plugin that threw an error. */
   panicked(): void;
-  /** A counter of a plugin: `coredns_cache_hits_total`. Calls with the same name must have the same help text and labels. */
+  /**
+   * A counter of a plugin: `coredns_cache_hits_total`. Calls with the same name must have the same help text and
+   * labels.
+   */
   counter(name: string, help: string, labels: MetricLabels): Counter;
   /** The same for a value that can also go down. */
   gauge(name: string, help: string, labels: MetricLabels): Counter;
@@ -46,10 +56,17 @@ export interface Counter {
 
 const SIZES = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3];
 /** Source: CoreDNS plugin.TimeBuckets. */
-const TIMES = [0.00025, 0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096, 8.192];
-/** The types with a label of their own. All others are "other", so that clients cannot create unlimited series. Source: plugin/metrics/vars/monitor.go. */
+const TIMES = [
+  0.00025, 0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096, 8.192,
+];
+/**
+ * The types with a label of their own. All others are "other", so that clients cannot create unlimited series. Source:
+ * plugin/metrics/vars/monitor.go.
+ */
 const TYPES = new Map(
-  "A NS CNAME SOA PTR MX TXT AAAA SRV DS RRSIG NSEC DNSKEY NSEC3 SVCB HTTPS IXFR AXFR ANY".split(" ").map((name) => [typeNumber(name), name]),
+  "A NS CNAME SOA PTR MX TXT AAAA SRV DS RRSIG NSEC DNSKEY NSEC3 SVCB HTTPS IXFR AXFR ANY"
+    .split(" ")
+    .map((name) => [typeNumber(name), name]),
 );
 const RCODES = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
 
@@ -73,7 +90,10 @@ class DnsMetric<T extends Counter | Histogram> implements MetricFamily {
 
   get samples(): readonly MetricSample[] {
     const sorted = [...this.#series].sort(([a], [b]) => (a < b ? -1 : 1));
-    return sorted.map(([, { labels, counted }]) => ({ labels, value: counted instanceof Histogram ? counted : counted.value }));
+    return sorted.map(([, { labels, counted }]) => ({
+      labels,
+      value: counted instanceof Histogram ? counted : counted.value,
+    }));
   }
 }
 
@@ -84,16 +104,30 @@ const histograms = (name: string, help: string, bounds: readonly number[]): DnsM
   new DnsMetric(name, help, "histogram", () => new Histogram(bounds));
 
 export function createMetrics(): Metrics {
-  const requests = counters("coredns_dns_requests_total", "Counter of DNS requests made per zone, protocol and family.");
-  const durations = histograms("coredns_dns_request_duration_seconds", "Histogram of the time (in seconds) each request took per zone.", TIMES);
+  const requests = counters(
+    "coredns_dns_requests_total",
+    "Counter of DNS requests made per zone, protocol and family.",
+  );
+  const durations = histograms(
+    "coredns_dns_request_duration_seconds",
+    "Histogram of the time (in seconds) each request took per zone.",
+    TIMES,
+  );
   const signing = counters("coredns_dns_do_requests_total", "Counter of DNS requests with DO bit set per zone.");
-  const requestSizes = histograms("coredns_dns_request_size_bytes", "Size of the EDNS0 UDP buffer in bytes (64K for TCP) per zone and protocol.", SIZES);
+  const requestSizes = histograms(
+    "coredns_dns_request_size_bytes",
+    "Size of the EDNS0 UDP buffer in bytes (64K for TCP) per zone and protocol.",
+    SIZES,
+  );
   const responseSizes = histograms("coredns_dns_response_size_bytes", "Size of the returned response in bytes.", SIZES);
   const responses = counters("coredns_dns_responses_total", "Counter of response status codes.");
   const panics = counters("coredns_panics_total", "A metrics that counts the number of panics.");
   panics.get({});
   const families = new Map<string, DnsMetric<Counter> | DnsMetric<Histogram>>(
-    [requests, signing, durations, requestSizes, responseSizes, responses, panics].map((family) => [family.name, family]),
+    [requests, signing, durations, requestSizes, responseSizes, responses, panics].map((family) => [
+      family.name,
+      family,
+    ]),
   );
   const own = <F extends DnsMetric<Counter> | DnsMetric<Histogram>>(name: string, make: () => F): F => {
     const family = (families.get(name) as F | undefined) ?? make();
@@ -102,7 +136,17 @@ export function createMetrics(): Metrics {
   };
   const kept = new Map<string, ExchangeSeries>();
 
-  const seriesOf = ({ server, zone, view, proto, family, type, rcode, plugin, signed }: SeriesLabels): ExchangeSeries => {
+  const seriesOf = ({
+    server,
+    zone,
+    view,
+    proto,
+    family,
+    type,
+    rcode,
+    plugin,
+    signed,
+  }: SeriesLabels): ExchangeSeries => {
     const place = { server, zone, view };
     const request = requests.get({ ...place, proto, family, type: TYPES.get(type) ?? "other" });
     const response = responses.get({ ...place, rcode: RCODES[rcode] ?? `RCODE${rcode}`, plugin });

@@ -4,7 +4,7 @@ import type { Metrics } from "./metrics.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";
 import type { ClusterZone } from "./plugins/kubernetes/zone.js";
 import type { Edns, Transport } from "./wire/message.js";
-import { type DnsAnswer, CLASS_IN, labelsOf, type DnsQuestion, RCODE } from "./wire/records.js";
+import { CLASS_IN, type DnsAnswer, type DnsQuestion, labelsOf, RCODE } from "./wire/records.js";
 
 /** A question that passes through the plugins. */
 export interface DnsRequest {
@@ -25,8 +25,9 @@ export interface DnsRequest {
 }
 
 /**
- * Answers a question; a chain of plugins consists of these. An answer that is available at once is returned without a promise, so that common questions take no
- * extra turn of the event loop. Plugins use `after` in this file to look at the answers of later plugins.
+ * Answers a question; a chain of plugins consists of these. An answer that is available at once is returned without a
+ * promise, so that common questions take no extra turn of the event loop. Plugins use `after` in this file to look at
+ * the answers of later plugins.
  */
 export type DnsHandler = (request: DnsRequest) => DnsAnswer | Promise<DnsAnswer>;
 
@@ -71,10 +72,15 @@ export interface SetupContext {
 }
 
 /**
- * Makes a plugin from its directive. Returns undefined for a directive that is valid but does not change any answer. Throws a CorefileError for what is not
- * supported. If a directive occurs several times in a block, `all` has them in order, and `directive` is the first.
+ * Makes a plugin from its directive. Returns undefined for a directive that is valid but does not change any answer.
+ * Throws a CorefileError for what is not supported. If a directive occurs several times in a block, `all` has them in
+ * order, and `directive` is the first.
  */
-export type PluginSetup = (directive: CorefileDirective, context: SetupContext, all: readonly CorefileDirective[]) => DnsPlugin | undefined;
+export type PluginSetup = (
+  directive: CorefileDirective,
+  context: SetupContext,
+  all: readonly CorefileDirective[],
+) => DnsPlugin | undefined;
 
 const CODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIMP, RCODE.REFUSED]);
 
@@ -93,9 +99,12 @@ export const lookUpOf = (request: DnsRequest, target: string): DnsRequest => ({
 });
 
 /**
- * Applies `see` to an answer, at once if it is there. It is not named `then`, because a module with such an export behaves like a promise when it is imported
- * dynamically.
+ * Applies `see` to an answer, at once if it is there. It is not named `then`, because a module with such an export
+ * behaves like a promise when it is imported dynamically.
  */
-export function mapAnswer(answer: DnsAnswer | Promise<DnsAnswer>, see: (answer: DnsAnswer) => DnsAnswer | Promise<DnsAnswer>): DnsAnswer | Promise<DnsAnswer> {
+export function mapAnswer(
+  answer: DnsAnswer | Promise<DnsAnswer>,
+  see: (answer: DnsAnswer) => DnsAnswer | Promise<DnsAnswer>,
+): DnsAnswer | Promise<DnsAnswer> {
   return answer instanceof Promise ? answer.then(see) : see(answer);
 }

@@ -1,4 +1,7 @@
-/** CoreDNS in a pod, with a Corefile of its own. It answers from the same names as the cluster's DNS, and opens no socket and no file of this machine. */
+/**
+ * CoreDNS in a pod, with a Corefile of its own. It answers from the same names as the cluster's DNS, and opens no
+ * socket and no file of this machine.
+ */
 import { Blocks } from "./blocks.js";
 import { hostsWith, IDLE } from "./closed.js";
 import { buildBlocks } from "./corefile/build.js";
@@ -7,7 +10,14 @@ import { parseCorefile } from "./corefile/parse.js";
 import { isBelow, zoneOf } from "./corefile/zones.js";
 import { createExchange, type DnsExchange } from "./exchange.js";
 import { createMetrics } from "./metrics.js";
-import { type DnsHandler, mapAnswer, type PluginSetup, preventCaching, type Print, type SetupContext } from "./plugin.js";
+import {
+  type DnsHandler,
+  mapAnswer,
+  type PluginSetup,
+  type Print,
+  preventCaching,
+  type SetupContext,
+} from "./plugin.js";
 import { PLUGINS } from "./plugins/registry.js";
 import { type DnsAnswer, RCODE } from "./wire/records.js";
 
@@ -33,7 +43,9 @@ export interface PodDnsOptions {
 }
 
 /** The cluster's DNS, as far as such a server needs it. */
-export type PodDnsContext = Omit<SetupContext, "block" | "resolve" | "print" | "metrics" | "pods"> & { readonly resolve: DnsHandler };
+export type PodDnsContext = Omit<SetupContext, "block" | "resolve" | "print" | "metrics" | "pods"> & {
+  readonly resolve: DnsHandler;
+};
 
 const PAGES: Readonly<Record<string, readonly [port: number, path: string]>> = {
   health: [8080, "/health"],
@@ -42,7 +54,8 @@ const PAGES: Readonly<Record<string, readonly [port: number, path: string]>> = {
 };
 
 /** `health :8081` */
-const portOf = ({ args: [address = ""] }: CorefileDirective, usual: number): number => Number(/:(\d+)$/.exec(address)?.[1] ?? usual);
+const portOf = ({ args: [address = ""] }: CorefileDirective, usual: number): number =>
+  Number(/:(\d+)$/.exec(address)?.[1] ?? usual);
 
 /** Answers as the cluster's DNS does, which forwards further if it has been told to. */
 const forwarding =
@@ -50,9 +63,13 @@ const forwarding =
   (_directive, _context, all) => {
     const zones = all.map(({ args: [from = "."] }) => zoneOf(from));
     // servers outside of the cluster know no name that the cluster's DNS refuses
-    const see = (answer: DnsAnswer): DnsAnswer => preventCaching(answer.rcode === RCODE.REFUSED ? { ...answer, rcode: RCODE.NXDOMAIN } : answer);
+    const see = (answer: DnsAnswer): DnsAnswer =>
+      preventCaching(answer.rcode === RCODE.REFUSED ? { ...answer, rcode: RCODE.NXDOMAIN } : answer);
     const serve: DnsHandler = (request) => mapAnswer(resolve(request), see);
-    return { name: "forward", serve: (request, next) => (zones.some((zone) => isBelow(request.name, zone)) ? serve(request) : next(request)) };
+    return {
+      name: "forward",
+      serve: (request, next) => (zones.some((zone) => isBelow(request.name, zone)) ? serve(request) : next(request)),
+    };
   };
 
 /** Errors: CorefileError. */
@@ -60,8 +77,19 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
   const blocks = parseCorefile(options.corefile, { env: options.env });
   const metrics = createMetrics();
   // the pages below stand for some of the plugins without an effect
-  const registry = { ...PLUGINS, ...IDLE, hosts: async () => hostsWith(options.hosts), forward: async () => forwarding(context.resolve) };
-  const parts = { ...context, print: options.print, metrics, pods: undefined, resolve: ((request) => running.resolve(request)) as DnsHandler };
+  const registry = {
+    ...PLUGINS,
+    ...IDLE,
+    hosts: async () => hostsWith(options.hosts),
+    forward: async () => forwarding(context.resolve),
+  };
+  const parts = {
+    ...context,
+    print: options.print,
+    metrics,
+    pods: undefined,
+    resolve: ((request) => running.resolve(request)) as DnsHandler,
+  };
   const built = await buildBlocks(blocks, parts, { registry });
   const running = new Blocks(built);
   for (const { plugins } of built) for (const plugin of plugins) await plugin.start?.();
@@ -69,7 +97,9 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
     directives.flatMap((directive): PodDnsPage[] => {
       const [port, path] = PAGES[directive.name] ?? [];
       if (port === undefined || path === undefined) return [];
-      return [{ port: portOf(directive, port), path, text: () => (directive.name === "prometheus" ? metrics.text() : "OK") }];
+      return [
+        { port: portOf(directive, port), path, text: () => (directive.name === "prometheus" ? metrics.text() : "OK") },
+      ];
     }),
   );
   const exchange = createExchange({

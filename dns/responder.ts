@@ -10,7 +10,10 @@ export interface Listening {
   stop(): Promise<void>;
 }
 
-/** A TCP connection without a query is closed after this time. It is real time, because the client is outside the cluster. */
+/**
+ * A TCP connection without a query is closed after this time. It is real time, because the client is outside the
+ * cluster.
+ */
 const IDLE_MS = 10_000;
 /** How many free TCP ports are tried until one is also free for UDP. */
 const TRIES = 20;
@@ -28,7 +31,11 @@ class UdpServer extends dns2.UDPServer {
   }
 
   override handle(data: Buffer, from: RemoteInfo): void {
-    const reply = this.exchange(data, from.family === "IPv6" && !from.address.startsWith("::ffff:") ? "udp6" : "udp4", from);
+    const reply = this.exchange(
+      data,
+      from.family === "IPv6" && !from.address.startsWith("::ffff:") ? "udp6" : "udp4",
+      from,
+    );
     if (reply instanceof Promise) reply.then((late) => this.#reply(late, from));
     else this.#reply(reply, from);
   }
@@ -107,8 +114,8 @@ async function opened(server: UdpServer | TcpServer): Promise<void> {
 }
 
 /**
- * Listens on UDP and TCP on one port; 0: any port that is free for both. Errors: the operating system's (EADDRINUSE, EACCES, EADDRNOTAVAIL), and then no socket
- * stays open.
+ * Listens on UDP and TCP on one port; 0: any port that is free for both. Errors: the operating system's (EADDRINUSE,
+ * EACCES, EADDRNOTAVAIL), and then no socket stays open.
  */
 export async function listen(host: string, port: number, exchange: DnsExchange): Promise<Listening> {
   for (let tries = TRIES; ; tries--) {

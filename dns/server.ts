@@ -1,4 +1,4 @@
-import { type RunningBlock, Blocks, seesQuestions } from "./blocks.js";
+import { Blocks, type RunningBlock, seesQuestions } from "./blocks.js";
 import { buildBlocks, type Registry } from "./corefile/build.js";
 import type { ServerBlock } from "./corefile/directive.js";
 import type { DnsPlugin, SetupContext } from "./plugin.js";
@@ -6,14 +6,17 @@ import type { DnsPlugin, SetupContext } from "./plugin.js";
 type PluginContext = Omit<SetupContext, "block" | "resolve">;
 
 /**
- * The server that a Corefile describes. `use` replaces it by another one completely, or throws and changes nothing. The server that has received a question
- * also answers it.
+ * The server that a Corefile describes. `use` replaces it by another one completely, or throws and changes nothing. The
+ * server that has received a question also answers it.
  */
 export class CorefileServer {
   #blocks = new Blocks([]);
   #plugins: readonly DnsPlugin[] = [];
 
-  /** `beside`: another server with the same Corefile holds the ports that plugins open. `registry`: all plugins by default. */
+  /**
+   * `beside`: another server with the same Corefile holds the ports that plugins open. `registry`: all plugins by
+   * default.
+   */
   constructor(
     private readonly parts: PluginContext,
     private readonly beside = false,
@@ -26,7 +29,11 @@ export class CorefileServer {
 
   /** Errors: CorefileError, or the operating system's for ports that plugins open. `file`: its name in errors. */
   async use(blocks: readonly ServerBlock[], file?: string): Promise<void> {
-    const built = await buildBlocks(blocks, { ...this.parts, resolve: (request) => next.resolve(request) }, { file, registry: this.registry });
+    const built = await buildBlocks(
+      blocks,
+      { ...this.parts, resolve: (request) => next.resolve(request) },
+      { file, registry: this.registry },
+    );
     const next = new Blocks(built);
     const before = this.#plugins;
     const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.beside && plugin.exclusive));
@@ -55,7 +62,11 @@ export class CorefileServer {
       for (const zone of zones) {
         for (const plugin of handlers) {
           const labels = { name: plugin.name, server, view: "", zone: `${zone}.` };
-          metrics.gauge(name, "A metric that indicates whether a plugin is enabled on per server and zone basis.", labels).value = 1;
+          metrics.gauge(
+            name,
+            "A metric that indicates whether a plugin is enabled on per server and zone basis.",
+            labels,
+          ).value = 1;
         }
       }
     }

@@ -4,5 +4,16 @@ import { load } from "./load.js";
 
 if (isNodeTooOld(process.versions.node)) throw new Error(unsupportedNodeMessage(process.versions.node));
 
-export const { ApiError, AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, IMAGES, manualClock, PACES, startCluster, startClusterInThread, systemClock, WaitError } =
-  load().library();
+export const {
+  ApiError,
+  AUTHORIZATION_MODES,
+  ENVIRONMENTS,
+  IMAGE_MODES,
+  IMAGES,
+  manualClock,
+  PACES,
+  startCluster,
+  startClusterInThread,
+  systemClock,
+  WaitError,
+} = load().library();

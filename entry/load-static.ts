@@ -3,8 +3,9 @@
  * a static import, but not a file that is read at run time.
  */
 // @ts-expect-error the build resolves this import to dist/bundle/mockube.cjs
-import factory from "./mockube.cjs";
+
 import type { Bundle } from "./bundle.js";
 import { instantiate } from "./instantiate.js";
+import factory from "./mockube.cjs";
 
 export const load = (): Bundle => instantiate(factory, import.meta.url);

@@ -1,7 +1,8 @@
 /** Finds the pod or the node that has an address. */
-import type { Informers } from "../client/client.js";
+
 import { cidrContains, parseCIDRSloppy, parseIPSloppy } from "../api/machinery/ip.js";
 import { NODES, type Node, PODS, type Pod } from "../client/api.js";
+import type { Informers } from "../client/client.js";
 import { isPodTerminal } from "../client/helpers/pod-util.js";
 
 export interface Addresses {
@@ -21,7 +22,10 @@ export function isWithin(network: string, address: string): boolean {
 
 const BY_ADDRESS = "addresses/address";
 
-/** The node's own address. A node in another API server's cluster has it after the one at which that server reaches the kubelet (node/status.ts). */
+/**
+ * The node's own address. A node in another API server's cluster has it after the one at which that server reaches the
+ * kubelet (node/status.ts).
+ */
 export function internalAddress(node: Pick<Node, "status"> | undefined): string | undefined {
   const all = (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === "InternalIP" ? [address] : []));
   return all.findLast((address) => !address.includes(":")) ?? all[0];
@@ -35,11 +39,17 @@ export function createAddresses(
   const pods = informers.informer<Pod>(PODS);
   const nodes = informers.informer<Node>(NODES);
   pods.addIndex(BY_ADDRESS, (pod) =>
-    pod.spec.hostNetwork || isPodTerminal(pod) ? [] : (pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (pod.status?.podIP ? [pod.status.podIP] : [])),
+    pod.spec.hostNetwork || isPodTerminal(pod)
+      ? []
+      : (pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (pod.status?.podIP ? [pod.status.podIP] : [])),
   );
-  nodes.addIndex(BY_ADDRESS, ({ status }) => status?.addresses?.flatMap(({ type, address }) => (/IP$/.test(type) ? [address] : [])) ?? []);
+  nodes.addIndex(
+    BY_ADDRESS,
+    ({ status }) => status?.addresses?.flatMap(({ type, address }) => (/IP$/.test(type) ? [address] : [])) ?? [],
+  );
   const node = (address: string): Node | undefined => nodes.byIndex(BY_ADDRESS, address)[0];
-  const nodeNamed = (name: string | undefined): Node | undefined => (name === undefined ? undefined : nodes.get("", name));
+  const nodeNamed = (name: string | undefined): Node | undefined =>
+    name === undefined ? undefined : nodes.get("", name);
   const pod = (address: string): Pod | undefined => {
     const [known] = pods.byIndex(BY_ADDRESS, address);
     if (known || node(address)) return known;

@@ -4,10 +4,12 @@ import type { Place } from "../containers/container.js";
 const MOST = 10_000;
 
 /**
- * Session affinity: puts the endpoint that served the client last first in `places`, until its timeout is over. Source: the `recent` rules of
- * pkg/proxy/iptables/proxier.go.
+ * Session affinity: puts the endpoint that served the client last first in `places`, until its timeout is over. Source:
+ * the `recent` rules of pkg/proxy/iptables/proxier.go.
  */
-export function createAffinity(now: () => number): (service: string, client: string, places: readonly Place[], ms: number) => readonly Place[] {
+export function createAffinity(
+  now: () => number,
+): (service: string, client: string, places: readonly Place[], ms: number) => readonly Place[] {
   const kept = new Map<string, Place & { readonly until: number }>();
   return (service, client, places, ms) => {
     const key = `${service} ${client}`;

@@ -1,13 +1,21 @@
 import type { Pod } from "../client/api.js";
-import { type ContainerCourse, courseOf, KILLED, type ContainerEnding } from "./course.js";
+import { type ContainerCourse, type ContainerEnding, courseOf, KILLED } from "./course.js";
 import { pullsAlways } from "./identity.js";
 import { factsOf, type ImageFacts, missing } from "./images/index.js";
-import { fullName, parseReference, type ImageReference } from "./images/reference.js";
+import { fullName, type ImageReference, parseReference } from "./images/reference.js";
 import { isRefused } from "./ports.js";
-import { type ContainerSpec, type ContainerRuntime, isWork, PROBES, type ProbeType } from "./runtime-manager/runtime.js";
+import {
+  type ContainerRuntime,
+  type ContainerSpec,
+  isWork,
+  PROBES,
+  type ProbeType,
+} from "./runtime-manager/runtime.js";
 
 /** The result of an image pull. `message` is the runtime's error, as Events and the waiting state show it. */
-export type Pull = { readonly ok: true } | { readonly ok: false; readonly message: string; readonly reason?: "InvalidImageName" | "ErrImageNeverPull" };
+export type Pull =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly message: string; readonly reason?: "InvalidImageName" | "ErrImageNeverPull" };
 
 /** When a probe fails, in seconds after the container's start. */
 export interface Failing {
@@ -20,40 +28,64 @@ export interface Failing {
 /** `known`: images that the table lists must have the tag, and unlisted images exist. `any`: all images exist. */
 export type ImageChoice = "known" | "any";
 
-/** How the containers of a pod behave where no program runs in them. Only told.ts reads annotations and special image names. */
+/**
+ * How the containers of a pod behave where no program runs in them. Only told.ts reads annotations and special image
+ * names.
+ */
 export interface Behaviour {
   /** `isHeld`: the node already has the image. */
   pull(pod: Pod, container: ContainerSpec, isHeld: boolean): Pull;
   /** Read once, when the container starts. */
   course(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerCourse;
-  /** How the container ends by itself. Undefined: it runs until it is stopped; an init container ends after its usual time. */
+  /**
+   * How the container ends by itself. Undefined: it runs until it is stopped; an init container ends after its usual
+   * time.
+   */
   run(pod: Pod, c: ContainerRuntime): ContainerEnding | undefined;
-  /** Seconds from the start until a container without a readiness probe is ready; infinite where it never is. Without this function it is ready at once. */
+  /**
+   * Seconds from the start until a container without a readiness probe is ready; infinite where it never is. Without
+   * this function it is ready at once.
+   */
   readyAfter?(pod: Pod, container: ContainerSpec): number;
   /** When the probe fails. Undefined: it always passes. */
   failing(pod: Pod, c: ContainerRuntime, probe: ProbeType): Failing | undefined;
   /** Seconds from the pod's start until the node evicts it for lack of memory. */
   evictedAfter?(pod: Pod): number | undefined;
-  /** Exit code of a container that gets SIGTERM; undefined when it ignores the signal and is killed after its grace period. */
+  /**
+   * Exit code of a container that gets SIGTERM; undefined when it ignores the signal and is killed after its grace
+   * period.
+   */
   stopCode(pod: Pod, c: ContainerRuntime): number | undefined;
 }
 
-/** containerd's error for a tag that is not in the registry. Source: containerd 2.2, internal/cri/server/images/image_pull.go, core/transfer/local/pull.go. */
+/**
+ * containerd's error for a tag that is not in the registry. Source: containerd 2.2,
+ * internal/cri/server/images/image_pull.go, core/transfer/local/pull.go.
+ */
 export const describeMissingTag = (image: string): string =>
   `rpc error: code = NotFound desc = failed to pull and unpack image "${image}": failed to resolve image: ${image}: not found`;
 
-/** containerd's error for a repository that Docker Hub does not have, or that is private. Source: core/remotes/docker/resolver.go. */
+/**
+ * containerd's error for a repository that Docker Hub does not have, or that is private. Source:
+ * core/remotes/docker/resolver.go.
+ */
 export const noRepository = (image: string): string =>
   `rpc error: code = Unknown desc = failed to pull and unpack image "${image}": failed to resolve image: pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed`;
 
-/** containerd's error where no registry listens. Source: core/remotes/docker/config/hosts.go, which asks localhost over HTTPS only. */
+/**
+ * containerd's error where no registry listens. Source: core/remotes/docker/config/hosts.go, which asks localhost over
+ * HTTPS only.
+ */
 export function noRegistry(reference: ImageReference): string {
   const { domain, path, tag = "latest", digest = tag } = reference;
   const request = `Head "https://${domain}/v2/${path}/manifests/${digest}": dial tcp [::1]:443: connect: connection refused`;
   return `rpc error: code = Unknown desc = failed to pull and unpack image "${fullName(reference)}": failed to resolve image: failed to do request: ${request}`;
 }
 
-/** The kubelet's error for a missing image with `imagePullPolicy: Never`. Source: image_manager.go imageNotPresentOnNeverPolicyError. */
+/**
+ * The kubelet's error for a missing image with `imagePullPolicy: Never`. Source: image_manager.go
+ * imageNotPresentOnNeverPolicyError.
+ */
 export const neverPulled = (image: string): Pull => ({
   ok: false,
   reason: "ErrImageNeverPull",
@@ -96,7 +128,10 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       // the user's own programs can have any name
       if (what === undefined || (what === "registry" && isHeld)) return { ok: true };
       if (what === "registry") return { ok: false, message: noRegistry(reference) };
-      return { ok: false, message: what === "tag" ? describeMissingTag(fullName(reference)) : noRepository(fullName(reference)) };
+      return {
+        ok: false,
+        message: what === "tag" ? describeMissingTag(fullName(reference)) : noRepository(fullName(reference)),
+      };
     },
     course(pod, container, role) {
       if (images !== "any") return courseOf(container, role, isWork(pod), read(container.image ?? "").facts);
@@ -107,7 +142,9 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
     run: (_, { course }) => course?.run,
     failing(pod, { spec, course }, type) {
       const probe = spec[PROBES[type]];
-      return probe && isRefused(pod, spec, probe, course?.ports) ? { from: 0, until: Number.POSITIVE_INFINITY, isRefused: true } : undefined;
+      return probe && isRefused(pod, spec, probe, course?.ports)
+        ? { from: 0, until: Number.POSITIVE_INFINITY, isRefused: true }
+        : undefined;
     },
     // work that is stopped early must not count as done
     stopCode: (_, { course }) => course?.stopCode ?? KILLED,

@@ -1,5 +1,8 @@
-/** Predicts how a command ends without running it: `sleep` takes its time, `false` and `exit` fail, `echo` succeeds at once. */
-import { DONE, type ScriptOutcome, readScript, UNKNOWN } from "./shell.js";
+/**
+ * Predicts how a command ends without running it: `sleep` takes its time, `false` and `exit` fail, `echo` succeeds at
+ * once.
+ */
+import { DONE, readScript, type ScriptOutcome, UNKNOWN } from "./shell.js";
 
 const SHELLS = new Set(["sh", "bash", "ash", "dash", "zsh"]);
 /** Seconds per time unit of `sleep`. */
@@ -16,7 +19,11 @@ basename dirname df du free ps stat md5sum sha256sum base64 find tar gzip gunzip
 /** Servers that run until they are stopped. */
 const SERVERS = set("httpd-foreground apache2-foreground redis-server mysqld mongod postgres memcached pause");
 /** Servers that go to the background, so that the container ends, unless an argument keeps them in the foreground. */
-const FOREGROUND: Readonly<Record<string, RegExp>> = { nginx: /daemon off/, httpd: /FOREGROUND|^-f/, apache2: /FOREGROUND/ };
+const FOREGROUND: Readonly<Record<string, RegExp>> = {
+  nginx: /daemon off/,
+  httpd: /FOREGROUND|^-f/,
+  apache2: /FOREGROUND/,
+};
 /** With these options a server only prints something and ends. */
 const ASKS = /^(?:-v|-V|-t|-h|--version|--help)$/;
 
@@ -42,7 +49,9 @@ function exit([code = "0"]: readonly string[]): ScriptOutcome {
 
 function serve(name: string, args: readonly string[]): ScriptOutcome {
   if (args.some((word) => ASKS.test(word))) return DONE;
-  return SERVERS.has(name) || args.some((word) => FOREGROUND[name].test(word)) ? { ...FOR_EVER, isServer: true } : UNKNOWN;
+  return SERVERS.has(name) || args.some((word) => FOREGROUND[name].test(word))
+    ? { ...FOR_EVER, isServer: true }
+    : UNKNOWN;
 }
 
 /** Predicts a single command without a shell around it. */
@@ -83,7 +92,8 @@ function shell(args: readonly string[]): ScriptOutcome {
 }
 
 /** Whether the command is a shell without a script, which only reads its standard input. */
-export const isShell = ([name = "", ...args]: readonly string[]): boolean => SHELLS.has(base(name)) && args.every((arg) => /^-[il]+$/.test(arg));
+export const isShell = ([name = "", ...args]: readonly string[]): boolean =>
+  SHELLS.has(base(name)) && args.every((arg) => /^-[il]+$/.test(arg));
 
 /** `words`: the container's command and arguments. */
 export function readCommand(words: readonly string[]): ScriptOutcome {
@@ -98,7 +108,9 @@ const BETWEEN = /^(?:exit|exec|while|until|do|done|wait|:|-c|-f|-F|\/dev\/null|i
 /** Whether the command writes nothing and changes nothing, so that it need not run. */
 export function isQuiet(words: readonly string[]): boolean {
   const all = words.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
-  return QUIET.test(words[0] ?? "") && all.every((word) => QUIET.test(word) || BETWEEN.test(word)) && !read(words).unknown;
+  return (
+    QUIET.test(words[0] ?? "") && all.every((word) => QUIET.test(word) || BETWEEN.test(word)) && !read(words).unknown
+  );
 }
 
 /** Whether the command is known to succeed within so many seconds. */

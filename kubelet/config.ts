@@ -1,6 +1,7 @@
 /** Finds ConfigMaps and Secrets that a pod needs for its volumes and environments, and that do not exist. Pure. */
-import type { WithObjectMeta, Pod } from "../client/api.js";
+
 import type * as core from "../api/kinds/schema/api/core.v1.js";
+import type { Pod, WithObjectMeta } from "../client/api.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 import { findFallibleVolumes, ROOT_CA, type VolumeFailure } from "./volume-manager/volumes.js";
 
@@ -11,27 +12,38 @@ export type ConfigKind = "ConfigMap" | "Secret";
 export type Lookup = (kind: ConfigKind, name: string) => ConfigObject | undefined;
 
 const WORD = { ConfigMap: "configmap", Secret: "secret" } as const;
-const hasKey = (object: ConfigObject, key: string): boolean => object.data?.[key] !== undefined || object.binaryData?.[key] !== undefined;
+const hasKey = (object: ConfigObject, key: string): boolean =>
+  object.data?.[key] !== undefined || object.binaryData?.[key] !== undefined;
 
-/** Why a `resourceFieldRef` names no container of the pod. Source: pkg/api/v1/resource/helpers.go findContainerInPod. */
+/**
+ * Why a `resourceFieldRef` names no container of the pod. Source: pkg/api/v1/resource/helpers.go findContainerInPod.
+ */
 const validateContainerName = ({ spec }: Pod, name: string | undefined): string | undefined => {
   const known = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
   return !name || known.some((c) => c.name === name) ? undefined : `container ${name} not found`;
 };
 
 /**
- * Why a container cannot be created: its environment needs an object or a key that does not exist. Source: kubelet_pods.go GenerateRunContainerOptions,
- * makeEnvironmentVariables.
+ * Why a container cannot be created: its environment needs an object or a key that does not exist. Source:
+ * kubelet_pods.go GenerateRunContainerOptions, makeEnvironmentVariables.
  */
 export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: Lookup): string | undefined {
   const { env = [], envFrom = [] } = container;
-  const whole = (kind: ConfigKind, ref: core.ConfigMapEnvSource | core.SecretEnvSource | undefined): string | undefined =>
+  const whole = (
+    kind: ConfigKind,
+    ref: core.ConfigMapEnvSource | core.SecretEnvSource | undefined,
+  ): string | undefined =>
     ref && !ref.optional && !lookup(kind, ref.name ?? "") ? `${WORD[kind]} "${ref.name}" not found` : undefined;
-  const keyed = (kind: ConfigKind, ref: core.ConfigMapKeySelector | core.SecretKeySelector | undefined): string | undefined => {
+  const keyed = (
+    kind: ConfigKind,
+    ref: core.ConfigMapKeySelector | core.SecretKeySelector | undefined,
+  ): string | undefined => {
     if (!ref || ref.optional) return undefined;
     const object = lookup(kind, ref.name ?? "");
     if (!object) return `${WORD[kind]} "${ref.name}" not found`;
-    return object.data?.[ref.key ?? ""] !== undefined ? undefined : `couldn't find key ${ref.key} in ${kind} ${pod.metadata.namespace}/${ref.name}`;
+    return object.data?.[ref.key ?? ""] !== undefined
+      ? undefined
+      : `couldn't find key ${ref.key} in ${kind} ${pod.metadata.namespace}/${ref.name}`;
   };
   for (const { configMapRef, secretRef } of envFrom) {
     const fault = whole("ConfigMap", configMapRef) ?? whole("Secret", secretRef);
@@ -47,15 +59,23 @@ export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: 
   return undefined;
 }
 
-/** Volumes that cannot be set up, in the pod's order. Sources: pkg/volume/{configmap,secret,downwardapi,projected} SetUpAt, MakePayload, CollectData. */
+/**
+ * Volumes that cannot be set up, in the pod's order. Sources: pkg/volume/{configmap,secret,downwardapi,projected}
+ * SetUpAt, MakePayload, CollectData.
+ */
 export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
-  const validateSource = (kind: ConfigKind, source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined): string | undefined => {
+  const validateSource = (
+    kind: ConfigKind,
+    source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined,
+  ): string | undefined => {
     if (!source || (kind === "ConfigMap" && source.name === ROOT_CA)) return undefined;
     const object = lookup(kind, source.name ?? source.secretName ?? "");
     if (!object) return source.optional ? undefined : `${WORD[kind]} "${source.name ?? source.secretName}" not found`;
     const missing = (source.items ?? []).find(({ key }) => !hasKey(object, key));
     if (!missing || source.optional) return undefined;
-    return kind === "ConfigMap" ? `configmap references non-existent config key: ${missing.key}` : `references non-existent secret key: ${missing.key}`;
+    return kind === "ConfigMap"
+      ? `configmap references non-existent config key: ${missing.key}`
+      : `references non-existent secret key: ${missing.key}`;
   };
   const validateProjection = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): string[] =>
     [
@@ -66,7 +86,9 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
   return findFallibleVolumes(pod).flatMap((v) => {
     // utilerrors.NewAggregate names each fault once, and puts several in brackets.
     const faults = [...new Set([v, ...(v.projected?.sources ?? [])].flatMap(validateProjection))];
-    return faults.length === 0 ? [] : [{ volume: v.name, message: faults.length === 1 ? faults[0] : `[${faults.join(", ")}]` }];
+    return faults.length === 0
+      ? []
+      : [{ volume: v.name, message: faults.length === 1 ? faults[0] : `[${faults.join(", ")}]` }];
   });
 }
 

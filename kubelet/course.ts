@@ -2,7 +2,7 @@
 import { isQuiet, isShell, readCommand } from "./command.js";
 import type { ImageFacts } from "./images/index.js";
 import { isAsItComes } from "./ports.js";
-import type { ContainerSpec, ContainerRuntime } from "./runtime-manager/runtime.js";
+import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.js";
 
 /** How a container ends by itself. */
 export interface ContainerEnding {
@@ -15,7 +15,10 @@ export interface ContainerEnding {
 
 /** What is known of a container when it starts. */
 export interface ContainerCourse {
-  /** Undefined where the end is not known: an init container then succeeds after a while, other containers run until they are stopped. */
+  /**
+   * Undefined where the end is not known: an init container then succeeds after a while, other containers run until
+   * they are stopped.
+   */
   readonly run?: ContainerEnding;
   /** Exit code after SIGTERM. */
   readonly stopCode: number;
@@ -43,34 +46,48 @@ const NO_PORTS: readonly number[] = [];
 const NO_PROGRAM = /(?:^|\/)(?:not-?exist(?:ing|s)?|does-?not-?exist|non-?existent|no-such-[\w-]*|not-?found)$/;
 
 /** runc's messages by error code. */
-const REASONS: Readonly<Record<string, string>> = { EACCES: "permission denied", ENOEXEC: "exec format error", ENOTDIR: "not a directory" };
+const REASONS: Readonly<Record<string, string>> = {
+  EACCES: "permission denied",
+  ENOEXEC: "exec format error",
+  ENOTDIR: "not a directory",
+};
 
 /** runc's error for a container that cannot be created. */
 export const notCreated = (why: string): string =>
   `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: ${why}`;
 
-/** runc's reason why a program cannot start; by default it does not exist. Source: runc's standard_init_linux.go, os/exec LookPath. */
+/**
+ * runc's reason why a program cannot start; by default it does not exist. Source: runc's standard_init_linux.go,
+ * os/exec LookPath.
+ */
 function notExecuted(program: string, code = "ENOENT"): string {
-  const missing = program.includes("/") ? `stat ${program}: no such file or directory` : "executable file not found in $PATH";
+  const missing = program.includes("/")
+    ? `stat ${program}: no such file or directory`
+    : "executable file not found in $PATH";
   return `exec: ${JSON.stringify(program)}: ${REASONS[code] ?? missing}`;
 }
 
 /** The error for a container whose program cannot start, as containerd passes it on. */
 export const notStartable = (program: string, code?: string): string => notCreated(notExecuted(program, code));
 
-/** containerd's error for a command that cannot start in a container. `id`: 64 hex digits. Source: internal/cri/server/container_execsync.go execInternal. */
+/**
+ * containerd's error for a command that cannot start in a container. `id`: 64 hex digits. Source:
+ * internal/cri/server/container_execsync.go execInternal.
+ */
 export const notExecutable = (id: string, program: string, code?: string): string =>
   `failed to exec in container: failed to start exec "${id}": OCI runtime exec failed: exec failed: unable to start container process: ${notExecuted(program, code)}`;
 
 const isSet = ({ env, envFrom }: ContainerSpec, names: string): boolean =>
-  (envFrom?.length ?? 0) > 0 || names.split(" ").some((name) => env?.some((e) => e.name === name || e.name === `${name}_FILE`));
+  (envFrom?.length ?? 0) > 0 ||
+  names.split(" ").some((name) => env?.some((e) => e.name === name || e.name === `${name}_FILE`));
 
 /** Predicts a container that runs the image's own command. */
 function ownCourse(container: ContainerSpec, facts: ImageFacts | undefined, isWork: boolean): ContainerCourse {
   // an unknown image succeeds at once where it does work
   if (!facts) return isWork ? { run: WELL, stopCode: KILLED } : { stopCode: 0 };
   if (facts.needs && !isSet(container, facts.needs)) return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
-  if (facts.ends === "shell") return container.stdin || container.tty ? { run: FOR_EVER, ...DEAF } : { run: WELL, ...DEAF };
+  if (facts.ends === "shell")
+    return container.stdin || container.tty ? { run: FOR_EVER, ...DEAF } : { run: WELL, ...DEAF };
   if (facts.ends !== undefined) return { run: { exitCode: facts.ends, seconds: 0 }, stopCode: KILLED };
   return { run: FOR_EVER, stopCode: facts.stops ?? 0 };
 }
@@ -85,15 +102,25 @@ function commandCourse(words: readonly string[], isWork: boolean): ContainerCour
 }
 
 /** `isWork`: the pod's work ends. `facts`: what the table knows of the image. */
-export function courseOf(container: ContainerSpec, role: ContainerRuntime["role"], isWork: boolean, facts: ImageFacts | undefined): ContainerCourse {
+export function courseOf(
+  container: ContainerSpec,
+  role: ContainerRuntime["role"],
+  isWork: boolean,
+  facts: ImageFacts | undefined,
+): ContainerCourse {
   const { command = [], args = [] } = container;
   const isOwn = command.length === 0 && (args.length === 0 || facts?.program === true || args[0].startsWith("-"));
   const isMain = role === "main" && isWork;
   const words = [...command, ...args];
   const isOpen = (container.stdin || container.tty) && isShell(words);
-  const course = isOwn ? ownCourse(container, facts, isMain) : isOpen ? { run: FOR_EVER, ...DEAF } : commandCourse(words, isMain);
+  const course = isOwn
+    ? ownCourse(container, facts, isMain)
+    : isOpen
+      ? { run: FOR_EVER, ...DEAF }
+      : commandCourse(words, isMain);
   if (!facts) return course;
   const isPlain = isOwn && args.length === 0 && isAsItComes(container);
-  // The spread stays last: properties after a spread give each object a V8 hidden class of its own, and every container keeps one of these.
+  // The spread stays last: properties after a spread give each object a V8 hidden class of its own, and every container
+  // keeps one of these.
   return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...course };
 }

@@ -10,11 +10,27 @@ export interface PodEvent {
 }
 
 /** The path of the container in an Event's involvedObject. Source: pkg/kubelet/container/ref.go. */
-export const fieldPath = (c: Pick<ContainerRuntime, "role" | "spec">): string => `spec.${FIELD[c.role]}{${c.spec.name}}`;
-const FIELD = { main: "containers", init: "initContainers", sidecar: "initContainers", ephemeral: "ephemeralContainers" } as const;
+export const fieldPath = (c: Pick<ContainerRuntime, "role" | "spec">): string =>
+  `spec.${FIELD[c.role]}{${c.spec.name}}`;
+const FIELD = {
+  main: "containers",
+  init: "initContainers",
+  sidecar: "initContainers",
+  ephemeral: "ephemeralContainers",
+} as const;
 
-const normal = (c: ContainerRuntime, reason: string, message: string): PodEvent => ({ type: "Normal", reason, message, fieldPath: fieldPath(c) });
-const warning = (c: ContainerRuntime, reason: string, message: string): PodEvent => ({ type: "Warning", reason, message, fieldPath: fieldPath(c) });
+const normal = (c: ContainerRuntime, reason: string, message: string): PodEvent => ({
+  type: "Normal",
+  reason,
+  message,
+  fieldPath: fieldPath(c),
+});
+const warning = (c: ContainerRuntime, reason: string, message: string): PodEvent => ({
+  type: "Warning",
+  reason,
+  message,
+  fieldPath: fieldPath(c),
+});
 
 /** Formats a duration as Go's %v does, in milliseconds. */
 const goDuration = (ms: number): string => (ms < 1000 ? `${ms}ms` : `${Number((ms / 1000).toFixed(3))}s`);
@@ -27,14 +43,25 @@ export interface NeededImage {
 }
 
 /** Events of a mounted image are about the pod. */
-const about = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> => (isMounted ? {} : { fieldPath: fieldPath(c) });
+const about = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> =>
+  isMounted ? {} : { fieldPath: fieldPath(c) };
 
-/** Events of an image that was pulled or was already present. Source: pkg/kubelet/images/image_manager.go EnsureImageExists. */
+/**
+ * Events of an image that was pulled or was already present. Source: pkg/kubelet/images/image_manager.go
+ * EnsureImageExists.
+ */
 export function pulled(c: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
   const { image, imagePullPolicy } = needed;
   const at = about(c, needed);
   if (present && !pullsAlways(image, imagePullPolicy)) {
-    return [{ type: "Normal", reason: "Pulled", message: `Container image "${image}" already present on machine and can be accessed by the pod`, ...at }];
+    return [
+      {
+        type: "Normal",
+        reason: "Pulled",
+        message: `Container image "${image}" already present on machine and can be accessed by the pod`,
+        ...at,
+      },
+    ];
   }
   const size = imageSize(image);
   // A simulated download at 80 MB/s. With the layers present, only the manifest is fetched.
@@ -53,7 +80,12 @@ export function pulled(c: ContainerRuntime, needed: NeededImage, present: boolea
 /** Events of an image that cannot be pulled. Source: image_manager.go pullImage, kuberuntime_manager.go SyncPod. */
 export const pullFailed = (c: ContainerRuntime, needed: NeededImage, message: string): PodEvent[] => [
   { type: "Normal", reason: "Pulling", message: `Pulling image "${needed.image}"`, ...about(c, needed) },
-  { type: "Warning", reason: "Failed", message: `Failed to pull image "${needed.image}": ${message}`, ...about(c, needed) },
+  {
+    type: "Warning",
+    reason: "Failed",
+    message: `Failed to pull image "${needed.image}": ${message}`,
+    ...about(c, needed),
+  },
   warning(c, "Failed", "Error: ErrImagePull"),
 ];
 
@@ -74,7 +106,10 @@ export const restartBacksOff = (c: ContainerRuntime, pod: string): PodEvent =>
   warning(c, "BackOff", `Back-off restarting failed container ${c.spec.name} in pod ${pod}`);
 
 /** Source: kuberuntime_container.go startContainer. */
-export const created = (c: ContainerRuntime): PodEvent[] => [normal(c, "Created", "Container created"), normal(c, "Started", "Container started")];
+export const created = (c: ContainerRuntime): PodEvent[] => [
+  normal(c, "Created", "Container created"),
+  normal(c, "Started", "Container started"),
+];
 
 /** The runtime has created the container, but could not start it. Source: kuberuntime_container.go startContainer. */
 export const notStarted = (c: ContainerRuntime, message: string): PodEvent[] => [
@@ -83,17 +118,23 @@ export const notStarted = (c: ContainerRuntime, message: string): PodEvent[] => 
 ];
 
 /** Source: kuberuntime_container.go killContainer. */
-export const killing = (c: ContainerRuntime, message = `Stopping container ${c.spec.name}`): PodEvent => normal(c, "Killing", message);
+export const killing = (c: ContainerRuntime, message = `Stopping container ${c.spec.name}`): PodEvent =>
+  normal(c, "Killing", message);
 
 /** A probe has failed. Source: prober.go probe. */
-export const unhealthy = (c: ContainerRuntime, what: string, output: string): PodEvent => warning(c, "Unhealthy", `${what}: ${output}`);
+export const unhealthy = (c: ContainerRuntime, what: string, output: string): PodEvent =>
+  warning(c, "Unhealthy", `${what}: ${output}`);
 
 /** A probe has passed with a warning. Source: prober.go probe. */
 export const createProbeWarningEvent = (c: ContainerRuntime, probe: string, output: string): PodEvent =>
   warning(c, "ProbeWarning", `${probe} probe warning: ${output}`);
 
-/** A lifecycle hook has failed. Its output is left out, as it can hold a secret. Source: kuberuntime_container.go startContainer, executePreStopHook. */
-export const hookFailed = (c: ContainerRuntime, hook: "PostStart" | "PreStop"): PodEvent => warning(c, `Failed${hook}Hook`, `${hook}Hook failed`);
+/**
+ * A lifecycle hook has failed. Its output is left out, as it can hold a secret. Source: kuberuntime_container.go
+ * startContainer, executePreStopHook.
+ */
+export const hookFailed = (c: ContainerRuntime, hook: "PostStart" | "PreStop"): PodEvent =>
+  warning(c, `Failed${hook}Hook`, `${hook}Hook failed`);
 
 /** `host`: address and port. Source: lifecycle/handlers.go runHTTPHandler. */
 export const withoutTls = (host: string): PodEvent => ({
@@ -103,7 +144,8 @@ export const withoutTls = (host: string): PodEvent => ({
 });
 
 /** The container cannot be created. Source: kuberuntime_container.go startContainer. */
-export const creationFailed = (c: ContainerRuntime, message: string): PodEvent => warning(c, "Failed", `Error: ${message}`);
+export const creationFailed = (c: ContainerRuntime, message: string): PodEvent =>
+  warning(c, "Failed", `Error: ${message}`);
 
 /** Source: operation_generator.go GenerateMountVolumeFunc. */
 export const notMounted = (volume: string, message: string): PodEvent => ({

@@ -1,6 +1,7 @@
 /** Finds the pod behind a `hostPort` of a node. Source: containernetworking/plugins, plugins/meta/portmap. */
-import type { Informers } from "../client/client.js";
+
 import { PODS, type Pod } from "../client/api.js";
+import type { Informers } from "../client/client.js";
 import { isPodTerminal } from "../client/helpers/pod-util.js";
 import type { Place, Protocol } from "../containers/container.js";
 import { ANY, hostPorts } from "./allocation/room.js";
@@ -13,11 +14,15 @@ type HostPorts = (node: string, address: string, port: number, protocol: Protoco
 export function createHostPorts(informers: Informers): HostPorts {
   const pods = informers.informer<Pod>(PODS);
   pods.addIndex(BY_HOST_PORT, (pod) =>
-    pod.spec.hostNetwork || isPodTerminal(pod) ? [] : hostPorts(pod).map(({ protocol, port }) => `${pod.spec.nodeName} ${protocol} ${port}`),
+    pod.spec.hostNetwork || isPodTerminal(pod)
+      ? []
+      : hostPorts(pod).map(({ protocol, port }) => `${pod.spec.nodeName} ${protocol} ${port}`),
   );
   return (node, address, port, protocol) => {
     for (const pod of pods.byIndex(BY_HOST_PORT, `${node} ${protocol} ${port}`)) {
-      const found = hostPorts(pod).find((one) => one.port === port && one.protocol === protocol && (one.ip === ANY || one.ip === address));
+      const found = hostPorts(pod).find(
+        (one) => one.port === port && one.protocol === protocol && (one.ip === ANY || one.ip === address),
+      );
       if (found && pod.status?.podIP) return { address: pod.status.podIP, port: found.containerPort };
     }
     return undefined;

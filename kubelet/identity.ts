@@ -10,7 +10,8 @@ export function canonicalImage(image: string): string {
 }
 
 /** The image reference with a digest. The digest is derived from the name, so that it is always the same. */
-const resolved = (full: string): string => (full.includes("@") ? full : `${full.replace(/:[^/:]*$/, "")}@sha256:${sha256(full)}`);
+const resolved = (full: string): string =>
+  full.includes("@") ? full : `${full.replace(/:[^/:]*$/, "")}@sha256:${sha256(full)}`;
 
 export const imageID = (image: string): string => resolved(canonicalImage(image));
 
@@ -34,13 +35,16 @@ export function heldImage(name: string): Held {
 }
 
 /** A simulated image size of 4 to 120 MB, derived from the name. */
-export const imageSize = (image: string): number => 4_000_000 + (Number.parseInt(sha256(`size/${canonicalImage(image)}`).slice(0, 12), 16) % 116_000_000);
+export const imageSize = (image: string): number =>
+  4_000_000 + (Number.parseInt(sha256(`size/${canonicalImage(image)}`).slice(0, 12), 16) % 116_000_000);
 
 /** `containerd://` and 64 hex digits, distinct per pod, container and attempt. */
-export const containerID = (podUID: string, container: string, attempt: number): string => `containerd://${sha256(`run/${podUID}/${container}/${attempt}`)}`;
+export const containerID = (podUID: string, container: string, attempt: number): string =>
+  `containerd://${sha256(`run/${podUID}/${container}/${attempt}`)}`;
 
 /** The ID of a command that runs in a container: 64 hex digits. */
-export const execID = (container: string, command: readonly string[], now: number): string => sha256(`exec/${container}/${command.join(" ")}/${now}`);
+export const execID = (container: string, command: readonly string[], now: number): string =>
+  sha256(`exec/${container}/${command.join(" ")}/${now}`);
 
 /** The ID of a pod's sandbox: 64 hex digits. */
 export const sandboxID = (podUID: string): string => sha256(`sandbox/${podUID}`);
@@ -49,7 +53,10 @@ export const sandboxID = (podUID: string): string => sha256(`sandbox/${podUID}`)
 export const networkPath = (podUID: string): string =>
   `/var/run/netns/cni-${sha256(`netns/${podUID}`).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-8$4-$5")}`;
 
-/** Whether an earlier version of mockube made the container ID. In that version only containers of Jobs ended by themselves. */
+/**
+ * Whether an earlier version of mockube made the container ID. In that version only containers of Jobs ended by
+ * themselves.
+ */
 export const isOldID = (id: string, podUID: string, container: string, attempt: number): boolean =>
   id === `containerd://${sha256(`${podUID}/${container}/${attempt}`)}`;
 

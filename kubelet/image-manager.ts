@@ -10,7 +10,10 @@ import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 interface ImageManagerOptions {
   /** All nodes have all images, so that a pull takes no time. */
   readonly areAllPresent: boolean;
-  /** Whether the image is on the node although no pod has used it: it was loaded there, or is a program of the user's. `image`: its full name. */
+  /**
+   * Whether the image is on the node although no pod has used it: it was loaded there, or is a program of the user's.
+   * `image`: its full name.
+   */
   isLoaded(node: string, image: string): boolean;
   /** ConfigMaps and Secrets of a namespace. */
   lookup(namespace: string): Lookup;

@@ -1,10 +1,10 @@
+import { lacks, NEWEST, type Release } from "../api/kinds/releases/index.js";
 import type { Node } from "../client/api.js";
 import type { Controller } from "../client/component/types.js";
-import { lacks, NEWEST, type Release } from "../api/kinds/releases/index.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
+import { runGPUDriver } from "./devices/driver.js";
 import type { ContainerAccess } from "./inside/types.js";
 import { type NodePodsOptions, runPods } from "./kubelet.js";
-import { runGPUDriver } from "./devices/driver.js";
 import { createNetwork } from "./network.js";
 import { runNodes } from "./node/index.js";
 import { runPressure } from "./node/pressure.js";
@@ -28,8 +28,8 @@ export interface KubeletOptions {
   /** Milliseconds between a node's Lease renewals (10 s as upstream). */
   readonly leaseRenewMs?: number;
   /**
-   * The shortest time of a graceful stop, also at pace `instant`; 0 by default. Without it `kubectl delete` can wait for ever: it misses the deletion when a
-   * StatefulSet creates a pod of the same name within milliseconds.
+   * The shortest time of a graceful stop, also at pace `instant`; 0 by default. Without it `kubectl delete` can wait
+   * for ever: it misses the deletion when a StatefulSet creates a pod of the same name within milliseconds.
    */
   readonly shortestStopMs?: number;
   /** Runs programs in containers. Without it the end of a container is predicted from its command. */

@@ -1,10 +1,14 @@
-/** Creates the parts of the kubelet for the pods of all nodes, and passes them the changes in the API. Source: pkg/kubelet/kubelet.go. */
-import { CHANGES_ONLY, type InformerHandler } from "../client/client.js";
+/**
+ * Creates the parts of the kubelet for the pods of all nodes, and passes them the changes in the API. Source:
+ * pkg/kubelet/kubelet.go.
+ */
+
 import { CLAIMS, keyOf, NODES, type Node, type PersistentVolumeClaim, PODS, type Pod } from "../client/api.js";
-import { indexByNode, isPodTerminal } from "../client/helpers/pod-util.js";
-import { stoppable } from "../client/workqueue/work-queue.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../client/helpers/resource-claims.js";
+import { CHANGES_ONLY, type InformerHandler } from "../client/client.js";
 import type { ControllerContext, RunningController } from "../client/component/types.js";
+import { indexByNode, isPodTerminal } from "../client/helpers/pod-util.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../client/helpers/resource-claims.js";
+import { stoppable } from "../client/workqueue/work-queue.js";
 import { createAllocations } from "./allocation/index.js";
 import { createResizing } from "./allocation/resizing.js";
 import type { Behaviour } from "./behaviour.js";
@@ -48,7 +52,9 @@ interface NodePods extends RunningController {
 /** The informers that the parts share. */
 function cachesOf({ informers }: ControllerContext) {
   const pods = informers.informer<Pod>(PODS);
-  const [configMaps, secrets] = ["configmaps", "secrets"].map((resource) => informers.informer<ConfigObject>({ group: "", version: "v1", resource }));
+  const [configMaps, secrets] = ["configmaps", "secrets"].map((resource) =>
+    informers.informer<ConfigObject>({ group: "", version: "v1", resource }),
+  );
   const lookup =
     (namespace: string): Lookup =>
     (kind, name) =>
@@ -80,7 +86,8 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   };
 
   const isLoaded = (node: string, image: string): boolean =>
-    inside?.containers.isOwn(image) === true || (nodes.get("", node)?.status?.images?.some(({ names }) => names?.includes(image)) ?? false);
+    inside?.containers.isOwn(image) === true ||
+    (nodes.get("", node)?.status?.images?.some(({ names }) => names?.includes(image)) ?? false);
   const images = createImageManager({ areAllPresent: pace === "instant", isLoaded, lookup });
   const runtimes = createRuntimeManager(ctx, {
     network,
@@ -109,7 +116,12 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
       if (!inside) return;
       const first = () => nodeDisk(node, network.nodeIP(node), nodes.get("", node));
       try {
-        inside.containers.create({ kind: "folder", folder: nodeFolder(inside.place, node, path), isFile: kind === "file", first });
+        inside.containers.create({
+          kind: "folder",
+          folder: nodeFolder(inside.place, node, path),
+          isFile: kind === "file",
+          first,
+        });
       } catch {
         // the start of a container that mounts the path reports the error
       }
@@ -122,8 +134,16 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   const retryResizes = (node: string): void => {
     for (const pod of resizing.waitingOn(node)) wake(keyOf(pod));
   };
-  const allocations = createAllocations({ podsOn, isHeld: (pod) => !!pod.status?.startTime && !isPodTerminal(pod), onRoom: retryResizes });
-  const resizing = createResizing({ pace, now, makeRoom: (pod) => allocations.resize(pod, nodes.get("", pod.spec.nodeName ?? "") as Node) });
+  const allocations = createAllocations({
+    podsOn,
+    isHeld: (pod) => !!pod.status?.startTime && !isPodTerminal(pod),
+    onRoom: retryResizes,
+  });
+  const resizing = createResizing({
+    pace,
+    now,
+    makeRoom: (pod) => allocations.resize(pod, nodes.get("", pod.spec.nodeName ?? "") as Node),
+  });
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const statuses = createStatusManager({
     client: (node) => clients.of(node).pods,
@@ -141,7 +161,9 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
       return node && !isStopped(node) ? node : undefined;
     },
     client: (node) => clients.of(node).pods,
-    devices: { faultOf: (pod) => validateResourceClaims(pod, (name) => deviceClaims.get(pod.metadata.namespace ?? "", name)) },
+    devices: {
+      faultOf: (pod) => validateResourceClaims(pod, (name) => deviceClaims.get(pod.metadata.namespace ?? "", name)),
+    },
     ...{ pace, shortestStopMs, behaviourOn, tell, evicts, images, volumes, runtimes, statuses, allocations, resizing },
   });
   return { clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };
@@ -188,7 +210,10 @@ function followPods(
   return stoppable(stopMarking, stopWaking).stop;
 }
 
-function followNodes({ nodes, podsOn }: KubeletCaches, { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletParts): () => void {
+function followNodes(
+  { nodes, podsOn }: KubeletCaches,
+  { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletParts,
+): () => void {
   return nodes.handle(
     {
       add({ metadata: { name = "" } }) {
@@ -223,7 +248,11 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
       history?.changed(kind, object, before);
       workers.retry("config", object.metadata.namespace);
     };
-    return { add: (object) => wake(object, undefined), update: wake, delete: (object) => history?.changed(kind, object, object) };
+    return {
+      add: (object) => wake(object, undefined),
+      update: wake,
+      delete: (object) => history?.changed(kind, object, object),
+    };
   };
   const wakeBound = ({ metadata, status }: PersistentVolumeClaim): void => {
     if (status?.phase === "Bound") workers.retry("volumes", metadata.namespace);
@@ -238,7 +267,14 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
       const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
       if (!pod?.spec?.nodeName) return [];
       const [node, runtime] = [caches.nodes.get("", pod.spec.nodeName), runtimes.find(pod.metadata.uid ?? "")];
-      return whyPod({ pod, runtime, node, ...volumes.lackOf(pod), pullSecrets: images.missingSecrets(pod), due: workers.due(pod) });
+      return whyPod({
+        pod,
+        runtime,
+        node,
+        ...volumes.lackOf(pod),
+        pullSecrets: images.missingSecrets(pod),
+        due: workers.due(pod),
+      });
     }),
     followPods(caches, parts, options),
     followNodes(caches, parts),

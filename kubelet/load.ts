@@ -1,13 +1,20 @@
-/** The simulated processor load of a Service, from its annotation. Its ready endpoints share the load, so that more pods have less each. */
-import type { Informers } from "../client/client.js";
+/**
+ * The simulated processor load of a Service, from its annotation. Its ready endpoints share the load, so that more pods
+ * have less each.
+ */
+
 import type { Pod } from "../client/api.js";
+import type { Informers } from "../client/client.js";
 import { type StoredService, serviceOf, servicesIn, slicesIn } from "./endpoints.js";
 
 const LOADED = "load/namespace";
 const BY_SERVICE = "load/service";
 
 /** The load of a pod; undefined where no Service of the pod sets one. `loadOf` reads it from a Service. */
-export function createLoad(informers: Informers, loadOf: (service: StoredService) => number | undefined): (pod: Pod) => number | undefined {
+export function createLoad(
+  informers: Informers,
+  loadOf: (service: StoredService) => number | undefined,
+): (pod: Pod) => number | undefined {
   const services = servicesIn(informers);
   const slices = slicesIn(informers);
   services.addIndex(LOADED, (service) => (loadOf(service) === undefined ? [] : [service.metadata.namespace ?? ""]));
@@ -19,7 +26,9 @@ export function createLoad(informers: Informers, loadOf: (service: StoredService
       const endpoints = new Map(
         slices
           .byIndex(BY_SERVICE, `${namespace}/${service.metadata.name}`)
-          .flatMap(({ endpoints = [] }) => (endpoints ?? []).map(({ targetRef, conditions }) => [targetRef?.uid, conditions?.ready !== false])),
+          .flatMap(({ endpoints = [] }) =>
+            (endpoints ?? []).map(({ targetRef, conditions }) => [targetRef?.uid, conditions?.ready !== false]),
+          ),
       );
       const isReady = endpoints.get(uid);
       if (isReady === undefined) continue;

@@ -1,6 +1,7 @@
 /**
- * Addresses of nodes and pods. A node has an address in 172.18.0.0/16 and a /24 for its pods, and gets another /24 when it is full. An address is reused as late
- * as possible, as host-local IPAM does, so that an old DNS answer does not lead to another pod.
+ * Addresses of nodes and pods. A node has an address in 172.18.0.0/16 and a /24 for its pods, and gets another /24 when
+ * it is full. An address is reused as late as possible, as host-local IPAM does, so that an old DNS answer does not
+ * lead to another pod.
  */
 import { createSubnets } from "./subnets.js";
 
@@ -9,7 +10,9 @@ export interface AddressAllocator {
   nodeIP(node: string): string;
   /** The node's /24 for its pods: `wanted`, its spec.podCIDR, where that is free. Undefined: no subnet is left. */
   podCIDR(node: string, wanted?: string): string | undefined;
-  /** The pod's address; later calls return the same one. Undefined: the node's subnets are full, and no other is left. */
+  /**
+   * The pod's address; later calls return the same one. Undefined: the node's subnets are full, and no other is left.
+   */
   allocate(node: string, podUID: string): string | undefined;
   /** Marks a pod's address as used, so that it is not given to another pod after a restart. */
   adopt(podUID: string, ip: string): void;
@@ -75,7 +78,10 @@ export function createNetwork(services?: string): AddressAllocator {
   };
   /** The node's subnet with this index. The index after its last subnet adds one. */
   const subnetOf = (node: string, index: number): string | undefined => subnets.get(node)?.[index] ?? nextSubnet(node);
-  /** Whether the node can have this network. Controller managers may take networks for pods that mockube itself would never choose. */
+  /**
+   * Whether the node can have this network. Controller managers may take networks for pods that mockube itself would
+   * never choose.
+   */
   const claim = (prefix: string): boolean => {
     const number = ranges.numberOf(prefix);
     return number === undefined ? !prefix.startsWith("10.") : freeSubnets.claim(number);
@@ -115,7 +121,8 @@ export function createNetwork(services?: string): AddressAllocator {
       const known = byPod.get(podUID);
       if (known) return known;
       let ip: string | undefined;
-      // A subnet that is new to the node can already be full: pods keep their addresses across a restart, and after their node is deleted.
+      // A subnet that is new to the node can already be full: pods keep their addresses across a restart, and after
+      // their node is deleted.
       for (let index = 0; ip === undefined; index++) {
         const subnet = subnetOf(node, index);
         if (subnet === undefined) return undefined;

@@ -1,7 +1,7 @@
-import type { Client, ResourceClient } from "../client/client.js";
 import { PODS, type Pod } from "../client/api.js";
-import { isConflict, isNotFound } from "../client/errors.js";
+import type { Client, ResourceClient } from "../client/client.js";
 import type { ControllerContext, EventRecorder } from "../client/component/types.js";
+import { isConflict, isNotFound } from "../client/errors.js";
 import { PerNode } from "./per-node.js";
 
 /** For writes: there is nothing left to do when the object is gone, or when another one has its name. */

@@ -1,16 +1,20 @@
 /**
- * Finds probes of ports on which the container does not listen. That is known for an unchanged image and for a program that only sleeps, where the container is
- * alone in its pod.
+ * Finds probes of ports on which the container does not listen. That is known for an unchanged image and for a program
+ * that only sleeps, where the container is alone in its pod.
  */
-import type { Pod } from "../client/api.js";
+
 import { isSidecar } from "../api/kinds/core/pod/visit.js";
+import type { Pod } from "../client/api.js";
 import type { ContainerSpec, Probe } from "./runtime-manager/runtime.js";
 
 export const TOKEN_MOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /** Whether nothing in the container's spec can change the ports of its image. */
 export const isAsItComes = ({ env = [], envFrom = [], volumeMounts = [], lifecycle }: ContainerSpec): boolean =>
-  env.length === 0 && envFrom.length === 0 && !lifecycle && volumeMounts.every((mount) => mount.mountPath === TOKEN_MOUNT);
+  env.length === 0 &&
+  envFrom.length === 0 &&
+  !lifecycle &&
+  volumeMounts.every((mount) => mount.mountPath === TOKEN_MOUNT);
 
 /** The port of the probe; undefined where it has none, asks another host, or uses an unknown port name. */
 export function portOf({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): number | undefined {
@@ -19,18 +23,30 @@ export function portOf({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Pr
   return typeof asked.port === "string" ? ports.find((port) => port.name === asked.port)?.containerPort : asked.port;
 }
 
-/** Whether the probe's connection is refused. `listens`: the only ports on which the container listens; undefined where they are not known. */
-export function isRefused({ spec }: Pod, container: ContainerSpec, probe: Probe, listens: readonly number[] | undefined): boolean {
-  if (!listens || spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar)) return false;
+/**
+ * Whether the probe's connection is refused. `listens`: the only ports on which the container listens; undefined where
+ * they are not known.
+ */
+export function isRefused(
+  { spec }: Pod,
+  container: ContainerSpec,
+  probe: Probe,
+  listens: readonly number[] | undefined,
+): boolean {
+  if (!listens || spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar))
+    return false;
   const port = probe.grpc?.port ?? portOf(container, probe);
   return port !== undefined && !listens.includes(port);
 }
 
 /** The probe's error message for a refused connection. Sources: pkg/probe/http, pkg/probe/tcp, pkg/probe/grpc. */
 export function refusal(container: ContainerSpec, probe: Probe, ip = ""): string {
-  if (probe.grpc) return `timeout: failed to connect service "${ip}:${probe.grpc.port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
+  if (probe.grpc)
+    return `timeout: failed to connect service "${ip}:${probe.grpc.port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
   const address = `${ip}:${portOf(container, probe) ?? 0}`;
   const dial = `dial tcp ${address}: connect: connection refused`;
   const { scheme = "HTTP", path = "/" } = probe.httpGet ?? {};
-  return probe.httpGet ? `Get "${scheme.toLowerCase()}://${address}${path.startsWith("/") ? "" : "/"}${path}": ${dial}` : dial;
+  return probe.httpGet
+    ? `Get "${scheme.toLowerCase()}://${address}${path.startsWith("/") ? "" : "/"}${path}": ${dial}`
+    : dial;
 }

@@ -1,13 +1,22 @@
-/** Runs the probes that an annotation makes fail, and those that a running program answers. All other probes always pass, and cost nothing. */
+/**
+ * Runs the probes that an annotation makes fail, and those that a running program answers. All other probes always
+ * pass, and cost nothing.
+ */
 import { milliseconds } from "../api/machinery/int64.js";
 import type { Failing } from "./behaviour.js";
-import { killing, type PodEvent, createProbeWarningEvent, unhealthy } from "./events.js";
+import { createProbeWarningEvent, killing, type PodEvent, unhealthy } from "./events.js";
 import type { ProbeResult } from "./inside/asking.js";
 import { atPace } from "./pace.js";
 import type { Interrupt } from "./pod-workers/interrupts.js";
 import type { PodView } from "./pod-workers/view.js";
 import { refusal } from "./ports.js";
-import { type ContainerRuntime, PROBES, type Probe, type ProbeMemory, type ProbeType } from "./runtime-manager/runtime.js";
+import {
+  type ContainerRuntime,
+  PROBES,
+  type Probe,
+  type ProbeMemory,
+  type ProbeType,
+} from "./runtime-manager/runtime.js";
 import { endContainer } from "./runtime-manager/stopping.js";
 
 /** The parts of a pod's view that probes need. */
@@ -28,19 +37,33 @@ const answers = ({ runtime, runner }: ProbedPod, c: ContainerRuntime, type: Prob
 };
 
 /** Whether the probe runs in rounds. Other probes always pass. */
-export const isProbed = (view: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean => spanOf(view, c, type) !== undefined || answers(view, c, type);
+export const isProbed = (view: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean =>
+  spanOf(view, c, type) !== undefined || answers(view, c, type);
 
-/** Whether the probe runs now: the startup probe until it has passed, the others after that. Source: prober/worker.go doProbe. */
-const isDue = (c: ContainerRuntime, type: ProbeType): boolean => c.state.kind === "running" && c.postStart === undefined && (type === "startup") !== c.started;
+/**
+ * Whether the probe runs now: the startup probe until it has passed, the others after that. Source: prober/worker.go
+ * doProbe.
+ */
+const isDue = (c: ContainerRuntime, type: ProbeType): boolean =>
+  c.state.kind === "running" && c.postStart === undefined && (type === "startup") !== c.started;
 
 /** The output of a failing probe. Sources: pkg/probe/http, tcp, grpc. Commands have no simulated output. */
-function outputOf({ runtime }: ProbedPod, { spec }: ContainerRuntime, probe: Probe, type: ProbeType, isRefused = false): string {
+function outputOf(
+  { runtime }: ProbedPod,
+  { spec }: ContainerRuntime,
+  probe: Probe,
+  type: ProbeType,
+  isRefused = false,
+): string {
   if (isRefused || probe.tcpSocket) return refusal(spec, probe, runtime.ip);
   if (probe.httpGet) return `HTTP probe failed with statuscode: ${type === "liveness" ? 500 : 503}`;
   return probe.grpc ? 'service unhealthy (responded with "NOT_SERVING")' : "";
 }
 
-/** The kubelet's message when a failed probe ends a container. Source: kuberuntime_manager.go computePodActions, computeInitContainerActions. */
+/**
+ * The kubelet's message when a failed probe ends a container. Source: kuberuntime_manager.go computePodActions,
+ * computeInitContainerActions.
+ */
 function verdict(c: ContainerRuntime, type: ProbeType, isAgain: boolean): string {
   if (c.role === "sidecar") return `Init container ${c.spec.name} failed ${type} probe`;
   return `Container ${c.spec.name} failed ${type} probe${isAgain ? ", will be restarted" : ""}`;
@@ -78,11 +101,17 @@ interface ProbeSchedule {
 function roundsOf(c: ContainerRuntime, type: ProbeType): ProbeSchedule {
   const probe = c.spec[PROBES[type]] as Probe;
   const start = Date.parse((c.state as { startedAt: string }).startedAt);
-  return { probe, start, first: start + (probe.initialDelaySeconds ?? 0) * 1000, period: (probe.periodSeconds ?? 10) * 1000 };
+  return {
+    probe,
+    start,
+    first: start + (probe.initialDelaySeconds ?? 0) * 1000,
+    period: (probe.periodSeconds ?? 10) * 1000,
+  };
 }
 
 /** The next round after `at`, which is cut to whole seconds, as start times are. */
-const nextRound = ({ first, period }: ProbeSchedule, at: number): number => Math.max(0, Math.ceil((at - first) / period));
+const nextRound = ({ first, period }: ProbeSchedule, at: number): number =>
+  Math.max(0, Math.ceil((at - first) / period));
 const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 
 /** The next round of a probe that an annotation makes fail; the first is when the failure begins. */
@@ -90,7 +119,11 @@ function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: 
   const rounds = roundsOf(c, type);
   const { probe, start, first, period } = rounds;
   c.probes ??= {};
-  c.probes[type] ??= { round: nextRound(rounds, Math.max(wholeSeconds(view.now), start + span.from * 1000)), successes: 0, failures: 0 };
+  c.probes[type] ??= {
+    round: nextRound(rounds, Math.max(wholeSeconds(view.now), start + span.from * 1000)),
+    successes: 0,
+    failures: 0,
+  };
   const memory = c.probes[type];
   const at = first + memory.round * period;
   const fails = at >= start + span.from * 1000 && at < start + span.until * 1000;
@@ -98,13 +131,18 @@ function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: 
     at,
     apply() {
       memory.round++;
-      const answer: ProbeResult = fails ? { result: "failed", output: outputOf(view, c, probe, type, span.isRefused) } : { result: "passed", output: "" };
+      const answer: ProbeResult = fails
+        ? { result: "failed", output: outputOf(view, c, probe, type, span.isRefused) }
+        : { result: "passed", output: "" };
       return judge(view, c, type, answer);
     },
   };
 }
 
-/** With a longer initial delay, the pod is meant to stay unready. Kubernetes' own e2e tests do so with half a minute more than their PodStartTimeout. */
+/**
+ * With a longer initial delay, the pod is meant to stay unready. Kubernetes' own e2e tests do so with half a minute
+ * more than their PodStartTimeout.
+ */
 const LONGEST_START_SECONDS = 300;
 
 /** Whether the initial delay holds at any pace, and not only at pace `real`. */
@@ -121,7 +159,11 @@ function askedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inte
   c.probes ??= {};
   const isEarly = type !== "liveness" && pace !== "real" && view.now < first && !isHeldBack(probe);
   // a container that was not probed since its start is probed at once
-  c.probes[type] ??= { round: isEarly ? -1 : Math.max(0, Math.floor((view.now - first) / period)), successes: 0, failures: 0 };
+  c.probes[type] ??= {
+    round: isEarly ? -1 : Math.max(0, Math.floor((view.now - first) / period)),
+    successes: 0,
+    failures: 0,
+  };
   const memory = c.probes[type];
   const { answer, round } = memory;
   if (answer === "open") return undefined;
@@ -149,10 +191,19 @@ function askedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inte
 }
 
 /** Applies the result of a probe to the container. Sources: prober/prober.go probe, prober/worker.go doProbe. */
-function judge(view: ProbedPod, c: ContainerRuntime, type: ProbeType, { result, output }: ProbeResult): ReturnType<Interrupt["apply"]> {
+function judge(
+  view: ProbedPod,
+  c: ContainerRuntime,
+  type: ProbeType,
+  { result, output }: ProbeResult,
+): ReturnType<Interrupt["apply"]> {
   const probe = c.spec[PROBES[type]] as Probe;
   const memory = c.probes?.[type] as ProbeMemory;
-  if (result === "errored") return { events: [unhealthy(c, `${WORD[type]} probe errored and resulted in unknown state`, output)], silent: true };
+  if (result === "errored")
+    return {
+      events: [unhealthy(c, `${WORD[type]} probe errored and resulted in unknown state`, output)],
+      silent: true,
+    };
   if (result !== "failed") {
     const events = result === "warned" ? [createProbeWarningEvent(c, WORD[type], output)] : [];
     memory.failures = 0;

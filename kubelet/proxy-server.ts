@@ -1,6 +1,10 @@
-/** What the kube-proxy of each node answers over HTTP. Sources: pkg/proxy/healthcheck, cmd/kube-proxy/app/server.go serveMetrics. */
-import type { Informers } from "../client/client.js";
+/**
+ * What the kube-proxy of each node answers over HTTP. Sources: pkg/proxy/healthcheck, cmd/kube-proxy/app/server.go
+ * serveMetrics.
+ */
+
 import type { Node } from "../client/api.js";
+import type { Informers } from "../client/client.js";
 import type { Addresses } from "./addresses.js";
 import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
 import { isStopped } from "./node/status.js";
@@ -24,8 +28,11 @@ interface ProxyServerOptions {
 }
 
 const [HEALTH_PORT, STATUS_PORT] = [10_256, 10_249];
-/** Whether kube-proxy can listen there: its own ports, and the range of node ports, which has those of health checks. */
-export const isProxyPort = (port: number): boolean => port === HEALTH_PORT || port === STATUS_PORT || (port >= 30_000 && port <= 32_767);
+/**
+ * Whether kube-proxy can listen there: its own ports, and the range of node ports, which has those of health checks.
+ */
+export const isProxyPort = (port: number): boolean =>
+  port === HEALTH_PORT || port === STATUS_PORT || (port >= 30_000 && port <= 32_767);
 const BY_HEALTH_PORT = "proxy/health";
 const LOOPBACK = "127.0.0.1";
 /** The cluster autoscaler taints a node with it before the node goes. */
@@ -71,15 +78,20 @@ export function createProxyPorts({ informers, addresses, now }: ProxyServerOptio
   const slicesOf = slicesByService(informers);
   services.addIndex(BY_HEALTH_PORT, (service) => {
     const { type, externalTrafficPolicy, healthCheckNodePort } = service.spec ?? {};
-    const isChecked = type === "LoadBalancer" && externalTrafficPolicy === "Local" && healthCheckNodePort && isProxied(service);
+    const isChecked =
+      type === "LoadBalancer" && externalTrafficPolicy === "Local" && healthCheckNodePort && isProxied(service);
     return isChecked ? [`${healthCheckNodePort}`] : [];
   });
 
   /** The addresses of ready endpoints on the node. */
   const countOn = (node: Node, service: StoredService, isIPv6: boolean): number => {
     const slices = slicesOf(service).filter(({ addressType }) => (addressType === "IPv6") === isIPv6);
-    const local = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ nodeName }) => nodeName === node.metadata.name);
-    return new Set(local.flatMap(({ conditions, addresses: own }) => (conditions?.ready === false ? [] : (own?.slice(0, 1) ?? [])))).size;
+    const local = slices
+      .flatMap(({ endpoints }) => endpoints ?? [])
+      .filter(({ nodeName }) => nodeName === node.metadata.name);
+    return new Set(
+      local.flatMap(({ conditions, addresses: own }) => (conditions?.ready === false ? [] : (own?.slice(0, 1) ?? []))),
+    ).size;
   };
 
   return (address, port, from) => {

@@ -1,13 +1,17 @@
-/** Routes connections to services, as kube-proxy does on every node. Source: pkg/proxy/iptables/proxier.go, the default mode. */
-import type { Informers } from "../client/client.js";
-import type { ServicePort } from "../api/kinds/schema/api/core.v1.js";
-import type { Place, Protocol, Route } from "../containers/container.js";
+/**
+ * Routes connections to services, as kube-proxy does on every node. Source: pkg/proxy/iptables/proxier.go, the default
+ * mode.
+ */
+
 import { ZONE } from "../api/kinds/core/node/labels.js";
+import type { ServicePort } from "../api/kinds/schema/api/core.v1.js";
+import type { Informers } from "../client/client.js";
+import type { Place, Protocol, Route } from "../containers/container.js";
 import { type Addresses, internalAddress, isWithin } from "./addresses.js";
 import { createAffinity } from "./affinity.js";
 import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
 import { createHostPorts } from "./host-ports.js";
-import { type TrafficOrigin, type ServiceEndpoint, selectEndpoints } from "./topology.js";
+import { type ServiceEndpoint, selectEndpoints, type TrafficOrigin } from "./topology.js";
 
 const BY_ADDRESS = "proxy/address";
 const BY_NODE_PORT = "proxy/nodeport";
@@ -19,13 +23,18 @@ interface ProxyOptions {
   now(): number;
 }
 
-/** `lost`: the packets are dropped, or leave the node for an address that does not exist. Undefined: the address belongs to no service. */
+/**
+ * `lost`: the packets are dropped, or leave the node for an address that does not exist. Undefined: the address belongs
+ * to no service.
+ */
 export type ServiceProxy = (to: Place, from: string, protocol: Protocol) => Route | "lost" | undefined;
 
 /** Addresses outside of the cluster network at which nodes accept connections to a service. */
 const outerAddresses = ({ spec, status }: StoredService): readonly string[] => [
   ...(spec.externalIPs ?? []),
-  ...(status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode = "VIP" }) => (ip !== undefined && ipMode === "VIP" ? [ip] : [])),
+  ...(status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode = "VIP" }) =>
+    ip !== undefined && ipMode === "VIP" ? [ip] : [],
+  ),
 ];
 
 const protocolOf = ({ protocol = "TCP" }: ServicePort): string => protocol;
@@ -44,21 +53,38 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
   const slicesOf = slicesByService(informers);
   services.addIndex(BY_ADDRESS, (service) => [...(service.spec?.clusterIPs ?? []), ...outerAddresses(service)]);
   services.addIndex(BY_NODE_PORT, (service) =>
-    (isProxied(service) ? (service.spec?.ports ?? []) : []).flatMap((port) => (port.nodePort ? [`${protocolOf(port)} ${port.nodePort}`] : [])),
+    (isProxied(service) ? (service.spec?.ports ?? []) : []).flatMap((port) =>
+      port.nodePort ? [`${protocolOf(port)} ${port.nodePort}`] : [],
+    ),
   );
   const affinity = createAffinity(now);
   const hostPort = createHostPorts(informers);
 
-  const endpointsOf = (service: StoredService, { name: wanted = "" }: ServicePort, isIPv6: boolean): readonly ServiceEndpoint[] =>
+  const endpointsOf = (
+    service: StoredService,
+    { name: wanted = "" }: ServicePort,
+    isIPv6: boolean,
+  ): readonly ServiceEndpoint[] =>
     slicesOf(service)
       .filter(({ addressType }) => (addressType === "IPv6") === isIPv6)
       .flatMap(({ endpoints, ports }) => {
         const port = ports?.find(({ name = "" }) => name === wanted)?.port;
-        return port === undefined ? [] : (endpoints ?? []).map((endpoint) => ({ ...endpoint, place: { address: endpoint.addresses?.[0] ?? "", port } }));
+        return port === undefined
+          ? []
+          : (endpoints ?? []).map((endpoint) => ({
+              ...endpoint,
+              place: { address: endpoint.addresses?.[0] ?? "", port },
+            }));
       });
 
   /** `choice` limits the endpoints. `as`: the source address that the endpoint sees. */
-  const lead = (service: StoredService, port: ServicePort, choice: TrafficOrigin, from: string, as?: string): Route | "lost" => {
+  const lead = (
+    service: StoredService,
+    port: ServicePort,
+    choice: TrafficOrigin,
+    from: string,
+    as?: string,
+  ): Route | "lost" => {
     const found = selectEndpoints(endpointsOf(service, port, from.includes(":")), choice);
     if (found === "elsewhere") return "lost";
     const places = shuffled(
@@ -68,7 +94,10 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
     const { sessionAffinity, sessionAffinityConfig } = service.spec;
     if (sessionAffinity !== "ClientIP") return { places, as };
     const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800;
-    return { places: affinity(`${service.metadata.uid} ${protocolOf(port)} ${port.port}`, from, places, seconds * 1000), as };
+    return {
+      places: affinity(`${service.metadata.uid} ${protocolOf(port)} ${port.port}`, from, places, seconds * 1000),
+      as,
+    };
   };
 
   return (to, from, protocol) => {
@@ -83,11 +112,13 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
         if (isInner || !addresses.node(to.address)) return "lost";
         continue;
       }
-      if (isInner) return lead(service, port, { ...place, isLocal: service.spec.internalTrafficPolicy === "Local" }, from);
+      if (isInner)
+        return lead(service, port, { ...place, isLocal: service.spec.internalTrafficPolicy === "Local" }, from);
       const ranges = service.spec.loadBalancerSourceRanges ?? [];
       const isBalancer = !service.spec.externalIPs?.includes(to.address);
       if (isBalancer && ranges.length > 0 && !ranges.some((range) => isWithin(range, from))) return "lost";
-      // clients in the cluster are routed as for the cluster IP; a load balancer sends the others only to nodes with endpoints
+      // clients in the cluster are routed as for the cluster IP; a load balancer sends the others only to nodes with
+      // endpoints
       const isMasked = service.spec.externalTrafficPolicy !== "Local";
       return lead(service, port, { ...place, isLocal: false }, from, isMasked ? internalAddress(home) : undefined);
     }

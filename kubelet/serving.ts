@@ -1,8 +1,11 @@
-/** Serves container logs, exec, attach and port-forward for a node. Sources: pkg/kubelet/kubelet_pods.go, containerd's internal/cri/server. */
+/**
+ * Serves container logs, exec, attach and port-forward for a node. Sources: pkg/kubelet/kubelet_pods.go, containerd's
+ * internal/cri/server.
+ */
 import type { Duplex } from "node:stream";
-import type { Pod } from "../client/api.js";
 import type { PodLogOptions } from "../api/kinds/schema/api/core.v1.js";
-import type { Containers, Execution, WindowSize, ProcessStreams } from "../containers/container.js";
+import type { Pod } from "../client/api.js";
+import type { Containers, Execution, ProcessStreams, WindowSize } from "../containers/container.js";
 import { notExecutable } from "./course.js";
 import { execID, networkPath, sandboxID } from "./identity.js";
 import type { ContainerAccess } from "./inside/types.js";
@@ -31,7 +34,8 @@ const NOT_RUN = 126;
 /** `isOfHost`: undefined where the pod is gone. Sources: cri-streaming's portforward, containerd's portForward. */
 function notForwarded(uid: string, port: number, isOfHost: boolean | undefined): string {
   const id = sandboxID(uid);
-  if (isOfHost === undefined) return `error forwarding port ${port} to pod ${id}, uid : failed to find sandbox "${id}" in store: not found`;
+  if (isOfHost === undefined)
+    return `error forwarding port ${port} to pod ${id}, uid : failed to find sandbox "${id}" in store: not found`;
   const [v4, v6] = ["4 127.0.0.1", "6 [::1]"].map((at) => `dial tcp${at}:${port}: connect: connection refused`);
   const place = isOfHost ? "host" : networkPath(uid);
   return `error forwarding port ${port} to pod ${id}, uid : failed to execute portforward in network namespace "${place}": failed to connect to localhost:${port} inside namespace "${id}", IPv4: ${v4} IPv6 ${v6} `;
@@ -77,7 +81,8 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
         return ended(code === "ENOENT" ? NOT_FOUND : NOT_RUN, notExecutable(id, command[0] ?? "", code));
       }
     },
-    attach: async (target: ContainerKey, streams: ProcessStreams): Promise<Execution> => (await running(target)).attach(streams),
+    attach: async (target: ContainerKey, streams: ProcessStreams): Promise<Execution> =>
+      (await running(target)).attach(streams),
     async forward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
       const found = podOf(namespace, pod);
       // another pod can have the same name by now

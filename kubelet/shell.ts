@@ -1,4 +1,6 @@
-/** Predicts how a shell script ends without running it: pipes, `&&`, `||`, loops, `exit`. Other parts count as unknown. */
+/**
+ * Predicts how a shell script ends without running it: pipes, `&&`, `||`, loops, `exit`. Other parts count as unknown.
+ */
 
 /** How a command or script ends. */
 export interface ScriptOutcome {
@@ -17,8 +19,10 @@ export const DONE: ScriptOutcome = { exitCode: 0, seconds: 0 };
 export const UNKNOWN: ScriptOutcome = { exitCode: 0, seconds: 0, unknown: true };
 
 type ScriptToken = { readonly word: string; readonly isQuoted?: true } | { readonly operator: string };
-const operatorOf = (token: ScriptToken | undefined): string | undefined => (token && "operator" in token ? token.operator : undefined);
-const wordOf = (token: ScriptToken | undefined): string | undefined => (token && "word" in token && !token.isQuoted ? token.word : undefined);
+const operatorOf = (token: ScriptToken | undefined): string | undefined =>
+  token && "operator" in token ? token.operator : undefined;
+const wordOf = (token: ScriptToken | undefined): string | undefined =>
+  token && "word" in token && !token.isQuoted ? token.word : undefined;
 
 /** Matches a redirection with its target, a comment, blanks, an operator, or a word. */
 const TOKENS =
@@ -31,7 +35,8 @@ function tokensOf(script: string): ScriptToken[] | undefined {
   for (const [whole, operator, word] of script.matchAll(TOKENS)) {
     end += whole.length;
     if (operator !== undefined) tokens.push({ operator: operator === "\n" ? ";" : operator });
-    else if (word !== undefined) tokens.push({ word: word.replace(/\\([\s\S])|["']/g, "$1"), ...(/^["']/.test(word) ? { isQuoted: true } : {}) });
+    else if (word !== undefined)
+      tokens.push({ word: word.replace(/\\([\s\S])|["']/g, "$1"), ...(/^["']/.test(word) ? { isQuoted: true } : {}) });
   }
   return end === script.length ? tokens : undefined;
 }
@@ -91,7 +96,9 @@ function compound(tokens: readonly ScriptToken[], read: ReadWords): ScriptOutcom
     const end = tokens.findIndex((token) => operatorOf(token) !== undefined);
     const condition = tokens.slice(1, end).map((token) => ("word" in token ? token.word : ""));
     const isLeft = bodyOf(tokens).some((token) => LEAVES.has(wordOf(token) ?? ""));
-    return ALWAYS_TRUE.test(condition.join(" ")) && !isLeft ? { exitCode: 0, seconds: Number.POSITIVE_INFINITY } : UNKNOWN;
+    return ALWAYS_TRUE.test(condition.join(" ")) && !isLeft
+      ? { exitCode: 0, seconds: Number.POSITIVE_INFINITY }
+      : UNKNOWN;
   }
   if (first === "for" && wordOf(tokens[2]) === "in") {
     const end = tokens.findIndex((token) => operatorOf(token) !== undefined);
@@ -109,12 +116,18 @@ function pipeline(commands: readonly (readonly ScriptToken[])[], read: ReadWords
     const first = wordOf(tokens[0]);
     if (first === "!") return { ...UNKNOWN, seconds: pipeline([tokens.slice(1)], read).seconds };
     if (operatorOf(tokens[0]) === "(" || (first !== undefined && OPENS.has(first))) return compound(tokens, read);
-    return tokens.every((token) => "word" in token) ? read(tokens.map((token) => ("word" in token ? token.word : ""))) : UNKNOWN;
+    return tokens.every((token) => "word" in token)
+      ? read(tokens.map((token) => ("word" in token ? token.word : "")))
+      : UNKNOWN;
   });
   const last = endings.at(-1) ?? DONE;
   if (endings.length < 2) return last;
   const unknown = endings.some((ending) => ending.unknown);
-  return { exitCode: last.exitCode, seconds: Math.max(...endings.map((ending) => ending.seconds)), ...(unknown ? { unknown } : {}) };
+  return {
+    exitCode: last.exitCode,
+    seconds: Math.max(...endings.map((ending) => ending.seconds)),
+    ...(unknown ? { unknown } : {}),
+  };
 }
 
 function list(tokens: readonly ScriptToken[], read: ReadWords, isStrict: boolean): ScriptOutcome {
@@ -155,7 +168,12 @@ function list(tokens: readonly ScriptToken[], read: ReadWords, isStrict: boolean
     seconds += ending.seconds;
     exitCode = ending.exitCode;
     isServer = ending.isServer === true;
-    if (ending.exits || seconds === Number.POSITIVE_INFINITY || (stopsAtFailure && exitCode !== 0 && part.operator === ";")) return result(true);
+    if (
+      ending.exits ||
+      seconds === Number.POSITIVE_INFINITY ||
+      (stopsAtFailure && exitCode !== 0 && part.operator === ";")
+    )
+      return result(true);
   }
   return result(false);
 }

@@ -1,6 +1,6 @@
 /**
- * The /24 networks of nodes, by number. The first 256 are those of 10.244.0.0/16. Larger clusters also use the rest of 10.0.0.0/8, except the networks that
- * overlap with the addresses of Services.
+ * The /24 networks of nodes, by number. The first 256 are those of 10.244.0.0/16. Larger clusters also use the rest of
+ * 10.0.0.0/8, except the networks that overlap with the addresses of Services.
  */
 import { cidrContains, type ParsedCIDR, parseCIDRSloppy } from "../api/machinery/ip.js";
 
@@ -19,10 +19,13 @@ const overlaps = (a: ParsedCIDR, b: ParsedCIDR): boolean => cidrContains(a, b.ip
 /** `services`: the addresses of Services, in CIDR form. */
 export function createSubnets(services = "10.96.0.0/16"): Subnets {
   const used = parseCIDRSloppy(services);
-  const isFree = (second: number): boolean => !used || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, used);
-  // a cluster of the usual size keeps its range, whatever the addresses of Services are, and starts without a look at the others
+  const isFree = (second: number): boolean =>
+    !used || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, used);
+  // a cluster of the usual size keeps its range, whatever the addresses of Services are, and starts without a look at
+  // the others
   let found: readonly number[] | undefined;
-  const seconds = (): readonly number[] => (found ??= [FIRST, ...Array.from({ length: 255 }, (_, i) => (FIRST + 1 + i) % 256).filter(isFree)]);
+  const seconds = (): readonly number[] =>
+    (found ??= [FIRST, ...Array.from({ length: 255 }, (_, i) => (FIRST + 1 + i) % 256).filter(isFree)]);
   return {
     get count() {
       return 256 * seconds().length;

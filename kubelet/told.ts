@@ -1,13 +1,21 @@
 import type { Pod } from "../client/api.js";
-import { type Behaviour, type ImageChoice, neverPulled, noRepository, describeMissingTag, type Pull, createImageBehaviour } from "./behaviour.js";
+import {
+  type Behaviour,
+  createImageBehaviour,
+  describeMissingTag,
+  type ImageChoice,
+  neverPulled,
+  noRepository,
+  type Pull,
+} from "./behaviour.js";
 import { UNITS } from "./command.js";
 import type { ContainerEnding } from "./course.js";
 import { canonicalImage } from "./identity.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
- * Prefix of the annotations that control simulated pods, for all containers or, with the suffix `.<container>`, for one. examples/failures/README.md has an
- * example of each.
+ * Prefix of the annotations that control simulated pods, for all containers or, with the suffix `.<container>`, for
+ * one. examples/failures/README.md has an example of each.
  */
 const ANNOTATION = "simulate.mockube.dev/";
 
@@ -15,7 +23,11 @@ const ANNOTATION = "simulate.mockube.dev/";
 const MISSING = /does-?not-?exist|non-?existent|no-such|not-?found/;
 
 /** The annotation for this container comes before that for all containers. */
-export const readContainerAnnotation = ({ metadata: { annotations } }: Pick<Pod, "metadata">, { name }: ContainerSpec, what: string): string | undefined =>
+export const readContainerAnnotation = (
+  { metadata: { annotations } }: Pick<Pod, "metadata">,
+  { name }: ContainerSpec,
+  what: string,
+): string | undefined =>
   // every step of every pod asks, and most pods have no annotations
   annotations && (annotations[`${ANNOTATION}${what}.${name}`] ?? annotations[`${ANNOTATION}${what}`]);
 
@@ -23,7 +35,8 @@ const saidAlone = ({ metadata: { annotations } }: Pod, { name }: ContainerSpec, 
   annotations?.[`${ANNOTATION}${what}.${name}`];
 
 /** Seconds of a duration; `never` is infinite. */
-const untilOf = (text: string | undefined): number | undefined => (text?.trim() === "never" ? Number.POSITIVE_INFINITY : secondsOf(text));
+const untilOf = (text: string | undefined): number | undefined =>
+  text?.trim() === "never" ? Number.POSITIVE_INFINITY : secondsOf(text);
 
 /** Seconds of `90`, `90s`, `5m` or `1h`; undefined where the text is invalid. */
 function secondsOf(text = ""): number | undefined {
@@ -35,7 +48,9 @@ function secondsOf(text = ""): number | undefined {
 export function exitOf(text = ""): ContainerEnding | undefined {
   const [, code, after = "0"] = /^\s*(\d{1,3})(?:\s+after\s+(\S+))?\s*$/.exec(text) ?? [];
   const seconds = secondsOf(after);
-  return code === undefined || Number(code) > 255 || seconds === undefined ? undefined : { exitCode: Number(code), seconds };
+  return code === undefined || Number(code) > 255 || seconds === undefined
+    ? undefined
+    : { exitCode: Number(code), seconds };
 }
 
 /** Docker Hub does not tell whether a repository is missing or private; other registries do. */
@@ -45,7 +60,10 @@ function missingOf(image: string): string {
   return full.startsWith("docker.io/") && MISSING.test(repository) ? noRepository(full) : describeMissingTag(full);
 }
 
-/** Behaviour that follows the annotations of a pod and its image names, then its images and commands. Invalid annotations are ignored. */
+/**
+ * Behaviour that follows the annotations of a pod and its image names, then its images and commands. Invalid
+ * annotations are ignored.
+ */
 export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
   const alone = createImageBehaviour(images);
   return {

@@ -16,21 +16,32 @@ export interface TrafficOrigin {
 
 const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
 /** Terminating endpoints that still serve. They are used only where no endpoint is ready. */
-const isLeaving = ({ conditions }: Endpoint): boolean => conditions?.serving !== false && conditions?.terminating === true;
+const isLeaving = ({ conditions }: Endpoint): boolean =>
+  conditions?.serving !== false && conditions?.terminating === true;
 
 /** Topology hints count only where all endpoints have them, and one of them matches the client's node or zone. */
 function near(ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin): readonly ServiceEndpoint[] {
-  const has = (list: readonly { readonly name: string }[] | undefined, name: string | undefined): boolean => list?.some((one) => one.name === name) === true;
+  const has = (list: readonly { readonly name: string }[] | undefined, name: string | undefined): boolean =>
+    list?.some((one) => one.name === name) === true;
   const ways = [
-    { isHinted: ({ hints }: Endpoint) => (hints?.forNodes?.length ?? 0) > 0, isHere: ({ hints }: Endpoint) => has(hints?.forNodes, node) },
-    { isHinted: ({ hints }: Endpoint) => (hints?.forZones?.length ?? 0) > 0, isHere: ({ hints }: Endpoint) => has(hints?.forZones, zone) },
+    {
+      isHinted: ({ hints }: Endpoint) => (hints?.forNodes?.length ?? 0) > 0,
+      isHere: ({ hints }: Endpoint) => has(hints?.forNodes, node),
+    },
+    {
+      isHinted: ({ hints }: Endpoint) => (hints?.forZones?.length ?? 0) > 0,
+      isHere: ({ hints }: Endpoint) => has(hints?.forZones, zone),
+    },
   ];
   for (const { isHinted, isHere } of ways) if (ready.every(isHinted) && ready.some(isHere)) return ready.filter(isHere);
   return ready;
 }
 
 /** `elsewhere`: the service has endpoints, but the traffic policy allows none of them here. */
-export function selectEndpoints(all: readonly ServiceEndpoint[], choice: TrafficOrigin): readonly ServiceEndpoint[] | "elsewhere" {
+export function selectEndpoints(
+  all: readonly ServiceEndpoint[],
+  choice: TrafficOrigin,
+): readonly ServiceEndpoint[] | "elsewhere" {
   const inOrder = (some: readonly ServiceEndpoint[]): readonly ServiceEndpoint[] => {
     const ready = some.filter(isReady);
     return ready.length > 0 ? ready : some.filter(isLeaving);

@@ -1,9 +1,10 @@
 /** The simulated cpu and memory usage of containers, from annotations or else from their requests. Pure. */
-import type { Informers } from "../client/client.js";
-import type { Node, Pod } from "../client/api.js";
+
 import { inUnits, isQuantity } from "../api/machinery/quantity.js";
+import type { Node, Pod } from "../client/api.js";
+import type { Informers } from "../client/client.js";
 import { createLoad } from "./load.js";
-import { atPace, type PacedDuration, type Pace } from "./pace.js";
+import { atPace, type Pace, type PacedDuration } from "./pace.js";
 import { type ContainerSpec, statusesOf } from "./runtime-manager/runtime.js";
 import { readContainerAnnotation } from "./told.js";
 
@@ -26,7 +27,11 @@ const SCALE = { cpu: NANO, memory: 0 } as const;
 const inUnitsOf = (what: keyof ComputeUsage, amount: unknown): number => Number(inUnits(String(amount), SCALE[what]));
 
 /** The amount in an annotation; undefined where it is absent or invalid. */
-function amountSaid(object: Pick<Pod, "metadata">, what: keyof ComputeUsage, container: Pick<ContainerSpec, "name">): number | undefined {
+function amountSaid(
+  object: Pick<Pod, "metadata">,
+  what: keyof ComputeUsage,
+  container: Pick<ContainerSpec, "name">,
+): number | undefined {
   const text = readContainerAnnotation(object, container, what)?.trim();
   return text && isQuantity(text) && !text.startsWith("-") ? inUnitsOf(what, text) : undefined;
 }
@@ -48,7 +53,11 @@ export const usageOf = (pod: Pod, container: ContainerSpec, load?: number): Comp
 export function usageOfContainers(pod: Pod, load?: number): ReadonlyMap<string, ComputeUsage> {
   const running = new Set(statusesOf(pod).flatMap(({ name, state }) => (state?.running ? [name] : [])));
   const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
-  return new Map(all.filter(({ name }) => running.has(name)).map((one) => [one.name, usageOf(pod, one, one === all[0] ? load : undefined)]));
+  return new Map(
+    all
+      .filter(({ name }) => running.has(name))
+      .map((one) => [one.name, usageOf(pod, one, one === all[0] ? load : undefined)]),
+  );
 }
 
 export const sumOfUsage = (all: Iterable<ComputeUsage>): ComputeUsage => {

@@ -3,22 +3,33 @@ import type { Pod } from "../client/api.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
- * Why `runAsNonRoot` forbids the container to start; undefined when it may. `user`: the user of its image, if known. Source:
- * kuberuntime/security_context_others.go verifyRunAsNonRoot.
+ * Why `runAsNonRoot` forbids the container to start; undefined when it may. `user`: the user of its image, if known.
+ * Source: kuberuntime/security_context_others.go verifyRunAsNonRoot.
  */
-export function verifyRunAsNonRoot(pod: Pod, container: ContainerSpec, user: number | string | undefined): string | undefined {
+export function verifyRunAsNonRoot(
+  pod: Pod,
+  container: ContainerSpec,
+  user: number | string | undefined,
+): string | undefined {
   const { runAsNonRoot, runAsUser } = { ...pod.spec?.securityContext, ...container.securityContext };
   if (!runAsNonRoot) return undefined;
   const { name, namespace, uid } = pod.metadata;
   const who = `(pod: "${name}_${namespace}(${uid})", container: ${container.name})`;
-  if (runAsUser !== undefined) return runAsUser === 0 ? `container's runAsUser breaks non-root policy ${who}` : undefined;
-  if (typeof user === "string") return `container has runAsNonRoot and image has non-numeric user (${user}), cannot verify user is non-root ${who}`;
+  if (runAsUser !== undefined)
+    return runAsUser === 0 ? `container's runAsUser breaks non-root policy ${who}` : undefined;
+  if (typeof user === "string")
+    return `container has runAsNonRoot and image has non-numeric user (${user}), cannot verify user is non-root ${who}`;
   return user === 0 ? `container has runAsNonRoot and image will run as root ${who}` : undefined;
 }
 
 /** The user in the container's status; undefined where the image's user has no known number. */
 export function userOf(pod: Pod, container: ContainerSpec, user: number | string = 0): object | undefined {
-  const { runAsUser = user, runAsGroup: gid = 0, supplementalGroups = [], fsGroup } = { ...pod.spec?.securityContext, ...container.securityContext };
+  const {
+    runAsUser = user,
+    runAsGroup: gid = 0,
+    supplementalGroups = [],
+    fsGroup,
+  } = { ...pod.spec?.securityContext, ...container.securityContext };
   if (typeof runAsUser === "string") return undefined;
   const groups = [...new Set<number>([gid, ...supplementalGroups, ...(fsGroup === undefined ? [] : [fsGroup])])];
   return { linux: { uid: runAsUser, gid, supplementalGroups: groups } };

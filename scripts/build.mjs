@@ -26,12 +26,22 @@ const NATIVE = ["better-sqlite3", "libsql", "@lydell/node-pty"];
 
 const metafiles = [];
 async function build(options) {
-  const common = { absWorkingDir: root, outdir, bundle: true, metafile: true, legalComments: "none", logLevel: "warning" };
+  const common = {
+    absWorkingDir: root,
+    outdir,
+    bundle: true,
+    metafile: true,
+    legalComments: "none",
+    logLevel: "warning",
+  };
   metafiles.push((await esbuild.build({ ...common, ...options })).metafile);
 }
 
 /** A plugin that resolves the imports that match `filter` to `result`. */
-const redirect = (filter, result) => ({ name: "redirect", setup: ({ onResolve }) => onResolve({ filter }, () => result) });
+const redirect = (filter, result) => ({
+  name: "redirect",
+  setup: ({ onResolve }) => onResolve({ filter }, () => result),
+});
 
 const node = {
   platform: "node",
@@ -70,12 +80,21 @@ copyFileSync(at("api/kinds/schema/descriptions.json"), `${outdir}/bundle/descrip
 const OLDEST_NODE = "node12.22";
 const LOADER = /^\.\/load\.js$/;
 const entry = { target: OLDEST_NODE, plugins: [redirect(LOADER, { path: "../bundle/load.cjs", external: true })] };
-await build({ ...cjs, target: OLDEST_NODE, entryPoints: { "bundle/load": "entry/load.ts" }, supported: { "dynamic-import": true } });
+await build({
+  ...cjs,
+  target: OLDEST_NODE,
+  entryPoints: { "bundle/load": "entry/load.ts" },
+  supported: { "dynamic-import": true },
+});
 await build({ ...cjs, ...entry, entryPoints: { "cluster/index": "entry/library.ts" } });
 await build({
   ...esm,
   ...entry,
-  entryPoints: { "cluster/index": "entry/library.ts", "cluster/thread": "entry/thread.ts", "cluster/replica": "entry/replica.ts" },
+  entryPoints: {
+    "cluster/index": "entry/library.ts",
+    "cluster/thread": "entry/thread.ts",
+    "cluster/replica": "entry/replica.ts",
+  },
 });
 // CommonJS, because Node then starts without its ES module loader
 await build({ ...cjs, ...entry, entryPoints: { "cli/main": "entry/cli.ts" }, outExtension: {} });
@@ -87,7 +106,10 @@ for (const format of [esm, cjs]) {
   await build({
     ...format,
     entryPoints: { "cluster/bundle": "entry/library.ts" },
-    plugins: [redirect(LOADER, { path: at("entry/load-static.ts") }), redirect(/^\.\/mockube\.cjs$/, { path: "../bundle/mockube.cjs", external: true })],
+    plugins: [
+      redirect(LOADER, { path: at("entry/load-static.ts") }),
+      redirect(/^\.\/mockube\.cjs$/, { path: "../bundle/mockube.cjs", external: true }),
+    ],
   });
   // The helpers for test runners, which import the library by its name.
   await build({
@@ -103,7 +125,9 @@ await build({
   entryPoints: { "bench/main": "scripts/bench/main.ts", "bench/ceiling": "scripts/bench/ceiling.ts" },
   external: [...NATIVE, "playwright-core"],
   // bundled CommonJS packages load Node's modules with require
-  banner: { js: 'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);' },
+  banner: {
+    js: 'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);',
+  },
   plugins: [redirect(/\/cluster\/index\.js$/, { path: "../cluster/index.js", external: true })],
 });
 

@@ -17,7 +17,11 @@ const OTHERS = [
 
 /** The folders of the packages whose files esbuild has bundled. */
 const foldersOf = (metafiles) =>
-  new Set(metafiles.flatMap(({ inputs }) => Object.keys(inputs)).flatMap((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1] ?? []));
+  new Set(
+    metafiles
+      .flatMap(({ inputs }) => Object.keys(inputs))
+      .flatMap((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1] ?? []),
+  );
 
 const purlOf = (name, version) => `pkg:npm/${name.replace("@", "%40")}@${version}`;
 
@@ -28,11 +32,16 @@ function packageIn(folder) {
   return { name, version, license, purl: purlOf(name, version), text: text || `Licence: ${license}` };
 }
 
-/** Finds a package that npm installs next to mockube. If npm has left it out on this machine, package-lock.json describes it. */
+/**
+ * Finds a package that npm installs next to mockube. If npm has left it out on this machine, package-lock.json
+ * describes it.
+ */
 function packageBeside(name, root) {
   const folder = path.join(root, "node_modules", name);
   if (existsSync(folder)) return packageIn(folder);
-  const { version, license } = JSON.parse(readFileSync(path.join(root, "package-lock.json"), "utf8")).packages[`node_modules/${name}`];
+  const { version, license } = JSON.parse(readFileSync(path.join(root, "package-lock.json"), "utf8")).packages[
+    `node_modules/${name}`
+  ];
   return { name, version, license, purl: purlOf(name, version), text: `Licence: ${license}` };
 }
 
@@ -47,8 +56,12 @@ const componentOf = ({ name, version, license, purl }) => ({
 
 /** `beside`: packages that npm installs next to mockube, because they cannot be bundled. */
 export function tellBundled(metafiles, { root, outdir, beside }) {
-  const within = [...foldersOf(metafiles)].map((folder) => path.join(root, folder)).filter((folder) => existsSync(folder));
-  const all = [...within.map(packageIn), ...beside.map((name) => packageBeside(name, root)), ...OTHERS].sort((a, b) => (a.purl < b.purl ? -1 : 1));
+  const within = [...foldersOf(metafiles)]
+    .map((folder) => path.join(root, folder))
+    .filter((folder) => existsSync(folder));
+  const all = [...within.map(packageIn), ...beside.map((name) => packageBeside(name, root)), ...OTHERS].sort((a, b) =>
+    a.purl < b.purl ? -1 : 1,
+  );
   const rule = "-".repeat(80);
   writeFileSync(
     `${outdir}/THIRD-PARTY-LICENSES.txt`,
@@ -59,7 +72,15 @@ export function tellBundled(metafiles, { root, outdir, beside }) {
     bomFormat: "CycloneDX",
     specVersion: "1.6",
     version: 1,
-    metadata: { component: { type: "application", name, version, purl: `pkg:npm/${name}@${version}`, licenses: [{ license: { id: license } }] } },
+    metadata: {
+      component: {
+        type: "application",
+        name,
+        version,
+        purl: `pkg:npm/${name}@${version}`,
+        licenses: [{ license: { id: license } }],
+      },
+    },
     components: all.map(componentOf),
   };
   writeFileSync(`${outdir}/bom.json`, `${JSON.stringify(bom, null, 2)}\n`);

@@ -10,7 +10,21 @@ import path from "node:path";
 const { load, saveCodeCache } = createRequire(import.meta.url)(path.resolve(process.argv[2], "bundle/load.cjs"));
 const home = mkdtempSync(path.join(os.tmpdir(), "mockube-build-"));
 const kubeconfig = path.join(home, "kubeconfig");
-process.argv.splice(2, 1, "up", "--pace", "instant", "--state", path.join(home, "state"), "--port", "0", "--dns-port", "0", "--kubeconfig", kubeconfig);
+process.argv.splice(
+  2,
+  1,
+  "up",
+  "--pace",
+  "instant",
+  "--state",
+  path.join(home, "state"),
+  "--port",
+  "0",
+  "--dns-port",
+  "0",
+  "--kubeconfig",
+  kubeconfig,
+);
 process.stdout.write = () => true;
 process.stderr.write = () => true;
 // if no cluster can start, the code that was compiled until then is still useful
@@ -47,18 +61,25 @@ for (const what of ["/readyz", "/api/v1/nodes", "/api/v1/namespaces/default", "/
 
 // the steps that the first pods of a cluster go through
 const labels = { app: "web" };
-await ask("POST", "/api/v1/namespaces/default/services", { metadata: { name: "web" }, spec: { clusterIP: "None", selector: labels, ports: [{ port: 80 }] } });
+await ask("POST", "/api/v1/namespaces/default/services", {
+  metadata: { name: "web" },
+  spec: { clusterIP: "None", selector: labels, ports: [{ port: 80 }] },
+});
 await ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
   metadata: { name: "web" },
   spec: {
     serviceName: "web",
     replicas: 2,
     selector: { matchLabels: labels },
-    template: { metadata: { labels }, spec: { containers: [{ name: "web", image: "nginx:1.27", ports: [{ containerPort: 80 }] }] } },
+    template: {
+      metadata: { labels },
+      spec: { containers: [{ name: "web", image: "nginx:1.27", ports: [{ containerPort: 80 }] }] },
+    },
   },
 });
 for (const until = Date.now() + 60_000; Date.now() < until; await new Promise((resolve) => setTimeout(resolve, 20)))
-  if (JSON.parse(await ask("GET", "/apis/apps/v1/namespaces/default/statefulsets/web")).status?.readyReplicas === 2) break;
+  if (JSON.parse(await ask("GET", "/apis/apps/v1/namespaces/default/statefulsets/web")).status?.readyReplicas === 2)
+    break;
 
 // the first requests of kubectl and of test suites
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
@@ -66,7 +87,8 @@ const pods = "/api/v1/namespaces/default/pods";
 const maps = "/api/v1/namespaces/default/configmaps";
 await ask("GET", "/openapi/v3");
 await ask("GET", "/openapi/v3/apis/apps/v1");
-for (const what of [pods, "/apis/apps/v1/statefulsets", "/api/v1/events"]) await ask("GET", what, undefined, undefined, TABLE);
+for (const what of [pods, "/apis/apps/v1/statefulsets", "/api/v1/events"])
+  await ask("GET", what, undefined, undefined, TABLE);
 await ask("GET", `${pods}?watch=1&timeoutSeconds=1`);
 await ask("PATCH", `${pods}/web-0`, { metadata: { annotations: { a: "b" } } }, "application/merge-patch+json");
 await ask("PATCH", `${pods}/web-0`, { metadata: { labels: { a: "b" } } }, "application/strategic-merge-patch+json");

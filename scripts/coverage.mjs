@@ -1,4 +1,5 @@
-// Writes the generated parts of docs/API_COVERAGE.md. The code that makes the tables is TypeScript, so esbuild bundles it in memory first.
+// Writes the generated parts of docs/API_COVERAGE.md. The code that makes the tables is TypeScript, so esbuild bundles
+// it in memory first.
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 

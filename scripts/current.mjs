@@ -1,5 +1,5 @@
-// Checks whether dist/ is newer than its sources. npm runs `prepare` whenever a package is installed in a project that uses this clone, and a build takes half
-// a minute.
+// Checks whether dist/ is newer than its sources. npm runs `prepare` whenever a package is installed in a project that
+// uses this clone, and a build takes half a minute.
 import { lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 

@@ -1,5 +1,6 @@
-// Combines the type declarations that users of the library can reach into one file. So their compiler needs no types of Node or of other packages, and internal
-// modules stay hidden. It only reads the output of tsc, which always has the same format.
+// Combines the type declarations that users of the library can reach into one file. So their compiler needs no types of
+// Node or of other packages, and internal modules stay hidden. It only reads the output of tsc, which always has the
+// same format.
 import { readFileSync } from "node:fs";
 import path from "node:path";
 
@@ -32,7 +33,8 @@ function statementsOf(text) {
   return statements;
 }
 
-const NAMED = /^(?:export )?(?:declare )?(?:abstract )?(?:interface|class|enum|type|const|let|function|namespace) ([\w$]+)/;
+const NAMED =
+  /^(?:export )?(?:declare )?(?:abstract )?(?:interface|class|enum|type|const|let|function|namespace) ([\w$]+)/;
 const listed = (names) =>
   names
     .split(",")
@@ -44,13 +46,17 @@ const listed = (names) =>
 /** The declarations of a module, its imports and its exports. */
 function moduleOf(file) {
   const module = { file, own: new Map(), taken: new Map(), handed: new Map(), all: [] };
-  const to = (specifier) => (specifier.startsWith(".") ? path.join(path.dirname(file), specifier.replace(/\.js$/, ".d.ts")) : specifier);
+  const to = (specifier) =>
+    specifier.startsWith(".") ? path.join(path.dirname(file), specifier.replace(/\.js$/, ".d.ts")) : specifier;
   for (const { comment, code } of statementsOf(readFileSync(file, "utf8"))) {
     const names = /^(import|export) (?:type )?\{([^}]*)\}(?: from "([^"]+)")?/.exec(code);
     const space = /^(import|export) (?:type )?\*(?: as ([\w$]+))? from "([^"]+)"/.exec(code);
     const name = NAMED.exec(code)?.[1];
-    if (names?.[1] === "import") for (const one of listed(names[2])) module.taken.set(one.as, { file: to(names[3]), name: one.name });
-    else if (names) for (const one of listed(names[2])) module.handed.set(one.as, { file: names[3] ? to(names[3]) : file, name: one.name });
+    if (names?.[1] === "import")
+      for (const one of listed(names[2])) module.taken.set(one.as, { file: to(names[3]), name: one.name });
+    else if (names)
+      for (const one of listed(names[2]))
+        module.handed.set(one.as, { file: names[3] ? to(names[3]) : file, name: one.name });
     else if (space?.[1] === "import") module.taken.set(space[2], { file: to(space[3]), name: "*" });
     else if (space) module.all.push(to(space[3]));
     // an overloaded function has several declarations
@@ -66,12 +72,18 @@ const GLOBALS = ["AbortSignal", "Request", "RequestInit", "Response", "URL"];
 
 function globalsIn(text) {
   const code = text.replace(/\/\*[\s\S]*?\*\//g, "");
-  const empty = GLOBALS.filter((name) => new RegExp(`\\b${name}\\b`).test(code)).map((name) => `  interface ${name} {}\n`);
-  if (code.includes("NodeJS.ReadWriteStream")) empty.push("  namespace NodeJS {\n    interface ReadWriteStream {}\n  }\n");
+  const empty = GLOBALS.filter((name) => new RegExp(`\\b${name}\\b`).test(code)).map(
+    (name) => `  interface ${name} {}\n`,
+  );
+  if (code.includes("NodeJS.ReadWriteStream"))
+    empty.push("  namespace NodeJS {\n    interface ReadWriteStream {}\n  }\n");
   return empty.length > 0 ? `declare global {\n${empty.join("")}}\n\n` : "";
 }
 
-/** The declarations that the module `entry` exports, as the text of one file. Throws if one of them needs types that a user may not have. */
+/**
+ * The declarations that the module `entry` exports, as the text of one file. Throws if one of them needs types that a
+ * user may not have.
+ */
 export function bundleDeclarations(entry) {
   const modules = new Map();
   const read = (file) => modules.get(file) ?? modules.set(file, moduleOf(file)).get(file);
@@ -123,15 +135,26 @@ export function bundleDeclarations(entry) {
       .replace(/^export /, "")
       .replace(/^(?=(?:abstract )?(?:class|enum|const|let|function|namespace) )/, "declare ")
       .replace(/import\("([^"]+)"\)\.([\w$]+)/g, (_, specifier, name) =>
-        include({ file: specifier.startsWith(".") ? path.join(path.dirname(module.file), specifier.replace(/\.js$/, ".d.ts")) : specifier, name }, why),
+        include(
+          {
+            file: specifier.startsWith(".")
+              ? path.join(path.dirname(module.file), specifier.replace(/\.js$/, ".d.ts"))
+              : specifier,
+            name,
+          },
+          why,
+        ),
       );
-    const TOKEN = /\/\*[\s\S]*?\*\/|"(?:[^"\\\n]|\\.)*"|(\.{3})?(\.?)([A-Za-z_$][\w$]*)(?:\.([A-Za-z_$][\w$]*))?(?=(\??:|\()?)/g;
+    const TOKEN =
+      /\/\*[\s\S]*?\*\/|"(?:[^"\\\n]|\\.)*"|(\.{3})?(\.?)([A-Za-z_$][\w$]*)(?:\.([A-Za-z_$][\w$]*))?(?=(\??:|\()?)/g;
     return plain.replace(TOKEN, (all, ...groups) => {
       const [, dot, name, member, follows] = groups;
       if (!name || dot || (follows && !member)) return all;
       if (name === was && module.own.has(name)) return all.replace(name, is);
-      if (module.taken.get(name)?.name === "*") return include({ file: module.taken.get(name).file, name: member }, why);
-      if (module.own.has(name) || module.taken.has(name)) return all.replace(name, include({ file: module.file, name }, why));
+      if (module.taken.get(name)?.name === "*")
+        return include({ file: module.taken.get(name).file, name: member }, why);
+      if (module.own.has(name) || module.taken.has(name))
+        return all.replace(name, include({ file: module.file, name }, why));
       if (name === "Buffer" || name === "NodeJS") faults.push(`${why} > ${name}`);
       return all;
     });
@@ -148,6 +171,8 @@ export function bundleDeclarations(entry) {
   }
   if (faults.length > 0) throw new Error(`callers may not have these types:\n${faults.join("\n")}`);
   const text = out.join("\n\n");
-  const head = /Symbol\.(?:async)?[dD]ispose|\bAsyncDisposable\b/.test(text) ? '/// <reference lib="esnext.disposable" />\n' : "";
+  const head = /Symbol\.(?:async)?[dD]ispose|\bAsyncDisposable\b/.test(text)
+    ? '/// <reference lib="esnext.disposable" />\n'
+    : "";
   return `${head}${globalsIn(text)}${text}\n\nexport { ${exported.join(", ")} };\n`;
 }

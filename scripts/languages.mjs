@@ -2,8 +2,8 @@
 //
 //   node scripts/languages.mjs [--download] [NAME…]
 //
-// Without --download, nothing is downloaded: projects whose tools or libraries are missing are skipped, and the output says so. A project that runs and fails
-// is an error.
+// Without --download, nothing is downloaded: projects whose tools or libraries are missing are skipped, and the output
+// says so. A project that runs and fails is an error.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
@@ -24,8 +24,9 @@ const classes = path.join(scratch, "classes");
 const withoutLibraries = ["Server", "Cluster", "WithoutLibraries"].map((name) => `src/test/java/mockube/${name}.java`);
 
 /**
- * The projects. `needs`: commands that succeed if the tools and libraries are installed. They do not check the project's own code, so that a mistake there
- * counts as a failure. `run`: the commands that must succeed. `install`: the command for --download, if the tool does not download by itself.
+ * The projects. `needs`: commands that succeed if the tools and libraries are installed. They do not check the
+ * project's own code, so that a mistake there counts as a failure. `run`: the commands that must succeed. `install`:
+ * the command for --download, if the tool does not download by itself.
  */
 const PROJECTS = [
   {
@@ -74,7 +75,10 @@ const PROJECTS = [
     name: "rust",
     folder: "examples/kube-rs",
     needs: [["rustc", "--version"]],
-    run: [["rustc", "--edition", "2024", "--test", "-o", path.join(scratch, "server"), "tests/mockube/server.rs"], [path.join(scratch, "server")]],
+    run: [
+      ["rustc", "--edition", "2024", "--test", "-o", path.join(scratch, "server"), "tests/mockube/server.rs"],
+      [path.join(scratch, "server")],
+    ],
   },
   {
     name: "rust-client",
@@ -96,7 +100,10 @@ const env = {
 // so that the tests use the mockube in dist/, and not a cluster that runs around this script
 delete env.MOCKUBE_URL;
 
-/** The error in a program's output: the line that begins with it, or else the last line. In Java, the stack trace follows the error. */
+/**
+ * The error in a program's output: the line that begins with it, or else the last line. In Java, the stack trace
+ * follows the error.
+ */
 function complaint(text) {
   const lines = text.split("\n").filter((line) => line.trim() && !/^\s+at /.test(line));
   return (lines.find((line) => line.startsWith("error: ")) ?? lines.at(-1))?.trim();
@@ -105,14 +112,23 @@ function complaint(text) {
 /** Why a project cannot run here. */
 function missing({ folder, needs, install = [] }) {
   for (const [command, ...args] of [...(download ? install : []), ...needs]) {
-    const { error, status, stdout, stderr } = spawnSync(command, args, { cwd: path.join(root, folder), env, encoding: "utf8", maxBuffer: 2 ** 28 });
+    const { error, status, stdout, stderr } = spawnSync(command, args, {
+      cwd: path.join(root, folder),
+      env,
+      encoding: "utf8",
+      maxBuffer: 2 ** 28,
+    });
     if (error) return error.code === "ENOENT" ? `${command} is not installed` : error.message;
     if (status !== 0) return complaint(stderr) ?? complaint(stdout) ?? `${command} ends with ${status}`;
   }
 }
 
 const succeeds = ({ folder, run }) =>
-  run.every(([command, ...args]) => spawnSync(command, args, { cwd: path.join(root, folder), env, stdio: ["ignore", "inherit", "inherit"] }).status === 0);
+  run.every(
+    ([command, ...args]) =>
+      spawnSync(command, args, { cwd: path.join(root, folder), env, stdio: ["ignore", "inherit", "inherit"] })
+        .status === 0,
+  );
 
 const unknown = wanted.filter((word) => !PROJECTS.some(({ name }) => name === word));
 if (unknown.length > 0) {
@@ -123,7 +139,9 @@ const results = [];
 for (const project of PROJECTS.filter(({ name }) => wanted.length === 0 || wanted.includes(name))) {
   const why = missing(project);
   const from = performance.now();
-  const result = why ? `NOT RUN, ${why}` : `${succeeds(project) ? "ok" : "FAILED"} (${((performance.now() - from) / 1000).toFixed(1)} s)`;
+  const result = why
+    ? `NOT RUN, ${why}`
+    : `${succeeds(project) ? "ok" : "FAILED"} (${((performance.now() - from) / 1000).toFixed(1)} s)`;
   results.push(`${project.name} (${project.folder}): ${result}`);
 }
 rmSync(scratch, { recursive: true, force: true });

@@ -1,4 +1,5 @@
-// Takes docs/page.png, the picture of the page in the README. It needs Chromium, and the program that `npm run build` makes.
+// Takes docs/page.png, the picture of the page in the README. It needs Chromium, and the program that `npm run build`
+// makes.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -7,25 +8,56 @@ import { chromium } from "playwright-core";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const WIDTH = 1200;
-const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic", "--disable-gpu"];
+const QUIET = [
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+  "--no-first-run",
+  "--disable-quic",
+  "--disable-gpu",
+];
 
-const args = ["dist/cli/main.js", "up", "--memory", "--port", "0", "--dns-port", "0", "--page-port", "0", "--end-with-parent", "--from", "scripts/picture"];
+const args = [
+  "dist/cli/main.js",
+  "up",
+  "--memory",
+  "--port",
+  "0",
+  "--dns-port",
+  "0",
+  "--page-port",
+  "0",
+  "--end-with-parent",
+  "--from",
+  "scripts/picture",
+];
 const cluster = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
 let url;
 for await (const line of createInterface({ input: cluster.stdout })) {
   url = /page\s+(http:\S+)/.exec(line)?.[1];
   if (url) break;
 }
-const browser = await chromium.launch({ executablePath: process.env.MOCKUBE_CHROMIUM ?? "/usr/bin/chromium", args: QUIET });
+const browser = await chromium.launch({
+  executablePath: process.env.MOCKUBE_CHROMIUM ?? "/usr/bin/chromium",
+  args: QUIET,
+});
 try {
-  const page = await browser.newPage({ viewport: { width: WIDTH, height: 900 }, deviceScaleFactor: 1.5, reducedMotion: "reduce", locale: "en" });
+  const page = await browser.newPage({
+    viewport: { width: WIDTH, height: 900 },
+    deviceScaleFactor: 1.5,
+    reducedMotion: "reduce",
+    locale: "en",
+  });
   await page.goto(url);
   await page.selectOption("header select", "shop");
   // the fault comes last
   await page.locator(".map .tile.ready").nth(5).waitFor();
   await page.locator(".map .broken", { hasText: "ImagePullBackOff" }).waitFor();
   const { y, height } = await page.locator(".map").boundingBox();
-  await page.screenshot({ path: "docs/page.png", clip: { x: 0, y: 0, width: WIDTH, height: Math.round(y + height + 16) } });
+  await page.screenshot({
+    path: "docs/page.png",
+    clip: { x: 0, y: 0, width: WIDTH, height: Math.round(y + height + 16) },
+  });
 } finally {
   await browser.close();
   cluster.kill();

@@ -1,7 +1,7 @@
 // Builds dist/ when npm runs `prepare`.
 //
-// npm installs a git dependency in several steps: it installs a clone with all its packages, runs this script there, runs it again when it packs the clone, and
-// installs the package. Only the second run needs dist/.
+// npm installs a git dependency in several steps: it installs a clone with all its packages, runs this script there,
+// runs it again when it packs the clone, and installs the package. Only the second run needs dist/.
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -15,7 +15,10 @@ const WORD_MS = 8000;
 function build() {
   const from = Date.now();
   console.log("Building mockube");
-  const timer = setInterval(() => console.log(`Still building mockube, for ${Math.round((Date.now() - from) / 1000)} s now`), WORD_MS);
+  const timer = setInterval(
+    () => console.log(`Still building mockube, for ${Math.round((Date.now() - from) / 1000)} s now`),
+    WORD_MS,
+  );
   spawn(process.execPath, [`${root}scripts/build.mjs`], { stdio: "inherit" }).on("close", (code) => {
     clearInterval(timer);
     process.exitCode = code === 0 ? 0 : 1;

@@ -1,9 +1,11 @@
-// Makes all packages of mockube in one folder, with their checksums, and says how to publish each. It publishes nothing.
+// Makes all packages of mockube in one folder, with their checksums, and says how to publish each. It publishes
+// nothing.
 //
 //   node scripts/release.mjs [--out FOLDER] [--repository URL] [--dist FOLDER]
 //
-// The same commit gives the same packages. `--repository` is the public URL of this repository, after which the Go module is named; by default it is git's
-// remote `origin`. `--dist` names a build to pack; by default it is dist/, which is built if it is not current.
+// The same commit gives the same packages. `--repository` is the public URL of this repository, after which the Go
+// module is named; by default it is git's remote `origin`. `--dist` names a build to pack; by default it is dist/,
+// which is built if it is not current.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -18,10 +20,15 @@ import { makeWheel } from "./release/wheel.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const { values: options } = parseArgs({
-  options: { out: { type: "string", default: path.join(root, "packages") }, repository: { type: "string" }, dist: { type: "string" } },
+  options: {
+    out: { type: "string", default: path.join(root, "packages") },
+    repository: { type: "string" },
+    dist: { type: "string" },
+  },
 });
 const out = path.resolve(options.out);
-const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
+const git = (...args) =>
+  execFileSync("git", args, { cwd: root, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
 
 function remote() {
   try {
@@ -55,7 +62,12 @@ const files = new Map([
   ...contentOf(root, shipped(ours, manifest)),
   ...[...contentOf(dist, built)].map(([name, content]) => [`dist/${name}`, content]),
 ]);
-const below = (folder) => new Map([...files].flatMap(([name, content]) => (name.startsWith(`${folder}/`) ? [[name.slice(folder.length + 1), content]] : [])));
+const below = (folder) =>
+  new Map(
+    [...files].flatMap(([name, content]) =>
+      name.startsWith(`${folder}/`) ? [[name.slice(folder.length + 1), content]] : [],
+    ),
+  );
 
 // only a folder that this script has made is replaced
 if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(path.join(out, "SHA256SUMS")))
@@ -81,7 +93,14 @@ if (place) {
   for (const [name, content] of served) write(`go/${name}`, content);
   const folder = path.join(out, "mockube.git");
   const tags = [`v${version}`, `${FOLDER}/v${version}`];
-  makeRepository({ folder, files: new Map([...files, [`${FOLDER}/go.mod`, mod]]), root, like: "HEAD", message: `mockube ${version}, built`, tags });
+  makeRepository({
+    folder,
+    files: new Map([...files, [`${FOLDER}/go.mod`, mod]]),
+    root,
+    like: "HEAD",
+    message: `mockube ${version}, built`,
+    tags,
+  });
   commands.push(`git --git-dir ${folder} push ${repository} --tags`);
 }
 
@@ -97,5 +116,9 @@ const sums = filesIn(out)
 write("SHA256SUMS", sums.join(""));
 
 console.log(`${sums.join("")}\nTo publish them:\n${commands.map((command) => `  ${command}\n`).join("")}`);
-if (!place) console.log("There is nothing for `go get` and `npm install git+URL`: say with --repository URL where people will find this repository.");
-if (git("status", "--porcelain", "--untracked-files=no")) console.log("Do not publish these: there are changes that are not committed.");
+if (!place)
+  console.log(
+    "There is nothing for `go get` and `npm install git+URL`: say with --repository URL where people will find this repository.",
+  );
+if (git("status", "--porcelain", "--untracked-files=no"))
+  console.log("Do not publish these: there are changes that are not committed.");

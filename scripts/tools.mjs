@@ -1,4 +1,5 @@
-// Runs the tools that users of Kubernetes have against mockube, each with a cluster of its own, and writes the table of docs/tools.md.
+// Runs the tools that users of Kubernetes have against mockube, each with a cluster of its own, and writes the table of
+// docs/tools.md.
 //   node scripts/tools.mjs --from DIR [NAME…] [--minutes 15] [--jobs 1] [--pause 0] [--no-write]
 // scripts/tools/README.md says what DIR has, and how to add a tool.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -55,7 +56,9 @@ async function play(name) {
   }
   row.minutes = Math.floor((Date.now() - from) / 60_000);
   await desk.close();
-  console.log(`${name}: ${row.failure ? "FAILED" : "ok"} after ${row.rounds} rounds; logs and pictures are in ${desk.folder}`);
+  console.log(
+    `${name}: ${row.failure ? "FAILED" : "ok"} after ${row.rounds} rounds; logs and pictures are in ${desk.folder}`,
+  );
   return row;
 }
 

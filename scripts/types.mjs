@@ -1,4 +1,5 @@
-// Writes the type declarations of the library. `node scripts/types.mjs FOLDER` adds them to a build that was made without them.
+// Writes the type declarations of the library. `node scripts/types.mjs FOLDER` adds them to a build that was made
+// without them.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
@@ -21,7 +22,11 @@ export async function writeTypes(outdir) {
   const apart = mkdtempSync(path.join(os.tmpdir(), "mockube-types-"));
   try {
     const tsc = path.join(root, "node_modules/typescript/bin/tsc");
-    await promisify(execFile)(process.execPath, [tsc, "-p", path.join(root, "tsconfig.build.json"), "--outDir", apart], { cwd: root });
+    await promisify(execFile)(
+      process.execPath,
+      [tsc, "-p", path.join(root, "tsconfig.build.json"), "--outDir", apart],
+      { cwd: root },
+    );
     const text = bundleDeclarations(path.join(apart, "cluster/index.d.ts"));
     for (const file of ["index.d.ts", "index.d.cts"]) writeFileSync(path.join(outdir, "cluster", file), text);
     for (const name of [...runners, "per-test"]) {
@@ -32,7 +37,9 @@ export async function writeTypes(outdir) {
       ])
         writeFileSync(
           path.join(outdir, "runners", name + type),
-          own.replaceAll('"mockube"', JSON.stringify(library(extension))).replaceAll("./per-test.js", `./per-test${extension}`),
+          own
+            .replaceAll('"mockube"', JSON.stringify(library(extension)))
+            .replaceAll("./per-test.js", `./per-test${extension}`),
         );
     }
   } finally {

@@ -1,4 +1,5 @@
-// Writes cluster/calls/kinds-by-name.ts: the types of the built-in kinds by the names that kubectl accepts. The registry is TypeScript, so esbuild bundles it first.
+// Writes cluster/calls/kinds-by-name.ts: the types of the built-in kinds by the names that kubectl accepts. The
+// registry is TypeScript, so esbuild bundles it first.
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -14,5 +15,7 @@ const { outputFiles } = await build({
   platform: "node",
   define: { "import.meta.url": JSON.stringify(new URL("../api/kinds/schema/index.ts", import.meta.url).href) },
 });
-const { wordsText } = await import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].text).toString("base64")}`);
+const { wordsText } = await import(
+  `data:text/javascript;base64,${Buffer.from(outputFiles[0].text).toString("base64")}`
+);
 writeFileSync("cluster/calls/kinds-by-name.ts", wordsText());

@@ -10,24 +10,21 @@ import type { Authenticator } from "./auth/authenticator.js";
 import { ALWAYS_ALLOW, withPrivileged } from "./auth/authorizer.js";
 import { ensurePolicy } from "./auth/rbac/bootstrap.js";
 import { rbacAuthorizer } from "./auth/rbac/index.js";
-import type { TokenIssuer, ServiceAccountTokens } from "./auth/serviceaccounts/index.js";
+import type { ServiceAccountTokens, TokenIssuer } from "./auth/serviceaccounts/index.js";
 import { ensureAPIServices, registerCustomKinds } from "./bootstrap/apiservices.js";
 import { ensureFlowControl } from "./bootstrap/flowcontrol.js";
 import { ensureLegacyTokenTracking } from "./bootstrap/legacy-tokens.js";
-import type { AdmissionMetrics } from "./metrics/admission.js";
-import { ServerMetrics } from "./metrics/index.js";
 import { serveDefinitions } from "./definitions.js";
 import { FlowControl } from "./flowcontrol/index.js";
-import { ReplicaPool } from "./replica/index.js";
 import { type AppOptions, createApp } from "./http/app.js";
-import { createAttachedServer } from "./http/tls-terminator.js";
 import { type NonResourceOptions, nonResourceHandler } from "./http/non-resource.js";
-import type { UsageSource } from "./resource-metrics/usage.js";
-import { serveMetrics } from "./resource-metrics/serving.js";
-import { createAdmissionChain, allOrderedPlugins } from "./pipeline/admission/chain.js";
+import { createAttachedServer } from "./http/tls-terminator.js";
+import type { AdmissionMetrics } from "./metrics/admission.js";
+import { ServerMetrics } from "./metrics/index.js";
+import { allOrderedPlugins, createAdmissionChain } from "./pipeline/admission/chain.js";
+import { type AdmissionSettings, pluginsForRelease, selectPlugins } from "./pipeline/admission/plugin-flags.js";
 import { mutatingPolicies } from "./pipeline/admission/policies/mutating.js";
 import { validatingPolicies } from "./pipeline/admission/policies/validating.js";
-import { type AdmissionSettings, pluginsForRelease, selectPlugins } from "./pipeline/admission/plugin-flags.js";
 import { mutatingWebhooks } from "./pipeline/admission/webhooks/mutating.js";
 import { validatingWebhooks } from "./pipeline/admission/webhooks/validating.js";
 import { type ExpiryClock, startEventExpiry } from "./pipeline/expiry.js";
@@ -35,8 +32,11 @@ import { type PodLimit, podLimitCheck } from "./pipeline/pod-limit.js";
 import { resourceHooks } from "./pipeline/resources/index.js";
 import type { ServiceRanges } from "./pipeline/resources/services.js";
 import type { Services } from "./pipeline/types.js";
-import { createWebhookConverter } from "./webhooks/conversion.js";
+import { ReplicaPool } from "./replica/index.js";
+import { serveMetrics } from "./resource-metrics/serving.js";
+import type { UsageSource } from "./resource-metrics/usage.js";
 import { createWebhookClient, type WebhookClient } from "./webhooks/client.js";
+import { createWebhookConverter } from "./webhooks/conversion.js";
 import { createServiceResolver, type ServiceRouting } from "./webhooks/services.js";
 
 interface ApiServerOptions {
@@ -64,7 +64,10 @@ interface ApiServerOptions {
   readonly podLimit?: PodLimit;
   /** Whether controllers run with this server; default: yes. */
   readonly controllers?: boolean;
-  /** Cluster roles that other parts add to a new cluster, so that aggregated roles contain their rules from the beginning. */
+  /**
+   * Cluster roles that other parts add to a new cluster, so that aggregated roles contain their rules from the
+   * beginning.
+   */
   readonly roles?: readonly KubeObject[];
   /** The usage of pods and nodes; without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
@@ -75,7 +78,10 @@ interface ApiServerOptions {
   readonly webhookClient?: WebhookClient;
   /** Counts the calls of admission plugins; default: for /metrics. */
   readonly admissionMetrics?: Pick<AdmissionMetrics, "begins" | "ended" | "webhook">;
-  /** The script of threads that serve long requests, so that other requests need not wait (server/replica); absent: there are none. */
+  /**
+   * The script of threads that serve long requests, so that other requests need not wait (server/replica); absent:
+   * there are none.
+   */
   readonly replica?: string;
   /** The client certificate with which this server may act for its users at aggregated servers. */
   frontProxy?(): Identity | undefined;
@@ -86,7 +92,9 @@ interface ApiServerOptions {
 export type HttpOptions = Pick<AppOptions, "clock" | "pods" | "audit" | "faults" | "tls" | "onInternalError"> &
   Pick<NonResourceOptions, "address" | "ready" | "flags" | "recorder" | "control" | "metrics">;
 
-/** An API server over a store: its kinds, its admission, and its own background work. It does not know the controllers. */
+/**
+ * An API server over a store: its kinds, its admission, and its own background work. It does not know the controllers.
+ */
 export interface ApiServer {
   /** The data and functions that the verbs use. The catalogue of kinds in it is live. */
   readonly services: Services;
@@ -109,19 +117,29 @@ export interface ApiServer {
 
 export function createApiServer(options: ApiServerOptions): ApiServer {
   const { store, clock, authenticator, controllers = true, onError = () => {} } = options;
-  const webhooks = options.webhookClient ?? createWebhookClient(createServiceResolver(store, options.webhooks), options.webhooks?.isClosed);
+  const webhooks =
+    options.webhookClient ??
+    createWebhookClient(createServiceResolver(store, options.webhooks), options.webhooks?.isClosed);
   const kinds = new KindCatalogue(undefined, releaseOf(options.kubernetesVersion));
   const serverMetrics = new ServerMetrics(kinds, store);
   const admissionMetrics = options.admissionMetrics ?? serverMetrics.admission;
   const webhookCaller = { client: webhooks, uid: options.uid, counts: admissionMetrics };
-  const dynamicPlugins = [mutatingPolicies(store), mutatingWebhooks(store, webhookCaller), validatingPolicies(store), validatingWebhooks(store, webhookCaller)];
+  const dynamicPlugins = [
+    mutatingPolicies(store),
+    mutatingWebhooks(store, webhookCaller),
+    validatingPolicies(store),
+    validatingWebhooks(store, webhookCaller),
+  ];
   const services: Services = {
     store,
     lazyObjects: options.lazyObjects,
     checkCapacity: options.podLimit && podLimitCheck(store, options.podLimit),
     kinds,
     admission: createAdmissionChain(
-      selectPlugins(pluginsForRelease(kinds.release, allOrderedPlugins(dynamicPlugins, options.admission)), options.admission),
+      selectPlugins(
+        pluginsForRelease(kinds.release, allOrderedPlugins(dynamicPlugins, options.admission)),
+        options.admission,
+      ),
       admissionMetrics,
     ),
     resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
@@ -146,13 +164,28 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
         settings: { kubernetesVersion, authorization, ranges, admission, controllers, tokens: tokenSettings },
       })
     : undefined;
-  const aggregator = new Aggregator({ store, reach: options.webhooks, identity: options.frontProxy, own: options.usage && METRICS_API });
-  const definitions = serveDefinitions(store, services.kinds, (webhook) => createWebhookConverter(webhooks, webhook, options.uid));
+  const aggregator = new Aggregator({
+    store,
+    reach: options.webhooks,
+    identity: options.frontProxy,
+    own: options.usage && METRICS_API,
+  });
+  const definitions = serveDefinitions(store, services.kinds, (webhook) =>
+    createWebhookConverter(webhooks, webhook, options.uid),
+  );
   const metrics = options.usage && serveMetrics(store, services.kinds, aggregator);
   const instrumentedAuthenticator = serverMetrics.instrumentAuthenticator(authenticator);
   let expiry: { stop(): void } | undefined;
   let registration: ReturnType<typeof registerCustomKinds> | undefined;
-  const appOptions = ({ clock: streamClock, pods, audit, faults, tls, onInternalError, ...rest }: HttpOptions): AppOptions => {
+  const appOptions = ({
+    clock: streamClock,
+    pods,
+    audit,
+    faults,
+    tls,
+    onInternalError,
+    ...rest
+  }: HttpOptions): AppOptions => {
     const flows = new FlowControl(store, streamClock);
     const openId = (socket?: Socket) => options.tokens?.documents?.(rest.address(socket));
     const nonResource = nonResourceHandler({ services, aggregator, flows, openId, serverMetrics, ...rest });

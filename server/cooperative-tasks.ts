@@ -1,4 +1,7 @@
-/** Runs long work in short shares, so that requests are served in between. All clusters of a process have one event loop. */
+/**
+ * Runs long work in short shares, so that requests are served in between. All clusters of a process have one event
+ * loop.
+ */
 
 const SHARE_MS = 4;
 

@@ -1,11 +1,15 @@
-import { sameJson } from "../api/kinds/go-fmt.js";
-import type { KindCatalogue } from "../api/kinds/catalogue.js";
 import { customResourceDefinition } from "../api/kinds/apiextensions/customresourcedefinition/index.js";
 import { isConditionTrue } from "../api/kinds/apiextensions/definition/conditions.js";
 import { kindsOf } from "../api/kinds/apiextensions/kind.js";
+import type { KindCatalogue } from "../api/kinds/catalogue.js";
+import { sameJson } from "../api/kinds/go-fmt.js";
 import { type Conversion, type Kind, storagePrefix } from "../api/kinds/kind.js";
 import type { KubeObject } from "../api/kinds/object.js";
-import type { CustomResourceConversion, CustomResourceDefinition, WebhookConversion } from "../api/kinds/schema/api/apiextensions.v1.js";
+import type {
+  CustomResourceConversion,
+  CustomResourceDefinition,
+  WebhookConversion,
+} from "../api/kinds/schema/api/apiextensions.v1.js";
 import type { KeyValue, Store, Watcher } from "../storage/store.js";
 import { decodeEntry } from "./pipeline/objects.js";
 
@@ -15,16 +19,25 @@ interface ServedDefinition {
   readonly kinds: readonly Kind[];
 }
 
-/** Upstream checks both conditions: an established kind is served even when its names are no longer accepted. Source: customresource_handler.go ServeHTTP. */
-const isServed = (definition: KubeObject): boolean => isConditionTrue(definition, "NamesAccepted") || isConditionTrue(definition, "Established");
+/**
+ * Upstream checks both conditions: an established kind is served even when its names are no longer accepted. Source:
+ * customresource_handler.go ServeHTTP.
+ */
+const isServed = (definition: KubeObject): boolean =>
+  isConditionTrue(definition, "NamesAccepted") || isConditionTrue(definition, "Established");
 
-const definesSameKinds = (a: KubeObject, b: KubeObject): boolean => sameJson(a.spec, b.spec) && sameJson(a.status?.acceptedNames, b.status?.acceptedNames);
+const definesSameKinds = (a: KubeObject, b: KubeObject): boolean =>
+  sameJson(a.spec, b.spec) && sameJson(a.status?.acceptedNames, b.status?.acceptedNames);
 
 /**
- * Keeps the kinds of all definitions in the catalogue. A change takes effect in the turn that stores it, so a client that sees an established definition can
- * use its kind. `convertBy` calls a conversion webhook.
+ * Keeps the kinds of all definitions in the catalogue. A change takes effect in the turn that stores it, so a client
+ * that sees an established definition can use its kind. `convertBy` calls a conversion webhook.
  */
-export function serveDefinitions(store: Store, catalogue: KindCatalogue, convertBy: (webhook: WebhookConversion) => Conversion): Watcher {
+export function serveDefinitions(
+  store: Store,
+  catalogue: KindCatalogue,
+  convertBy: (webhook: WebhookConversion) => Conversion,
+): Watcher {
   const served = new Map<string, ServedDefinition>();
   const conversionOf = ({ spec }: KubeObject): Conversion | undefined => {
     const { strategy, webhook } = (spec?.conversion ?? {}) as Partial<CustomResourceConversion>;
@@ -38,10 +51,14 @@ export function serveDefinitions(store: Store, catalogue: KindCatalogue, convert
     const removed = before?.kinds ?? [];
     // a definition cannot replace a built-in kind
     const isFree = (kind: Kind): boolean => {
-      const holder = catalogue.find(kind.group, kind.version, kind.resource) ?? catalogue.findKind(kind.group, kind.version, kind.kind);
+      const holder =
+        catalogue.find(kind.group, kind.version, kind.resource) ??
+        catalogue.findKind(kind.group, kind.version, kind.kind);
       return holder === undefined || removed.includes(holder);
     };
-    const added = stays ? kindsOf(definition as unknown as CustomResourceDefinition, conversionOf(definition)).filter(isFree) : [];
+    const added = stays
+      ? kindsOf(definition as unknown as CustomResourceDefinition, conversionOf(definition)).filter(isFree)
+      : [];
     if (stays) served.set(key, { definition, kinds: added });
     else served.delete(key);
     if (added.length + removed.length > 0) catalogue.change({ added, removed });

@@ -1,9 +1,10 @@
 /**
- * The catalogue of API errors. Every answer without a 2xx code is an `ApiError` from this file; texts, reasons and codes are those of apimachinery's
- * pkg/api/errors.
+ * The catalogue of API errors. Every answer without a 2xx code is an `ApiError` from this file; texts, reasons and
+ * codes are those of apimachinery's pkg/api/errors.
  */
-import { quote } from "../api/machinery/field.js";
+
 import type { FieldError } from "../api/machinery/field.js";
+import { quote } from "../api/machinery/field.js";
 
 export interface StatusCause {
   reason?: string;
@@ -76,13 +77,20 @@ const statusDetails = (r: GroupResource, name: string): StatusDetails => {
 export const notFound = (r: GroupResource, name: string): ApiError =>
   statusError(404, "NotFound", `${qualifiedResource(r)} ${quote(name)} not found`, statusDetails(r, name));
 /** An unknown resource in a known group: the details are empty. */
-export const unknownResource = (): ApiError => statusError(404, "NotFound", "the server could not find the requested resource", {});
+export const unknownResource = (): ApiError =>
+  statusError(404, "NotFound", "the server could not find the requested resource", {});
 export const alreadyExists = (r: GroupResource, name: string): ApiError =>
   statusError(409, "AlreadyExists", `${qualifiedResource(r)} ${quote(name)} already exists`, statusDetails(r, name));
 export const conflict = (r: GroupResource, name: string, why: string): ApiError =>
-  statusError(409, "Conflict", `Operation cannot be fulfilled on ${qualifiedResource(r)} ${quote(name)}: ${why}`, statusDetails(r, name));
+  statusError(
+    409,
+    "Conflict",
+    `Operation cannot be fulfilled on ${qualifiedResource(r)} ${quote(name)}: ${why}`,
+    statusDetails(r, name),
+  );
 /** The message of a conflict between two writes. */
-export const OPTIMISTIC_LOCK = "the object has been modified; please apply your changes to the latest version and try again";
+export const OPTIMISTIC_LOCK =
+  "the object has been modified; please apply your changes to the latest version and try again";
 export const forbidden = (r: GroupResource, name: string, why: string): ApiError =>
   statusError(
     403,
@@ -97,14 +105,27 @@ export const forbidden = (r: GroupResource, name: string, why: string): ApiError
 export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
 export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Unauthorized");
 /** A known resource that does not serve the HTTP method. */
-export const methodNotSupported = (): ApiError => statusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
-/** A resource that serves the method, but not for this purpose: lists that cannot be watched. Source: errors.NewMethodNotSupported. */
+export const methodNotSupported = (): ApiError =>
+  statusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
+/**
+ * A resource that serves the method, but not for this purpose: lists that cannot be watched. Source:
+ * errors.NewMethodNotSupported.
+ */
 export const actionNotSupported = (r: GroupResource, action: string): ApiError =>
-  statusError(405, "MethodNotAllowed", `${action} is not supported on resources of kind ${quote(qualifiedResource(r))}`, statusDetails(r, ""));
+  statusError(
+    405,
+    "MethodNotAllowed",
+    `${action} is not supported on resources of kind ${quote(qualifiedResource(r))}`,
+    statusDetails(r, ""),
+  );
 export const notAcceptable = (accepted: readonly string[]): ApiError =>
   statusError(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
 export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
-  statusError(415, "UnsupportedMediaType", `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`);
+  statusError(
+    415,
+    "UnsupportedMediaType",
+    `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`,
+  );
 export const gone = (message: string): ApiError => statusError(410, "Gone", message);
 /** A read of a compacted revision; `metadata.continue` may contain a new token. */
 export const expired = (message: string, freshContinue?: string): ApiError => {
@@ -113,7 +134,8 @@ export const expired = (message: string, freshContinue?: string): ApiError => {
   return e;
 };
 /** `Internal error occurred: …` with its cause, as in NewInternalError. */
-export const internalError = (why: string): ApiError => statusError(500, "InternalError", `Internal error occurred: ${why}`, { causes: [{ message: why }] });
+export const internalError = (why: string): ApiError =>
+  statusError(500, "InternalError", `Internal error occurred: ${why}`, { causes: [{ message: why }] });
 /** An error without a reason: code 500, and the message unchanged. */
 export const bareError = (message: string): ApiError => statusError(500, "", message);
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>
@@ -131,8 +153,8 @@ interface InvalidSubject {
   readonly kind: string;
 }
 /**
- * A 422 from a list of findings; its message has one finding unchanged, or several as `[a, b]`. Source: errors.NewInvalid, utilerrors.Aggregate (which drops
- * duplicates).
+ * A 422 from a list of findings; its message has one finding unchanged, or several as `[a, b]`. Source:
+ * errors.NewInvalid, utilerrors.Aggregate (which drops duplicates).
  */
 export function invalid(subject: InvalidSubject, name: string, errors: readonly FieldError[]): ApiError {
   const texts = [...new Set(errors.map((e) => `${e.field}: ${e.message}`))];
@@ -145,15 +167,25 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   const tail = texts.length === 0 ? "" : texts.length === 1 ? `: ${texts[0]}` : `: [${texts.join(", ")}]`;
   return statusError(422, "Invalid", `${what} ${quote(name)} is invalid${tail}`, details);
 }
-/** For features of a real server that mockube does not support: the error names the feature, instead of a hang or a success without effect. */
-export const notImplemented = (what: string): ApiError => statusError(501, "NotImplemented", `mockube does not support ${what}`, {});
+/**
+ * For features of a real server that mockube does not support: the error names the feature, instead of a hang or a
+ * success without effect.
+ */
+export const notImplemented = (what: string): ApiError =>
+  statusError(501, "NotImplemented", `mockube does not support ${what}`, {});
 /** The same for a whole resource: it is not found, as on a server where it is disabled, and the error says why. */
 export const resourceNotImplemented = (resource: string): ApiError =>
-  statusError(404, "NotFound", `the server could not find the requested resource: mockube does not serve ${resource}`, {});
+  statusError(
+    404,
+    "NotFound",
+    `the server could not find the requested resource: mockube does not serve ${resource}`,
+    {},
+  );
 /** For errors without a function of their own: code, reason, message and details are given. */
 export const customError = statusError;
 
-const hasReason = (error: unknown, reason: string): boolean => error instanceof ApiError && error.status.reason === reason;
+const hasReason = (error: unknown, reason: string): boolean =>
+  error instanceof ApiError && error.status.reason === reason;
 export const isNotFound = (e: unknown): boolean => hasReason(e, "NotFound");
 export const isAlreadyExists = (e: unknown): boolean => hasReason(e, "AlreadyExists");
 export const isConflict = (e: unknown): boolean => hasReason(e, "Conflict");

@@ -1,7 +1,7 @@
 import { StoredEntry } from "./entry.js";
 import { ChangeEvent } from "./event.js";
 import { compareKeys, resourcePrefix } from "./keys.js";
-import type { DecideWrite, Draft, KeyValue, WriteOutcome, StoreView } from "./store.js";
+import type { DecideWrite, Draft, KeyValue, StoreView, WriteOutcome } from "./store.js";
 
 export interface PendingWrite {
   readonly key: string;
@@ -21,8 +21,8 @@ interface WriteBatch {
 }
 
 /**
- * Decides writes one after the other. Each sees the changes of those before it in the batch. The live state stays unchanged, so nothing has to be undone if the
- * commit fails.
+ * Decides writes one after the other. Each sees the changes of those before it in the batch. The live state stays
+ * unchanged, so nothing has to be undone if the commit fails.
  */
 export function decideBatch(writes: readonly PendingWrite[], live: StoreView, revision: number): WriteBatch {
   const latest = new BatchState(live);

@@ -21,10 +21,14 @@ export interface Compaction {
 const FIVE_MINUTES = 5 * 60 * 1000;
 
 /**
- * Compacts at intervals, as kube-apiserver does with etcd (k8s.io/apiserver/pkg/storage/etcd3/compact.go). Each time the floor moves to the revision of the
- * interval before, and the first time only notes the revision. So history covers the last five to ten minutes.
+ * Compacts at intervals, as kube-apiserver does with etcd (k8s.io/apiserver/pkg/storage/etcd3/compact.go). Each time
+ * the floor moves to the revision of the interval before, and the first time only notes the revision. So history covers
+ * the last five to ten minutes.
  */
-export function startCompaction(store: Store, { clock, everyMs = FIVE_MINUTES, onError }: CompactionOptions): Compaction {
+export function startCompaction(
+  store: Store,
+  { clock, everyMs = FIVE_MINUTES, onError }: CompactionOptions,
+): Compaction {
   if (everyMs <= 0) return { stop() {} };
   let noted: number | undefined;
   let timer: unknown;

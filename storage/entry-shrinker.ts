@@ -1,5 +1,8 @@
-/** Where there are many entries, those that rest are kept in one form only: parsed, and with the parts in common that others have, too. Their bytes are made when a client asks for them. */
-import { isShrinkableEntry, type StoredEntry, entrySize } from "./entry.js";
+/**
+ * Where there are many entries, those that rest are kept in one form only: parsed, and with the parts in common that
+ * others have, too. Their bytes are made when a client asks for them.
+ */
+import { entrySize, isShrinkableEntry, type StoredEntry } from "./entry.js";
 import type { ChangeEvent } from "./event.js";
 import { resourcePrefix } from "./keys.js";
 import type { KeyValue } from "./store.js";
@@ -10,8 +13,8 @@ const STEP_BYTES = 4 * 1024 * 1024;
 /** Entries that are closed in one turn of the event loop, which takes about a millisecond. */
 const ENTRIES_PER_TURN = 64;
 /**
- * Waits for a pause in the client's requests before closing entries: this long without a write, with the process idle for most of the time. If the open entries
- * grow by this many steps, it does not wait.
+ * Waits for a pause in the client's requests before closing entries: this long without a write, with the process idle
+ * for most of the time. If the open entries grow by this many steps, it does not wait.
  */
 const IDLE_MS = 100;
 const IDLE_UTILIZATION = 0.5;
@@ -24,7 +27,9 @@ const SIZE_BUCKET_BYTES = 256;
 const { setImmediate: nextTurn, setTimeout: realSetTimeout, clearTimeout: realClearTimeout, performance } = globalThis;
 
 /** Closes entries in the order of their keys, because neighbours have the most in common. */
-async function shrinkAll(entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[]): Promise<void> {
+async function shrinkAll(
+  entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[],
+): Promise<void> {
   for (const [i, [entry, neighbour]] of entries.entries()) {
     if (i % ENTRIES_PER_TURN === 0) await new Promise<void>((resolve) => nextTurn(resolve));
     entry.shrink(neighbour?.memo);
@@ -34,11 +39,12 @@ async function shrinkAll(entries: readonly (readonly [entry: StoredEntry, neighb
 const shrinkableBytes = (entry: KeyValue | undefined): number => (isShrinkableEntry(entry) ? entrySize(entry) : 0);
 
 /**
- * Saves memory by closing entries: only their parsed form is kept, and their bytes are made on demand. This happens when there are many open entries, and only
- * to those that were not written since the last search. A small store closes none, and entries that change often stay open.
+ * Saves memory by closing entries: only their parsed form is kept, and their bytes are made on demand. This happens
+ * when there are many open entries, and only to those that were not written since the last search. A small store closes
+ * none, and entries that change often stay open.
  *
- * A large store closes each entry one commit after its own. V8 frees such young garbage almost for nothing, but would keep older garbage until it has looked
- * at the whole heap, which takes seconds.
+ * A large store closes each entry one commit after its own. V8 frees such young garbage almost for nothing, but would
+ * keep older garbage until it has looked at the whole heap, which takes seconds.
  */
 export class EntryShrinker {
   #bytes = 0;
@@ -66,7 +72,8 @@ export class EntryShrinker {
       this.#young = events;
       return;
     }
-    for (const { type, entry, previous } of events) this.#bytes += (type === "put" ? shrinkableBytes(entry) : 0) - shrinkableBytes(previous);
+    for (const { type, entry, previous } of events)
+      this.#bytes += (type === "put" ? shrinkableBytes(entry) : 0) - shrinkableBytes(previous);
     this.#newest = events[events.length - 1].revision;
     if (this.#bytes <= this.#limit) return;
     if (this.#bytes > this.#limit + BUSY_STEPS * this.step) this.#look(live());

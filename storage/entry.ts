@@ -2,12 +2,16 @@ import { isAscii } from "node:buffer";
 import type { EntryBytes } from "./pack.js";
 import type { EncodedValue, KeyValue } from "./store.js";
 
-/** The limit in bytes for closing an entry. Small entries have the most in common, and closing or opening a large one would delay requests. */
+/**
+ * The limit in bytes for closing an entry. Small entries have the most in common, and closing or opening a large one
+ * would delay requests.
+ */
 const MAX_SHRINK_BYTES = 64 * 1024;
 
 /**
- * A live entry or a tombstone. Its bytes are kept as text, compressed in a pack with other entries, left in the file, or made from the parsed form on demand.
- * Text is used because V8 compacts its own heap, while freed buffers leave holes in the system's memory.
+ * A live entry or a tombstone. Its bytes are kept as text, compressed in a pack with other entries, left in the file,
+ * or made from the parsed form on demand. Text is used because V8 compacts its own heap, while freed buffers leave
+ * holes in the system's memory.
  */
 export class StoredEntry implements KeyValue {
   memo: unknown;
@@ -77,9 +81,18 @@ export class StoredEntry implements KeyValue {
     return typeof pack === "string" || Buffer.isBuffer(pack) ? undefined : pack;
   }
 
-  /** Whether both the bytes and the parsed form are kept, so that the bytes could be dropped. Entries that are seldom read do not count. */
+  /**
+   * Whether both the bytes and the parsed form are kept, so that the bytes could be dropped. Entries that are seldom
+   * read do not count.
+   */
   get isShrinkable(): boolean {
-    return !this.seldomRead && this.#form !== undefined && this.#size <= MAX_SHRINK_BYTES && this.#bytes !== undefined && this.memo !== undefined;
+    return (
+      !this.seldomRead &&
+      this.#form !== undefined &&
+      this.#size <= MAX_SHRINK_BYTES &&
+      this.#bytes !== undefined &&
+      this.memo !== undefined
+    );
   }
 
   /** Keeps only the parsed form, which shares equal parts with other entries. */
@@ -94,7 +107,10 @@ export class StoredEntry implements KeyValue {
     if (this.#bytes !== undefined) this.memo = undefined;
   }
 
-  /** Takes the bytes out of the file. To be called before the entry is replaced or deleted, because watchers can still read it then. */
+  /**
+   * Takes the bytes out of the file. To be called before the entry is replaced or deleted, because watchers can still
+   * read it then.
+   */
   loadFromDisk(): void {
     if (!this.isOnDisk) return;
     const { bytes, created } = this;
@@ -120,6 +136,8 @@ export interface PackLocation {
   readonly place: number;
 }
 
-export const entrySize = (entry: KeyValue | undefined): number => (entry instanceof StoredEntry ? entry.size : (entry?.bytes.length ?? 0));
+export const entrySize = (entry: KeyValue | undefined): number =>
+  entry instanceof StoredEntry ? entry.size : (entry?.bytes.length ?? 0);
 
-export const isShrinkableEntry = (entry: KeyValue | undefined): boolean => entry instanceof StoredEntry && entry.isShrinkable;
+export const isShrinkableEntry = (entry: KeyValue | undefined): boolean =>
+  entry instanceof StoredEntry && entry.isShrinkable;

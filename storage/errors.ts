@@ -1,9 +1,21 @@
-/** Why a store could not be opened or used. `failed`: SQLite refused a commit. `full`: the disk had no room for one. Nothing of such a commit is kept. */
-export type StorageErrorCode = "locked" | "unknown-version" | "not-ours" | "unwritable" | "corrupt" | "failed" | "full" | "closed" | "no-sqlite";
+/**
+ * Why a store could not be opened or used. `failed`: SQLite refused a commit. `full`: the disk had no room for one.
+ * Nothing of such a commit is kept.
+ */
+export type StorageErrorCode =
+  | "locked"
+  | "unknown-version"
+  | "not-ours"
+  | "unwritable"
+  | "corrupt"
+  | "failed"
+  | "full"
+  | "closed"
+  | "no-sqlite";
 
 /**
- * An error of the store itself. CompactedError and FutureRevisionError are different: they answer requests for a revision. The message is one line and names
- * the file.
+ * An error of the store itself. CompactedError and FutureRevisionError are different: they answer requests for a
+ * revision. The message is one line and names the file.
  */
 export class StorageError extends Error {
   constructor(

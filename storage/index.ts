@@ -1,7 +1,7 @@
 import { LogStore, type LogStoreOptions } from "./log-store.js";
 import { MemoryLog } from "./memory/log.js";
 import type { RingLimits } from "./ring-buffer.js";
-import { type SqliteDriver, driver } from "./sqlite/driver.js";
+import { driver, type SqliteDriver } from "./sqlite/driver.js";
 import type { LiveOptions } from "./sqlite/live-entries.js";
 import { SqliteLog } from "./sqlite/log.js";
 import { openDatabase, toStorageError } from "./sqlite/open.js";
@@ -16,20 +16,29 @@ export * from "./store.js";
 export const sqliteName = (): SqliteDriver["name"] => driver().name;
 
 interface StoreOptions extends LiveOptions {
-  /** The path of the file, which is made with its folder if missing, or ":memory:" for a store that lives as long as the process. */
+  /**
+   * The path of the file, which is made with its folder if missing, or ":memory:" for a store that lives as long as the
+   * process.
+   */
   readonly file: string;
   /**
-   * Waits for the disk with every commit, so that a power cut loses none. Without it, a power cut can lose the last commits, but the end of the process never
-   * does.
+   * Waits for the disk with every commit, so that a power cut loses none. Without it, a power cut can lose the last
+   * commits, but the end of the process never does.
    */
   readonly fsync?: boolean;
   /** The SQLite for a file. Default: the first of `candidates` that works. */
   readonly sqlite?: SqliteDriver;
-  /** How much recent history is kept in memory, for watches that start slightly in the past. Older history is read from the log. */
+  /**
+   * How much recent history is kept in memory, for watches that start slightly in the past. Older history is read from
+   * the log.
+   */
   readonly recent?: Partial<RingLimits>;
   /** Called with one line if the file was copied, or replaced by another one. */
   onNotice?(notice: string): void;
-  /** Called if a watcher throws, which it must not do; the watcher is stopped. By default the error goes unhandled, which ends the process. */
+  /**
+   * Called if a watcher throws, which it must not do; the watcher is stopped. By default the error goes unhandled,
+   * which ends the process.
+   */
   onWatcherError?(error: unknown): void;
 }
 
@@ -39,11 +48,23 @@ const RECENT: RingLimits = { events: 2048, bytes: 2 * 1024 * 1024 };
 const RECENT_IN_MEMORY: RingLimits = { events: 128, bytes: 1024 * 1024 };
 
 /**
- * Opens a store, and locks its file for this process until `close` or the end of the process. Throws StorageError: locked, unknown-version, not-ours,
- * unwritable, corrupt, no-sqlite. A refused file is not changed.
+ * Opens a store, and locks its file for this process until `close` or the end of the process. Throws StorageError:
+ * locked, unknown-version, not-ours, unwritable, corrupt, no-sqlite. A refused file is not changed.
  */
-export function openStore({ file, fsync, sqlite, recent, onNotice, onWatcherError = throwLater, ...live }: StoreOptions): OpenedStore {
-  const options = (name: string, limits: RingLimits): LogStoreOptions => ({ name, ring: { ...limits, ...recent }, onWatcherError });
+export function openStore({
+  file,
+  fsync,
+  sqlite,
+  recent,
+  onNotice,
+  onWatcherError = throwLater,
+  ...live
+}: StoreOptions): OpenedStore {
+  const options = (name: string, limits: RingLimits): LogStoreOptions => ({
+    name,
+    ring: { ...limits, ...recent },
+    onWatcherError,
+  });
   if (file === ":memory:") return new LogStore(new MemoryLog(), options("the store in memory", RECENT_IN_MEMORY));
   const database = openDatabase(file, schema, { fsync, sqlite, onNotice });
   try {

@@ -1,12 +1,12 @@
 import { compareKeys, resourcePrefix } from "./keys.js";
+import { LazyKeyRange } from "./lazy-key-range.js";
 import { type KeySlot, SortedLeaves } from "./leaves.js";
 import { PackedLeaf } from "./packed-leaf.js";
 import type { KeyValue } from "./store.js";
-import { LazyKeyRange } from "./lazy-key-range.js";
 
 /**
- * How many entries must be packed or woken before the next search for entries that can rest. Small clusters have fewer. The search looks at all that are awake,
- * so it waits for a share of them.
+ * How many entries must be packed or woken before the next search for entries that can rest. Small clusters have fewer.
+ * The search looks at all that are awake, so it waits for a share of them.
  */
 const PACK_SCAN_THRESHOLD = 2048;
 const PACK_SCAN_RATIO = 1 / 4;
@@ -16,8 +16,9 @@ const NO_SLOTS: ReadonlyMap<string, KeySlot> = new Map();
 const OVERLAY_MERGE_RATIO = 1 / 4;
 
 /**
- * The live keys, by name and sorted, for get, list and count. Forks share what does not change: the map from before the fork is never modified. Entries that
- * rest, and unread keys, have no slots: they are found only by their order (`leaves.ts`).
+ * The live keys, by name and sorted, for get, list and count. Forks share what does not change: the map from before the
+ * fork is never modified. Entries that rest, and unread keys, have no slots: they are found only by their order
+ * (`leaves.ts`).
  */
 export class KeyIndex {
   #owner: object = {};
@@ -49,7 +50,8 @@ export class KeyIndex {
     for (let i = 0, next = 0; i < entries.length; i = next) {
       // the keys of a resource follow each other
       const segments = resourcePrefix(entries[i].key);
-      for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); ) next++;
+      for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); )
+        next++;
       this.#populate(entries[i].key, next - i);
     }
     this.#leaves.append(entries);
@@ -103,7 +105,9 @@ export class KeyIndex {
   /** At most `limit` entries under `prefix` with keys from `from` on, and the number of those that follow. */
   list(prefix: string, from?: string, limit = Number.POSITIVE_INFINITY): { entries: KeyValue[]; remaining: number } {
     const first = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
-    return this.#isEmpty(prefix) || !first.startsWith(prefix) ? { entries: [], remaining: 0 } : this.#leaves.list(prefix, first, limit);
+    return this.#isEmpty(prefix) || !first.startsWith(prefix)
+      ? { entries: [], remaining: 0 }
+      : this.#leaves.list(prefix, first, limit);
   }
 
   count(prefix: string): number {
@@ -118,7 +122,8 @@ export class KeyIndex {
   /** Counts packed entries, and from time to time lets them rest. */
   notePacked(count: number): void {
     this.#restless += count;
-    if (this.#restless < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#slots.size) * PACK_SCAN_RATIO)) return;
+    if (this.#restless < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#slots.size) * PACK_SCAN_RATIO))
+      return;
     this.#restless = 0;
     // a slot in the shared map would hide the resting entry
     this.#unite();

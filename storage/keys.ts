@@ -10,13 +10,17 @@ export function compareKeys(a: string, b: string): number {
   return a.length - b.length;
 }
 
-// UTF-16 sorts surrogate pairs (U+10000 and up) before U+E000–U+FFFF; UTF-8 sorts them after. Names of RBAC objects may contain both.
+// UTF-16 sorts surrogate pairs (U+10000 and up) before U+E000–U+FFFF; UTF-8 sorts them after. Names of RBAC objects may
+// contain both.
 export function utf8SortRank(unit: number): number {
   if (unit < 0xd800) return unit;
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
 }
 
-/** The smallest string that is greater than every string with this prefix; undefined if there is none (the empty prefix). */
+/**
+ * The smallest string that is greater than every string with this prefix; undefined if there is none (the empty
+ * prefix).
+ */
 export function prefixEnd(prefix: string): string | undefined {
   // the fast path for prefixes that end in a slash, as in every list of a namespace
   const tail = prefix.charCodeAt(prefix.length - 1);

@@ -1,8 +1,11 @@
-/** The order of the live keys. They are in leaves of a few hundred, so that an insert moves little, and a count adds up the sizes of leaves. */
+/**
+ * The order of the live keys. They are in leaves of a few hundred, so that an insert moves little, and a count adds up
+ * the sizes of leaves.
+ */
 import { compareKeys, prefixEnd } from "./keys.js";
-import { PACKED_LEAF_LIMIT, type PackedEntry, PackedLeaf, buildPackedLeaves, asPackedEntry } from "./packed-leaf.js";
-import type { KeyValue } from "./store.js";
 import { LazyKeyRange } from "./lazy-key-range.js";
+import { asPackedEntry, buildPackedLeaves, PACKED_LEAF_LIMIT, type PackedEntry, PackedLeaf } from "./packed-leaf.js";
+import type { KeyValue } from "./store.js";
 
 /** The place of a key. It stays when the entry is replaced, so an update needs one map lookup and moves nothing. */
 export interface KeySlot {
@@ -40,7 +43,9 @@ export class SortedLeaves {
     for (const leaf of keys instanceof LazyKeyRange ? [keys] : this.#leavesFor(keys)) this.#leaves.push(leaf);
   }
 
-  /** Takes the leaves of another keyspace. That one reads its unread keys first, because a fork does not have the file. */
+  /**
+   * Takes the leaves of another keyspace. That one reads its unread keys first, because a fork does not have the file.
+   */
   share(other: SortedLeaves): void {
     this.#leaves = [];
     for (let leaf = other.#at(0); leaf; leaf = other.#at(this.#leaves.length)) this.#leaves.push(leaf);
@@ -68,7 +73,8 @@ export class SortedLeaves {
   delete(key: string): void {
     const at = this.#placeOf(key);
     const leaf = this.#at(at);
-    if (leaf && leaf.length > 1) this.#leaves[at] = hasSlots(leaf) ? leaf.toSpliced(lowerBound(leaf, key), 1) : leaf.without(key);
+    if (leaf && leaf.length > 1)
+      this.#leaves[at] = hasSlots(leaf) ? leaf.toSpliced(lowerBound(leaf, key), 1) : leaf.without(key);
     else this.#leaves.splice(at, 1);
   }
 
@@ -191,7 +197,10 @@ export class SortedLeaves {
     return end === undefined ? { leaf: this.#leaves.length, offset: 0 } : this.#position(end);
   }
 
-  /** The end of a prefix whose keys begin at `start`. Usually there are few keys, and comparing them is faster than a search. */
+  /**
+   * The end of a prefix whose keys begin at `start`. Usually there are few keys, and comparing them is faster than a
+   * search.
+   */
   #endNear(start: Position, prefix: string): Position {
     const leaf = this.#at(start.leaf);
     if (leaf === undefined) return start;

@@ -1,24 +1,24 @@
 import { decideBatch } from "./batch.js";
 import { isShrinkableEntry, StoredEntry } from "./entry.js";
+import { EntryShrinker } from "./entry-shrinker.js";
 import { StorageError } from "./errors.js";
 import { KeyIndex } from "./key-index.js";
-import type { RevisionLog } from "./revision-log.js";
-import { EntryShrinker } from "./entry-shrinker.js";
 import { Packer } from "./pack.js";
 import { noSpaceError, rejectCreates } from "./reserve.js";
+import type { RevisionLog } from "./revision-log.js";
 import { EventRingBuffer, type RingLimits } from "./ring-buffer.js";
 import {
   CompactedError,
   type DecideWrite,
-  type KeyValue,
   FutureRevisionError,
-  type StoreListOptions,
+  type KeyValue,
   type ListResult,
   type OpenedStore,
-  type WriteOutcome,
   type Store,
+  type StoreListOptions,
   type Watcher,
   type WatchOptions,
+  type WriteOutcome,
 } from "./store.js";
 import { Watchers } from "./watch.js";
 import { WriteQueue } from "./write-queue.js";
@@ -47,7 +47,10 @@ export class LogStore implements OpenedStore {
   readonly #open = new EntryShrinker();
   #revision: number;
   readonly #queue = new WriteQueue();
-  /** Entries whose parsed form is no longer useful after the next commit: replaced ones, tombstones, and those without a watcher. */
+  /**
+   * Entries whose parsed form is no longer useful after the next commit: replaced ones, tombstones, and those without a
+   * watcher.
+   */
   #spent: KeyValue[] = [];
   /** Forks may have entries up to this revision, and still use their parsed forms. */
   #shared = 0;
@@ -95,7 +98,10 @@ export class LogStore implements OpenedStore {
     if (at > this.#revision) throw new FutureRevisionError(at, this.#revision);
     if (at < this.compacted) throw new CompactedError(at, this.compacted);
     if (at !== this.#revision) this.#checkOpen();
-    const { entries, remaining } = at === this.#revision ? this.#keys.list(prefix, from, limit) : this.#log.listAt(prefix, at, from, limit, this.#keys);
+    const { entries, remaining } =
+      at === this.#revision
+        ? this.#keys.list(prefix, from, limit)
+        : this.#log.listAt(prefix, at, from, limit, this.#keys);
     return { entries, remaining, revision: at };
   }
 
@@ -165,8 +171,8 @@ export class LogStore implements OpenedStore {
   }
 
   /**
-   * Commits at the end of this turn of the event loop, after the input of all sockets. So writes that arrive together share a commit, and a single write hardly
-   * waits.
+   * Commits at the end of this turn of the event loop, after the input of all sockets. So writes that arrive together
+   * share a commit, and a single write hardly waits.
    */
   #schedule(): void {
     if (this.#scheduled) return;
@@ -185,7 +191,11 @@ export class LogStore implements OpenedStore {
     const reserve = this.#log.reserve;
     if (this.#full && !this.#tried && reserve?.refill()) this.#full = false;
     this.#tried = false;
-    const { events, outcomes } = decideBatch(this.#full ? writes.map(rejectCreates(name)) : writes, this.#keys, this.#revision);
+    const { events, outcomes } = decideBatch(
+      this.#full ? writes.map(rejectCreates(name)) : writes,
+      this.#keys,
+      this.#revision,
+    );
     if (events.length > 0) {
       try {
         this.#log.append(events);
@@ -233,7 +243,10 @@ export class LogStore implements OpenedStore {
     }
   }
 
-  /** Removes old records in small steps, so that requests are served in between. If the store is closed, the next compaction continues. */
+  /**
+   * Removes old records in small steps, so that requests are served in between. If the store is closed, the next
+   * compaction continues.
+   */
   async #sweep(): Promise<void> {
     let done = false;
     while (!done) {

@@ -1,4 +1,7 @@
-/** Events are written by the thousand and seldom read, so their bytes are compressed together. A reader of such an entry gets a new one each time. */
+/**
+ * Events are written by the thousand and seldom read, so their bytes are compressed together. A reader of such an entry
+ * gets a new one each time.
+ */
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
 import type { StoredEntry } from "./entry.js";
 
@@ -43,7 +46,10 @@ export class Pack implements EntryBytes {
   }
 }
 
-/** The size of a pack before compression. It shrinks to a fifteenth, and reading one entry takes a fraction of a millisecond. */
+/**
+ * The size of a pack before compression. It shrinks to a fifteenth, and reading one entry takes a fraction of a
+ * millisecond.
+ */
 const PACK_BYTES = 128 * 1024;
 /** Fast, and a quarter smaller than deflate at its fastest setting. */
 const PARAMS = { [constants.BROTLI_PARAM_QUALITY]: 3, [constants.BROTLI_PARAM_LGWIN]: 18 };

@@ -7,7 +7,10 @@ import type { KeyValue } from "./store.js";
 /** The number of entries in a leaf: finding or removing one takes a few microseconds. */
 export const PACKED_LEAF_LIMIT = 64;
 
-/** The numbers that are stored for each entry: two revisions, the place of its bytes, and the lengths of the parts of its key. */
+/**
+ * The numbers that are stored for each entry: two revisions, the place of its bytes, and the lengths of the parts of
+ * its key.
+ */
 const WORDS_PER_ENTRY = 4;
 const UINT16_RANGE = 2 ** 16;
 const UINT32_RANGE = 2 ** 32;
@@ -20,14 +23,19 @@ export interface PackedEntry {
 
 /** Undefined if the entry cannot rest: its bytes are not in a pack yet, or its numbers are too large. */
 export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefined {
-  if (!(entry instanceof StoredEntry && entry.seldomRead) || entry.revision >= UINT32_RANGE || entry.key.length >= UINT16_RANGE) return undefined;
+  if (
+    !(entry instanceof StoredEntry && entry.seldomRead) ||
+    entry.revision >= UINT32_RANGE ||
+    entry.key.length >= UINT16_RANGE
+  )
+    return undefined;
   const { packed } = entry;
   return packed && { entry, packed };
 }
 
 /**
- * Neighbouring entries that are not in use, in a form that takes some tens of bytes for each instead of hundreds. Of each key, it stores only the part that
- * differs from the key before. Reading an entry makes a new object. Immutable.
+ * Neighbouring entries that are not in use, in a form that takes some tens of bytes for each instead of hundreds. Of
+ * each key, it stores only the part that differs from the key before. Reading an entry makes a new object. Immutable.
  */
 export class PackedLeaf {
   readonly length: number;
@@ -93,7 +101,10 @@ export class PackedLeaf {
       if (i < start) continue;
       const place = this.#numbers[i * WORDS_PER_ENTRY + 2];
       entries.push(
-        new StoredEntry(key, this.#numbers[i * WORDS_PER_ENTRY], this.#numbers[i * WORDS_PER_ENTRY + 1], { pack: this.#packs[Math.floor(place / UINT16_RANGE)], place: place % UINT16_RANGE }),
+        new StoredEntry(key, this.#numbers[i * WORDS_PER_ENTRY], this.#numbers[i * WORDS_PER_ENTRY + 1], {
+          pack: this.#packs[Math.floor(place / UINT16_RANGE)],
+          place: place % UINT16_RANGE,
+        }),
       );
     }
     return entries;
@@ -114,7 +125,8 @@ export class PackedLeaf {
           common++;
         }
         if (common === key.length) return { offset: i, isThere: at === end };
-        if (at < end && utf8SortRank(this.#text.charCodeAt(at)) > utf8SortRank(key.charCodeAt(common))) return { offset: i, isThere: false };
+        if (at < end && utf8SortRank(this.#text.charCodeAt(at)) > utf8SortRank(key.charCodeAt(common)))
+          return { offset: i, isThere: false };
       }
       at = end;
     }
@@ -125,7 +137,8 @@ export class PackedLeaf {
 /** As many leaves as these entries need. */
 export function buildPackedLeaves(packedEntries: readonly PackedEntry[]): PackedLeaf[] {
   const leaves: PackedLeaf[] = [];
-  for (let i = 0; i < packedEntries.length; i += PACKED_LEAF_LIMIT) leaves.push(new PackedLeaf(packedEntries.slice(i, i + PACKED_LEAF_LIMIT)));
+  for (let i = 0; i < packedEntries.length; i += PACKED_LEAF_LIMIT)
+    leaves.push(new PackedLeaf(packedEntries.slice(i, i + PACKED_LEAF_LIMIT)));
   return leaves;
 }
 

@@ -1,6 +1,10 @@
-/** When the disk is full, a store takes nothing new and gives up a reserve, so that what is there can still be changed and deleted. */
-import { StorageError } from "./errors.js";
+/**
+ * When the disk is full, a store takes nothing new and gives up a reserve, so that what is there can still be changed
+ * and deleted.
+ */
+
 import type { PendingWrite } from "./batch.js";
+import { StorageError } from "./errors.js";
 
 /** Space that is reserved for the time when the disk is full. */
 export interface DiskReserve {
@@ -12,11 +16,12 @@ export interface DiskReserve {
   refill(): boolean;
 }
 
-export const noSpaceError = (name: string, cause?: unknown): StorageError => new StorageError("full", `${name}: there is no space left on the disk`, cause);
+export const noSpaceError = (name: string, cause?: unknown): StorageError =>
+  new StorageError("full", `${name}: there is no space left on the disk`, cause);
 
 /**
- * The same write, but it refuses to create an object. On a full disk, existing objects can still be changed and deleted: a deletion often begins with a change,
- * and the reserve is enough for many of them.
+ * The same write, but it refuses to create an object. On a full disk, existing objects can still be changed and
+ * deleted: a deletion often begins with a change, and the reserve is enough for many of them.
  */
 export const rejectCreates =
   (name: string) =>

@@ -1,6 +1,6 @@
+import type { LazyKeyRange } from "./lazy-key-range.js";
 import type { DiskReserve } from "./reserve.js";
 import type { KeyValue, StoreEvent } from "./store.js";
-import type { LazyKeyRange } from "./lazy-key-range.js";
 
 /** What the log contains when it is opened. */
 export interface LogState {
@@ -17,11 +17,14 @@ export interface LiveView {
 }
 
 /**
- * The append-only log of a store, with one record for each write and one transaction for each batch. All calls are synchronous, so that a commit and its
- * consequences happen in one turn of the event loop.
+ * The append-only log of a store, with one record for each write and one transaction for each batch. All calls are
+ * synchronous, so that a commit and its consequences happen in one turn of the event loop.
  */
 export interface RevisionLog {
-  /** The floor: reads and watches from before this revision are refused. `compact` moves it; a log with a size limit also moves it in `append`. */
+  /**
+   * The floor: reads and watches from before this revision are refused. `compact` moves it; a log with a size limit
+   * also moves it in `append`.
+   */
   readonly compacted: number;
   /** Only for a log on a disk. */
   readonly reserve?: DiskReserve;
@@ -29,8 +32,16 @@ export interface RevisionLog {
   load(): LogState;
   /** Writes all events or none. They survive the end of the process. Throws if none was written. */
   append(events: readonly StoreEvent[]): void;
-  /** At most `limit` entries as of revision `at`, sorted by key, from `from` on, and the number of those that follow. */
-  listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView): { entries: KeyValue[]; remaining: number };
+  /**
+   * At most `limit` entries as of revision `at`, sorted by key, from `from` on, and the number of those that follow.
+   */
+  listAt(
+    prefix: string,
+    at: number,
+    from: string | undefined,
+    limit: number | undefined,
+    live: LiveView,
+  ): { entries: KeyValue[]; remaining: number };
   /** At most `limit` events with `after` < revision <= `upTo`, in order. */
   events(prefix: string, after: number, upTo: number, limit: number, live: LiveView): StoreEvent[];
   /** Moves the floor. History before it can no longer be read, even after a restart, but is not removed yet. */

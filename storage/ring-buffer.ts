@@ -9,8 +9,9 @@ export interface RingLimits {
 }
 
 /**
- * The newest events, so that a watch that starts slightly in the past need not read the log. Revisions are consecutive, so the index of an event is the
- * remainder of its revision. Only this ring keeps replaced entries in memory, and its size is limited.
+ * The newest events, so that a watch that starts slightly in the past need not read the log. Revisions are consecutive,
+ * so the index of an event is the remainder of its revision. Only this ring keeps replaced entries in memory, and its
+ * size is limited.
  */
 export class EventRingBuffer {
   readonly #slots: (StoreEvent | undefined)[];

@@ -3,10 +3,12 @@
  *
  * Invariants
  * - There is one global, strictly increasing revision. Every write takes exactly one, in the order of commit.
- * - A write is decided on the latest state: the committed one with the earlier writes of the same turn. It is committed only if nothing that its decision read
- * has changed since; otherwise it is decided again. This store decides and commits in one turn, so one decision is enough. So there is no read-modify-write
- * race, and callers need not retry.
- * - Writes that arrive in one turn of the event loop share one commit, up to a limit. A write's promise settles only after its commit; watchers are notified in that
+ * - A write is decided on the latest state: the committed one with the earlier writes of the same turn. It is committed
+ *   only if nothing that its decision read
+ * has changed since; otherwise it is decided again. This store decides and commits in one turn, so one decision is
+ * enough. So there is no read-modify-write race, and callers need not retry.
+ * - Writes that arrive in one turn of the event loop share one commit, up to a limit. A write's promise settles only
+ *   after its commit; watchers are notified in that
  * same turn, before the promise settles, in revision order.
  * - Readers (get, list) see only committed state.
  */
@@ -27,7 +29,10 @@ export interface KeyValue {
   readonly content?: Buffer | string;
   /** The bytes are read from the file each time. Only large stores have many such entries. */
   readonly isOnDisk?: boolean;
-  /** The parsed object; undefined until the first caller that parses it stores it here. The store does not use it. It is shared, and must not be changed. */
+  /**
+   * The parsed object; undefined until the first caller that parses it stores it here. The store does not use it. It is
+   * shared, and must not be changed.
+   */
   memo: unknown;
 }
 
@@ -49,11 +54,16 @@ export interface EncodedValue {
   readonly memo?: unknown;
   /** Functions for `memo`. With them, the store need not keep both forms. */
   readonly form?: MemoFormat;
-  /** The object is read by current watchers, but hardly ever later. So its parsed form is dropped soon, and its bytes may be compressed. */
+  /**
+   * The object is read by current watchers, but hardly ever later. So its parsed form is dropped soon, and its bytes
+   * may be compressed.
+   */
   readonly seldomRead?: boolean;
 }
 
-/** The decision about one key: store new content, delete it (with the final content for watchers), or change nothing. */
+/**
+ * The decision about one key: store new content, delete it (with the final content for watchers), or change nothing.
+ */
 export type WriteDecision =
   | { readonly action: "put"; encode(revision: number): EncodedValue }
   | { readonly action: "delete"; encode(revision: number): EncodedValue }
@@ -74,15 +84,21 @@ export interface ReadSet {
 }
 
 /**
- * Decides what a write changes. It is synchronous and may be called more than once for a write, so it must only change data through `draft`. If it throws, only
- * this write fails, with that error.
+ * Decides what a write changes. It is synchronous and may be called more than once for a write, so it must only change
+ * data through `draft`. If it throws, only this write fails, with that error.
  */
 export type DecideWrite = (current: KeyValue | undefined, draft: Draft) => WriteDecision;
 
-/** The write that is being decided. It shows the latest state with the changes of this write. It is valid only until the decision returns. */
+/**
+ * The write that is being decided. It shows the latest state with the changes of this write. It is valid only until the
+ * decision returns.
+ */
 export interface Draft extends StoreView {
   readonly read: ReadSet;
-  /** Adds another write: it is decided now and stored just before this one, and dropped if this one fails or changes nothing. Throws what `decide` throws. */
+  /**
+   * Adds another write: it is decided now and stored just before this one, and dropped if this one fails or changes
+   * nothing. Throws what `decide` throws.
+   */
   alsoWrite(key: string, decide: DecideWrite): void;
 }
 
@@ -105,7 +121,9 @@ export interface StoreEvent {
   readonly entry: KeyValue;
   /** The previous entry; undefined after a creation. */
   readonly previous: KeyValue | undefined;
-  /** The encoded event by representation. The first watcher that needs a representation adds it, and the others use it. */
+  /**
+   * The encoded event by representation. The first watcher that needs a representation adds it, and the others use it.
+   */
   readonly encoded: Map<string, Buffer>;
 }
 
@@ -156,8 +174,8 @@ export interface WatchOptions {
   /** Only keys that start with this. */
   readonly prefix: string;
   /**
-   * Delivers events after this revision: first the past ones, in order, before `watch` returns; then new ones. Throws CompactedError. For a future revision,
-   * there are no events until it is reached.
+   * Delivers events after this revision: first the past ones, in order, before `watch` returns; then new ones. Throws
+   * CompactedError. For a future revision, there are no events until it is reached.
    */
   readonly after: number;
   /** Called with one or more events in revision order, in the turn of their commit. It must not throw or block. */
@@ -182,8 +200,9 @@ export interface Store {
   /** Drops the history before `revision`: earlier reads and watches fail afterwards. */
   compact(revision: number): Promise<void>;
   /**
-   * Creates an independent store in memory with the current state. It shares entries and their parsed forms, so it takes almost no time or memory. Writes that
-   * are not committed yet are left out. The fork of a store in memory also has its history; that of a store on disk has none.
+   * Creates an independent store in memory with the current state. It shares entries and their parsed forms, so it
+   * takes almost no time or memory. Writes that are not committed yet are left out. The fork of a store in memory also
+   * has its history; that of a store on disk has none.
    */
   fork(): Store;
   /** Resolves when all accepted writes are committed and the file is released. Later writes are rejected. */
@@ -192,6 +211,9 @@ export interface Store {
 
 /** A store that was opened, as opposed to a fork. */
 export interface OpenedStore extends Store {
-  /** Writes the committed state into a new file, in this turn, which `openStore` can open. Throws StorageError, always if the store is in memory. */
+  /**
+   * Writes the committed state into a new file, in this turn, which `openStore` can open. Throws StorageError, always
+   * if the store is in memory.
+   */
   copyTo(file: string): void;
 }

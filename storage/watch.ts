@@ -2,7 +2,9 @@ import type { StoreEvent, Watcher, WatchOptions } from "./store.js";
 
 interface Subscription {
   readonly onEvents: WatchOptions["onEvents"];
-  /** The subscription gets only events after this revision: it has the earlier ones already, or did not ask for them. */
+  /**
+   * The subscription gets only events after this revision: it has the earlier ones already, or did not ask for them.
+   */
   readonly after: number;
 }
 
@@ -14,11 +16,15 @@ interface PrefixWatchers {
 }
 
 /**
- * All watchers. An event needs one map lookup for each length of a prefix, not one comparison for each watcher. Watchers of the same prefix get the same array.
+ * All watchers. An event needs one map lookup for each length of a prefix, not one comparison for each watcher.
+ * Watchers of the same prefix get the same array.
  */
 export class Watchers {
   readonly #groups = new Map<string, PrefixWatchers>();
-  /** The number of groups by the length of their prefix, the shortest first, with the last characters that such prefixes have had. */
+  /**
+   * The number of groups by the length of their prefix, the shortest first, with the last characters that such prefixes
+   * have had.
+   */
   readonly #lengths: { readonly length: number; groups: number; readonly ends: number[] }[] = [];
   readonly #onError: (error: unknown) => void;
 
@@ -63,10 +69,15 @@ export class Watchers {
       group.run = [];
       const first = run[0].revision;
       const last = run[run.length - 1].revision;
-      // The set may change during a callback: a stopped watcher is not called any more, and a new one has seen this commit already.
+      // The set may change during a callback: a stopped watcher is not called any more, and a new one has seen this
+      // commit already.
       for (const subscription of group.subscriptions) {
         if (subscription.after >= last) continue;
-        this.#deliver(group.prefix, subscription, subscription.after < first ? run : run.filter((event) => event.revision > subscription.after));
+        this.#deliver(
+          group.prefix,
+          subscription,
+          subscription.after < first ? run : run.filter((event) => event.revision > subscription.after),
+        );
       }
     }
     return unheard;

@@ -2,7 +2,10 @@ import type { PendingWrite } from "./batch.js";
 
 /** The most writes in one commit, so that it does not block the event loop for long. */
 const MAX_URGENT_WRITES = 512;
-/** The same for writes that can wait. They take some milliseconds, which is what a client's request loses in each turn of the event loop. */
+/**
+ * The same for writes that can wait. They take some milliseconds, which is what a client's request loses in each turn
+ * of the event loop.
+ */
 const MAX_BACKGROUND_WRITES = 48;
 
 interface QueuedWrite {

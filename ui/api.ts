@@ -34,7 +34,8 @@ export function serverWith(token: string, base: string): PageApi {
     throw new PageRefusal(message, response.status);
   }
   return {
-    ask: async <T>(path: string, body?: object) => (await get(path, body ? { method: "POST", body: JSON.stringify(body) } : {})).json() as Promise<T>,
+    ask: async <T>(path: string, body?: object) =>
+      (await get(path, body ? { method: "POST", body: JSON.stringify(body) } : {})).json() as Promise<T>,
     text: async (path, accept) => (await get(path, { headers: { accept } })).text(),
     async *lines(path, signal) {
       const response = await get(path, { signal });

@@ -1,6 +1,7 @@
 /** Starts the page, which follows the cluster and is drawn again after changes. */
 import { render } from "preact";
 import type { Actions } from "./actions.js";
+import type { PageApi } from "./api.js";
 import { throttle } from "./calm.js";
 import { Film } from "./film/film.js";
 import { playerOf } from "./film/player.js";
@@ -9,7 +10,6 @@ import { type FilmListener, follow, followWhileSeen } from "./follow.js";
 import { detailsOf } from "./inspect.js";
 import { labDesk } from "./lab/desk.js";
 import { followLog } from "./log.js";
-import type { PageApi } from "./api.js";
 import { type DnsLookup, type PageState, shows } from "./state.js";
 import { Notice } from "./views/notice.js";
 import { Page } from "./views/page.js";
@@ -64,7 +64,8 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   async function inspect(key: string): Promise<void> {
     // without an answer, the old details stay
     const details = await detailsOf(server, key, state.words).catch(() => undefined);
-    if (details && state.details?.key === key && JSON.stringify(details) !== JSON.stringify(state.details)) set({ details });
+    if (details && state.details?.key === key && JSON.stringify(details) !== JSON.stringify(state.details))
+      set({ details });
   }
   const inspectAgain = throttle(inspect, 500);
   function lookAgain(): void {

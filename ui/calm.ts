@@ -1,5 +1,8 @@
 /** Runs work once at a time, with a pause after it. Of the calls in between, only the last one runs. */
-export function throttle<Args extends readonly unknown[]>(work: (...args: Args) => Promise<void>, pauseMs: number): (...args: Args) => void {
+export function throttle<Args extends readonly unknown[]>(
+  work: (...args: Args) => Promise<void>,
+  pauseMs: number,
+): (...args: Args) => void {
   let isBusy = false;
   let next: Args | undefined;
   const call = (...args: Args): void => {

@@ -1,6 +1,7 @@
 /** Follows the cluster, and connects again after it was stopped. */
-import { type FilmChange, Film, type FilmStart } from "./film/film.js";
-import { PageRefusal, type PageApi } from "./api.js";
+
+import { type PageApi, PageRefusal } from "./api.js";
+import { Film, type FilmChange, type FilmStart } from "./film/film.js";
 
 export interface FilmListener {
   /** Called with a new film after each connection. */
@@ -13,7 +14,10 @@ export interface FilmListener {
 
 const PAUSE_MS = 1000;
 
-/** Calls `begin` whenever the page becomes visible. A browser has only six connections to a server for all its tabs, so hidden pages must not keep one. */
+/**
+ * Calls `begin` whenever the page becomes visible. A browser has only six connections to a server for all its tabs, so
+ * hidden pages must not keep one.
+ */
 export function followWhileSeen(begin: (seen: AbortSignal) => void, signal: AbortSignal): void {
   let seen = new AbortController();
   const look = (): void => {

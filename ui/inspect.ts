@@ -1,7 +1,8 @@
 /** Loads the details of an object from the server. */
+
+import { type PageApi, PageRefusal } from "./api.js";
 import { pathOf, whyPath } from "./paths.js";
 import { type Explained, summarizeReasons } from "./picture/reasons.js";
-import { PageRefusal, type PageApi } from "./api.js";
 import type { Details, PodContainer } from "./state.js";
 import type { Words } from "./words/index.js";
 

@@ -1,7 +1,8 @@
 /** Follows the log of a container. */
+
+import type { PageApi } from "./api.js";
 import { followWhileSeen } from "./follow.js";
 import { pathOf } from "./paths.js";
-import type { PageApi } from "./api.js";
 
 /** The most lines that the page keeps, and those from before that it asks for. */
 const MOST = 500;

@@ -1,9 +1,9 @@
+import { serverWith } from "./api.js";
 import { startApp } from "./app.js";
 import { startBoard } from "./class/board.js";
 import { hasDoor, showDoor } from "./class/door.js";
 import { showKit } from "./class/show-kit.js";
 import { hasKit, opensBoard } from "./class/tokens.js";
-import { serverWith } from "./api.js";
 import { useTheme } from "./theme.js";
 import { takeToken } from "./token.js";
 

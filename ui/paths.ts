@@ -9,7 +9,8 @@ const PLACES: ReadonlyMap<string, string> = new Map([
   ...["Ingress", "NetworkPolicy"].map((kind) => [kind, "/apis/networking.k8s.io/v1"] as const),
 ]);
 
-const pluralOf = (kind: string): string => (kind.endsWith("y") ? `${kind.slice(0, -1)}ies` : `${kind}${kind.endsWith("s") ? "es" : "s"}`).toLowerCase();
+const pluralOf = (kind: string): string =>
+  (kind.endsWith("y") ? `${kind.slice(0, -1)}ies` : `${kind}${kind.endsWith("s") ? "es" : "s"}`).toLowerCase();
 
 /** Undefined for kinds that the page does not load. */
 export function pathOf(key: string): string | undefined {

@@ -1,11 +1,12 @@
 /** Asks the server what workloads and pods wait for. */
+
+import type { PageApi } from "./api.js";
 import { throttle } from "./calm.js";
 import type { Scene } from "./film/film.js";
-import { whyPath } from "./paths.js";
 import type { WaitReasons } from "./film/told.js";
+import { whyPath } from "./paths.js";
 import { type Explained, type WaitReason, waitReason } from "./picture/reasons.js";
 import { groupsOf, waitingIn } from "./picture/workloads.js";
-import type { PageApi } from "./api.js";
 import type { Words } from "./words/index.js";
 
 /** The most objects to ask about at a time, and the pause in between. */

@@ -1,12 +1,20 @@
-/** Environments of admission policies and match conditions. Source: apiserver pkg/admission/plugin/cel/compile.go BuildRequestType, BuildNamespaceType. */
+/**
+ * Environments of admission policies and match conditions. Source: apiserver pkg/admission/plugin/cel/compile.go
+ * BuildRequestType, BuildNamespaceType.
+ */
 import type { TypeProvider } from "./checker.js";
 import { CelEnvironment } from "./index.js";
-import { DYN, STRING, structType, type CelType } from "./types.js";
+import { type CelType, DYN, STRING, structType } from "./types.js";
 
 const REQUEST_TYPES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "kubernetes.GroupVersionKind": { group: "string", version: "string", kind: "string" },
   "kubernetes.GroupVersionResource": { group: "string", version: "string", resource: "string" },
-  "kubernetes.UserInfo": { username: "string", uid: "string", groups: "list(string)", extra: "map(string, list(string))" },
+  "kubernetes.UserInfo": {
+    username: "string",
+    uid: "string",
+    groups: "list(string)",
+    extra: "map(string, list(string))",
+  },
   "kubernetes.AdmissionRequest": {
     kind: "kubernetes.GroupVersionKind",
     resource: "kubernetes.GroupVersionResource",
@@ -22,7 +30,13 @@ const REQUEST_TYPES: Readonly<Record<string, Readonly<Record<string, string>>>> 
     options: "dyn",
   },
   "kubernetes.NamespaceSpec": { finalizers: "list(string)" },
-  "kubernetes.NamespaceCondition": { status: "string", type: "string", lastTransitionTime: "timestamp", message: "string", reason: "string" },
+  "kubernetes.NamespaceCondition": {
+    status: "string",
+    type: "string",
+    lastTransitionTime: "timestamp",
+    message: "string",
+    reason: "string",
+  },
   "kubernetes.NamespaceStatus": { conditions: "list(kubernetes.NamespaceCondition)", phase: "string" },
   "kubernetes.NamespaceMetadata": {
     name: "string",
@@ -38,7 +52,11 @@ const REQUEST_TYPES: Readonly<Record<string, Readonly<Record<string, string>>>> 
     resourceVersion: "string",
     finalizers: "list(string)",
   },
-  "kubernetes.Namespace": { metadata: "kubernetes.NamespaceMetadata", spec: "kubernetes.NamespaceSpec", status: "kubernetes.NamespaceStatus" },
+  "kubernetes.Namespace": {
+    metadata: "kubernetes.NamespaceMetadata",
+    spec: "kubernetes.NamespaceSpec",
+    status: "kubernetes.NamespaceStatus",
+  },
 };
 
 const PATCH_FIELDS: Readonly<Record<string, CelType>> = { op: STRING, path: STRING, from: STRING, value: DYN };
@@ -46,9 +64,13 @@ const PATCH_FIELDS: Readonly<Record<string, CelType>> = { op: STRING, path: STRI
 /** Upstream's type for an unknown field of a patch: an empty type that no value fits. */
 const NO_TYPE = structType("");
 
-/** `Object`, `Object.spec` and so on accept any field; `JSONPatch` has the four fields of a patch operation. Source: pkg/cel/mutation. */
+/**
+ * `Object`, `Object.spec` and so on accept any field; `JSONPatch` has the four fields of a patch operation. Source:
+ * pkg/cel/mutation.
+ */
 function patchType(name: string): { field: (field: string) => CelType | undefined } | undefined {
-  if (name === "JSONPatch") return { field: (field) => (Object.hasOwn(PATCH_FIELDS, field) ? PATCH_FIELDS[field] : NO_TYPE) };
+  if (name === "JSONPatch")
+    return { field: (field) => (Object.hasOwn(PATCH_FIELDS, field) ? PATCH_FIELDS[field] : NO_TYPE) };
   return name === "Object" || name.startsWith("Object.") ? { field: () => DYN } : undefined;
 }
 
@@ -59,7 +81,9 @@ export interface AdmissionVariables {
   readonly patches?: boolean;
   /** The types of `variables.…`, by name, for the variables that are declared already. */
   readonly variables?: ReadonlyMap<string, CelType>;
-  /** The type names of `object` and `params`, where they are known. Then upstream has no `authorizer.requestResource`. */
+  /**
+   * The type names of `object` and `params`, where they are known. Then upstream has no `authorizer.requestResource`.
+   */
   readonly types?: { readonly object: string; readonly params: string; readonly provider: TypeProvider };
 }
 
@@ -78,7 +102,11 @@ export function admissionEnvironment(has: AdmissionVariables): CelEnvironment {
     },
     types: REQUEST_TYPES,
     dynamicTypes: (name) =>
-      name === "kubernetes.variables" && variables ? { field: (f) => variables.get(f) } : has.patches ? patchType(name) : types?.provider(name),
+      name === "kubernetes.variables" && variables
+        ? { field: (f) => variables.get(f) }
+        : has.patches
+          ? patchType(name)
+          : types?.provider(name),
     patches: has.patches ?? false,
   });
 }

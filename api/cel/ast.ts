@@ -1,4 +1,7 @@
-/** The syntax tree of an expression, with macros expanded. Source: cel-go common/ast. `at` is the position that findings about a node name. */
+/**
+ * The syntax tree of an expression, with macros expanded. Source: cel-go common/ast. `at` is the position that findings
+ * about a node name.
+ */
 
 export type LiteralType = "bool" | "bytes" | "double" | "int" | "null" | "string" | "uint";
 
@@ -17,11 +20,34 @@ export interface FieldEntry {
 
 /** `written`: the field's name in the expression, where the property has another name. */
 export type Expr =
-  | { readonly kind: "literal"; readonly at: number; readonly type: LiteralType; readonly value: boolean | string | number | bigint | null }
+  | {
+      readonly kind: "literal";
+      readonly at: number;
+      readonly type: LiteralType;
+      readonly value: boolean | string | number | bigint | null;
+    }
   | { readonly kind: "ident"; readonly at: number; readonly name: string }
-  | { readonly kind: "select"; readonly at: number; readonly operand: Expr; readonly field: string; readonly testOnly: boolean; readonly written?: string }
-  | { readonly kind: "call"; readonly at: number; readonly name: string; readonly target?: Expr; readonly args: readonly Expr[] }
-  | { readonly kind: "list"; readonly at: number; readonly elements: readonly Expr[]; readonly optional: ReadonlySet<number> }
+  | {
+      readonly kind: "select";
+      readonly at: number;
+      readonly operand: Expr;
+      readonly field: string;
+      readonly testOnly: boolean;
+      readonly written?: string;
+    }
+  | {
+      readonly kind: "call";
+      readonly at: number;
+      readonly name: string;
+      readonly target?: Expr;
+      readonly args: readonly Expr[];
+    }
+  | {
+      readonly kind: "list";
+      readonly at: number;
+      readonly elements: readonly Expr[];
+      readonly optional: ReadonlySet<number>;
+    }
   | { readonly kind: "map"; readonly at: number; readonly entries: readonly MapEntry[] }
   | { readonly kind: "struct"; readonly at: number; readonly name: string; readonly fields: readonly FieldEntry[] }
   | Comprehension

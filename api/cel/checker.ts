@@ -1,9 +1,10 @@
 /** Checks the types of expressions. Source: cel-go checker/checker.go, checker/env.go. */
 import type { Comprehension, Expr } from "./ast.js";
 import { type Overload, overloadsOf, PATCH_FUNCTIONS, TYPE_NAMES } from "./declarations.js";
-import { MAX_REPORTED, type CelSource } from "./source.js";
+import { type CelSource, MAX_REPORTED } from "./source.js";
 import {
   BOOL,
+  type CelType,
   DYN,
   ERROR,
   formatType,
@@ -18,7 +19,6 @@ import {
   paramType,
   simpleType,
   substitute,
-  type CelType,
   typeType,
   Unifier,
   unwrapOptional,
@@ -174,7 +174,8 @@ export class Checker {
     if (target.kind === "map") result = target.params[1] as CelType;
     else if (target.kind === "struct") result = this.fieldType(e.at, target.name, field);
     else if (target.kind === "param") this.fits([DYN], [target]);
-    else if (!isDynOrError(target)) this.source.report(e.at, `type '${formatType(target)}' does not support field selection`);
+    else if (!isDynOrError(target))
+      this.source.report(e.at, `type '${formatType(target)}' does not support field selection`);
     return wasOptional || optional ? optionalType(result) : result;
   }
 
@@ -197,7 +198,12 @@ export class Checker {
     return overloads ? this.resolve(e, e.name, overloads, e.target) : this.undeclared(e.at, e.name);
   }
 
-  private resolve(e: Expr & { kind: "call" }, name: string, overloads: readonly Overload[], target: Expr | undefined): CelType {
+  private resolve(
+    e: Expr & { kind: "call" },
+    name: string,
+    overloads: readonly Overload[],
+    target: Expr | undefined,
+  ): CelType {
     const { at, args } = e;
     const nodes = target ? [target, ...args] : args;
     const types = nodes.map((node) => this.got(node));
@@ -225,7 +231,9 @@ export class Checker {
     }
     if (result) return result;
     const [first, ...rest] = types.map((t) => formatType(substitute(this.unifier.bindings, t, true)));
-    const applied = target ? `${first}.(${rest.join(", ")})` : `(${[first, ...rest].filter((t) => t !== undefined).join(", ")})`;
+    const applied = target
+      ? `${first}.(${rest.join(", ")})`
+      : `(${[first, ...rest].filter((t) => t !== undefined).join(", ")})`;
     this.source.report(at, `found no matching overload for '${name.replace(/^\./, "")}' applied to '${applied}'`);
     return ERROR;
   }
@@ -279,7 +287,10 @@ export class Checker {
       const own = this.got(field.value);
       const actual = field.optional ? this.optionalValue(field.value, own) : own;
       if (!this.fits([wanted], [actual]))
-        this.source.report(field.at, `expected type of field '${field.name}' is '${formatType(wanted)}' but provided type is '${formatType(actual)}'`);
+        this.source.report(
+          field.at,
+          `expected type of field '${field.name}' is '${formatType(wanted)}' but provided type is '${formatType(actual)}'`,
+        );
     }
     return type;
   }
@@ -299,7 +310,10 @@ export class Checker {
         this.fits([DYN], [type]);
         return two ? [DYN, DYN] : [DYN];
       default:
-        this.source.report(range.at, `expression of type '${formatType(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`);
+        this.source.report(
+          range.at,
+          `expression of type '${formatType(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
+        );
         return two ? [ERROR, ERROR] : [ERROR];
     }
   }

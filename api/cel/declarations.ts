@@ -1,9 +1,9 @@
 /**
- * The functions of Kubernetes' environment, one per line, with the signatures of their overloads. A `.` marks methods, whose target is the first argument.
- * Single capitals are type parameters. Sources: cel-go common/stdlib, cel/library.go, ext/{strings,lists,sets,comprehensions}.go; apiserver
- * pkg/cel/environment/base.go, pkg/cel/library.
+ * The functions of Kubernetes' environment, one per line, with the signatures of their overloads. A `.` marks methods,
+ * whose target is the first argument. Single capitals are type parameters. Sources: cel-go common/stdlib,
+ * cel/library.go, ext/{strings,lists,sets,comprehensions}.go; apiserver pkg/cel/environment/base.go, pkg/cel/library.
  */
-import { listType, mapType, optionalType, paramType, simpleType, type CelType, typeType } from "./types.js";
+import { type CelType, listType, mapType, optionalType, paramType, simpleType, typeType } from "./types.js";
 
 /** One signature of a function. */
 export interface Overload {
@@ -23,7 +23,8 @@ const COMPARISON = [
   ...["string", "bytes", "timestamp", "duration"].map((t) => `(${t}, ${t}) -> bool`),
 ].join(" | ");
 
-const timestampPart = (duration: boolean): string => `.(timestamp) -> int | .(timestamp, string) -> int${duration ? " | .(duration) -> int" : ""}`;
+const timestampPart = (duration: boolean): string =>
+  `.(timestamp) -> int | .(timestamp, string) -> int${duration ? " | .(duration) -> int" : ""}`;
 
 const LANGUAGE: Readonly<Record<string, string>> = {
   "!_": "(bool) -> bool",
@@ -46,7 +47,8 @@ const LANGUAGE: Readonly<Record<string, string>> = {
   "_*_": "(double, double) -> double | (int, int) -> int | (uint, uint) -> uint",
   "_/_": "(double, double) -> double | (int, int) -> int | (uint, uint) -> uint",
   "_%_": "(int, int) -> int | (uint, uint) -> uint",
-  "_[_]": "(list(A), int) -> A | (map(A, B), A) -> B | (optional_type(list(V)), int) -> optional_type(V) | (optional_type(map(K, V)), K) -> optional_type(V)",
+  "_[_]":
+    "(list(A), int) -> A | (map(A, B), A) -> B | (optional_type(list(V)), int) -> optional_type(V) | (optional_type(map(K, V)), K) -> optional_type(V)",
   "_[?_]":
     "(list(V), int) -> optional_type(V) | (optional_type(list(V)), int) -> optional_type(V) | (map(K, V), K) -> optional_type(V) | (optional_type(map(K, V)), K) -> optional_type(V)",
   "_?._": "(dyn, string) -> optional_type(V)",
@@ -129,7 +131,15 @@ const COLLECTIONS: Readonly<Record<string, string>> = {
 
 const QUANTITY = "kubernetes.Quantity";
 const SEMVER = "kubernetes.Semver";
-const FORMATS = ["dns1123Label", "dns1123Subdomain", "dns1035Label", "qualifiedName", "dns1123LabelPrefix", "dns1123SubdomainPrefix", "dns1035LabelPrefix"];
+const FORMATS = [
+  "dns1123Label",
+  "dns1123Subdomain",
+  "dns1035Label",
+  "qualifiedName",
+  "dns1123LabelPrefix",
+  "dns1123SubdomainPrefix",
+  "dns1035LabelPrefix",
+];
 
 const VALUES: Readonly<Record<string, string>> = {
   isQuantity: "(string) -> bool",
@@ -150,16 +160,28 @@ const VALUES: Readonly<Record<string, string>> = {
   patch: `.(${SEMVER}) -> int`,
   isURL: "(string) -> bool",
   url: "(string) -> kubernetes.URL",
-  ...Object.fromEntries(["Scheme", "Host", "Hostname", "Port", "EscapedPath"].map((part) => [`get${part}`, ".(kubernetes.URL) -> string"])),
+  ...Object.fromEntries(
+    ["Scheme", "Host", "Hostname", "Port", "EscapedPath"].map((part) => [`get${part}`, ".(kubernetes.URL) -> string"]),
+  ),
   getQuery: ".(kubernetes.URL) -> map(string, list(string))",
-  ...Object.fromEntries([...FORMATS, "uri", "uuid", "byte", "date", "datetime", "labelValue"].map((f) => [`format.${f}`, "() -> kubernetes.NamedFormat"])),
+  ...Object.fromEntries(
+    [...FORMATS, "uri", "uuid", "byte", "date", "datetime", "labelValue"].map((f) => [
+      `format.${f}`,
+      "() -> kubernetes.NamedFormat",
+    ]),
+  ),
   "format.named": "(string) -> optional_type(kubernetes.NamedFormat)",
   validate: ".(kubernetes.NamedFormat, string) -> optional_type(list(string))",
   ip: "(string) -> net.IP | .(net.CIDR) -> net.IP",
   "ip.isCanonical": "(string) -> bool",
   isIP: "(string) -> bool",
   family: ".(net.IP) -> int",
-  ...Object.fromEntries(["isGlobalUnicast", "isLinkLocalMulticast", "isLinkLocalUnicast", "isLoopback", "isUnspecified"].map((f) => [f, ".(net.IP) -> bool"])),
+  ...Object.fromEntries(
+    ["isGlobalUnicast", "isLinkLocalMulticast", "isLinkLocalUnicast", "isLoopback", "isUnspecified"].map((f) => [
+      f,
+      ".(net.IP) -> bool",
+    ]),
+  ),
   cidr: "(string) -> net.CIDR",
   isCIDR: "(string) -> bool",
   containsCIDR: each(["string", "net.CIDR"], (t) => `.(net.CIDR, ${t}) -> bool`),
@@ -232,7 +254,9 @@ function parseOverload(text: string): Overload {
 }
 
 const SIGNATURES = new Map(
-  [LANGUAGE, OPTIONALS, TEXT, COLLECTIONS, VALUES, ACCESS, { "jsonpatch.escapeKey": "(string) -> string" }].flatMap((table) => Object.entries(table)),
+  [LANGUAGE, OPTIONALS, TEXT, COLLECTIONS, VALUES, ACCESS, { "jsonpatch.escapeKey": "(string) -> string" }].flatMap(
+    (table) => Object.entries(table),
+  ),
 );
 /** Functions that only some environments have. */
 export const PATCH_FUNCTIONS: ReadonlySet<string> = new Set(["jsonpatch.escapeKey"]);

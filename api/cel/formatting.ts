@@ -5,10 +5,26 @@ import type { Checker } from "./checker.js";
 import type { CelSource } from "./source.js";
 import type { TypeKind } from "./types.js";
 
-const TEXTS: readonly TypeKind[] = ["list", "map", "int", "uint", "double", "bool", "string", "timestamp", "bytes", "duration", "type", "null"];
+const TEXTS: readonly TypeKind[] = [
+  "list",
+  "map",
+  "int",
+  "uint",
+  "double",
+  "bool",
+  "string",
+  "timestamp",
+  "bytes",
+  "duration",
+  "type",
+  "null",
+];
 /** The types that each clause accepts, and the error for other types. */
 export const CLAUSES: Readonly<Record<string, readonly [text: string, kinds: readonly TypeKind[]]>> = {
-  s: ["string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps", TEXTS],
+  s: [
+    "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
+    TEXTS,
+  ],
   d: ["decimal clause can only be used on integers", ["int", "uint"]],
   f: ["fixed-point clause can only be used on doubles", ["double", "string"]],
   e: ["scientific clause can only be used on doubles", ["double", "string"]],
@@ -32,7 +48,8 @@ function misfit(e: Expr, kinds: readonly TypeKind[], deep: boolean, checker: Che
   const { kind } = checker.typeOf(e);
   if (kind !== "dyn" && !kinds.includes(kind)) return e;
   if (!deep) return undefined;
-  const parts = e.kind === "list" ? e.elements : e.kind === "map" ? e.entries.flatMap((entry) => [entry.key, entry.value]) : [];
+  const parts =
+    e.kind === "list" ? e.elements : e.kind === "map" ? e.entries.flatMap((entry) => [entry.key, entry.value]) : [];
   for (const part of parts) {
     const bad = misfit(part, kinds, true, checker);
     if (bad) return bad;
@@ -48,8 +65,12 @@ function clause(text: string, arg: Expr, checker: Checker): number {
     const digits = /^[0-9]*/.exec(text.slice(1))?.[0] ?? "";
     i = 1 + digits.length;
     if (i >= text.length) throw failed("error while parsing precision: could not find end of precision specifier");
-    const wrong = digits === "" ? "invalid syntax" : Number(digits) > Number.MAX_SAFE_INTEGER ? "value out of range" : undefined;
-    if (wrong) throw failed(`error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${wrong}`);
+    const wrong =
+      digits === "" ? "invalid syntax" : Number(digits) > Number.MAX_SAFE_INTEGER ? "value out of range" : undefined;
+    if (wrong)
+      throw failed(
+        `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${wrong}`,
+      );
   }
   const letter = text[i] as string;
   const known = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
@@ -84,7 +105,11 @@ export function validateFormat(e: Expr, checker: Checker, source: CelSource): vo
   try {
     // Upstream reads bytes, not characters.
     const count = requested(Buffer.from(String(e.target.value), "utf8").toString("latin1"), list.elements, checker);
-    if (list.elements.length > count) source.report(e.at, `too many arguments supplied to string.format (expected ${count}, got ${list.elements.length})`);
+    if (list.elements.length > count)
+      source.report(
+        e.at,
+        `too many arguments supplied to string.format (expected ${count}, got ${list.elements.length})`,
+      );
   } catch (problem) {
     if (!(problem instanceof Problem)) throw problem;
     source.report(problem.at ?? e.at, problem.message);

@@ -1,6 +1,7 @@
 /**
- * CEL as Kubernetes compiles it: parsing, type check, checks of literals. Findings have the text of cel-go. `evaluate/program.ts` runs compiled expressions,
- * `cost/estimate.ts` estimates their cost. Source: apiserver pkg/cel/environment (base.go, for new expressions of 1.36), pkg/admission/plugin/cel/compile.go.
+ * CEL as Kubernetes compiles it: parsing, type check, checks of literals. Findings have the text of cel-go.
+ * `evaluate/program.ts` runs compiled expressions, `cost/estimate.ts` estimates their cost. Source: apiserver
+ * pkg/cel/environment (base.go, for new expressions of 1.36), pkg/admission/plugin/cel/compile.go.
  */
 import type { Expr } from "./ast.js";
 import { Checker, type Declarations, type TypeProvider } from "./checker.js";
@@ -15,7 +16,10 @@ import { validateLiterals } from "./validators.js";
 export { parseType } from "./declarations.js";
 export { type CelType as Type, typeText } from "./types.js";
 
-/** Variables and message types, written as CEL writes types: `{ object: "dyn" }`, `{ "x.Device": { driver: "string" } }`. */
+/**
+ * Variables and message types, written as CEL writes types: `{ object: "dyn" }`,
+ * `{ "x.Device": { driver: "string" } }`.
+ */
 interface EnvironmentOptions {
   readonly variables: Readonly<Record<string, string>>;
   /** Message types by name; a function when the names are not known in advance. */
@@ -34,7 +38,9 @@ export interface CheckedExpression {
   readonly facts: Pick<Checker, "typeOf" | "names" | "calls">;
 }
 
-/** The result of a compilation: the expression, or the findings, as upstream prints them after `compilation failed: `. */
+/**
+ * The result of a compilation: the expression, or the findings, as upstream prints them after `compilation failed: `.
+ */
 type Compiled = CheckedExpression | { readonly error: string };
 
 /** The parser's settings: Kubernetes' macros, with or without `cel.bind`. */
@@ -52,13 +58,18 @@ export class CelEnvironment {
 
   constructor(options: EnvironmentOptions) {
     const known = new Map(
-      Object.entries(options.types ?? {}).map(([name, fields]) => [name, new Map(Object.entries(fields).map(([field, type]) => [field, parseType(type)]))]),
+      Object.entries(options.types ?? {}).map(([name, fields]) => [
+        name,
+        new Map(Object.entries(fields).map(([field, type]) => [field, parseType(type)])),
+      ]),
     );
     this.declarations = {
       variables: new Map(Object.entries(options.variables).map(([name, type]) => [name, parseType(type)])),
       types: (name) => {
         const fields = known.get(name);
-        return fields ? { field: (field) => fields.get(field) ?? fields.get(`__${field}__`) } : options.dynamicTypes?.(name);
+        return fields
+          ? { field: (field) => fields.get(field) ?? fields.get(`__${field}__`) }
+          : options.dynamicTypes?.(name);
       },
       patches: options.patches ?? false,
     };
@@ -94,5 +105,7 @@ export class CelEnvironment {
 export function typeError(found: CelType, wanted: readonly string[]): string | undefined {
   const type = typeText(found);
   if (wanted.length === 0 || wanted.includes(type)) return undefined;
-  return wanted.length === 1 ? `must evaluate to ${wanted[0]} but got ${type}` : `must evaluate to one of [${wanted.join(" ")}] but got ${type}`;
+  return wanted.length === 1
+    ? `must evaluate to ${wanted[0]} but got ${type}`
+    : `must evaluate to one of [${wanted.join(" ")}] but got ${type}`;
 }

@@ -1,5 +1,6 @@
 /**
- * Reads tokens as ANTLR's lexer for CEL's grammar does. The longest match wins. Characters that fit no token are reported and dropped.
+ * Reads tokens as ANTLR's lexer for CEL's grammar does. The longest match wins. Characters that fit no token are
+ * reported and dropped.
  * Source: cel-go parser/gen/CEL.g4.
  */
 import type { CelSource } from "./source.js";
@@ -24,14 +25,24 @@ const WORDS = new Set(["in", "true", "false", "null"]);
 const NUMBER =
   /^(?:(0x[0-9a-fA-F]+[uU]|[0-9]+[uU])|([0-9]+\.[0-9]+(?:[eE][+-]?[0-9]+)?|[0-9]+[eE][+-]?[0-9]+|\.[0-9]+(?:[eE][+-]?[0-9]+)?)|(0x[0-9a-fA-F]+|[0-9]+))/;
 
-const ESCAPES: readonly RegExp[] = [/^[abfnrtv"'\\?`]/, /^[0-3][0-7][0-7]/, /^[xX][0-9a-fA-F]{2}/, /^u[0-9a-fA-F]{4}/, /^U[0-9a-fA-F]{8}/];
+const ESCAPES: readonly RegExp[] = [
+  /^[abfnrtv"'\\?`]/,
+  /^[0-3][0-7][0-7]/,
+  /^[xX][0-9a-fA-F]{2}/,
+  /^u[0-9a-fA-F]{4}/,
+  /^U[0-9a-fA-F]{8}/,
+];
 
-/** The end of the string literal that begins at `start`; for an invalid literal ~(the position of the first wrong character). */
+/**
+ * The end of the string literal that begins at `start`; for an invalid literal ~(the position of the first wrong
+ * character).
+ */
 function endOfText(source: CelSource, start: number, raw: boolean): number {
   const { chars } = source;
   const quote = chars[start] as string;
   const long = chars[start + 1] === quote && chars[start + 2] === quote;
-  const stopsAt = (i: number): boolean => (long ? chars[i] === quote && chars[i + 1] === quote && chars[i + 2] === quote : chars[i] === quote);
+  const stopsAt = (i: number): boolean =>
+    long ? chars[i] === quote && chars[i + 1] === quote && chars[i + 2] === quote : chars[i] === quote;
   let i = start + (long ? 3 : 1);
   while (i < chars.length) {
     if (stopsAt(i)) return i + (long ? 3 : 1);
@@ -100,7 +111,10 @@ export function tokenize(source: CelSource): CelToken[] {
     }
     const number = NUMBER.exec(rest);
     if (number) {
-      push(number[1] !== undefined ? "NUM_UINT" : number[2] !== undefined ? "NUM_FLOAT" : "NUM_INT", i + number[0].length);
+      push(
+        number[1] !== undefined ? "NUM_UINT" : number[2] !== undefined ? "NUM_FLOAT" : "NUM_INT",
+        i + number[0].length,
+      );
       continue;
     }
     if (char === "`") {

@@ -17,7 +17,10 @@ function unescapeOne(sequence: string, bytes: boolean): string | { readonly erro
   return String.fromCodePoint(code);
 }
 
-/** The value of a string literal in the source, quotes and prefix included; for bytes a string with one character for each byte. */
+/**
+ * The value of a string literal in the source, quotes and prefix included; for bytes a string with one character for
+ * each byte.
+ */
 export function textValue(literal: string, bytes: boolean): { readonly value: string } | { readonly error: string } {
   let text = literal.replace(/\r\n?/g, "\n");
   const raw = /^[rR]/.test(text);

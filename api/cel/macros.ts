@@ -1,6 +1,8 @@
 /**
- * Macros: calls that the parser replaces, mostly by a loop over a range. Every node that a macro adds has the position of the call's bracket.
- * Source: cel-go parser/macro.go, cel/library.go (optMap), ext/comprehensions.go, ext/bindings.go, ext/lists.go (sortBy).
+ * Macros: calls that the parser replaces, mostly by a loop over a range. Every node that a macro adds has the position
+ * of the call's bracket.
+ * Source: cel-go parser/macro.go, cel/library.go (optMap), ext/comprehensions.go, ext/bindings.go, ext/lists.go
+ * (sortBy).
  */
 import type { Expr, LiteralType } from "./ast.js";
 
@@ -32,7 +34,10 @@ interface MacroLoop {
   readonly accu?: string;
 }
 
-/** Builds nodes that all stand at one place. Those of the call itself are used as they are, where upstream copies them too. */
+/**
+ * Builds nodes that all stand at one place. Those of the call itself are used as they are, where upstream copies them
+ * too.
+ */
 class Builder {
   constructor(readonly at: number) {}
   ident = (name: string): Expr => ({ kind: "ident", at: this.at, name });
@@ -43,7 +48,18 @@ class Builder {
   method = (name: string, target: Expr, ...args: Expr[]): Expr => ({ kind: "call", at: this.at, name, target, args });
   loop({ range, vars, init, condition, step, result, accu = ACCU }: MacroLoop): Expr {
     const [iter = "", iter2] = vars;
-    return { kind: "comprehension", at: this.at, range, iter, ...(iter2 === undefined ? {} : { iter2 }), accu, init, condition, step, result };
+    return {
+      kind: "comprehension",
+      at: this.at,
+      range,
+      iter,
+      ...(iter2 === undefined ? {} : { iter2 }),
+      accu,
+      init,
+      condition,
+      step,
+      result,
+    };
   }
   /** Gives a value a name: a loop over an empty list whose accumulator has this name. */
   bind(name: string, value: Expr, result: Expr): Expr {
@@ -65,7 +81,14 @@ function quantify(b: Builder, kind: QuantifierMacro, range: Expr, vars: readonly
   if (kind === "exists_one") {
     const one = (): Expr => b.literal("int", 1n);
     const step = b.call("_?_:_", predicate, b.call("_+_", b.accu(), one()), b.accu());
-    return b.loop({ range, vars, init: b.literal("int", 0n), condition: b.literal("bool", true), step, result: b.call("_==_", b.accu(), one()) });
+    return b.loop({
+      range,
+      vars,
+      init: b.literal("int", 0n),
+      condition: b.literal("bool", true),
+      step,
+      result: b.call("_==_", b.accu(), one()),
+    });
   }
   const all = kind === "all";
   const condition = b.call("@not_strictly_false", all ? b.accu() : b.call("!_", b.accu()));
@@ -74,7 +97,12 @@ function quantify(b: Builder, kind: QuantifierMacro, range: Expr, vars: readonly
 }
 
 /** Steps of loops that collect: with a filter, what is not wanted leaves the accumulator as it is. */
-function collect(b: Builder, over: Pick<MacroLoop, "range" | "vars" | "init">, add: Expr, filter: Expr | undefined): Expr {
+function collect(
+  b: Builder,
+  over: Pick<MacroLoop, "range" | "vars" | "init">,
+  add: Expr,
+  filter: Expr | undefined,
+): Expr {
   const step = filter ? b.call("_?_:_", filter, add, b.accu()) : add;
   return b.loop({ ...over, condition: b.literal("bool", true), step, result: b.accu() });
 }
@@ -82,7 +110,9 @@ function collect(b: Builder, over: Pick<MacroLoop, "range" | "vars" | "init">, a
 /** The single loop variable, or the error. */
 function variable(e: Expr, complaint: string): string | { readonly at: number; readonly error: string } {
   if (e.kind !== "ident") return { at: e.at, error: complaint };
-  return RESERVED_ACCUS.has(e.name) ? { at: e.at, error: "iteration variable overwrites accumulator variable" } : e.name;
+  return RESERVED_ACCUS.has(e.name)
+    ? { at: e.at, error: "iteration variable overwrites accumulator variable" }
+    : e.name;
 }
 
 function twoVariables(a: Expr, b: Expr): string[] | { readonly at: number; readonly error: string } {
@@ -96,8 +126,9 @@ function twoVariables(a: Expr, b: Expr): string[] | { readonly at: number; reado
   return [first, second];
 }
 
-const isError = (x: string | string[] | { readonly error: string }): x is { readonly at: number; readonly error: string } =>
-  typeof x !== "string" && !Array.isArray(x);
+const isError = (
+  x: string | string[] | { readonly error: string },
+): x is { readonly at: number; readonly error: string } => typeof x !== "string" && !Array.isArray(x);
 
 function oneQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ at, target, args }) => {
@@ -118,14 +149,24 @@ function map({ at, target, args }: MacroCall): MacroExpansion {
   if (isError(name)) return name;
   const b = new Builder(at);
   const filter = args.length === 3 ? args[1] : undefined;
-  return collect(b, { range: target as Expr, vars: [name], init: b.list() }, b.call("_+_", b.accu(), b.list(args[args.length - 1] as Expr)), filter);
+  return collect(
+    b,
+    { range: target as Expr, vars: [name], init: b.list() },
+    b.call("_+_", b.accu(), b.list(args[args.length - 1] as Expr)),
+    filter,
+  );
 }
 
 function filter({ at, target, args }: MacroCall): MacroExpansion {
   const name = variable(args[0] as Expr, "argument is not an identifier");
   if (isError(name)) return name;
   const b = new Builder(at);
-  return collect(b, { range: target as Expr, vars: [name], init: b.list() }, b.call("_+_", b.accu(), b.list(args[0] as Expr)), args[1]);
+  return collect(
+    b,
+    { range: target as Expr, vars: [name], init: b.list() },
+    b.call("_+_", b.accu(), b.list(args[0] as Expr)),
+    args[1],
+  );
 }
 
 /** transformList, transformMap and transformMapEntry. */
@@ -136,21 +177,33 @@ function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroEx
     const b = new Builder(at);
     const value = args[args.length - 1] as Expr;
     const only = args.length === 4 ? args[2] : undefined;
-    if (into === "list") return collect(b, { range: target as Expr, vars: names, init: b.list() }, b.call("_+_", b.accu(), b.list(value)), only);
-    const add = into === "map" ? b.call("cel.@mapInsert", b.accu(), b.ident(names[0] as string), value) : b.call("cel.@mapInsert", b.accu(), value);
+    if (into === "list")
+      return collect(
+        b,
+        { range: target as Expr, vars: names, init: b.list() },
+        b.call("_+_", b.accu(), b.list(value)),
+        only,
+      );
+    const add =
+      into === "map"
+        ? b.call("cel.@mapInsert", b.accu(), b.ident(names[0] as string), value)
+        : b.call("cel.@mapInsert", b.accu(), value);
     return collect(b, { range: target as Expr, vars: names, init: { kind: "map", at, entries: [] } }, add, only);
   };
 }
 
 function has({ at, args }: MacroCall): MacroExpansion {
   const [arg] = args as [Expr];
-  return arg.kind === "select" ? { ...arg, at, testOnly: true } : { at: arg.at, error: "invalid argument to has() macro" };
+  return arg.kind === "select"
+    ? { ...arg, at, testOnly: true }
+    : { at: arg.at, error: "invalid argument to has() macro" };
 }
 
 function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
   return ({ at, target, args }) => {
     const [name, result] = args as [Expr, Expr];
-    if (name.kind !== "ident") return { at: name.at, error: `${flat ? "optFlatMap" : "optMap"}() variable name must be a simple identifier` };
+    if (name.kind !== "ident")
+      return { at: name.at, error: `${flat ? "optFlatMap" : "optMap"}() variable name must be a simple identifier` };
     const b = new Builder(at);
     const present = b.method("hasValue", target as Expr);
     const bound = b.bind(name.name, b.method("value", target as Expr), result);
@@ -161,11 +214,16 @@ function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
 function sortBy({ at, target, args }: MacroCall): MacroExpansion {
   const e = target as Expr;
   if (!["list", "select", "ident", "comprehension", "call"].includes(e.kind))
-    return { at: e.at, error: "sortBy can only be applied to a list, identifier, comprehension, call or select expression" };
+    return {
+      at: e.at,
+      error: "sortBy can only be applied to a list, identifier, comprehension, call or select expression",
+    };
   const b = new Builder(at);
   const input = "@__sortBy_input__";
   const keys = map({ at, name: "map", target: b.ident(input), args });
-  return keys === undefined || "error" in keys ? (keys as MacroExpansion) : b.bind(input, e, b.method("@sortByAssociatedKeys", b.ident(input), keys));
+  return keys === undefined || "error" in keys
+    ? (keys as MacroExpansion)
+    : b.bind(input, e, b.method("@sortByAssociatedKeys", b.ident(input), keys));
 }
 
 function bind({ at, target, args }: MacroCall): MacroExpansion {

@@ -1,11 +1,21 @@
 /**
- * Parses expressions, rule by rule of CEL's grammar. Choices follow ANTLR's prediction, and the states of the grammar have ANTLR's numbers, so that syntax
- * errors are those of cel-go. Source: cel-go parser/gen/CEL.g4, parser/parser.go.
+ * Parses expressions, rule by rule of CEL's grammar. Choices follow ANTLR's prediction, and the states of the grammar
+ * have ANTLR's numbers, so that syntax errors are those of cel-go. Source: cel-go parser/gen/CEL.g4, parser/parser.go.
  */
 import { type Expr, OPERATORS } from "./ast.js";
 import type { CelToken, CelTokenKind } from "./lexer.js";
 import type { MacroSet } from "./macros.js";
-import { type ArgumentPlaces, END, EXPR, FIELD, isNumber, OPT_EXPR, OPT_FIELD, PRIMARY, PrimaryParser } from "./primary.js";
+import {
+  type ArgumentPlaces,
+  END,
+  EXPR,
+  FIELD,
+  isNumber,
+  OPT_EXPR,
+  OPT_FIELD,
+  PRIMARY,
+  PrimaryParser,
+} from "./primary.js";
 import { type Next, next } from "./recovery.js";
 import type { CelSource } from "./source.js";
 
@@ -229,6 +239,9 @@ const MAX_CODE_POINTS = 100_000;
 /** The syntax tree of an expression; findings go to `source`. */
 export function parse(source: CelSource, macros: MacroSet): Expr {
   if (source.chars.length <= MAX_CODE_POINTS) return new CelParser(source, macros).start();
-  source.report(undefined, `expression code point size exceeds limit: size: ${source.chars.length}, limit ${MAX_CODE_POINTS}`);
+  source.report(
+    undefined,
+    `expression code point size exceeds limit: size: ${source.chars.length}, limit ${MAX_CODE_POINTS}`,
+  );
   return { kind: "error", at: 0 };
 }

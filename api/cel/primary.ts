@@ -2,7 +2,7 @@
  * The innermost rules of CEL's grammar: names, calls, lists, maps, messages and literals. See parser.ts.
  */
 import type { Expr, FieldEntry, MapEntry } from "./ast.js";
-import { type CelToken, tokenize, type CelTokenKind } from "./lexer.js";
+import { type CelToken, type CelTokenKind, tokenize } from "./lexer.js";
 import { integer, textValue } from "./literals.js";
 import { expandMacro, type MacroSet } from "./macros.js";
 import { type Next, next, Recovery } from "./recovery.js";
@@ -20,7 +20,10 @@ const CLOSES_CALL = next(")");
 const NAME = next(".", "IDENTIFIER");
 const OPENS_CALL = next("(");
 
-/** Where in the grammar arguments stand: the places of their first token and of the closing bracket, and what may follow. */
+/**
+ * Where in the grammar arguments stand: the places of their first token and of the closing bracket, and what may
+ * follow.
+ */
 export interface ArgumentPlaces {
   readonly sync: number;
   readonly close: number;
@@ -29,7 +32,11 @@ export interface ArgumentPlaces {
 const OF_FUNCTION: ArgumentPlaces = { sync: 141, close: 143, after: END };
 
 /** Names that are none, though the grammar takes them. */
-const RESERVED = new Set("as break const continue else false for function if import in let loop package namespace null return true var void while".split(" "));
+const RESERVED = new Set(
+  "as break const continue else false for function if import in let loop package namespace null return true var void while".split(
+    " ",
+  ),
+);
 
 export const isNumber = (type: CelTokenKind): boolean => type === "NUM_INT" || type === "NUM_FLOAT";
 
@@ -139,7 +146,8 @@ export abstract class PrimaryParser extends Recovery {
       const name = this.match(ident, "IDENTIFIER", choice === "call" ? OPENS_CALL : END);
       const text = (dot ? "." : "") + name.text;
       const reserved = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
-      if (choice === "ident") return reserved ? this.complain(at, reserved) : { kind: "ident", at: name.at, name: text };
+      if (choice === "ident")
+        return reserved ? this.complain(at, reserved) : { kind: "ident", at: name.at, name: text };
       const open = this.match(139, "(", next(EXPR, ")"));
       if (!reserved) return this.arguments(open, text, OF_FUNCTION);
       this.complain(at, reserved);
@@ -315,11 +323,15 @@ export abstract class PrimaryParser extends Recovery {
         const unsigned = type === "NUM_UINT";
         const name = unsigned ? "uint" : "int";
         const value = integer(unsigned ? text.slice(0, -1) : text, negative, unsigned);
-        return value === undefined ? this.complain(at, `invalid ${name} literal`) : { kind: "literal", at, type: name, value };
+        return value === undefined
+          ? this.complain(at, `invalid ${name} literal`)
+          : { kind: "literal", at, type: name, value };
       }
       case "NUM_FLOAT": {
         const value = negative ? -Number(text) : Number(text);
-        return Number.isFinite(value) ? { kind: "literal", at, type: "double", value } : this.complain(at, "invalid double literal");
+        return Number.isFinite(value)
+          ? { kind: "literal", at, type: "double", value }
+          : this.complain(at, "invalid double literal");
       }
       case "STRING":
       case "BYTES": {

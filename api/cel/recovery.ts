@@ -1,14 +1,16 @@
 /**
- * ANTLR's error recovery: it drops one token, adds one, or skips tokens up to one that may follow. After a report it stays silent until a token fits again.
- * Source: antlr4 runtime error_strategy.go.
+ * ANTLR's error recovery: it drops one token, adds one, or skips tokens up to one that may follow. After a report it
+ * stays silent until a token fits again. Source: antlr4 runtime error_strategy.go.
  */
+
+import { type CelToken, type CelTokenKind, TOKENS } from "./lexer.js";
 import type { CelSource } from "./source.js";
-import { TOKENS, type CelToken, type CelTokenKind } from "./lexer.js";
 
 /** The tokens that may come next in a state of the grammar; "epsilon" when the rule may end there. */
 export type Next = ReadonlySet<CelTokenKind | "epsilon">;
 type GrammarSymbol = CelTokenKind | "epsilon" | Next;
-const union = (...of: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilon"> => new Set(of.flatMap((x) => (typeof x === "string" ? [x] : [...x])));
+const union = (...of: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilon"> =>
+  new Set(of.flatMap((x) => (typeof x === "string" ? [x] : [...x])));
 
 /** The sets of all states, by their members: the grammar has a limited number. */
 const sets = new Map<string, Next>();
@@ -48,7 +50,8 @@ class GiveUp extends Error {}
 
 const order = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));
 const display = (type: CelTokenKind): string => (type === "EOF" ? "<EOF>" : /^[A-Z]/.test(type) ? type : `'${type}'`);
-const quoted = (text: string): string => `'${text.replaceAll("\t", "\\t").replaceAll("\n", "\\n").replaceAll("\r", "\\r")}'`;
+const quoted = (text: string): string =>
+  `'${text.replaceAll("\t", "\\t").replaceAll("\n", "\\n").replaceAll("\r", "\\r")}'`;
 const shown = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>" : token.text);
 
 function verbose(set: ReadonlySet<CelTokenKind>): string {
@@ -124,7 +127,10 @@ export class Recovery {
     this.recover();
   }
 
-  /** Parses a rule. `broken` is its value when no alternative fits. Deeply nested rules do the same without this function, to save stack. */
+  /**
+   * Parses a rule. `broken` is its value when no alternative fits. Deeply nested rules do the same without this
+   * function, to save stack.
+   */
   protected rule<T>(name: string, place: number, follow: Next, read: () => T, broken: () => T): T {
     this.enter(name, place, follow);
     try {
@@ -144,7 +150,10 @@ export class Recovery {
 
   private syntaxError(token: CelToken, text: string): void {
     // A reserved word in place of a name has the error of an older grammar, which did not know these words.
-    const reserved = text.replace(/^no viable alternative at input '.(true|false|null)'/, "mismatched input '$1' expecting IDENTIFIER");
+    const reserved = text.replace(
+      /^no viable alternative at input '.(true|false|null)'/,
+      "mismatched input '$1' expecting IDENTIFIER",
+    );
     if (++this.syntaxErrors > SYNTAX_ERRORS) {
       this.source.report(token.at, `Syntax error: More than ${SYNTAX_ERRORS} syntax errors`);
       throw new GiveUp(text);
@@ -155,7 +164,8 @@ export class Recovery {
   /** The tokens that may come next, including those after the rules that may end here. */
   private expected(local: Next): Set<CelTokenKind> {
     const out = new Set(local);
-    for (let i = this.follows.length - 1; out.delete("epsilon") && i >= 0; i--) for (const type of this.follows[i] as Next) out.add(type);
+    for (let i = this.follows.length - 1; out.delete("epsilon") && i >= 0; i--)
+      for (const type of this.follows[i] as Next) out.add(type);
     return out as Set<CelTokenKind>;
   }
 
@@ -197,7 +207,10 @@ export class Recovery {
   private unwanted(local: Next): void {
     if (this.recovering) return;
     this.recovering = true;
-    this.syntaxError(this.token(), `extraneous input ${shown(this.token())} expecting ${verbose(this.expected(local))}`);
+    this.syntaxError(
+      this.token(),
+      `extraneous input ${shown(this.token())} expecting ${verbose(this.expected(local))}`,
+    );
   }
 
   private dropOne(local: Next): boolean {
@@ -209,13 +222,17 @@ export class Recovery {
   }
 
   protected mismatch(local: Next): Mismatch {
-    return new Mismatch(this.token(), `mismatched input ${shown(this.token())} expecting ${verbose(this.expected(local))}`);
+    return new Mismatch(
+      this.token(),
+      `mismatched input ${shown(this.token())} expecting ${verbose(this.expected(local))}`,
+    );
   }
 
   /** No alternative fits: the error shows the text from the first token of the choice to the one that decided. */
   protected noViable(n: number): Mismatch {
     const last = this.token(n);
-    const input = this.peek() === "EOF" ? "<EOF>" : this.source.kept(this.token().at, last.at + Array.from(last.text).length);
+    const input =
+      this.peek() === "EOF" ? "<EOF>" : this.source.kept(this.token().at, last.at + Array.from(last.text).length);
     return new Mismatch(last, `no viable alternative at input ${quoted(input)}`);
   }
 
@@ -229,7 +246,10 @@ export class Recovery {
     } else if (!this.dropOne(local)) throw this.mismatch(local);
   }
 
-  /** Takes a token of one type. `after` has the tokens that may follow: if one of them comes instead, the missing token is added. */
+  /**
+   * Takes a token of one type. `after` has the tokens that may follow: if one of them comes instead, the missing token
+   * is added.
+   */
   protected match(place: number, type: CelTokenKind, after: Next): CelToken {
     this.place = place;
     const token = this.token();

@@ -4,7 +4,8 @@ const MOST = 200;
 const LONGEST = 1000;
 
 /**
- * The syntax trees of recently parsed expressions. Definitions often repeat a rule: in each version, and for each part with the same fields.
+ * The syntax trees of recently parsed expressions. Definitions often repeat a rule: in each version, and for each part
+ * with the same fields.
  * Trees are never modified.
  */
 export class Trees {

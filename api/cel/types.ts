@@ -1,4 +1,7 @@
-/** CEL's types, their text, and which type can be assigned to which. Source: cel-go common/types/types.go, checker/types.go, checker/format.go. */
+/**
+ * CEL's types, their text, and which type can be assigned to which. Source: cel-go common/types/types.go,
+ * checker/types.go, checker/format.go.
+ */
 
 export type TypeKind =
   | "any" | "bool" | "bytes" | "double" | "duration" | "dyn" | "error" | "int" | "list" | "map" | "null" | "opaque" | "string" | "struct" | "timestamp"
@@ -66,10 +69,15 @@ export const isDynOrError = (t: CelType): boolean => isDyn(t) || t.kind === "err
 
 /** Whether two types are the same, including the names of parameters. */
 export const isExact = (a: CelType, b: CelType): boolean =>
-  a === b || (a.kind === b.kind && a.name === b.name && a.params.length === b.params.length && a.params.every((p, i) => isExact(p, b.params[i] as CelType)));
+  a === b ||
+  (a.kind === b.kind &&
+    a.name === b.name &&
+    a.params.length === b.params.length &&
+    a.params.every((p, i) => isExact(p, b.params[i] as CelType)));
 
 /** The type inside an optional, and whether the type was optional. */
-export const unwrapOptional = (t: CelType): [CelType, boolean] => (t.kind === "opaque" && t.name === "optional_type" ? [t.params[0] ?? DYN, true] : [t, false]);
+export const unwrapOptional = (t: CelType): [CelType, boolean] =>
+  t.kind === "opaque" && t.name === "optional_type" ? [t.params[0] ?? DYN, true] : [t, false];
 
 /** The types that type parameters are bound to so far. */
 type Bindings = ReadonlyMap<string, CelType>;
@@ -113,7 +121,11 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
   if (a.kind !== b.kind) return false;
   if (a.kind === "type") return true;
   if (a.kind === "opaque" || a.kind === "list" || a.kind === "map")
-    return a.name === b.name && a.params.length === b.params.length && a.params.every((p, i) => isEqualOrLessSpecific(p, b.params[i] as CelType));
+    return (
+      a.name === b.name &&
+      a.params.length === b.params.length &&
+      a.params.every((p, i) => isEqualOrLessSpecific(p, b.params[i] as CelType))
+    );
   return isExact(a, b);
 }
 
@@ -147,7 +159,8 @@ function bindTo(unifier: Unifier, a: CelType, b: CelType): [fits: boolean, bound
   return [true, false];
 }
 
-const isNullable = (t: CelType): boolean => ["opaque", "struct", "any", "duration", "timestamp", "null"].includes(t.kind);
+const isNullable = (t: CelType): boolean =>
+  ["opaque", "struct", "any", "duration", "timestamp", "null"].includes(t.kind);
 
 function fits(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (b.kind === "param") {

@@ -1,14 +1,17 @@
-/** Finds literals that always fail when they are evaluated. Source: apiserver pkg/cel/environment/base.go ASTValidators, cel-go cel/validator.go. */
+/**
+ * Finds literals that always fail when they are evaluated. Source: apiserver pkg/cel/environment/base.go ASTValidators,
+ * cel-go cel/validator.go.
+ */
 import { regExpError } from "../regexp/index.js";
 import { children, type Expr } from "./ast.js";
 import type { Checker } from "./checker.js";
-import type { CelSource } from "./source.js";
 import { CONVERSIONS } from "./evaluate/conversions.js";
 import { literalValue } from "./evaluate/literal.js";
 import { invoke, isFailed } from "./evaluate/step.js";
 import type { LibraryFunction } from "./evaluate/values.js";
 import { validateFormat } from "./formatting.js";
-import { formatType, type CelType, unwrapOptional } from "./types.js";
+import type { CelSource } from "./source.js";
+import { type CelType, formatType, unwrapOptional } from "./types.js";
 
 /** A node, and whether it is an argument of `format` or within one. */
 type ExprVisit = readonly [e: Expr, formatted: boolean];
@@ -60,14 +63,17 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
   const strict = all.filter(([, formatted]) => !formatted);
   for (const [e] of strict) {
     if (e.kind !== "list") continue;
-    const types = e.elements.map((element, i) => (e.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element)));
+    const types = e.elements.map((element, i) =>
+      e.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element),
+    );
     const odd = types.findIndex((t) => !isEquivalent(types[0] as CelType, t));
     if (odd > 0) mismatch(e.elements[odd] as Expr, types[0] as CelType, types[odd] as CelType);
   }
   for (const [e] of strict) {
     const [first, ...rest] = e.kind === "map" ? e.entries : [];
     if (!first) continue;
-    const value = (entry: typeof first): CelType => (entry.optional ? unwrapOptional(checker.typeOf(entry.value))[0] : checker.typeOf(entry.value));
+    const value = (entry: typeof first): CelType =>
+      entry.optional ? unwrapOptional(checker.typeOf(entry.value))[0] : checker.typeOf(entry.value);
     const [keys, values] = [checker.typeOf(first.key), value(first)];
     for (const entry of rest) {
       if (!isEquivalent(keys, checker.typeOf(entry.key))) mismatch(entry.key, keys, checker.typeOf(entry.key));

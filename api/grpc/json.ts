@@ -1,7 +1,16 @@
-/** Implements services with JSON instead of protobuf messages. In protobuf's JSON format, times and durations are texts. */
+/**
+ * Implements services with JSON instead of protobuf messages. In protobuf's JSON format, times and durations are texts.
+ */
 import { once } from "node:events";
 import { type DescService, fromJson, type JsonValue, type Message, toJson } from "@bufbuild/protobuf";
-import { type handleServerStreamingCall, type handleUnaryCall, Metadata, type ServerUnaryCall, type StatusObject, type UntypedHandleCall } from "@grpc/grpc-js";
+import {
+  type handleServerStreamingCall,
+  type handleUnaryCall,
+  Metadata,
+  type ServerUnaryCall,
+  type StatusObject,
+  type UntypedHandleCall,
+} from "@grpc/grpc-js";
 import type { GrpcService } from "./service.js";
 
 export type GrpcJson = JsonValue;
@@ -25,39 +34,54 @@ type GrpcRefusal = Pick<StatusObject, "code" | "details">;
 const isStream = (answer: GrpcJson | AsyncIterable<GrpcJson>): answer is AsyncIterable<GrpcJson> =>
   typeof answer === "object" && answer !== null && Symbol.asyncIterator in answer;
 
-function callerOf(call: Pick<ServerUnaryCall<Message, Message>, "metadata" | "getPeer" | "getDeadline" | "on" | "cancelled">): GrpcCaller {
+function callerOf(
+  call: Pick<ServerUnaryCall<Message, Message>, "metadata" | "getPeer" | "getDeadline" | "on" | "cancelled">,
+): GrpcCaller {
   const left = new AbortController();
   if (call.cancelled) left.abort();
   call.on("cancelled", () => left.abort());
-  return { headers: call.metadata.getMap(), address: call.getPeer().replace(/:\d+$/, ""), deadline: Number(call.getDeadline()), gone: left.signal };
+  return {
+    headers: call.metadata.getMap(),
+    address: call.getPeer().replace(/:\d+$/, ""),
+    deadline: Number(call.getDeadline()),
+    gone: left.signal,
+  };
 }
 
 /** Implements a service. `methods` has one function for each, `refused` converts an error for the client. */
-export function inJson(descriptor: DescService, methods: Readonly<Record<string, JsonMethod>>, refused: (error: unknown) => GrpcRefusal): GrpcService {
-  const handlers = descriptor.methods.map(({ name, localName, input, output, methodKind }): [string, UntypedHandleCall] => {
-    const run = methods[name];
-    const ask = (call: Parameters<typeof callerOf>[0] & { readonly request: Message }) => run(toJson(input, call.request) as GrpcFields, callerOf(call));
-    const message = (json: GrpcJson): Message => fromJson(output, json, { ignoreUnknownFields: true });
-    const unary: handleUnaryCall<Message, Message> = (call, callback) =>
-      void ask(call)
-        .then((answer) => message(answer as GrpcJson))
-        .then(
-          (answer) => callback(null, answer),
-          (error: unknown) => callback(refused(error)),
-        );
-    const streaming: handleServerStreamingCall<Message, Message> = async (call) => {
-      try {
-        const answers = await ask(call);
-        // tells the client that the call has begun
-        call.sendMetadata(new Metadata());
-        if (isStream(answers)) for await (const answer of answers) if (!call.write(message(answer))) await once(call, "drain");
-        call.end();
-      } catch (error) {
-        // a client that has ended the call gets no error
-        if (!call.cancelled) call.emit("error", refused(error));
-      }
-    };
-    return [localName, methodKind === "server_streaming" ? streaming : unary];
-  });
+export function inJson(
+  descriptor: DescService,
+  methods: Readonly<Record<string, JsonMethod>>,
+  refused: (error: unknown) => GrpcRefusal,
+): GrpcService {
+  const handlers = descriptor.methods.map(
+    ({ name, localName, input, output, methodKind }): [string, UntypedHandleCall] => {
+      const run = methods[name];
+      const ask = (call: Parameters<typeof callerOf>[0] & { readonly request: Message }) =>
+        run(toJson(input, call.request) as GrpcFields, callerOf(call));
+      const message = (json: GrpcJson): Message => fromJson(output, json, { ignoreUnknownFields: true });
+      const unary: handleUnaryCall<Message, Message> = (call, callback) =>
+        void ask(call)
+          .then((answer) => message(answer as GrpcJson))
+          .then(
+            (answer) => callback(null, answer),
+            (error: unknown) => callback(refused(error)),
+          );
+      const streaming: handleServerStreamingCall<Message, Message> = async (call) => {
+        try {
+          const answers = await ask(call);
+          // tells the client that the call has begun
+          call.sendMetadata(new Metadata());
+          if (isStream(answers))
+            for await (const answer of answers) if (!call.write(message(answer))) await once(call, "drain");
+          call.end();
+        } catch (error) {
+          // a client that has ended the call gets no error
+          if (!call.cancelled) call.emit("error", refused(error));
+        }
+      };
+      return [localName, methodKind === "server_streaming" ? streaming : unary];
+    },
+  );
   return { descriptor, handlers: Object.fromEntries(handlers) };
 }

@@ -8,7 +8,11 @@ import {
   file_google_protobuf_timestamp,
 } from "@bufbuild/protobuf/wkt";
 import { status } from "@grpc/grpc-js";
-import { ServerReflection, type ServerReflectionRequest, type ServerReflectionResponseSchema } from "./generated/grpc/reflection/v1/reflection_pb.js";
+import {
+  ServerReflection,
+  type ServerReflectionRequest,
+  type ServerReflectionResponseSchema,
+} from "./generated/grpc/reflection/v1/reflection_pb.js";
 import { ServerReflection as AlphaReflection } from "./generated/grpc/reflection/v1alpha/reflection_pb.js";
 import { type GrpcHandlers, type GrpcService, implement } from "./service.js";
 
@@ -22,15 +26,24 @@ const withImports = (file: DescFile): DescFile[] => [file, ...file.dependencies.
 const symbolsInFile = (file: FileDescriptorProto): string[] => [
   ...file.messageType.flatMap((message) => symbolsInMessage(file.package, message)),
   ...file.enumType.map(({ name }) => `${file.package}.${name}`),
-  ...file.service.flatMap(({ name, method }) => [name, ...method.map((one) => `${name}.${one.name}`)].map((one) => `${file.package}.${one}`)),
+  ...file.service.flatMap(({ name, method }) =>
+    [name, ...method.map((one) => `${name}.${one.name}`)].map((one) => `${file.package}.${one}`),
+  ),
 ];
 
 function symbolsInMessage(outer: string, { name, field, enumType, nestedType }: DescriptorProto): string[] {
   const own = `${outer}.${name}`;
-  return [own, ...[...field, ...enumType].map((one) => `${own}.${one.name}`), ...nestedType.flatMap((one) => symbolsInMessage(own, one))];
+  return [
+    own,
+    ...[...field, ...enumType].map((one) => `${own}.${one.name}`),
+    ...nestedType.flatMap((one) => symbolsInMessage(own, one)),
+  ];
 }
 
-const failure = (errorCode: number, errorMessage: string): ReflectionResult => ({ case: "errorResponse", value: { errorCode, errorMessage } });
+const failure = (errorCode: number, errorMessage: string): ReflectionResult => ({
+  case: "errorResponse",
+  value: { errorCode, errorMessage },
+});
 
 const fileResponse = (file: FileDescriptorProto | undefined, what: string): ReflectionResult =>
   file
@@ -40,7 +53,11 @@ const fileResponse = (file: FileDescriptorProto | undefined, what: string): Refl
 /** `services`: all that the server has, including these. */
 export function reflectionServices(services: readonly DescService[]): GrpcService[] {
   const names = services.map(({ typeName }) => typeName).sort();
-  const files = [file_google_protobuf_duration, file_google_protobuf_timestamp, ...services.flatMap(({ file }) => withImports(file))].map(({ proto }) => proto);
+  const files = [
+    file_google_protobuf_duration,
+    file_google_protobuf_timestamp,
+    ...services.flatMap(({ file }) => withImports(file)),
+  ].map(({ proto }) => proto);
   const respond = ({ messageRequest: request }: ServerReflectionRequest): ReflectionResult => {
     switch (request.case) {
       case "listServices":

@@ -30,7 +30,11 @@ function serverOf({ services, serving }: GrpcOptions): Server {
   const server = new Server();
   const descriptors = [...services.map(({ descriptor }) => descriptor), Health, ...REFLECTION_SERVICES];
   const names = descriptors.map(({ typeName }) => typeName);
-  for (const { descriptor, handlers } of [...services, healthService(names, serving), ...reflectionServices(descriptors)])
+  for (const { descriptor, handlers } of [
+    ...services,
+    healthService(names, serving),
+    ...reflectionServices(descriptors),
+  ])
     server.addService(serviceDefinition(descriptor), handlers);
   return server;
 }
@@ -38,7 +42,9 @@ function serverOf({ services, serving }: GrpcOptions): Server {
 function credentialsOf({ tls }: GrpcOptions): ServerCredentials {
   if (!tls) return ServerCredentials.createInsecure();
   const own = [{ cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) }];
-  return tls.callers === undefined ? ServerCredentials.createSsl(null, own) : ServerCredentials.createSsl(Buffer.from(tls.callers), own, true);
+  return tls.callers === undefined
+    ? ServerCredentials.createSsl(null, own)
+    : ServerCredentials.createSsl(Buffer.from(tls.callers), own, true);
 }
 
 /** Listens at a port; 0: any free port. Errors: the operating system's for a port in use. */

@@ -9,7 +9,13 @@ import {
   type MessageShape,
   toBinary,
 } from "@bufbuild/protobuf";
-import type { handleBidiStreamingCall, handleServerStreamingCall, handleUnaryCall, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
+import type {
+  handleBidiStreamingCall,
+  handleServerStreamingCall,
+  handleUnaryCall,
+  ServiceDefinition,
+  UntypedServiceImplementation,
+} from "@grpc/grpc-js";
 
 type HandlerByKind<Input, Output> = {
   unary: handleUnaryCall<Input, Output>;
@@ -19,9 +25,14 @@ type HandlerByKind<Input, Output> = {
 };
 
 /** The handler of one method. It may respond with plain objects instead of messages. */
-export type GrpcHandler<M extends DescMethod> = HandlerByKind<MessageShape<M["input"]>, MessageInitShape<M["output"]>>[M["methodKind"]];
+export type GrpcHandler<M extends DescMethod> = HandlerByKind<
+  MessageShape<M["input"]>,
+  MessageInitShape<M["output"]>
+>[M["methodKind"]];
 
-export type GrpcHandlers<S extends DescService> = { readonly [Name in keyof S["method"]]: GrpcHandler<S["method"][Name]> };
+export type GrpcHandlers<S extends DescService> = {
+  readonly [Name in keyof S["method"]]: GrpcHandler<S["method"][Name]>;
+};
 
 export interface GrpcService {
   readonly descriptor: DescService;
@@ -29,9 +40,13 @@ export interface GrpcService {
 }
 
 /** The type checker makes sure that each method has a handler that fits it. */
-export const implement = <S extends DescService>(descriptor: S, handlers: NoInfer<GrpcHandlers<S>>): GrpcService => ({ descriptor, handlers });
+export const implement = <S extends DescService>(descriptor: S, handlers: NoInfer<GrpcHandlers<S>>): GrpcService => ({
+  descriptor,
+  handlers,
+});
 
-const serializer = (type: DescMessage) => (message: MessageInitShape<DescMessage>) => Buffer.from(toBinary(type, create(type, message)));
+const serializer = (type: DescMessage) => (message: MessageInitShape<DescMessage>) =>
+  Buffer.from(toBinary(type, create(type, message)));
 const deserializer = (type: DescMessage) => (bytes: Buffer) => fromBinary(type, bytes);
 
 export const serviceDefinition = ({ typeName, methods }: DescService): ServiceDefinition =>

@@ -3,7 +3,9 @@ import { type Kind, storedKind } from "./kind.js";
 import { KINDS } from "./registry.js";
 import { NEWEST, type Release, serves } from "./releases/index.js";
 
-/** The kinds that one change adds and removes: a kind whose definition changed is removed, and added as another object. */
+/**
+ * The kinds that one change adds and removes: a kind whose definition changed is removed, and added as another object.
+ */
 export interface KindChange {
   readonly added: readonly Kind[];
   readonly removed: readonly Kind[];
@@ -13,13 +15,17 @@ const placeOf = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.re
 const typeOf = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.kind}`;
 
 /**
- * The kinds that one cluster serves, which change while it runs. Code that keeps data about a kind must follow the changes.
+ * The kinds that one cluster serves, which change while it runs. Code that keeps data about a kind must follow the
+ * changes.
  * The lists are never modified: a change makes new ones.
  */
 export class KindCatalogue {
   /** The kinds that every cluster begins with: made once, and never changed. */
   static #first: KindCatalogue | undefined;
-  /** Catalogues with the built-in kinds that clusters add at their start, shared by all clusters and forks that add the same list. */
+  /**
+   * Catalogues with the built-in kinds that clusters add at their start, shared by all clusters and forks that add the
+   * same list.
+   */
   static readonly #more = new WeakMap<readonly Kind[], KindCatalogue>();
   readonly #resources: Map<string, Kind>;
   readonly #types: Map<string, Kind>;
@@ -95,7 +101,9 @@ export class KindCatalogue {
     return this.#derived.several.has(storedKind(kind));
   }
 
-  /** The kind of the same resource in another `apiVersion`; the kind itself for its own, undefined where there is none. */
+  /**
+   * The kind of the same resource in another `apiVersion`; the kind itself for its own, undefined where there is none.
+   */
   formOf(kind: Kind, apiVersion: string): Kind | undefined {
     const slash = apiVersion.indexOf("/");
     const found = this.findKind(slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1), kind.kind);
@@ -143,7 +151,8 @@ export class KindCatalogue {
 
   #add(kinds: readonly Kind[]): void {
     for (const kind of kinds) {
-      if (this.#resources.has(placeOf(kind)) || this.#types.has(typeOf(kind))) throw new Error(`${placeOf(kind)} is in the catalogue already`);
+      if (this.#resources.has(placeOf(kind)) || this.#types.has(typeOf(kind)))
+        throw new Error(`${placeOf(kind)} is in the catalogue already`);
       this.#resources.set(placeOf(kind), kind);
       this.#types.set(typeOf(kind), kind);
     }
@@ -193,7 +202,9 @@ function groupsIn(kinds: Iterable<Kind>): ServedGroups {
 
 function listsOf(kinds: readonly Kind[]): Lists {
   const custom = kinds.filter((kind) => !kind.schema.builtIn);
-  custom.sort((a, b) => byName(a.group, b.group) || compareVersions(a.version, b.version) || byName(a.resource, b.resource));
+  custom.sort(
+    (a, b) => byName(a.group, b.group) || compareVersions(a.version, b.version) || byName(a.resource, b.resource),
+  );
   const all = [...kinds.filter((kind) => kind.schema.builtIn), ...custom];
   const stored = new Map<Kind, Kind>();
   for (const kind of all) {

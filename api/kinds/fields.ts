@@ -43,12 +43,14 @@ function unescapeValue(text: string): string {
   let escaped = false;
   for (const ch of text) {
     if (escaped) {
-      if (ch !== "\\" && ch !== "," && ch !== "=") throw new FieldSelectorError(`invalid field selector: invalid escape sequence: \\${ch}`);
+      if (ch !== "\\" && ch !== "," && ch !== "=")
+        throw new FieldSelectorError(`invalid field selector: invalid escape sequence: \\${ch}`);
       out += ch;
       escaped = false;
     } else if (ch === "\\") escaped = true;
     // Upstream prints the character with %v, which prints its number.
-    else if (ch === "," || ch === "=") throw new FieldSelectorError(`invalid field selector: unescaped character in value: ${ch.codePointAt(0)}`);
+    else if (ch === "," || ch === "=")
+      throw new FieldSelectorError(`invalid field selector: unescaped character in value: ${ch.codePointAt(0)}`);
     else out += ch;
   }
   if (escaped) throw new FieldSelectorError("invalid field selector: invalid escape sequence: \\");
@@ -76,7 +78,10 @@ function fieldSelectorOf(terms: readonly FieldTerm[]): FieldSelector {
   };
 }
 
-/** Parses the `fieldSelector` parameter. It does not check whether the kind supports the fields. Throws FieldSelectorError. */
+/**
+ * Parses the `fieldSelector` parameter. It does not check whether the kind supports the fields. Throws
+ * FieldSelectorError.
+ */
 export const parseFieldSelector = (text: string): FieldSelector =>
   fieldSelectorOf(
     splitTerms(text)

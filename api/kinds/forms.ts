@@ -3,7 +3,8 @@ import type { Kind, PrepareContext, StoredAs, ViewSubresource } from "./kind.js"
 import type { KubeObject } from "./object.js";
 
 /** The parts that such a kind defines itself; all others come from the stored kind. */
-type KindForm = Pick<Kind, "group" | "version" | "schema"> & Partial<Pick<Kind, "defaults" | "deprecated" | "conversionFault" | "hiddenAnnotations">>;
+type KindForm = Pick<Kind, "group" | "version" | "schema"> &
+  Partial<Pick<Kind, "defaults" | "deprecated" | "conversionFault" | "hiddenAnnotations">>;
 
 /** Replaces the content of an object. */
 function overwrite(object: KubeObject, content: KubeObject): void {
@@ -12,8 +13,8 @@ function overwrite(object: KubeObject, content: KubeObject): void {
 }
 
 /**
- * The kind for another served version. Upstream runs strategies, validation and printing on one internal version, which has the shape of the stored one: so do
- * these hooks, and findings name the fields of that shape.
+ * The kind for another served version. Upstream runs strategies, validation and printing on one internal version, which
+ * has the shape of the stored one: so do these hooks, and findings name the fields of that shape.
  */
 export function servedForm(form: KindForm, storedAs: StoredAs): Kind {
   const { kind: stored, toStored, fromStored } = storedAs;
@@ -32,9 +33,20 @@ export function servedForm(form: KindForm, storedAs: StoredAs): Kind {
     tableless: v.tableless,
     resetFields: v.resetFields,
     onlyFields: v.onlyFields,
-    warningsOnUpdate: v.warningsOnUpdate && ((object, old) => v.warningsOnUpdate?.(toStored(object), toStored(old)) ?? []),
+    warningsOnUpdate:
+      v.warningsOnUpdate && ((object, old) => v.warningsOnUpdate?.(toStored(object), toStored(old)) ?? []),
   });
-  const { prepareForCreate, prepareForUpdate, validate, validateUpdate, warnings, generation, status, selectable, printer } = stored;
+  const {
+    prepareForCreate,
+    prepareForUpdate,
+    validate,
+    validateUpdate,
+    warnings,
+    generation,
+    status,
+    selectable,
+    printer,
+  } = stored;
   return {
     ...stored,
     defaults: undefined,
@@ -43,15 +55,21 @@ export function servedForm(form: KindForm, storedAs: StoredAs): Kind {
     hiddenAnnotations: undefined,
     ...form,
     storedAs,
-    prepareForCreate: prepareForCreate && ((object, ctx) => edited((inside) => prepareForCreate(inside, ctx))(object, object, ctx)),
+    prepareForCreate:
+      prepareForCreate && ((object, ctx) => edited((inside) => prepareForCreate(inside, ctx))(object, object, ctx)),
     prepareForUpdate: prepareForUpdate && edited(prepareForUpdate),
     validate: validate && ((object) => validate(toStored(object))),
     validateUpdate: validateUpdate && ((object, old) => validateUpdate(toStored(object), toStored(old))),
     warnings: warnings && ((object, old) => warnings(toStored(object), old && toStored(old))),
-    generation: typeof generation === "function" ? (object, old) => generation(toStored(object), toStored(old)) : generation,
+    generation:
+      typeof generation === "function" ? (object, old) => generation(toStored(object), toStored(old)) : generation,
     status: typeof status === "object" ? view(status) : status,
     views: stored.views?.map(view),
-    selectable: selectable && Object.fromEntries(Object.entries(selectable).map(([path, of]) => [path, (object: KubeObject) => of(toStored(object))])),
+    selectable:
+      selectable &&
+      Object.fromEntries(
+        Object.entries(selectable).map(([path, of]) => [path, (object: KubeObject) => of(toStored(object))]),
+      ),
     printer: printer && { columns: printer.columns, row: (object, ctx) => printer.row(toStored(object), ctx) },
   };
 }

@@ -6,7 +6,9 @@ import { type FieldError, quote } from "../machinery/field.js";
 const isMap = (v: unknown): v is Record<string, unknown> =>
   typeof v === "object" && v !== null && !Array.isArray(v) && !(v instanceof RawText) && !(v instanceof NumberText);
 
-/** Whether Go holds a number as an int64; larger integers are bigints here, and numbers written as floats stay floats. */
+/**
+ * Whether Go holds a number as an int64; larger integers are bigints here, and numbers written as floats stay floats.
+ */
 export function isInt(v: unknown): boolean {
   if (!(v instanceof NumberText)) return typeof v === "bigint" || Number.isSafeInteger(v);
   const { whole } = v;
@@ -85,8 +87,10 @@ export function sameJson(a: unknown, b: unknown): boolean {
     return true;
   }
   if (Array.isArray(b)) return false;
-  if (a instanceof RawText || b instanceof RawText) return a instanceof RawText && b instanceof RawText && a.text === b.text;
-  if (a instanceof NumberText || b instanceof NumberText) return a instanceof NumberText && b instanceof NumberText && a.text === b.text;
+  if (a instanceof RawText || b instanceof RawText)
+    return a instanceof RawText && b instanceof RawText && a.text === b.text;
+  if (a instanceof NumberText || b instanceof NumberText)
+    return a instanceof NumberText && b instanceof NumberText && a.text === b.text;
   const left = a as Record<string, unknown>;
   const right = b as Record<string, unknown>;
   let count = 0;
@@ -102,7 +106,8 @@ export function sameJson(a: unknown, b: unknown): boolean {
 }
 
 /** Several findings as one text. Source: field.ErrorList ToAggregate. */
-export const aggregateFindings = (errors: readonly FieldError[]): string => aggregate(errors.map(({ field, message }) => `${field}: ${message}`));
+export const aggregateFindings = (errors: readonly FieldError[]): string =>
+  aggregate(errors.map(({ field, message }) => `${field}: ${message}`));
 
 /** Several errors as one text. Source: apimachinery pkg/util/errors aggregate. */
 export function aggregate(errors: readonly string[]): string {

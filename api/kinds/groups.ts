@@ -6,7 +6,10 @@ export interface ApiGroup {
   readonly versions: readonly string[];
 }
 
-/** v2 before v1, v1 before v1beta1, v1beta1 before v1alpha1. Source: apimachinery pkg/version CompareKubeAwareVersionStrings. */
+/**
+ * v2 before v1, v1 before v1beta1, v1beta1 before v1alpha1. Source: apimachinery pkg/version
+ * CompareKubeAwareVersionStrings.
+ */
 export function compareVersions(a: string, b: string): number {
   const rank = (v: string): readonly [number, number, number] | undefined => {
     const m = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(v);
@@ -18,7 +21,10 @@ export function compareVersions(a: string, b: string): number {
   return y[0] - x[0] || y[1] - x[1] || y[2] - x[2];
 }
 
-/** The server's own groups come first, by priority: the legacy group, then the one of APIServices. Other groups follow, sorted by name. */
+/**
+ * The server's own groups come first, by priority: the legacy group, then the one of APIServices. Other groups follow,
+ * sorted by name.
+ */
 function placeOf(group: string): number {
   const priority = group === "apiregistration.k8s.io" ? 17999 : (builtInPriority(group, "")?.group ?? 0);
   return priority > CUSTOM_PRIORITY.group ? -priority : 0;

@@ -7,7 +7,16 @@ import type { KindSchema } from "./schema/schema.js";
 export type Verb = "create" | "delete" | "deletecollection" | "get" | "list" | "patch" | "update" | "watch";
 
 /** All verbs, for kinds that support every one. */
-export const ALL_VERBS: readonly Verb[] = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
+export const ALL_VERBS: readonly Verb[] = [
+  "create",
+  "delete",
+  "deletecollection",
+  "get",
+  "list",
+  "patch",
+  "update",
+  "watch",
+];
 
 /** One column of `kubectl get`, as in metav1.TableColumnDefinition. */
 export interface TableColumn {
@@ -30,8 +39,14 @@ export interface Printer {
   readonly columns: readonly TableColumn[];
   /** The order of a list's rows, when they are not sorted by name. */
   order?(a: KubeObject, b: KubeObject): number;
-  /** Cells in the order of `columns`; a row may have conditions (a finished pod has `{type:"Completed",status:"True",reason,message}`). */
-  row(object: KubeObject, ctx: PrintContext): { readonly cells: readonly (string | number | boolean | null)[]; readonly conditions?: readonly object[] };
+  /**
+   * Cells in the order of `columns`; a row may have conditions (a finished pod has
+   * `{type:"Completed",status:"True",reason,message}`).
+   */
+  row(
+    object: KubeObject,
+    ctx: PrintContext,
+  ): { readonly cells: readonly (string | number | boolean | null)[]; readonly conditions?: readonly object[] };
 }
 
 /** Data of the request and the cluster that a strategy may need. Pure functions get them only through this. */
@@ -50,8 +65,8 @@ export interface PrepareContext {
 }
 
 /**
- * Fields that a write ignores, so that no manager gets to own them. Each stands for all fields below it. Source: the strategies' GetResetFields and, for
- * `pods/resize` and the like, the filters of the storage.
+ * Fields that a write ignores, so that no manager gets to own them. Each stands for all fields below it. Source: the
+ * strategies' GetResetFields and, for `pods/resize` and the like, the filters of the storage.
  */
 export interface FieldRules {
   /** Fields that the strategy resets. Default: the status on writes of the object, the spec on writes of the status. */
@@ -60,13 +75,19 @@ export interface FieldRules {
   readonly onlyFields?: readonly (readonly string[])[];
 }
 
-/** Status, or another subresource that is a view of the same object (`ephemeralcontainers`, `resize`, `approval`, `finalize`). */
+/**
+ * Status, or another subresource that is a view of the same object (`ephemeralcontainers`, `resize`, `approval`,
+ * `finalize`).
+ */
 export interface ViewSubresource extends FieldRules {
   readonly name: string;
   readonly verbs: readonly Verb[];
   /** Never returned as a table. */
   readonly tableless?: true;
-  /** Keeps the fields of `object` that the subresource may change, and resets all others to `old`. May edit `object` in place. */
+  /**
+   * Keeps the fields of `object` that the subresource may change, and resets all others to `old`. May edit `object` in
+   * place.
+   */
   prepareForUpdate(object: KubeObject, old: KubeObject, ctx: PrepareContext): void;
   validateUpdate(object: KubeObject, old: KubeObject): FieldError[];
   /** Warnings of the subresource's strategy. */
@@ -99,8 +120,8 @@ export interface GracefulDeletion {
 }
 
 /**
- * How a kind converts to and from the stored version. Both functions are pure and return new objects, which may share parts with the given one. Converting
- * there and back loses nothing that the version can express.
+ * How a kind converts to and from the stored version. Both functions are pure and return new objects, which may share
+ * parts with the given one. Converting there and back loses nothing that the version can express.
  */
 export interface StoredAs {
   /** The stored kind, with the same resource name; it has no `storedAs` itself. */
@@ -109,13 +130,17 @@ export interface StoredAs {
   fromStored(object: KubeObject): KubeObject;
 }
 
-/** The versions of a custom kind. Each stored object says which version it has, because the storage version can change. */
+/**
+ * The versions of a custom kind. Each stored object says which version it has, because the storage version can change.
+ */
 export interface Versions {
   /** By `apiVersion`; finds versions that are not served, too. */
   find(apiVersion: string): Kind | undefined;
   /** All versions, in the definition's order. */
   readonly all: readonly Kind[];
-  /** Calls the conversion webhook; absent where versions differ only in their schemas. If it rejects, the request fails. */
+  /**
+   * Calls the conversion webhook; absent where versions differ only in their schemas. If it rejects, the request fails.
+   */
   readonly convert?: Conversion;
 }
 
@@ -123,9 +148,11 @@ export interface Versions {
 export type Conversion = (object: KubeObject, apiVersion: string) => Promise<KubeObject>;
 
 /**
- * The definition of one kind: discovery, OpenAPI, tables, decoding, validation, subresources and storage keys all derive from it.
+ * The definition of one kind: discovery, OpenAPI, tables, decoding, validation, subresources and storage keys all
+ * derive from it.
  * All hooks are pure; `prepare…` and `defaults` may edit their object, `validate…` must not.
- * Order in the pipeline (registry.BeforeCreate / BeforeUpdate): decode → defaults → mutating admission → prepareFor… → validate… → canonicalise.
+ * Order in the pipeline (registry.BeforeCreate / BeforeUpdate): decode → defaults → mutating admission → prepareFor… →
+ * validate… → canonicalise.
  */
 export interface Kind extends FieldRules {
   readonly group: string;
@@ -141,56 +168,90 @@ export interface Kind extends FieldRules {
   readonly verbs?: readonly Verb[];
   /** The schema of its objects. */
   readonly schema: KindSchema;
-  /** etcd's path below /registry when it is not the plural: `services/specs`, `minions`. Without slashes at the ends. */
+  /**
+   * etcd's path below /registry when it is not the plural: `services/specs`, `minions`. Without slashes at the ends.
+   */
   readonly storagePath?: string;
   /** The kind of the list when it is not kind + "List". */
   readonly listKind?: string;
-  /** Objects are not stored but computed for each read (ComponentStatus), by a hook of the resource in the pipeline. They are read-only. */
+  /**
+   * Objects are not stored but computed for each read (ComponentStatus), by a hook of the resource in the pipeline.
+   * They are read-only.
+   */
   readonly computed?: true;
-  /** The version that upstream stores, when it is not served: the hash in discovery depends on it. Source: default_storage_factory_builder.go. */
+  /**
+   * The version that upstream stores, when it is not served: the hash in discovery depends on it. Source:
+   * default_storage_factory_builder.go.
+   */
   readonly storageVersion?: string;
-  /** The JSON that upstream stores, when it does not store the object as protobuf: the size limit of etcd applies to it. */
+  /**
+   * The JSON that upstream stores, when it does not store the object as protobuf: the size limit of etcd applies to it.
+   */
   readonly storedJson?: (object: KubeObject) => KubeObject;
-  /** Reads bypass the watch cache, which changes details of their answers. Source: pkg/kubeapiserver DefaultWatchCacheSizes. */
+  /**
+   * Reads bypass the watch cache, which changes details of their answers. Source: pkg/kubeapiserver
+   * DefaultWatchCacheSizes.
+   */
   readonly uncached?: true;
-  /** Absent where the kind is the stored version. All other hooks get objects in the kind's own version. Source: runtime.Scheme's conversions. */
+  /**
+   * Absent where the kind is the stored version. All other hooks get objects in the kind's own version. Source:
+   * runtime.Scheme's conversions.
+   */
   readonly storedAs?: StoredAs;
   /** Only for custom kinds. */
   readonly versions?: Versions;
 
   /** Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply. */
   defaults?(object: KubeObject): void;
-  /** Why an object cannot be converted to upstream's internal type, with Go's message; undefined when it can. Such a body cannot be decoded. */
+  /**
+   * Why an object cannot be converted to upstream's internal type, with Go's message; undefined when it can. Such a
+   * body cannot be decoded.
+   */
   conversionFault?(object: KubeObject): string | undefined;
-  /** Annotations that are fields of upstream's internal type: answers with metadata only do not show them. Source: conversion.go. */
+  /**
+   * Annotations that are fields of upstream's internal type: answers with metadata only do not show them. Source:
+   * conversion.go.
+   */
   readonly hiddenAnnotations?: readonly string[];
-  /** A rule for the object's name; default is DNS subdomain. Returns the errors, [] for a valid name. `prefix` when the name is a generateName. */
+  /**
+   * A rule for the object's name; default is DNS subdomain. Returns the errors, [] for a valid name. `prefix` when the
+   * name is a generateName.
+   */
   validateName?(name: string, prefix: boolean, object?: KubeObject): string[];
   /**
-   * For kinds whose metadata has other rules: "plain" does not check the names of finalizers (ValidateObjectMeta of apimachinery), "apart" validates metadata
-   * only when there are no other errors, and accepts any name that is a path segment.
+   * For kinds whose metadata has other rules: "plain" does not check the names of finalizers (ValidateObjectMeta of
+   * apimachinery), "apart" validates metadata only when there are no other errors, and accepts any name that is a path
+   * segment.
    */
   readonly metadataRules?: "plain" | "apart";
   /** An object without a name gets a UID as its name; only LimitRange's strategy does this. */
   readonly namelessGetsUid?: boolean;
   /**
-   * Clears fields that a client may not set on create (mostly the status), sets the first generation and so on. Default: drops the status of kinds with a
-   * status subresource.
+   * Clears fields that a client may not set on create (mostly the status), sets the first generation and so on.
+   * Default: drops the status of kinds with a status subresource.
    */
   prepareForCreate?(object: KubeObject, ctx: PrepareContext): void;
-  /** The defaults that upstream adds when it reads a new object back from storage, based on values of the strategy. Runs after validation. */
+  /**
+   * The defaults that upstream adds when it reads a new object back from storage, based on values of the strategy. Runs
+   * after validation.
+   */
   readBack?(object: KubeObject): void;
-  /** Default: the status from `old`, for kinds with a status subresource. The pipeline raises the generation (see `generation`). */
+  /**
+   * Default: the status from `old`, for kinds with a status subresource. The pipeline raises the generation (see
+   * `generation`).
+   */
   prepareForUpdate?(object: KubeObject, old: KubeObject, ctx: PrepareContext): void;
-  /** Validates everything except metadata, which the pipeline validates for all kinds: `found` has the findings on it. */
+  /**
+   * Validates everything except metadata, which the pipeline validates for all kinds: `found` has the findings on it.
+   */
   validate?(object: KubeObject, found?: readonly FieldError[]): FieldError[];
   /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
   validateUpdate?(object: KubeObject, old: KubeObject): FieldError[];
   /** Texts for Warning headers. `old` is set on updates. */
   warnings?(object: KubeObject, old?: KubeObject): string[];
   /**
-   * When metadata.generation changes: "spec" raises it for any change outside of metadata and status; "none" leaves it unset;
-   * a function decides itself (for Deployments, annotations count too).
+   * When metadata.generation changes: "spec" raises it for any change outside of metadata and status; "none" leaves it
+   * unset; a function decides itself (for Deployments, annotations count too).
    */
   readonly generation?: "spec" | "none" | ((object: KubeObject, old: KubeObject) => boolean);
   /** Upstream's AllowUnconditionalUpdate: accepts a PUT without resourceVersion. Default true. */
@@ -198,7 +259,10 @@ export interface Kind extends FieldRules {
   /** Upstream's AllowCreateOnUpdate: a PUT to a missing name creates the object. Default false. */
   readonly allowCreateOnUpdate?: boolean;
   readonly gracefulDeletion?: GracefulDeletion;
-  /** DELETE returns the object (true) or a Status (false or absent). Source: `ReturnDeletedObject` in each registry's storage. */
+  /**
+   * DELETE returns the object (true) or a Status (false or absent). Source: `ReturnDeletedObject` in each registry's
+   * storage.
+   */
   readonly returnDeletedObject?: boolean;
   /** The propagation policy when the client names none: background by default; "orphan" for the legacy batch kinds. */
   readonly defaultPropagation?: "background" | "orphan";
@@ -206,7 +270,10 @@ export interface Kind extends FieldRules {
   /** A warning on DELETE without a propagation policy. Source: pkg/registry/batch/job/storage. */
   readonly deleteWarning?: string;
 
-  /** Field selectors besides metadata.name and metadata.namespace, each a function of the object (the zero value as text when absent). */
+  /**
+   * Field selectors besides metadata.name and metadata.namespace, each a function of the object (the zero value as text
+   * when absent).
+   */
   readonly selectable?: Readonly<Record<string, (object: KubeObject) => string>>;
   /** The error about an unsupported field selector, where the kind has its own text. */
   readonly unselectable?: (field: string) => string;
@@ -231,7 +298,8 @@ export interface Kind extends FieldRules {
 }
 
 /** `apps/v1`, or `v1` for the legacy group. */
-export const apiVersionOf = (kind: Pick<Kind, "group" | "version">): string => (kind.group ? `${kind.group}/${kind.version}` : kind.version);
+export const apiVersionOf = (kind: Pick<Kind, "group" | "version">): string =>
+  kind.group ? `${kind.group}/${kind.version}` : kind.version;
 /** `apps` of `apps/v1`; "" of `v1`. */
 export const groupOf = (apiVersion = ""): string => apiVersion.slice(0, Math.max(apiVersion.lastIndexOf("/"), 0));
 

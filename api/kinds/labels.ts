@@ -1,10 +1,13 @@
-/** Label selectors: parsing of query strings, the object form, and matching. Sources: apimachinery pkg/labels, pkg/apis/meta/v1/helpers.go. */
+/**
+ * Label selectors: parsing of query strings, the object form, and matching. Sources: apimachinery pkg/labels,
+ * pkg/apis/meta/v1/helpers.go.
+ */
 import { type FieldError, invalid, notSupported, quote } from "../machinery/field.js";
 import { wholeNumber } from "../machinery/int64.js";
 import { contains } from "../machinery/lists.js";
-import type { LabelSelector } from "./validation/metadata.js";
 import { isQualifiedName, isValidLabelValue } from "../machinery/names.js";
 import { aggregateFindings } from "./go-fmt.js";
+import type { LabelSelector } from "./validation/metadata.js";
 
 type OptionalLabels = Readonly<Record<string, string>> | undefined;
 
@@ -97,15 +100,20 @@ function newRequirement(key: string, operator: SelectorOperator, values: readonl
   const bad = keyError("key", key);
   if (bad) errs.push(bad);
   if (operator === "in" || operator === "notin") {
-    if (values.length === 0) errs.push(invalid("values", values, "for 'in', 'notin' operators, values set can't be empty"));
+    if (values.length === 0)
+      errs.push(invalid("values", values, "for 'in', 'notin' operators, values set can't be empty"));
   } else if (operator === "exists" || operator === "!") {
-    if (values.length > 0) errs.push(invalid("values", values, "values set must be empty for exists and does not exist"));
+    if (values.length > 0)
+      errs.push(invalid("values", values, "values set must be empty for exists and does not exist"));
   } else if (operator === "gt" || operator === "lt") {
-    if (values.length !== 1) errs.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
+    if (values.length !== 1)
+      errs.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
     for (const [i, v] of values.entries())
-      if (parseInt64(v) === undefined) errs.push(invalid(`values[${i}]`, v, "for 'Gt', 'Lt' operators, the value must be an integer"));
+      if (parseInt64(v) === undefined)
+        errs.push(invalid(`values[${i}]`, v, "for 'Gt', 'Lt' operators, the value must be an integer"));
   } else if (operator === "=" || operator === "==" || operator === "!=") {
-    if (values.length !== 1) errs.push(invalid("values", values, "exact-match compatibility requires one single value"));
+    if (values.length !== 1)
+      errs.push(invalid("values", values, "exact-match compatibility requires one single value"));
   } else errs.push(notSupported("operator", operator, [...BINARY, "exists", "!"]));
   for (const [i, v] of values.entries()) {
     const found = isValidLabelValue(v);
@@ -115,7 +123,21 @@ function newRequirement(key: string, operator: SelectorOperator, values: readonl
   return { key, operator, values };
 }
 
-type SelectorToken = "end" | "error" | "identifier" | ")" | "(" | "," | "!" | "==" | "=" | ">" | "<" | "!=" | "in" | "notin";
+type SelectorToken =
+  | "end"
+  | "error"
+  | "identifier"
+  | ")"
+  | "("
+  | ","
+  | "!"
+  | "=="
+  | "="
+  | ">"
+  | "<"
+  | "!="
+  | "in"
+  | "notin";
 interface ScannedItem {
   readonly token: SelectorToken;
   readonly literal: string;
@@ -141,7 +163,8 @@ function scan(text: string): ScannedItem[] {
       items.push({ token: LITERALS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
       continue;
     }
-    // The longest known operator wins; symbols that begin no operator are an error with all symbols up to the next other character.
+    // The longest known operator wins; symbols that begin no operator are an error with all symbols up to the next
+    // other character.
     let last = "";
     while (at < text.length && SYMBOLS.has(text[at] as string)) {
       literal += text[at];
@@ -149,7 +172,11 @@ function scan(text: string): ScannedItem[] {
       else if (last) break;
       at++;
     }
-    items.push(last ? { token: last as SelectorToken, literal: last } : { token: "error", literal: `error expected: keyword found '${literal}'` });
+    items.push(
+      last
+        ? { token: last as SelectorToken, literal: last }
+        : { token: "error", literal: `error expected: keyword found '${literal}'` },
+    );
   }
 }
 
@@ -166,7 +193,8 @@ class SelectorParser {
     for (;;) {
       const item = this.look();
       if (item.token === "end") return out;
-      if (item.token !== "identifier" && item.token !== "!") throw new SelectorError(`found '${item.literal}', expected: !, identifier, or 'end of string'`);
+      if (item.token !== "identifier" && item.token !== "!")
+        throw new SelectorError(`found '${item.literal}', expected: !, identifier, or 'end of string'`);
       try {
         out.push(this.requirement());
       } catch (err) {
@@ -176,14 +204,17 @@ class SelectorParser {
       if (after.token === "end") return out;
       if (after.token !== ",") throw new SelectorError(`found '${after.literal}', expected: ',' or 'end of string'`);
       const next = this.look();
-      if (next.token !== "identifier" && next.token !== "!") throw new SelectorError(`found '${next.literal}', expected: identifier after ','`);
+      if (next.token !== "identifier" && next.token !== "!")
+        throw new SelectorError(`found '${next.literal}', expected: identifier after ','`);
     }
   }
 
   /** "in" and "notin" are operators only after a key. */
   private look(operators = false): ScannedItem {
     const item = this.items[Math.min(this.position, this.items.length - 1)] as ScannedItem;
-    return !operators && (item.token === "in" || item.token === "notin") ? { token: "identifier", literal: item.literal } : item;
+    return !operators && (item.token === "in" || item.token === "notin")
+      ? { token: "identifier", literal: item.literal }
+      : item;
   }
 
   private take(operators = false): ScannedItem {
@@ -234,7 +265,8 @@ class SelectorParser {
       this.take();
       return [""];
     }
-    if (first.token !== "identifier" && first.token !== ",") throw new SelectorError(`found '${first.literal}', expected: ',', ')' or identifier`);
+    if (first.token !== "identifier" && first.token !== ",")
+      throw new SelectorError(`found '${first.literal}', expected: ',', ')' or identifier`);
     const out = this.identifiers();
     if (this.take().token !== ")") throw new SelectorError(`found '${first.literal}', expected: ')'`);
     return out;
@@ -268,13 +300,22 @@ class SelectorParser {
 }
 
 /** Parses the `labelSelector` parameter. "" selects everything. Throws SelectorError with upstream's text. */
-export const parseLabelSelector = (text: string): Selector => (text === "" ? EVERYTHING : selectorOf(new SelectorParser(text).parse()));
+export const parseLabelSelector = (text: string): Selector =>
+  text === "" ? EVERYTHING : selectorOf(new SelectorParser(text).parse());
 
-/** A selector for exact matches, without validation: the `spec.selector` of a Service or a ReplicationController. A missing or empty set selects everything. */
+/**
+ * A selector for exact matches, without validation: the `spec.selector` of a Service or a ReplicationController. A
+ * missing or empty set selects everything.
+ */
 export const selectorFromSet = (set: OptionalLabels): Selector =>
   selectorOf(Object.entries(set ?? {}).map(([key, value]) => ({ key, operator: "=", values: [value] })));
 
-const OBJECT_OPERATORS: Readonly<Record<string, SelectorOperator>> = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!" };
+const OBJECT_OPERATORS: Readonly<Record<string, SelectorOperator>> = {
+  In: "in",
+  NotIn: "notin",
+  Exists: "exists",
+  DoesNotExist: "!",
+};
 
 /**
  * Source: metav1.LabelSelectorAsSelector: a missing selector selects nothing, an empty one everything.
@@ -301,7 +342,10 @@ export function matchesLabelSelector(selector: LabelSelector | null | undefined,
   }
 }
 
-/** Source: metav1.FormatLabelSelector, for `kubectl get -o wide` and describe: `<none>` when empty, `<error>` when malformed. */
+/**
+ * Source: metav1.FormatLabelSelector, for `kubectl get -o wide` and describe: `<none>` when empty, `<error>` when
+ * malformed.
+ */
 export function formatLabelSelector(selector: LabelSelector | null | undefined): string {
   try {
     return labelSelectorAsSelector(selector).toString() || "<none>";

@@ -8,7 +8,8 @@ function distance(a: string, b: string): number {
     for (let j = 1; j <= b.length; j++) {
       const same = a[i - 1] === b[j - 1];
       row[j] = Math.min(last[j] + 1, row[j - 1] + 1, last[j - 1] + (same ? 0 : 1));
-      if (!same && i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) row[j] = Math.min(row[j], before[j - 2] + 1);
+      if (!same && i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1])
+        row[j] = Math.min(row[j], before[j - 2] + 1);
     }
     [before, last] = [last, row];
   }
@@ -19,7 +20,11 @@ function distance(a: string, b: string): number {
 const LONGEST = 64;
 
 /** The most similar word; undefined when none is similar. `most`: the maximum distance. */
-export function nearest(word: string, words: Iterable<string>, most = Math.max(1, Math.floor(word.length / 3))): string | undefined {
+export function nearest(
+  word: string,
+  words: Iterable<string>,
+  most = Math.max(1, Math.floor(word.length / 3)),
+): string | undefined {
   if (word.length > LONGEST) return undefined;
   const meant = word.toLowerCase();
   let best: string | undefined;
@@ -32,8 +37,12 @@ export function nearest(word: string, words: Iterable<string>, most = Math.max(1
   return best;
 }
 
-/** The word that another one misspells. It is stricter than `nearest`: a word that is not known yet may be valid, such as `routes` beside `roles`. */
-export const slipOf = (word: string, words: Iterable<string>): string | undefined => nearest(word, words, word.length < 4 ? 0 : word.length < 12 ? 1 : 2);
+/**
+ * The word that another one misspells. It is stricter than `nearest`: a word that is not known yet may be valid, such
+ * as `routes` beside `roles`.
+ */
+export const slipOf = (word: string, words: Iterable<string>): string | undefined =>
+  nearest(word, words, word.length < 4 ? 0 : word.length < 12 ? 1 : 2);
 
 /** ` Did you mean "pods"?`, or nothing. */
 export function didYouMean(word: string, words: Iterable<string>): string {

@@ -1,7 +1,8 @@
 /**
- * Helpers for all printers: columns, ages and label text. Sources: pkg/printers/internalversion, apimachinery pkg/util/duration, cli-runtime table conventions.
+ * Helpers for all printers: columns, ages and label text. Sources: pkg/printers/internalversion, apimachinery
+ * pkg/util/duration, cli-runtime table conventions.
  */
-import type { TableColumn, PrintContext, Printer } from "./kind.js";
+import type { PrintContext, Printer, TableColumn } from "./kind.js";
 import type { KubeObject } from "./object.js";
 
 /** Column descriptions have the API's own text, because every Table contains them. */
@@ -14,8 +15,18 @@ export const NAME_COLUMN: TableColumn = { name: "Name", type: "string", format: 
 export const AGE_COLUMN: TableColumn = { name: "Age", type: "string", description: CREATED_TEXT };
 /** The second column of kinds without a printer of their own (rest.DefaultTableConvertor). */
 const CREATED_AT_COLUMN: TableColumn = { name: "Created At", type: "date", description: CREATED_TEXT };
-export const CONTAINERS_COLUMN: TableColumn = { name: "Containers", type: "string", priority: 1, description: "Names of each container in the template." };
-export const IMAGES_COLUMN: TableColumn = { name: "Images", type: "string", priority: 1, description: "Images referenced by each container in the template." };
+export const CONTAINERS_COLUMN: TableColumn = {
+  name: "Containers",
+  type: "string",
+  priority: 1,
+  description: "Names of each container in the template.",
+};
+export const IMAGES_COLUMN: TableColumn = {
+  name: "Images",
+  type: "string",
+  priority: 1,
+  description: "Images referenced by each container in the template.",
+};
 
 /** A column; `wide` ones are shown only with `-o wide`. */
 export const column = (name: string, type: TableColumn["type"], description: string, wide = false): TableColumn => ({
@@ -54,7 +65,8 @@ export function translateTimestampSince(now: number, timestamp: string | null | 
 }
 
 /** Age of an object. */
-export const age = (object: KubeObject, ctx: PrintContext): string => translateTimestampSince(ctx.now, object.metadata.creationTimestamp);
+export const age = (object: KubeObject, ctx: PrintContext): string =>
+  translateTimestampSince(ctx.now, object.metadata.creationTimestamp);
 
 /** Source: labels.FormatLabels: `a=1,b=2` sorted, `<none>` when there are none. */
 export function formatLabels(labels: Readonly<Record<string, string>> | null | undefined): string {
@@ -63,13 +75,18 @@ export function formatLabels(labels: Readonly<Record<string, string>> | null | u
 }
 
 /** Names and images of a pod spec's containers, comma-joined, for the wide columns. */
-export function containerCells(spec: { containers?: { name?: string; image?: string }[] } | undefined): [string, string] {
+export function containerCells(
+  spec: { containers?: { name?: string; image?: string }[] } | undefined,
+): [string, string] {
   const containers = spec?.containers ?? [];
   return [containers.map((c) => c.name ?? "").join(","), containers.map((c) => c.image ?? "").join(",")];
 }
 
 /** Makes a printer from columns and a function for the cells. */
-export const printer = (columns: readonly TableColumn[], cells: (object: KubeObject, ctx: PrintContext) => (string | number | boolean | null)[]): Printer => ({
+export const printer = (
+  columns: readonly TableColumn[],
+  cells: (object: KubeObject, ctx: PrintContext) => (string | number | boolean | null)[],
+): Printer => ({
   columns,
   row: (object, ctx) => ({ cells: cells(object, ctx) }),
 });
@@ -78,7 +95,10 @@ export const printer = (columns: readonly TableColumn[], cells: (object: KubeObj
 export const objectPrinter = (columns: readonly TableColumn[], cells: Parameters<typeof printer>[1]): Printer =>
   printer([NAME_COLUMN, ...columns], (object, ctx) => {
     const own = cells(object, ctx).values();
-    return [object.metadata.name ?? "", ...columns.map((each) => (each === AGE_COLUMN ? age(object, ctx) : (own.next().value ?? null)))];
+    return [
+      object.metadata.name ?? "",
+      ...columns.map((each) => (each === AGE_COLUMN ? age(object, ctx) : (own.next().value ?? null))),
+    ];
   });
 
 /** Name and Created At, for kinds that upstream prints with the default convertor. */

@@ -1,5 +1,6 @@
 /**
- * The built-in kinds: a new kind is a folder and a line here. Within a group version they have discovery's order, which is alphabetical.
+ * The built-in kinds: a new kind is a folder and a line here. Within a group version they have discovery's order, which
+ * is alphabetical.
  * A kind is served only when the parts that act on its objects exist.
  */
 import { mutatingAdmissionPolicy } from "./admissionregistration/mutatingadmissionpolicy/index.js";
@@ -55,6 +56,10 @@ import { networkPolicy } from "./networking/networkpolicy/index.js";
 import { serviceCIDR } from "./networking/servicecidr/index.js";
 import { runtimeClass } from "./node/runtimeclass/index.js";
 import { podDisruptionBudget } from "./policy/poddisruptionbudget/index.js";
+import { clusterRole } from "./rbac/clusterrole/index.js";
+import { clusterRoleBinding } from "./rbac/clusterrolebinding/index.js";
+import { role } from "./rbac/role/index.js";
+import { roleBinding } from "./rbac/rolebinding/index.js";
 import { deviceClass } from "./resource/deviceclass/index.js";
 import { resourceClaim } from "./resource/resourceclaim/index.js";
 import { resourceClaimTemplate } from "./resource/resourceclaimtemplate/index.js";
@@ -63,10 +68,6 @@ import { priorityClass } from "./scheduling/priorityclass/index.js";
 import { csiDriver } from "./storage/csidriver/index.js";
 import { csiNode } from "./storage/csinode/index.js";
 import { csiStorageCapacity } from "./storage/csistoragecapacity/index.js";
-import { clusterRole } from "./rbac/clusterrole/index.js";
-import { clusterRoleBinding } from "./rbac/clusterrolebinding/index.js";
-import { role } from "./rbac/role/index.js";
-import { roleBinding } from "./rbac/rolebinding/index.js";
 import { storageClass } from "./storage/storageclass/index.js";
 import { volumeAttachment } from "./storage/volumeattachment/index.js";
 import { volumeAttributesClass } from "./storage/volumeattributesclass/index.js";

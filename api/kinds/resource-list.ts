@@ -2,7 +2,15 @@
  * Resource lists: quantities by name, each in Go's text form. These functions never change their arguments.
  * Sources: apiserver pkg/quota/v1/resources.go, component-helpers/resource.
  */
-import { addQuantity, canonicalQuantity, compareQuantity, formatQuantity, isZeroQuantity, signQuantity, subQuantity } from "../machinery/quantity.js";
+import {
+  addQuantity,
+  canonicalQuantity,
+  compareQuantity,
+  formatQuantity,
+  isZeroQuantity,
+  signQuantity,
+  subQuantity,
+} from "../machinery/quantity.js";
 
 export type ResourceList = Readonly<Record<string, string>>;
 /** A list that defaults may be written into. */
@@ -23,7 +31,8 @@ export const sortedAmounts = (list: SomeList): [string, string][] =>
     .sort(([a], [b]) => (a < b ? -1 : 1));
 
 /** The list with all quantities in canonical form. */
-export const listOf = (list: SomeList): ResourceList => Object.fromEntries(sortedAmounts(list).map(([name, amount]) => [name, canonicalQuantity(amount)]));
+export const listOf = (list: SomeList): ResourceList =>
+  Object.fromEntries(sortedAmounts(list).map(([name, amount]) => [name, canonicalQuantity(amount)]));
 
 /** a + b, by name. */
 export function addLists(a: SomeList, b: SomeList): ResourceList {
@@ -64,12 +73,16 @@ export function maskList(list: ResourceList, names: Iterable<string>): ResourceL
   return Object.fromEntries(Object.entries(list).filter(([name]) => wanted.has(name)));
 }
 
-export const withoutZeros = (list: ResourceList): ResourceList => Object.fromEntries(Object.entries(list).filter(([, amount]) => !isZeroQuantity(amount)));
+export const withoutZeros = (list: ResourceList): ResourceList =>
+  Object.fromEntries(Object.entries(list).filter(([, amount]) => !isZeroQuantity(amount)));
 
 /** Whether both have the same names with equal quantities, however these are written. */
 export function equalLists(a: SomeList, b: SomeList): boolean {
   const [left, right] = [sortedAmounts(a), sortedAmounts(b)];
-  return left.length === right.length && left.every(([name, amount], i) => right[i]?.[0] === name && compareQuantity(amount, right[i][1]) === 0);
+  return (
+    left.length === right.length &&
+    left.every(([name, amount], i) => right[i]?.[0] === name && compareQuantity(amount, right[i][1]) === 0)
+  );
 }
 
 /** The names in both lists for which `list` exceeds `bounds`. */

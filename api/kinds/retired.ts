@@ -9,14 +9,21 @@ const RETIRED = new Set(
   ).split(" "),
 );
 
-/** Whether upstream still has Go types for a group version that is not served any more: such a body is decoded, and then refused for its version. */
+/**
+ * Whether upstream still has Go types for a group version that is not served any more: such a body is decoded, and then
+ * refused for its version.
+ */
 export const isRetiredVersion = (apiVersion: string): boolean => RETIRED.has(apiVersion);
 
 /** The Go package of a group's internal types. */
-export const internalPackage = (group: string): string => (group === "" || group === "events.k8s.io" ? "core" : group.split(".")[0]);
+export const internalPackage = (group: string): string =>
+  group === "" || group === "events.k8s.io" ? "core" : group.split(".")[0];
 
 /** Whether upstream still has a type for a kind in this version, although it is not served. */
-export function isRetiredForm({ group, kind }: { readonly group: string; readonly kind: string }, apiVersion: string): boolean {
+export function isRetiredForm(
+  { group, kind }: { readonly group: string; readonly kind: string },
+  apiVersion: string,
+): boolean {
   if (!RETIRED.has(apiVersion)) return false;
   const from = internalPackage(apiVersion.split("/")[0]);
   return kind !== "" && (from === internalPackage(group) || from === "extensions");

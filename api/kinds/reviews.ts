@@ -11,13 +11,21 @@ export const knownReviewVersion = (versions: readonly string[] | null | undefine
   versions?.find((version): version is ReviewVersion => (REVIEW_VERSIONS as readonly string[]).includes(version));
 
 /** A GroupVersionKind as Go prints it: `apiextensions.k8s.io/v1, Kind=ConversionReview`. */
-export const kindText = (apiVersion: string, kind: string): string => `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
+export const kindText = (apiVersion: string, kind: string): string =>
+  `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
 
-const HEADER = 'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
+const HEADER =
+  'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
 /** Why an answer is not a review of this version, with Go's message. Source: the decoder of a webhook.ClientManager. */
-export function validateReviewType(answer: unknown, group: string, review: string, version: ReviewVersion): string | undefined {
-  if (!isObject(answer)) return `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(answer)} into Go value of type ${HEADER}`;
+export function validateReviewType(
+  answer: unknown,
+  group: string,
+  review: string,
+  version: ReviewVersion,
+): string | undefined {
+  if (!isObject(answer))
+    return `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(answer)} into Go value of type ${HEADER}`;
   const { kind = "", apiVersion = "" } = answer as { kind?: string; apiVersion?: string };
   const isReview = kind === "" || kind === review;
   const given = apiVersion === "" ? version : REVIEW_VERSIONS.find((each) => apiVersion === `${group}/${each}`);

@@ -2,9 +2,21 @@
 import type { ViewSubresource } from "./kind.js";
 import type { KubeObject } from "./object.js";
 
-const KEPT = ["deletionGracePeriodSeconds", "generation", "selfLink", "labels", "annotations", "finalizers", "ownerReferences", "deletionTimestamp"];
+const KEPT = [
+  "deletionGracePeriodSeconds",
+  "generation",
+  "selfLink",
+  "labels",
+  "annotations",
+  "finalizers",
+  "ownerReferences",
+  "deletionTimestamp",
+];
 
-/** Source: metav1.ResetObjectMetaForStatus: resets metadata to the stored values, including labels and annotations; managedFields come from the request. */
+/**
+ * Source: metav1.ResetObjectMetaForStatus: resets metadata to the stored values, including labels and annotations;
+ * managedFields come from the request.
+ */
 export function resetMetadataForStatus(object: KubeObject, old: KubeObject): void {
   const meta = object.metadata as Record<string, unknown>;
   const stored = old.metadata as Record<string, unknown>;
@@ -45,4 +57,5 @@ export const statusView = ({ prepareForUpdate, ...view }: StatusRules): ViewSubr
   },
 });
 
-type StatusRules = Pick<ViewSubresource, "validateUpdate" | "warningsOnUpdate" | "resetFields"> & Partial<Pick<ViewSubresource, "prepareForUpdate">>;
+type StatusRules = Pick<ViewSubresource, "validateUpdate" | "warningsOnUpdate" | "resetFields"> &
+  Partial<Pick<ViewSubresource, "prepareForUpdate">>;

@@ -1,9 +1,13 @@
-/** The encoding of a file that begins with these bytes: UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. */
+/**
+ * The encoding of a file that begins with these bytes: UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell
+ * writes it.
+ */
 export const encodingOf = ([first, second]: Uint8Array): string =>
   first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 
 /** Decodes the text of a file, and removes a byte order mark. Invalid bytes become U+FFFD, or an error if `fatal`. */
-export const decodeText = (bytes: Uint8Array, fatal = false): string => new TextDecoder(encodingOf(bytes), { fatal }).decode(bytes);
+export const decodeText = (bytes: Uint8Array, fatal = false): string =>
+  new TextDecoder(encodingOf(bytes), { fatal }).decode(bytes);
 
 /** Compression formats by their first bytes, in hex. */
 const SIGNATURES = { gzip: "1f8b", zip: "504b0304", bzip2: "425a68..314159", xz: "fd377a585a00", zstd: "28b52ffd" };
@@ -18,7 +22,9 @@ export function assertText(bytes: Uint8Array, file: string): void {
   const compression = compressionOf(bytes);
   if (compression) throw new Error(`${file}: this file is compressed with ${compression}. Decompress it first`);
   if (decodeText(bytes.subarray(0, 256)).includes("\0"))
-    throw new Error(`${file}: this file contains NUL bytes: it is binary, UTF-32, or UTF-16 without a byte order mark. Save it as UTF-8`);
+    throw new Error(
+      `${file}: this file contains NUL bytes: it is binary, UTF-32, or UTF-16 without a byte order mark. Save it as UTF-8`,
+    );
 }
 
 /** Decodes a file that a user wrote. Other encodings are refused, because mockube cannot know which one it is. */
@@ -30,7 +36,9 @@ export function textOfFile(bytes: Uint8Array, file: string): string {
     const line = decodeText(bytes)
       .split("\ufffd", 1)[0]
       .split(/\r\n?|\n/).length;
-    throw new Error(`${file}, line ${line}: this is not valid ${encodingOf(bytes).toUpperCase()}. Save the file as UTF-8`);
+    throw new Error(
+      `${file}, line ${line}: this is not valid ${encodingOf(bytes).toUpperCase()}. Save the file as UTF-8`,
+    );
   }
 }
 
@@ -41,10 +49,15 @@ const SHORT: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t"
 const hex = (char: string, digits: number): string => char.charCodeAt(0).toString(16).padStart(digits, "0");
 
 /** Text from outside mockube as part of one line: control characters are shown as escapes such as `\n` and `\x1b`. */
-export const oneLine = (text: string): string => text.replace(COMMANDS, (char) => SHORT[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`));
+export const oneLine = (text: string): string =>
+  text.replace(COMMANDS, (char) => SHORT[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`));
 
-/** The same JSON, or text in Go's quotes, without characters that control a terminal. JSON itself escapes only characters below the space. */
-export const quietJson = (json: string): string => json.replace(/[\x7f-\x9f\u2028-\u202e\u2066-\u2069]/g, (char) => `\\u${hex(char, 4)}`);
+/**
+ * The same JSON, or text in Go's quotes, without characters that control a terminal. JSON itself escapes only
+ * characters below the space.
+ */
+export const quietJson = (json: string): string =>
+  json.replace(/[\x7f-\x9f\u2028-\u202e\u2066-\u2069]/g, (char) => `\\u${hex(char, 4)}`);
 
 /** An error with several messages, each in its own line. */
 export class LinesError extends Error {

@@ -1,5 +1,6 @@
 /**
- * Times and durations in Go's text forms: metav1.Time (RFC 3339, whole seconds, UTC), metav1.MicroTime (six digits) and metav1.Duration.
+ * Times and durations in Go's text forms: metav1.Time (RFC 3339, whole seconds, UTC), metav1.MicroTime (six digits) and
+ * metav1.Duration.
  * Errors have the text of Go's time package.
  */
 
@@ -33,7 +34,9 @@ const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 +
 function parseInstant(text: string, layout: string): Instant {
   let rest = text;
   const fail = (element: string, at: string): TimeError =>
-    new TimeError(`parsing time ${quoted(text)} as ${quoted(layout)}: cannot parse ${quoted(at)} as ${quoted(element)}`);
+    new TimeError(
+      `parsing time ${quoted(text)} as ${quoted(layout)}: cannot parse ${quoted(at)} as ${quoted(element)}`,
+    );
   const range = (what: string): TimeError => new TimeError(`parsing time ${quoted(text)}: ${what} out of range`);
   const digits = (element: string, count: number, atLeast = count): number => {
     let n = 0;
@@ -127,7 +130,16 @@ export const formatTime = (millis: number): string => `${seconds(millis)}Z`;
 /** metav1.Time or MicroTime → milliseconds since the epoch (NaN for an invalid time). */
 export const parseTime = (text: string): number => Date.parse(text);
 
-const UNIT_NANOS: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, μs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
+const UNIT_NANOS: Readonly<Record<string, number>> = {
+  ns: 1,
+  us: 1e3,
+  µs: 1e3,
+  μs: 1e3,
+  ms: 1e6,
+  s: 1e9,
+  m: 60e9,
+  h: 3600e9,
+};
 
 /** Source: Go's time.ParseDuration. Returns milliseconds. Throws TimeError. */
 export function parseDuration(text: string): number {
@@ -143,7 +155,8 @@ export function parseDuration(text: string): number {
     rest = rest.slice(number[0].length);
     const unit = (/^[^\d.]+/.exec(rest) ?? [""])[0];
     if (!unit) throw new TimeError(`time: missing unit in duration ${quoted(text)}`);
-    if (!Object.hasOwn(UNIT_NANOS, unit)) throw new TimeError(`time: unknown unit ${quoted(unit)} in duration ${quoted(text)}`);
+    if (!Object.hasOwn(UNIT_NANOS, unit))
+      throw new TimeError(`time: unknown unit ${quoted(unit)} in duration ${quoted(text)}`);
     nanos += Number(number[0]) * UNIT_NANOS[unit];
     rest = rest.slice(unit.length);
   }

@@ -1,7 +1,7 @@
 /**
- * Every resource and subresource that kube-apiserver 1.36 serves with default flags: its name, scope and kind, and its verbs unless it has all eight (a
- * subresource: get, patch, update). Groups are in discovery's order. Source: api/discovery of Kubernetes 1.36, without the versions that
- * pkg/controlplane/instance.go disables.
+ * Every resource and subresource that kube-apiserver 1.36 serves with default flags: its name, scope and kind, and its
+ * verbs unless it has all eight (a subresource: get, patch, update). Groups are in discovery's order. Source:
+ * api/discovery of Kubernetes 1.36, without the versions that pkg/controlplane/instance.go disables.
  */
 const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   v1: [
@@ -61,15 +61,24 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
     "statefulsets/status ns StatefulSet",
   ],
   "events.k8s.io/v1": ["events ns Event"],
-  "authentication.k8s.io/v1": ["selfsubjectreviews cluster SelfSubjectReview create", "tokenreviews cluster TokenReview create"],
+  "authentication.k8s.io/v1": [
+    "selfsubjectreviews cluster SelfSubjectReview create",
+    "tokenreviews cluster TokenReview create",
+  ],
   "authorization.k8s.io/v1": [
     "localsubjectaccessreviews ns LocalSubjectAccessReview create",
     "selfsubjectaccessreviews cluster SelfSubjectAccessReview create",
     "selfsubjectrulesreviews cluster SelfSubjectRulesReview create",
     "subjectaccessreviews cluster SubjectAccessReview create",
   ],
-  "autoscaling/v2": ["horizontalpodautoscalers ns HorizontalPodAutoscaler", "horizontalpodautoscalers/status ns HorizontalPodAutoscaler"],
-  "autoscaling/v1": ["horizontalpodautoscalers ns HorizontalPodAutoscaler", "horizontalpodautoscalers/status ns HorizontalPodAutoscaler"],
+  "autoscaling/v2": [
+    "horizontalpodautoscalers ns HorizontalPodAutoscaler",
+    "horizontalpodautoscalers/status ns HorizontalPodAutoscaler",
+  ],
+  "autoscaling/v1": [
+    "horizontalpodautoscalers ns HorizontalPodAutoscaler",
+    "horizontalpodautoscalers/status ns HorizontalPodAutoscaler",
+  ],
   "batch/v1": ["cronjobs ns CronJob", "cronjobs/status ns CronJob", "jobs ns Job", "jobs/status ns Job"],
   "certificates.k8s.io/v1": [
     "certificatesigningrequests cluster CertificateSigningRequest",
@@ -161,7 +170,8 @@ function parse(groupVersion: string, line: string): UpstreamResource {
 }
 
 /** The whole list. */
-export const upstreamResources = (): UpstreamResource[] => Object.entries(RESOURCES).flatMap(([gv, lines]) => lines.map((line) => parse(gv, line)));
+export const upstreamResources = (): UpstreamResource[] =>
+  Object.entries(RESOURCES).flatMap(([gv, lines]) => lines.map((line) => parse(gv, line)));
 
 /** Whether kube-apiserver 1.36 serves this by default; `name` is `pods` or `pods/log`. */
 export const isUpstreamResource = (group: string, version: string, name: string): boolean =>

@@ -12,7 +12,8 @@ export type AddressBytes = readonly number[];
 /** An address with its zone, or the error. */
 type ParsedAddress = { readonly bytes: AddressBytes; readonly zone: string } | { readonly error: string };
 
-const bad = (message: string, at = ""): BadAddress => new BadAddress(at === "" ? message : `${message} (at ${quote(at)})`);
+const bad = (message: string, at = ""): BadAddress =>
+  new BadAddress(at === "" ? message : `${message} (at ${quote(at)})`);
 
 function parse4(text: string): number[] {
   const bytes: number[] = [];
@@ -49,7 +50,8 @@ function parse6(text: string): number[] {
     if (digits.length > 4) throw bad("each group must have 4 or less digits", rest);
     if (digits === "") throw bad("each colon-separated field must have at least one digit", rest);
     if (rest[digits.length] === ".") {
-      if (gap < 0 && bytes.length !== 12) throw bad("embedded IPv4 address must replace the final 2 fields of the address", rest);
+      if (gap < 0 && bytes.length !== 12)
+        throw bad("embedded IPv4 address must replace the final 2 fields of the address", rest);
       if (bytes.length > 12) throw bad("too many hex fields to fit an embedded IPv4 at the end of the address", rest);
       bytes.push(...parse4(rest));
       rest = "";
@@ -83,7 +85,10 @@ export function parseAddress(text: string): ParsedAddress {
     if (first === "%") throw bad("missing IPv6 address");
     const percent = text.indexOf("%");
     if (percent === text.length - 1) throw bad("zone must be a non-empty string");
-    return { bytes: parse6(percent < 0 ? text : text.slice(0, percent)), zone: percent < 0 ? "" : text.slice(percent + 1) };
+    return {
+      bytes: parse6(percent < 0 ? text : text.slice(0, percent)),
+      zone: percent < 0 ? "" : text.slice(percent + 1),
+    };
   } catch (e) {
     if (e instanceof BadAddress) return { error: `ParseAddr(${quote(text)}): ${e.message}` };
     throw e;
@@ -91,7 +96,9 @@ export function parseAddress(text: string): ParsedAddress {
 }
 
 /** An address with a prefix length, or the error. */
-export function parsePrefix(text: string): { readonly bytes: AddressBytes; readonly length: number } | { readonly error: string } {
+export function parsePrefix(
+  text: string,
+): { readonly bytes: AddressBytes; readonly length: number } | { readonly error: string } {
   const refused = (why: string): { readonly error: string } => ({ error: `netip.ParsePrefix(${quote(text)}): ${why}` });
   const slash = text.lastIndexOf("/");
   if (slash < 0) return refused("no '/'");
@@ -100,11 +107,14 @@ export function parsePrefix(text: string): { readonly bytes: AddressBytes; reado
   if (address.zone !== "") return refused("IPv6 zones cannot be present in a prefix");
   const length = text.slice(slash + 1);
   if (!/^(?:\d|[1-9]\d{1,17})$/.test(length)) return refused(`bad bits after slash: ${quote(length)}`);
-  return Number(length) > address.bytes.length * 8 ? refused("prefix length out of range") : { bytes: address.bytes, length: Number(length) };
+  return Number(length) > address.bytes.length * 8
+    ? refused("prefix length out of range")
+    : { bytes: address.bytes, length: Number(length) };
 }
 
 /** Whether it is an IPv4-mapped IPv6 address. */
-export const isMapped = (bytes: AddressBytes): boolean => bytes.length === 16 && bytes.slice(0, 12).every((byte, i) => byte === (i < 10 ? 0 : 255));
+export const isMapped = (bytes: AddressBytes): boolean =>
+  bytes.length === 16 && bytes.slice(0, 12).every((byte, i) => byte === (i < 10 ? 0 : 255));
 
 /** Whether a text is a global unicast address. Source: net.IP IsGlobalUnicast. */
 export function isGlobalUnicast(text: string): boolean {
@@ -113,6 +123,16 @@ export function isGlobalUnicast(text: string): boolean {
   const bytes = isMapped(address.bytes) ? address.bytes.slice(12) : address.bytes;
   const [first = 0, second = 0] = bytes;
   if (bytes.length === 4)
-    return !(first === 127 || first >> 4 === 14 || (first === 169 && second === 254) || bytes.every((b) => b === 0) || bytes.every((b) => b === 255));
-  return !(first === 0xff || (first === 0xfe && second >> 6 === 2) || (bytes.slice(0, 15).every((b) => b === 0) && (bytes[15] ?? 0) < 2));
+    return !(
+      first === 127 ||
+      first >> 4 === 14 ||
+      (first === 169 && second === 254) ||
+      bytes.every((b) => b === 0) ||
+      bytes.every((b) => b === 255)
+    );
+  return !(
+    first === 0xff ||
+    (first === 0xfe && second >> 6 === 2) ||
+    (bytes.slice(0, 15).every((b) => b === 0) && (bytes[15] ?? 0) < 2)
+  );
 }

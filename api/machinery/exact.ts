@@ -1,6 +1,9 @@
 /** Types for JSON that JavaScript's own values cannot represent exactly, and the functions that write it. */
 
-/** A number with a fraction or an exponent, or more digits than a double holds: its text matters. Only exact reads make this type. */
+/**
+ * A number with a fraction or an exponent, or more digits than a double holds: its text matters. Only exact reads make
+ * this type.
+ */
 export class NumberText {
   constructor(readonly text: string) {}
   get value(): number {
@@ -17,15 +20,16 @@ export class NumberText {
 }
 
 /**
- * The entries of an object, in order, where a JavaScript object would change them: a duplicate key, or keys that look like indexes and would move to the front.
+ * The entries of an object, in order, where a JavaScript object would change them: a duplicate key, or keys that look
+ * like indexes and would move to the front.
  */
 export class ExactEntries<V = unknown> {
   constructor(readonly list: readonly (readonly [string, V])[]) {}
 }
 
 /**
- * JSON that stays text: values that are nested too deep, and free-form fields that JavaScript would change. Code that walks over objects sees a value without
- * parts.
+ * JSON that stays text: values that are nested too deep, and free-form fields that JavaScript would change. Code that
+ * walks over objects sees a value without parts.
  */
 export class RawText {
   constructor(readonly text: string) {}
@@ -41,7 +45,9 @@ export class RawText {
 
 /** Whether the content of a free-form field is a JSON object. */
 export const isRawObject = (value: unknown): boolean =>
-  value instanceof RawText ? value.text.startsWith("{") : typeof value === "object" && value !== null && !Array.isArray(value);
+  value instanceof RawText
+    ? value.text.startsWith("{")
+    : typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Thrown within JSON.stringify to end it, when a value must be written exactly. */
 const INEXACT = new Error("must be written exactly");
@@ -50,13 +56,18 @@ let writing = false;
 const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const isIndex = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
 
-/** JSON text that preserves numbers and raw parts, with the keys of maps in Go's order. Recursive: deep values are `RawText`. */
+/**
+ * JSON text that preserves numbers and raw parts, with the keys of maps in Go's order. Recursive: deep values are
+ * `RawText`.
+ */
 export function exactText(value: unknown): string {
   if (typeof value === "bigint") return String(value);
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
   if (value instanceof RawText || value instanceof NumberText) return value.text;
   if (Array.isArray(value)) return `[${value.map(exactText).join(",")}]`;
-  const kept = (value instanceof ExactEntries ? value.list : Object.entries(value)).filter(([, item]) => item !== undefined);
+  const kept = (value instanceof ExactEntries ? value.list : Object.entries(value)).filter(
+    ([, item]) => item !== undefined,
+  );
   // JavaScript puts keys that look like indexes first; only maps have them, and Go sorts the keys of maps
   if (!(value instanceof ExactEntries) && kept.some(([key]) => isIndex(key))) kept.sort(([a], [b]) => byBytes(a, b));
   return `{${kept.map(([key, item]) => `${JSON.stringify(key)}:${exactText(item)}`).join(",")}}`;
@@ -87,14 +98,16 @@ export function compact(text: string): string {
 
 /** Sets a key as an own property, even `__proto__`. */
 export function define(out: Record<string, unknown>, key: string, value: unknown): void {
-  if (key === "__proto__") Object.defineProperty(out, key, { value, enumerable: true, configurable: true, writable: true });
+  if (key === "__proto__")
+    Object.defineProperty(out, key, { value, enumerable: true, configurable: true, writable: true });
   else out[key] = value;
 }
 
 /** A modifiable copy of a JSON tree; structuredClone is several times slower for these. */
 export function cloneJson<T>(value: T): T {
   if (Array.isArray(value)) return value.map(cloneJson) as T;
-  if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText) return value;
+  if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)
+    return value;
   const out: Record<string, unknown> = {};
   for (const key in value) define(out, key, cloneJson(value[key]));
   return out as T;

@@ -1,6 +1,6 @@
 /**
- * Validation errors with the texts of apimachinery's util/validation/field. Validators return a list of `FieldError`s; the pipeline makes one 422 Status of it,
- * with all of them in its message and its causes.
+ * Validation errors with the texts of apimachinery's util/validation/field. Validators return a list of `FieldError`s;
+ * the pipeline makes one 422 Status of it, with all of them in its message and its causes.
  */
 
 import { goJson } from "./go-json.js";
@@ -18,7 +18,10 @@ export type FieldErrorType =
   | "InternalError"
   | "FieldValueTypeInvalid";
 
-/** One finding: `field` is a path such as `spec.containers[0].name`, `message` is the text after `field: ` (upstream's ErrorBody). */
+/**
+ * One finding: `field` is a path such as `spec.containers[0].name`, `message` is the text after `field: ` (upstream's
+ * ErrorBody).
+ */
 export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
@@ -26,7 +29,8 @@ export interface FieldError {
 }
 
 /** Whether strconv.IsPrint accepts a character: letters, marks, numbers, punctuation, symbols and the ASCII space. */
-export const isPrintable = (ch: string): boolean => (ch >= " " && ch <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(ch);
+export const isPrintable = (ch: string): boolean =>
+  (ch >= " " && ch <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(ch);
 
 /** A string in Go's %q: with quotes and escapes as strconv.Quote writes them. */
 export function quote(s: string): string {
@@ -51,8 +55,8 @@ export function quote(s: string): string {
 }
 
 /**
- * The text of a value in a field.Error: strings in quotes, numbers and booleans without, missing pointers as `null`, structs, maps and lists as compact JSON in
- * the given order of keys. Source: field.Error.ErrorBody.
+ * The text of a value in a field.Error: strings in quotes, numbers and booleans without, missing pointers as `null`,
+ * structs, maps and lists as compact JSON in the given order of keys. Source: field.Error.ErrorBody.
  */
 export function showValue(value: unknown): string {
   if (value === undefined || value === null) return "null";
@@ -67,12 +71,15 @@ export class PrintedValue {
 }
 const shown = (value: unknown): string => (value instanceof PrintedValue ? value.text : showValue(value));
 
-/** A string that Go prints as JSON instead of with %q: its type is not plain string (an enum, a resource name), or it is a pointer. */
+/**
+ * A string that Go prints as JSON instead of with %q: its type is not plain string (an enum, a resource name), or it is
+ * a pointer.
+ */
 export const typed = (text: string | undefined): PrintedValue => new PrintedValue(goJson(text ?? ""));
 
 /**
- * More findings than a user reads. Upstream has no limit: it answers 3 MiB of invalid labels with 200 MB. Where each finding quotes the whole list, the answer
- * could exceed the memory.
+ * More findings than a user reads. Upstream has no limit: it answers 3 MiB of invalid labels with 200 MB. Where each
+ * finding quotes the whole list, the answer could exceed the memory.
  */
 export const MAX_FINDINGS = 10_000;
 const MAX_CHARACTERS = 8 * 1024 * 1024;
@@ -81,7 +88,8 @@ const MAX_CHARACTERS = 8 * 1024 * 1024;
 let told: { readonly findings: FieldError[]; characters: number } | undefined;
 const ENOUGH = new Error("enough findings");
 
-const isFull = ({ findings, characters }: NonNullable<typeof told>): boolean => findings.length >= MAX_FINDINGS || characters >= MAX_CHARACTERS;
+const isFull = ({ findings, characters }: NonNullable<typeof told>): boolean =>
+  findings.length >= MAX_FINDINGS || characters >= MAX_CHARACTERS;
 
 /** Runs a validation to its end, or until its findings reach the limit. */
 export function findSome(validate: () => FieldError[]): FieldError[] {
@@ -110,24 +118,29 @@ function tell(type: FieldErrorType, field: string, message: string): FieldError 
 }
 
 /** `Required value` or `Required value: detail`. */
-export const required = (field: string, detail = ""): FieldError => tell("FieldValueRequired", field, detail ? `Required value: ${detail}` : "Required value");
+export const required = (field: string, detail = ""): FieldError =>
+  tell("FieldValueRequired", field, detail ? `Required value: ${detail}` : "Required value");
 /** `Invalid value: <value>: detail`. */
 export const invalid = (field: string, value: unknown, detail: string): FieldError =>
   tell("FieldValueInvalid", field, `Invalid value: ${shown(value)}${detail ? `: ${detail}` : ""}`);
 /** `Invalid value: detail`, for findings that print no value (upstream's OmitValueType). */
-export const invalidWithoutValue = (field: string, detail: string): FieldError => tell("FieldValueInvalid", field, `Invalid value: ${detail}`);
+export const invalidWithoutValue = (field: string, detail: string): FieldError =>
+  tell("FieldValueInvalid", field, `Invalid value: ${detail}`);
 /** `Invalid value: <value>: detail` of type TypeInvalid (wrong JSON type). */
 export const typeInvalid = (field: string, value: unknown, detail: string): FieldError =>
   tell("FieldValueTypeInvalid", field, `Invalid value: ${shown(value)}${detail ? `: ${detail}` : ""}`);
 /** `Duplicate value: <value>`. */
-export const duplicate = (field: string, value: unknown): FieldError => tell("FieldValueDuplicate", field, `Duplicate value: ${shown(value)}`);
+export const duplicate = (field: string, value: unknown): FieldError =>
+  tell("FieldValueDuplicate", field, `Duplicate value: ${shown(value)}`);
 /** `Not found: <value>`. */
-export const notFound = (field: string, value: unknown): FieldError => tell("FieldValueNotFound", field, `Not found: ${shown(value)}`);
+export const notFound = (field: string, value: unknown): FieldError =>
+  tell("FieldValueNotFound", field, `Not found: ${shown(value)}`);
 /** `Forbidden: detail`. */
-export const forbidden = (field: string, detail: string): FieldError => tell("FieldValueForbidden", field, detail ? `Forbidden: ${detail}` : "Forbidden");
+export const forbidden = (field: string, detail: string): FieldError =>
+  tell("FieldValueForbidden", field, detail ? `Forbidden: ${detail}` : "Forbidden");
 /**
- * `Unsupported value: <value>: supported values: "a", "b"`; `supported` has upstream's order (sorted for sets). For strings of a named Go type, which most
- * enums have; `notSupportedText` is for plain strings.
+ * `Unsupported value: <value>: supported values: "a", "b"`; `supported` has upstream's order (sorted for sets). For
+ * strings of a named Go type, which most enums have; `notSupportedText` is for plain strings.
  */
 export const notSupported = (field: string, value: unknown, supported: readonly string[]): FieldError =>
   tell(
@@ -140,13 +153,20 @@ export const notSupportedText = (field: string, value: string, supported: readon
   notSupported(field, new PrintedValue(quote(value)), supported);
 /** `Too long: may not be more than N bytes`. */
 export const tooLong = (field: string, max: number): FieldError =>
-  tell("FieldValueTooLong", field, max >= 0 ? `Too long: may not be more than ${max} byte${max === 1 ? "" : "s"}` : "Too long: value is too long");
+  tell(
+    "FieldValueTooLong",
+    field,
+    max >= 0 ? `Too long: may not be more than ${max} byte${max === 1 ? "" : "s"}` : "Too long: value is too long",
+  );
 /** `Too many: N: must have at most M items`. */
 export const tooMany = (field: string, actual: number, max: number): FieldError =>
   tell(
     "FieldValueTooMany",
     field,
-    max >= 0 ? `Too many: ${actual}: must have at most ${max} item${max === 1 ? "" : "s"}` : `Too many: ${actual}: has too many items`,
+    max >= 0
+      ? `Too many: ${actual}: must have at most ${max} item${max === 1 ? "" : "s"}`
+      : `Too many: ${actual}: has too many items`,
   );
 /** `Internal error: detail`. */
-export const internal = (field: string, detail: string): FieldError => tell("InternalError", field, `Internal error: ${detail}`);
+export const internal = (field: string, detail: string): FieldError =>
+  tell("InternalError", field, `Internal error: ${detail}`);

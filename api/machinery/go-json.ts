@@ -1,10 +1,17 @@
 import { jsonText } from "./exact.js";
 
 /** Characters that Go's encoder escapes, but JSON.stringify does not: those of HTML, and two line separators. */
-const ESCAPED: Readonly<Record<string, string>> = { "<": "\\u003c", ">": "\\u003e", "&": "\\u0026", "\u2028": "\\u2028", "\u2029": "\\u2029" };
+const ESCAPED: Readonly<Record<string, string>> = {
+  "<": "\\u003c",
+  ">": "\\u003e",
+  "&": "\\u0026",
+  "\u2028": "\\u2028",
+  "\u2029": "\\u2029",
+};
 
 /** Escapes these characters in JSON text. They occur only in strings, so replacing them is safe. */
-export const escaped = (text: string): string => (/[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c] as string) : text);
+export const escaped = (text: string): string =>
+  /[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c] as string) : text;
 
 /** JSON text as Go's encoding/json writes it; with `indent` as MarshalIndent does. */
 export function goJson(value: unknown, indent?: string): string {

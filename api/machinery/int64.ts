@@ -1,4 +1,7 @@
-/** Go's int64 in JavaScript: a number up to 2^53, beyond that a bigint. `<` and `>` compare both; sums need the functions of this file. */
+/**
+ * Go's int64 in JavaScript: a number up to 2^53, beyond that a bigint. `<` and `>` compare both; sums need the
+ * functions of this file.
+ */
 export type Int64 = number | bigint;
 
 /** The canonical form of an integer. Beyond 64 bits it wraps around, as in Go. */
@@ -19,8 +22,8 @@ export function wholeNumber(text: string): bigint {
 }
 
 /**
- * The integer in a decimal text. For a text that is too long for Go, the result only has the right sign and is too large: parsing a million digits would take
- * seconds.
+ * The integer in a decimal text. For a text that is too long for Go, the result only has the right sign and is too
+ * large: parsing a million digits would take seconds.
  */
 export function parseInt64(text: string): Int64 | undefined {
   if (!/^[+-]?\d+$/.test(text)) return undefined;
@@ -31,7 +34,8 @@ export function parseInt64(text: string): Int64 | undefined {
 }
 
 /** Decimal text as strconv.ParseInt reads it; undefined when it is not an int64. */
-export const successor = (value: Int64): Int64 => (typeof value === "number" && value < Number.MAX_SAFE_INTEGER ? value + 1 : int64(BigInt(value) + 1n));
+export const successor = (value: Int64): Int64 =>
+  typeof value === "number" && value < Number.MAX_SAFE_INTEGER ? value + 1 : int64(BigInt(value) + 1n);
 
 /** -1, 0 or 1. */
 export const compareInt64 = (a: Int64, b: Int64): number => (a < b ? -1 : a > b ? 1 : 0);
@@ -40,4 +44,6 @@ const MAX_SECONDS = 9_223_372_036;
 
 /** Seconds in milliseconds, as in Go's time.Duration: beyond 292 years they wrap around. */
 export const milliseconds = (seconds: Int64): number =>
-  seconds <= MAX_SECONDS && seconds >= -MAX_SECONDS ? Number(seconds) * 1000 : Number(BigInt.asIntN(64, BigInt(seconds) * 1_000_000_000n) / 1_000_000n);
+  seconds <= MAX_SECONDS && seconds >= -MAX_SECONDS
+    ? Number(seconds) * 1000
+    : Number(BigInt.asIntN(64, BigInt(seconds) * 1_000_000_000n) / 1_000_000n);

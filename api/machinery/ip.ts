@@ -1,6 +1,7 @@
 /**
- * IP addresses and CIDRs. "Sloppy" parsing is that of Go 1.16's net.ParseIP (it accepts leading zeros in IPv4), which k8s.io/utils/net keeps for old fields;
- * strict parsing is netip's. Sources: apimachinery pkg/util/validation/ip.go, k8s.io/utils/net.
+ * IP addresses and CIDRs. "Sloppy" parsing is that of Go 1.16's net.ParseIP (it accepts leading zeros in IPv4), which
+ * k8s.io/utils/net keeps for old fields; strict parsing is netip's. Sources: apimachinery pkg/util/validation/ip.go,
+ * k8s.io/utils/net.
  */
 import { type FieldError, invalid, quote } from "./field.js";
 import { contains } from "./lists.js";
@@ -119,7 +120,8 @@ const text6 = (bytes: readonly number[]): string => {
   return start < 0 ? hex(words) : `${hex(words.slice(0, start))}::${hex(words.slice(start + length))}`;
 };
 
-const formatAddress = (bytes: readonly number[], is4: boolean): string => (is4 ? bytes.slice(12).join(".") : text6(bytes));
+const formatAddress = (bytes: readonly number[], is4: boolean): string =>
+  is4 ? bytes.slice(12).join(".") : text6(bytes);
 
 /** The canonical text, as net.IP.String prints it: mapped addresses as IPv4. */
 export const ipText = (ip: ParsedIP): string => formatAddress(ip.bytes, ip.is4);
@@ -168,13 +170,20 @@ function strictTexts(value: string): string[] {
 }
 
 /**
- * An address in a field that is older than strict validation: every valid notation is accepted, unless `strict` (StrictIPCIDRValidation) refuses leading zeros
- * and mapped addresses.
+ * An address in a field that is older than strict validation: every valid notation is accepted, unless `strict`
+ * (StrictIPCIDRValidation) refuses leading zeros and mapped addresses.
  */
-export function isValidIPForLegacyField(field: string, value: string, strict: boolean, validOld: readonly string[] = []): FieldError[] {
+export function isValidIPForLegacyField(
+  field: string,
+  value: string,
+  strict: boolean,
+  validOld: readonly string[] = [],
+): FieldError[] {
   if (contains(validOld, value)) return [];
   if (strict) return strictTexts(value).map((text) => invalid(field, value, text));
-  return parseIPSloppy(value) ? [] : [invalid(field, value, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
+  return parseIPSloppy(value)
+    ? []
+    : [invalid(field, value, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
 }
 
 /** Errors about an address that must be in canonical form. */
@@ -186,16 +195,24 @@ export function canonicalIPTexts(value: string): string[] {
 }
 
 /** An address in canonical form. */
-export const isValidIP = (field: string, value: string): FieldError[] => canonicalIPTexts(value).map((text) => invalid(field, value, text));
+export const isValidIP = (field: string, value: string): FieldError[] =>
+  canonicalIPTexts(value).map((text) => invalid(field, value, text));
 
-export function isValidCIDRForLegacyField(field: string, value: string, strict: boolean, validOld: readonly string[] = []): FieldError[] {
+export function isValidCIDRForLegacyField(
+  field: string,
+  value: string,
+  strict: boolean,
+  validOld: readonly string[] = [],
+): FieldError[] {
   if (contains(validOld, value)) return [];
   const c = parseCIDRSloppy(value);
   if (!c) return [invalid(field, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
   if (!strict) return [];
   if (c.leadingZeros) return [invalid(field, value, "must not have leading 0s in IP or prefix length")];
   if (c.ip.is4In6) return [invalid(field, value, "must not have an IPv4-mapped IPv6 address")];
-  return c.network.some((b, i) => b !== c.ip.bytes[i]) ? [invalid(field, value, "must not have bits set beyond the prefix length")] : [];
+  return c.network.some((b, i) => b !== c.ip.bytes[i])
+    ? [invalid(field, value, "must not have bits set beyond the prefix length")]
+    : [];
 }
 
 /** A "subnet/mask" CIDR in canonical form. */
@@ -210,9 +227,11 @@ export function isValidCIDR(field: string, value: string): FieldError[] {
 export function warningsForIP(field: string, value: string): string[] {
   const ip = parseIPSloppy(value);
   if (!ip) return [];
-  if (ip.leadingZeros || ip.is4In6) return [`${field}: non-standard IP address ${quote(value)} is invalid: use ${quote(ipText(ip))}`];
+  if (ip.leadingZeros || ip.is4In6)
+    return [`${field}: non-standard IP address ${quote(value)} is invalid: use ${quote(ipText(ip))}`];
   const canonical = ipText(ip);
-  if (!ip.is4 && canonical !== value) return [`${field}: IPv6 address ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`];
+  if (!ip.is4 && canonical !== value)
+    return [`${field}: IPv6 address ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`];
   return [];
 }
 
@@ -222,9 +241,12 @@ export function warningsForCIDR(field: string, value: string): string[] {
   const out: string[] = [];
   if (c.network.some((b, i) => b !== c.ip.bytes[i])) {
     const single = `${ipText(c.ip)}/${c.bits}`;
-    out.push(`${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(c))} or ${quote(single)}?)`);
+    out.push(
+      `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(c))} or ${quote(single)}?)`,
+    );
   }
-  if (c.leadingZeros || c.ip.is4In6) out.push(`${field}: non-standard CIDR value ${quote(value)} is invalid: use ${quote(cidrText(c))}`);
+  if (c.leadingZeros || c.ip.is4In6)
+    out.push(`${field}: non-standard CIDR value ${quote(value)} is invalid: use ${quote(cidrText(c))}`);
   const canonical = cidrText(c);
   if (out.length === 0 && c.bits === 128 && canonical !== value)
     out.push(`${field}: IPv6 CIDR value ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`);

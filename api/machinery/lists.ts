@@ -1,4 +1,7 @@
-/** Fast look-ups in lists that may be as long as a request allows: searching the whole list for each item would take minutes. */
+/**
+ * Fast look-ups in lists that may be as long as a request allows: searching the whole list for each item would take
+ * minutes.
+ */
 
 /** Whether each item has an equal one before it. */
 export function repeats(items: readonly unknown[]): readonly boolean[] {

@@ -1,9 +1,10 @@
 /**
- * String formats of the API. Every `is…` returns errors, [] for a valid value; every `…Name` validates an object's name or, with `prefix`, its generateName.
- * Sources: apimachinery pkg/util/validation, pkg/api/validate/content, pkg/api/validation/generic.go.
+ * String formats of the API. Every `is…` returns errors, [] for a valid value; every `…Name` validates an object's name
+ * or, with `prefix`, its generateName. Sources: apimachinery pkg/util/validation, pkg/api/validate/content,
+ * pkg/api/validation/generic.go.
  *
- * Lengths are in bytes, as in Go. Upstream has two texts for the length limit: "bytes" in validate/content, for label keys and values, and "characters" in
- * util/validation, for all others.
+ * Lengths are in bytes, as in Go. Upstream has two texts for the length limit: "bytes" in validate/content, for label
+ * keys and values, and "characters" in util/validation, for all others.
  */
 import { type FieldError, invalid, required } from "./field.js";
 
@@ -66,7 +67,8 @@ export function isDNS1123Label(s: string): string[] {
   const out = byteLength(s) > 63 ? [maxCharacters(63)] : [];
   if (RE.label.test(s)) return out;
   if (RE.subdomain.test(s)) return [...out, "must not contain dots"];
-  const text = "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character";
+  const text =
+    "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character";
   return [...out, regexError(text, LABEL, "my-name", "123-abc")];
 }
 
@@ -121,7 +123,10 @@ export function isQualifiedName(s: string): string[] {
   // a fast path, because most names are valid: an object may have a hundred thousand of them
   if (s.length <= 63 && RE.qualified.test(s)) return [];
   const parts = s.split("/");
-  if (parts.length > 2) return [`a valid label key ${QUALIFIED_TEXT} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`];
+  if (parts.length > 2)
+    return [
+      `a valid label key ${QUALIFIED_TEXT} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+    ];
   const out: string[] = [];
   const name = parts[parts.length - 1] as string;
   if (parts.length === 2) {
@@ -150,7 +155,8 @@ export function isValidLabelValue(s: string): string[] {
 
 export function isCIdentifier(s: string): string[] {
   if (RE.cIdentifier.test(s)) return [];
-  const text = "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_'";
+  const text =
+    "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_'";
   return [regexError(text, C_IDENTIFIER, "my_name", "MY_NAME", "MyName")];
 }
 
@@ -171,10 +177,14 @@ export function isValidPortName(s: string): string[] {
 }
 
 export const isValidPercent = (s: string): string[] =>
-  RE.percent.test(s) ? [] : [regexError("a valid percent string must be a numeric string followed by an ending '%'", PERCENT, "1%", "93%")];
+  RE.percent.test(s)
+    ? []
+    : [regexError("a valid percent string must be a numeric string followed by an ending '%'", PERCENT, "1%", "93%")];
 
 export const isHTTPHeaderName = (s: string): string[] =>
-  RE.httpHeader.test(s) ? [] : [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", HTTP_HEADER, "X-Header-Name")];
+  RE.httpHeader.test(s)
+    ? []
+    : [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", HTTP_HEADER, "X-Header-Name")];
 
 function dotFindings(s: string): string[] {
   if (s === ".") return ["must not be '.'"];
@@ -185,7 +195,9 @@ function dotFindings(s: string): string[] {
 /** The rule since RelaxedEnvironmentVariableValidation: printable ASCII except "=". */
 export function isRelaxedEnvVarName(s: string): string[] {
   if (s === "") return [`environment variable name ${MUST_BE_NON_EMPTY}`];
-  return /^[ -<>-~]+$/.test(s) ? [] : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
+  return /^[ -<>-~]+$/.test(s)
+    ? []
+    : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
 export function isConfigMapKey(s: string): string[] {
@@ -201,7 +213,9 @@ export function isFullyQualifiedName(field: string, s: string): FieldError[] {
   if (s === "") return [required(field)];
   const errs = isDNS1123Subdomain(s);
   if (errs.length > 0) return [invalid(field, s, errs.join(","))];
-  return s.split(".").length < 3 ? [invalid(field, s, "should be a domain with at least three segments separated by dots")] : [];
+  return s.split(".").length < 3
+    ? [invalid(field, s, "should be a domain with at least three segments separated by dots")]
+    : [];
 }
 
 export function isFullyQualifiedDomainName(field: string, value: string): FieldError[] {
@@ -233,9 +247,11 @@ export function isDomainPrefixedPath(field: string, s: string): FieldError[] {
 export type NameRule = (name: string, prefix: boolean) => string[];
 
 // Upstream cuts two characters, not one, before it adds the "a": "a-" is validated as "a", "ab-" as "aa".
-const maskTrailingDash = (name: string): string => (name.length > 1 && name.endsWith("-") ? `${name.slice(0, -2)}a` : name);
+const maskTrailingDash = (name: string): string =>
+  name.length > 1 && name.endsWith("-") ? `${name.slice(0, -2)}a` : name;
 
-export const nameIsDNSSubdomain: NameRule = (name, prefix) => isDNS1123Subdomain(prefix ? maskTrailingDash(name) : name);
+export const nameIsDNSSubdomain: NameRule = (name, prefix) =>
+  isDNS1123Subdomain(prefix ? maskTrailingDash(name) : name);
 export const nameIsDNSLabel: NameRule = (name, prefix) => isDNS1123Label(prefix ? maskTrailingDash(name) : name);
 export const nameIsDNS1035Label: NameRule = (name, prefix) => isDNS1035Label(prefix ? maskTrailingDash(name) : name);
 

@@ -1,6 +1,7 @@
 /**
- * resource.Quantity: a fixed-point number with a suffix. Values are exact (a bigint times a power of ten). The text is that of apimachinery's pkg/api/resource:
- * the client's text is kept where Go keeps it ("1500Mi", "05"), otherwise it is rewritten.
+ * resource.Quantity: a fixed-point number with a suffix. Values are exact (a bigint times a power of ten). The text is
+ * that of apimachinery's pkg/api/resource: the client's text is kept where Go keeps it ("1500Mi", "05"), otherwise it
+ * is rewritten.
  */
 
 /** The kind of suffix that a quantity was written with; it decides how the quantity is printed. */
@@ -62,14 +63,20 @@ function suffixOf(suffix: string): { base: 2 | 10; exponent: number; format: Qua
   return undefined;
 }
 
-// two patterns, one after the other: in a single one each digit could belong to either part, and a long text without a valid end would take very long
+// two patterns, one after the other: in a single one each digit could belong to either part, and a long text without a
+// valid end would take very long
 const NUMBER = /^([-+]?)0*(\d*)(?:\.(\d*))?/;
 const SUFFIX = /^[eEinumkKMGTP]*[-+]?\d*$/;
 const MAX_DIGITS = 1000;
 
-/** Shortens a fraction so that it rounds up to the same value: of the digits that are too small to count, only whether any is not zero matters. */
+/**
+ * Shortens a fraction so that it rounds up to the same value: of the digits that are too small to count, only whether
+ * any is not zero matters.
+ */
 const shortened = (fraction: string): string =>
-  fraction.length <= 3 * MAX_DIGITS ? fraction : fraction.slice(0, 3 * MAX_DIGITS) + (/[1-9]/.test(fraction.slice(3 * MAX_DIGITS)) ? "1" : "");
+  fraction.length <= 3 * MAX_DIGITS
+    ? fraction
+    : fraction.slice(0, 3 * MAX_DIGITS) + (/[1-9]/.test(fraction.slice(3 * MAX_DIGITS)) ? "1" : "");
 
 function parse(text: string): Quantity {
   if (text === "") throw new QuantityError(WRONG_FORMAT);
@@ -89,13 +96,19 @@ function parse(text: string): Quantity {
   const digits = BigInt(whole + fraction);
 
   // Go's path for values that certainly fit an int64. Only there the original text is kept.
-  const precision = base === 10 ? 18 - whole.length - fraction.length : fraction === "" ? 15 - whole.length - Math.trunc((exponent * 3) / 10) - 1 : -1;
+  const precision =
+    base === 10
+      ? 18 - whole.length - fraction.length
+      : fraction === ""
+        ? 15 - whole.length - Math.trunc((exponent * 3) / 10) - 1
+        : -1;
   const scale = (base === 10 ? exponent : 0) - fraction.length;
   if (precision >= 0 && scale >= -9) {
     const result = base === 10 ? digits : digits << BigInt(exponent);
     if (fitsInt64(result)) {
       const shifted = whole + fraction;
-      const kept = base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !shifted.endsWith("000") && shifted[0] !== "0";
+      const kept =
+        base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !shifted.endsWith("000") && shifted[0] !== "0";
       return { unscaled: signed(result), scale, format, ...(kept || text === "0" ? { text } : {}) };
     }
   }
@@ -111,8 +124,10 @@ function parse(text: string): Quantity {
   }
   const value: Quantity = { unscaled, scale: decimals, format };
   if (format === "BinarySI") {
-    if (compare(value, { unscaled: MAX_INT64, scale: 0, format }) > 0) return { unscaled: signed(MAX_INT64), scale: 0, format, big: true };
-    if (unscaled > 0n && compare(value, ONE) < 0) return { unscaled: signed(unscaled), scale: decimals, format: "DecimalSI", big: true };
+    if (compare(value, { unscaled: MAX_INT64, scale: 0, format }) > 0)
+      return { unscaled: signed(MAX_INT64), scale: 0, format, big: true };
+    if (unscaled > 0n && compare(value, ONE) < 0)
+      return { unscaled: signed(unscaled), scale: decimals, format: "DecimalSI", big: true };
   }
   return { unscaled: signed(unscaled), scale: decimals, format, big: true };
 }
@@ -213,8 +228,8 @@ export function inUnits(q: QuantityLike, scale: number): bigint {
 export const scaledValue = (q: QuantityLike, scale: number): number => Number(inUnits(q, scale));
 
 /**
- * The same as Go computes it in 64 bits, which some validations depend on: a value that does not fit becomes 0 when Go holds the quantity as an int64,
- * otherwise it wraps around. Source: Quantity.ScaledValue.
+ * The same as Go computes it in 64 bits, which some validations depend on: a value that does not fit becomes 0 when Go
+ * holds the quantity as an int64, otherwise it wraps around. Source: Quantity.ScaledValue.
  */
 export function int64Value(q: QuantityLike, scale: number): bigint {
   const value = of(q);

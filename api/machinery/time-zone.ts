@@ -12,8 +12,9 @@ export const UTC: TimeZone = { offset: () => 0 };
 export class ZoneError extends Error {}
 
 /**
- * Source: time.LoadLocation. Go finds zones as files, so case counts: a name that differs in case from the database's is unknown. The database knows only the
- * real name behind an alias (`US/Pacific`), so aliases are accepted by the usual case of their parts. Offsets (`+01:00`) are no files. Throws ZoneError.
+ * Source: time.LoadLocation. Go finds zones as files, so case counts: a name that differs in case from the database's
+ * is unknown. The database knows only the real name behind an alias (`US/Pacific`), so aliases are accepted by the
+ * usual case of their parts. Offsets (`+01:00`) are no files. Throws ZoneError.
  */
 export function loadLocation(name: string): TimeZone {
   const known = loaded.get(name);
@@ -28,7 +29,8 @@ const loaded = new Map<string, TimeZone>();
 
 function load(name: string): TimeZone {
   if (name === "" || name === "UTC" || name === "Local") return UTC;
-  if (name.includes("..") || name.startsWith("/") || name.includes("\\")) throw new ZoneError("time: invalid location name");
+  if (name.includes("..") || name.startsWith("/") || name.includes("\\"))
+    throw new ZoneError("time: invalid location name");
   const unknown = new ZoneError(`unknown time zone ${name}`);
   if (!/^[A-Z]/.test(name)) throw unknown;
   let format: Intl.DateTimeFormat;
@@ -48,20 +50,25 @@ function load(name: string): TimeZone {
   }
   const canonical = format.resolvedOptions().timeZone;
   if (canonical.toLowerCase() === name.toLowerCase() && canonical !== name) throw unknown;
-  if (name.split("/").some((part, i) => !/^[A-Z0-9+-]/.test(part) || (i > 0 && /^[A-Z_]{4,}$/.test(part)))) throw unknown;
+  if (name.split("/").some((part, i) => !/^[A-Z0-9+-]/.test(part) || (i > 0 && /^[A-Z_]{4,}$/.test(part))))
+    throw unknown;
   return {
     offset(at) {
       const parts: Record<string, number> = {};
       for (const { type, value } of format.formatToParts(at)) parts[type] = Number(value);
       const { year = 0, month = 1, day = 1, hour = 0, minute = 0, second = 0 } = parts;
       // Date.UTC reads the years 0 to 99 as 1900 to 1999.
-      return new Date(Date.UTC(2000, month - 1, day, hour, minute, second)).setUTCFullYear(year) - Math.floor(at / 1000) * 1000;
+      return (
+        new Date(Date.UTC(2000, month - 1, day, hour, minute, second)).setUTCFullYear(year) -
+        Math.floor(at / 1000) * 1000
+      );
     },
   };
 }
 
 /**
- * The time at which the zone's clock shows `local` (read as if it were UTC). A local time that is skipped or occurs twice is read as Go's time.Date reads it.
+ * The time at which the zone's clock shows `local` (read as if it were UTC). A local time that is skipped or occurs
+ * twice is read as Go's time.Date reads it.
  */
 export function fromLocal(zone: TimeZone, local: number): number {
   const first = zone.offset(local);

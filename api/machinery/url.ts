@@ -1,6 +1,7 @@
 /** URLs as Go parses them, with its errors. Source: net/url Parse. */
-import { quote } from "./field.js";
+
 import { parseAddress } from "./addresses.js";
+import { quote } from "./field.js";
 
 export interface GoURL {
   readonly scheme: string;
@@ -19,7 +20,10 @@ class BadURL {
   constructor(readonly message: string) {}
 }
 
-/** Invalid characters of a part: a percent sign without an escape; in a host also escaped ASCII and most symbols. Source: net/url unescape. */
+/**
+ * Invalid characters of a part: a percent sign without an escape; in a host also escaped ASCII and most symbols.
+ * Source: net/url unescape.
+ */
 const MISTAKE = /%(?![0-9a-fA-F]{2})/;
 const HOST_MISTAKE = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/;
 
@@ -85,11 +89,20 @@ function parse(text: string, forRequest: boolean): GoURL {
   const [name, afterScheme] = scheme(text);
   const [path, query = ""] = cut(afterScheme, "?");
   let rest = path;
-  const out = { scheme: name, host: "", user: undefined as string | undefined, path: "", rawPath: "", query, fragment: "" };
+  const out = {
+    scheme: name,
+    host: "",
+    user: undefined as string | undefined,
+    path: "",
+    rawPath: "",
+    query,
+    fragment: "",
+  };
   if (!rest.startsWith("/") && text !== "*") {
     if (name) return out;
     if (forRequest) throw new BadURL("invalid URI for request");
-    if ((rest.split("/")[0] as string).includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
+    if ((rest.split("/")[0] as string).includes(":"))
+      throw new BadURL("first path segment in URL cannot contain colon");
   }
   if ((name || !(forRequest || rest.startsWith("///"))) && rest.startsWith("//")) {
     const slash = rest.indexOf("/", 2);
@@ -125,7 +138,9 @@ function telling(text: string, read: () => GoURL): Parsed {
 export function parseURL(text: string): Parsed {
   const [url, fragment = ""] = cut(text, "#");
   const parsed = telling(url, () => parse(url, false));
-  return "error" in parsed || fragment === "" ? parsed : telling(text, () => ({ ...parsed, fragment: decode(fragment, false) }));
+  return "error" in parsed || fragment === ""
+    ? parsed
+    : telling(text, () => ({ ...parsed, fragment: decode(fragment, false) }));
 }
 
 /** The same for URLs in requests: absolute, and without a fragment. Source: net/url ParseRequestURI. */
@@ -137,10 +152,12 @@ const ESCAPED = new RegExp(`[^${PATH}]+`, "gu");
 const isEncoded = new RegExp(`^[${PATH}!'()*[\\]%]*$`);
 
 /** Every byte as a percent escape. */
-export const percent = (text: string): string => Array.from(Buffer.from(text), (byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join("");
+export const percent = (text: string): string =>
+  Array.from(Buffer.from(text), (byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join("");
 
 /** Escapes a path for a URL. Source: net/url escape with encodePath. */
 export const escapePath = (path: string): string => path.replace(ESCAPED, percent);
 
 /** The path with its original escapes, if they are valid. Source: net/url EscapedPath. */
-export const escapedPath = ({ path, rawPath }: GoURL): string => (isEncoded.test(rawPath) || path === "*" ? rawPath : escapePath(path));
+export const escapedPath = ({ path, rawPath }: GoURL): string =>
+  isEncoded.test(rawPath) || path === "*" ? rawPath : escapePath(path);

@@ -1,6 +1,7 @@
 /**
- * Regular expressions with Go's syntax, which all patterns in Kubernetes have: those of schemas, of CEL's `matches` and of label prefixes. JavaScript's own
- * have another syntax, and a user's pattern could block the process; here the time is limited by the lengths of text and pattern.
+ * Regular expressions with Go's syntax, which all patterns in Kubernetes have: those of schemas, of CEL's `matches` and
+ * of label prefixes. JavaScript's own have another syntax, and a user's pattern could block the process; here the time
+ * is limited by the lengths of text and pattern.
  */
 import { RegExpMachine } from "./machine.js";
 import { compileProgram } from "./program.js";

@@ -1,10 +1,14 @@
-import type { RegExpProgram, RegExpInstruction } from "./program.js";
+import type { RegExpInstruction, RegExpProgram } from "./program.js";
 import { includes, MAX_RUNE, WORD } from "./ranges.js";
 import { type RegExpAssertion, RegExpError } from "./syntax.js";
 
-/** The kind of character beside a position, as far as assertions need it: none, a newline, a letter or digit, or another character. */
+/**
+ * The kind of character beside a position, as far as assertions need it: none, a newline, a letter or digit, or another
+ * character.
+ */
 type Side = "none" | "newline" | "word" | "other";
-const sideOf = (rune: number): Side => (rune === 10 ? "newline" : rune < 128 && includes(WORD, rune) ? "word" : "other");
+const sideOf = (rune: number): Side =>
+  rune === 10 ? "newline" : rune < 128 && includes(WORD, rune) ? "word" : "other";
 
 function holds(place: RegExpAssertion, before: Side, after: Side): boolean {
   switch (place) {
@@ -41,8 +45,8 @@ const MAX_FORGOTTEN = 2;
 const MAX_WORK = 30_000_000;
 
 /**
- * Runs a program over a text. The time grows only with the lengths of text and pattern. `test` caches the states that it finds, so that most characters need
- * one look-up. Source: Go's regexp/exec.go, and RE2's cached automaton.
+ * Runs a program over a text. The time grows only with the lengths of text and pattern. `test` caches the states that
+ * it finds, so that most characters need one look-up. Source: Go's regexp/exec.go, and RE2's cached automaton.
  */
 export class RegExpMachine {
   /** The first characters of each class: the pattern does not distinguish characters of one class. */
@@ -94,8 +98,8 @@ export class RegExpMachine {
   }
 
   /**
-   * Follows a step to all steps that wait for a character, and adds the successors of those that accept the next one (-1 for none), best first. Returns true if
-   * the pattern can end here.
+   * Follows a step to all steps that wait for a character, and adds the successors of those that accept the next one
+   * (-1 for none), best first. Returns true if the pattern can end here.
    */
   private follow(from: number, before: Side, after: Side, rune: number, out: number[]): boolean {
     const { open, reached, turn } = this;

@@ -1,5 +1,5 @@
 import type { Ranges } from "./ranges.js";
-import type { RegExpNode, RegExpAssertion } from "./syntax.js";
+import type { RegExpAssertion, RegExpNode } from "./syntax.js";
 
 /** A step of a compiled pattern. Steps refer to each other by index. */
 export type RegExpInstruction =
@@ -30,7 +30,10 @@ const isAnchored = (node: RegExpNode): boolean => {
   return node.op === "repeat" && node.min > 0 && isAnchored(node.sub);
 };
 
-/** Compiles a pattern from its end to its beginning, so that each step knows the next one. Source: Go's regexp/syntax/compile.go, simplify.go. */
+/**
+ * Compiles a pattern from its end to its beginning, so that each step knows the next one. Source: Go's
+ * regexp/syntax/compile.go, simplify.go.
+ */
 export function compileProgram(root: RegExpNode): RegExpProgram {
   const steps: RegExpInstruction[] = [{ op: "match" }];
   const add = (step: RegExpInstruction): number => steps.push(step) - 1;

@@ -1,4 +1,7 @@
-/** Sets of characters, as sorted pairs of code points: first, last, first, last. Source: Go's regexp/syntax/parse.go, perl_groups.go, unicode. */
+/**
+ * Sets of characters, as sorted pairs of code points: first, last, first, last. Source: Go's regexp/syntax/parse.go,
+ * perl_groups.go, unicode.
+ */
 
 export type Ranges = readonly number[];
 
@@ -49,7 +52,14 @@ const SPACE = [0x9, 0xa, 0xc, 0xd, 0x20, 0x20];
 export const WORD = [0x30, 0x39, 0x41, 0x5a, 0x5f, 0x5f, 0x61, 0x7a];
 
 /** `\d` and the like; a capital means the complement. */
-export const PERL: Readonly<Record<string, Ranges>> = { d: DIGIT, D: negated(DIGIT), s: SPACE, S: negated(SPACE), w: WORD, W: negated(WORD) };
+export const PERL: Readonly<Record<string, Ranges>> = {
+  d: DIGIT,
+  D: negated(DIGIT),
+  s: SPACE,
+  S: negated(SPACE),
+  w: WORD,
+  W: negated(WORD),
+};
 
 /** Classes with names such as `[:alpha:]`. */
 export const POSIX: Readonly<Record<string, Ranges>> = {
@@ -158,7 +168,8 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
     if (first === LAST_PLANE && !everywhere) first = SELECTORS;
     const text = String.fromCodePoint(...Array.from({ length: BLOCK }, (_, i) => first + i));
     const width = first > 0xffff ? 2 : 1;
-    for (const match of text.matchAll(pattern)) out.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
+    for (const match of text.matchAll(pattern))
+      out.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
     if (first === SELECTORS && !everywhere) break;
   }
   return cleaned(out);
@@ -174,7 +185,10 @@ export function unicodeClass(name: string): Ranges | undefined {
   if (!properties.has(plain)) {
     const category = CATEGORY.get(plain);
     const script = plain.charAt(0).toUpperCase() + plain.slice(1);
-    properties.set(plain, readProperty(category ? `\\p{gc=${category}}+` : `\\p{sc=${script}}+`, category?.startsWith("C")));
+    properties.set(
+      plain,
+      readProperty(category ? `\\p{gc=${category}}+` : `\\p{sc=${script}}+`, category?.startsWith("C")),
+    );
   }
   return properties.get(plain);
 }

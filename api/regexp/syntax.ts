@@ -1,4 +1,7 @@
-/** Parses Go's regular expressions into a syntax tree. Errors have Go's text. Source: regexp/syntax/parse.go with the flags of regexp.Compile. */
+/**
+ * Parses Go's regular expressions into a syntax tree. Errors have Go's text. Source: regexp/syntax/parse.go with the
+ * flags of regexp.Compile.
+ */
 import { cleaned, folded, MAX_RUNE, negated, PERL, POSIX, type Ranges, unicodeClass } from "./ranges.js";
 
 /** An assertion about a position between two characters. */
@@ -9,7 +12,13 @@ export type RegExpNode =
   | { readonly op: "place"; readonly place: RegExpAssertion }
   | { readonly op: "concat" | "alternate"; readonly subs: readonly RegExpNode[] }
   /** `max` is Infinity for no limit. */
-  | { readonly op: "repeat"; readonly sub: RegExpNode; readonly min: number; readonly max: number; readonly greedy: boolean };
+  | {
+      readonly op: "repeat";
+      readonly sub: RegExpNode;
+      readonly min: number;
+      readonly max: number;
+      readonly greedy: boolean;
+    };
 
 /** A pattern that Go refuses, with the error of regexp.Compile; or one that would block the process for long. */
 export class RegExpError extends Error {
@@ -44,7 +53,8 @@ interface RegExpGroup {
   readonly flags: RegExpFlags;
 }
 
-const one = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode => (subs.length === 1 ? (subs[0] as RegExpNode) : { op, subs });
+const one = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode =>
+  subs.length === 1 ? (subs[0] as RegExpNode) : { op, subs };
 
 /** The maximum number of copies that a repetition makes of its innermost part. */
 function copies(node: RegExpNode): number {
@@ -58,7 +68,9 @@ function sizeOf(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
   if (node.op === "repeat") {
     const sub = sizeOf(node.sub);
-    return node.max === Number.POSITIVE_INFINITY ? Math.max(1, node.min) * sub + 2 : Math.max(1, node.max * (sub + 1) - node.min);
+    return node.max === Number.POSITIVE_INFINITY
+      ? Math.max(1, node.min) * sub + 2
+      : Math.max(1, node.max * (sub + 1) - node.min);
   }
   return Math.max(
     1,
@@ -174,7 +186,8 @@ class RegExpParser {
     if (named && rest.length > named[0].length) {
       const end = rest.indexOf(">");
       if (end < 0) throw new RegExpError("invalid named capture", rest);
-      if (!/^[A-Za-z0-9_]+$/.test(rest.slice(named[0].length, end))) throw new RegExpError("invalid named capture", rest.slice(0, end + 1));
+      if (!/^[A-Za-z0-9_]+$/.test(rest.slice(named[0].length, end)))
+        throw new RegExpError("invalid named capture", rest.slice(0, end + 1));
       this.begin();
       this.at += end + 1;
       return;
@@ -367,7 +380,9 @@ class RegExpParser {
     const end = this.text.indexOf(":]", this.at + 2);
     if (end < 0) return undefined;
     const name = this.text.slice(this.at + 2, end);
-    const ranges = Object.hasOwn(POSIX, name.replace(/^\^/, "")) ? (POSIX[name.replace(/^\^/, "")] as Ranges) : undefined;
+    const ranges = Object.hasOwn(POSIX, name.replace(/^\^/, ""))
+      ? (POSIX[name.replace(/^\^/, "")] as Ranges)
+      : undefined;
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.at, end + 2));
     this.at = end + 2;
     const all = this.flags.fold ? folded(ranges) : ranges;

@@ -1,19 +1,19 @@
 /** The action of `mockube class`, loaded when it runs, because other commands do not need it. */
 import { realpath } from "node:fs/promises";
 import path from "node:path";
-import type { ClusterOptions } from "../../cluster/index.js";
-import { readTextFile } from "../../cluster/options/text-file.js";
 import { describeError } from "../../client/user-error.js";
 import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
-import { dim, print, tell, warn } from "../print.js";
-import { untilSignal } from "../signals.js";
-import { spinner } from "../spinner.js";
+import type { ClusterOptions } from "../../cluster/index.js";
+import { readTextFile } from "../../cluster/options/text-file.js";
 import { addressOf, isLocal, ownAddresses } from "../../labs/class/address.js";
 import { type LabClass, openClass } from "../../labs/class/class.js";
 import { type Handouts, table, writeHandouts } from "../../labs/class/handouts.js";
 import { namesIn, namesInTable, numbered } from "../../labs/class/names.js";
 import { sandboxFor } from "../../labs/class/sandbox/index.js";
 import type { OpenSandbox } from "../../labs/class/terminal/laptop.js";
+import { dim, print, tell, warn } from "../print.js";
+import { untilSignal } from "../signals.js";
+import { spinner } from "../spinner.js";
 
 export interface ClassFlags {
   readonly learners?: number;
@@ -44,7 +44,8 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   const { lab, again, port, language, pace } = flags;
   const names = await namesOf(flags);
   const progress = await spinner();
-  const onProgress = (ready: number, all: number): void => progress.step(`Starting: ${ready} of ${all} clusters are ready`);
+  const onProgress = (ready: number, all: number): void =>
+    progress.step(`Starting: ${ready} of ${all} clusters are ready`);
   const sandbox = await sandboxHere();
   const opened = await openClass({
     ...{ folder, address, names, lab, again, port, language, pace, onProgress },
@@ -55,7 +56,8 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
     print(...table(opened.learners), "", ...summary(opened, handouts, seconds));
     for (const { name, error } of opened.failed) warn(`the cluster of ${name} did not start: ${describeError(error)}`);
-    if (typeof sandbox === "string") warn(`the pages have no terminals, so learners need kubectl on their own machines: ${sandbox}`);
+    if (typeof sandbox === "string")
+      warn(`the pages have no terminals, so learners need kubectl on their own machines: ${sandbox}`);
     if (isLocal(address)) warn(`only this machine can open these links. For others: ${hostsToChoose()}`);
     giveBackWhenIdle();
     await signalled;
@@ -68,7 +70,9 @@ export async function startClass(flags: ClassFlags): Promise<void> {
 /** Makes sandboxes for the kubectl of this machine; a sentence says why there are none. */
 async function sandboxHere(): Promise<OpenSandbox | string> {
   const folders = (process.env.PATH ?? "").split(path.delimiter);
-  const files = await Promise.all(folders.map((folder) => realpath(path.join(folder, "kubectl")).catch(() => undefined)));
+  const files = await Promise.all(
+    folders.map((folder) => realpath(path.join(folder, "kubectl")).catch(() => undefined)),
+  );
   const kubectl = files.find(Boolean);
   return kubectl === undefined ? "there is no kubectl on this machine" : sandboxFor(kubectl);
 }
@@ -78,7 +82,11 @@ const hostsToChoose = (): string =>
     .map((address) => `--host ${address}`)
     .join(" or ") || "--host ADDRESS";
 
-function summary({ lab, url, link, learners }: LabClass, { links, kubeconfigs }: Handouts, seconds: string): readonly string[] {
+function summary(
+  { lab, url, link, learners }: LabClass,
+  { links, kubeconfigs }: Handouts,
+  seconds: string,
+): readonly string[] {
   const line = (name: string, value: string): string => `  ${dim(name.padEnd(13))}${value}`;
   const ports = learners.map(({ port }) => port).sort((a, b) => a - b);
   return [

@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { print } from "../print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { mustBeMockube } from "./mockube-only.js";
 import { describeExport } from "./summary.js";
 
@@ -13,7 +13,10 @@ export function exportCommand(): Command {
   const command = new Command("export")
     .description("write the objects of a running cluster into a folder, one YAML file each")
     .argument("<dir>", "the folder; files that others have put there stay")
-    .option("-a, --all", "also what every cluster has, and what controllers make of other objects: pods, ReplicaSets, Events");
+    .option(
+      "-a, --all",
+      "also what every cluster has, and what controllers make of other objects: pods, ReplicaSets, Events",
+    );
   return addTargetFlags(command)
     .addHelpText(
       "after",

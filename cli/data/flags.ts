@@ -11,8 +11,14 @@ export interface DataFlags {
 
 export const addDataFlags = (command: Command): Command =>
   command
-    .option("--from <dir>", "start with the objects in this folder or file, such as `mockube export` writes, or your own manifests")
-    .option("--export-on-exit <dir>", "write the cluster's objects into this folder when it stops, as `mockube export` does");
+    .option(
+      "--from <dir>",
+      "start with the objects in this folder or file, such as `mockube export` writes, or your own manifests",
+    )
+    .option(
+      "--export-on-exit <dir>",
+      "write the cluster's objects into this folder when it stops, as `mockube export` does",
+    );
 
 export async function exportOnExit({ url, ca, token }: Cluster, { exportOnExit: folder }: DataFlags): Promise<void> {
   if (folder === undefined) return;

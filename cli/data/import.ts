@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { print } from "../print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { mustBeMockube } from "./mockube-only.js";
 import { formatCount } from "./summary.js";
 
@@ -30,12 +30,20 @@ Examples:
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await mustBeMockube(api, `kubectl apply -R -f ${paths[0]}`);
-  const { importInto, readObjects, readPath, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
+  const {
+    importInto,
+    readObjects,
+    readPath,
+    createJsonApiClient: wireTo,
+  } = await import("../../cluster/copies/import-export/index.js");
   const found = [];
-  for (const path of paths) found.push(path === "-" ? await readObjects(await input(), "standard input") : await readPath(path));
+  for (const path of paths)
+    found.push(path === "-" ? await readObjects(await input(), "standard input") : await readPath(path));
   const wire = wireTo(api.access);
   try {
-    const { created, changed, unchanged, namespaces, refused } = await importInto(wire, found.flat(), { namespace: flags.namespace || api.namespace });
+    const { created, changed, unchanged, namespaces, refused } = await importInto(wire, found.flat(), {
+      namespace: flags.namespace || api.namespace,
+    });
     for (const name of namespaces) print(`made the namespace ${name}, which no file brings`);
     print(`${formatCount(created, "object")} created, ${changed} changed, ${unchanged} there already`);
     if (refused.length > 0) throw new UserError([`${formatCount(refused.length, "object")} refused:`, ...refused]);

@@ -11,7 +11,11 @@ export async function isMockube(api: ClusterApi): Promise<boolean> {
   return answer !== undefined && answer.code !== 404;
 }
 
-/** Refuses clusters that are not mockube's, because KUBECONFIG may name a cluster in production. `instead` is the command for such clusters. */
+/**
+ * Refuses clusters that are not mockube's, because KUBECONFIG may name a cluster in production. `instead` is the
+ * command for such clusters.
+ */
 export async function mustBeMockube(api: ClusterApi, instead: string): Promise<void> {
-  if (!(await isMockube(api))) throw new UserError(`${api.access.url} is not a cluster of mockube's. For others: ${instead}`);
+  if (!(await isMockube(api)))
+    throw new UserError(`${api.access.url} is not a cluster of mockube's. For others: ${instead}`);
 }

@@ -1,10 +1,10 @@
 import os from "node:os";
 import path from "node:path";
 import { Command } from "commander";
-import { kubeconfigFiles } from "../target.js";
 import { prefixError } from "../../client/user-error.js";
 import { names } from "../flags.js";
 import { print } from "../print.js";
+import { kubeconfigFiles } from "../target.js";
 import { describeExport } from "./summary.js";
 
 interface RecordFlags {
@@ -23,7 +23,10 @@ export function recordCommand(): Command {
     .option("--kubeconfig <file>", "the kubeconfig (default: $KUBECONFIG, or ~/.kube/config)")
     .option("-n, --namespace <names>", "only these namespaces, and definitions; with commas between them", names)
     .option("--secrets", "also Secrets: they are then in the folder for all to read")
-    .option("-a, --all", "also what every cluster has, and what controllers make of other objects: pods, ReplicaSets, Events")
+    .option(
+      "-a, --all",
+      "also what every cluster has, and what controllers make of other objects: pods, ReplicaSets, Events",
+    )
     .addHelpText(
       "after",
       `
@@ -45,7 +48,11 @@ async function record(folder: string, flags: RecordFlags): Promise<void> {
   const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
   const wire = wireTo(access);
   try {
-    const done = await exportTo(folder, wire, { all: flags.all, secrets: flags.secrets === true, namespaces: flags.namespace });
+    const done = await exportTo(folder, wire, {
+      all: flags.all,
+      secrets: flags.secrets === true,
+      namespaces: flags.namespace,
+    });
     print(...describeExport(done), ...(flags.secrets ? [] : ["without Secrets: --secrets takes them, too"]));
   } finally {
     wire.close();

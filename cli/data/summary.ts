@@ -1,6 +1,7 @@
 import type { ExportResult } from "../../cluster/copies/import-export/index.js";
 
-export const formatCount = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+export const formatCount = (count: number, one: string, many = `${one}s`): string =>
+  `${count} ${count === 1 ? one : many}`;
 
 /** What an export has done, one line for each thing. */
 export function describeExport({ files, changed, removed, kept, unread }: ExportResult): readonly string[] {

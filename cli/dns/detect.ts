@@ -13,7 +13,10 @@ export function resolverOf(platform: string, files: MachineFiles): ResolverName 
   if (platform === "darwin") return "macos";
   // made by the running service, not by the package
   if (files.list("/run/systemd").includes("resolve")) return "systemd-resolved";
-  return networkManagerHasOne(files) || files.list("/etc").some((name) => name === "dnsmasq.conf" || name === "dnsmasq.d") ? "dnsmasq" : undefined;
+  return networkManagerHasOne(files) ||
+    files.list("/etc").some((name) => name === "dnsmasq.conf" || name === "dnsmasq.d")
+    ? "dnsmasq"
+    : undefined;
 }
 
 /** The first version of systemd that reads delegate files. */
@@ -26,13 +29,21 @@ export function wayOf(resolver: ResolverName, files: MachineFiles): ResolverChoi
   if (networkManagerHasOne(files)) return { way: "networkmanager" };
   const folder = dnsmasqFolder(files);
   if (folder !== undefined) return { way: "dnsmasq", folder };
-  return { fault: "dnsmasq reads no folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again" };
+  return {
+    fault:
+      "dnsmasq reads no folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
+  };
 }
 
 /** The version is in the name of a library that all programs of systemd share. */
 function systemdVersion({ list }: MachineFiles): number | undefined {
   const beside = list("/usr/lib").filter((name) => name.includes("-linux-"));
-  const folders = ["/usr/lib/systemd", "/usr/lib64/systemd", "/lib/systemd", ...beside.map((name) => `/usr/lib/${name}/systemd`)];
+  const folders = [
+    "/usr/lib/systemd",
+    "/usr/lib64/systemd",
+    "/lib/systemd",
+    ...beside.map((name) => `/usr/lib/${name}/systemd`),
+  ];
   const version = folders.flatMap(list).flatMap((name) => /^libsystemd-shared-(\d+)/.exec(name)?.[1] ?? []);
   return version.length > 0 ? Math.max(...version.map(Number)) : undefined;
 }
@@ -40,18 +51,25 @@ function systemdVersion({ list }: MachineFiles): number | undefined {
 /** Source: NetworkManager.conf(5). */
 function networkManagerHasOne({ read, list }: MachineFiles): boolean {
   const folders = ["/usr/lib/NetworkManager/conf.d", "/etc/NetworkManager/conf.d"];
-  const all = [...folders.flatMap((folder) => list(folder).map((name) => `${folder}/${name}`)), "/etc/NetworkManager/NetworkManager.conf"];
+  const all = [
+    ...folders.flatMap((folder) => list(folder).map((name) => `${folder}/${name}`)),
+    "/etc/NetworkManager/NetworkManager.conf",
+  ];
   return all.some((file) => /^\s*dns\s*=\s*dnsmasq\s*$/m.test(read(file) ?? ""));
 }
 
 /**
- * The folder from which dnsmasq reads files such as mockube.conf: `conf-dir` of its own file, or of Debian's service. File endings can follow the folder: those
- * with a star are read, those without are ignored. A machine that has neither file gets the usual folder.
+ * The folder from which dnsmasq reads files such as mockube.conf: `conf-dir` of its own file, or of Debian's service.
+ * File endings can follow the folder: those with a star are read, those without are ignored. A machine that has neither
+ * file gets the usual folder.
  */
 export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
   const [own, service] = [read("/etc/dnsmasq.conf"), read("/etc/default/dnsmasq")];
   if (own === undefined && service === undefined) return "/etc/dnsmasq.d";
-  const found = [...(own ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm), ...(service ?? "").matchAll(/^\s*CONFIG_DIR\s*=\s*"?([^"\s]+)/gm)];
+  const found = [
+    ...(own ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm),
+    ...(service ?? "").matchAll(/^\s*CONFIG_DIR\s*=\s*"?([^"\s]+)/gm),
+  ];
   const folders = found.map(([, value = ""]) => value.split(",")).filter(([, ...endings]) => isRead(endings));
   return folders[0]?.[0]?.replace(/\/+$/, "");
 }
@@ -59,5 +77,8 @@ export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
 function isRead(endings: readonly string[]): boolean {
   const wanted = endings.filter((ending) => ending.startsWith("*")).map((ending) => ending.slice(1));
   const left = endings.filter((ending) => !ending.startsWith("*"));
-  return (wanted.length === 0 || wanted.some((ending) => "mockube.conf".endsWith(ending))) && !left.some((ending) => ending && "mockube.conf".endsWith(ending));
+  return (
+    (wanted.length === 0 || wanted.some((ending) => "mockube.conf".endsWith(ending))) &&
+    !left.some((ending) => ending && "mockube.conf".endsWith(ending))
+  );
 }

@@ -40,7 +40,8 @@ export function machineAt(root: string): ResolverMachine {
     run: ([command, ...args]) => {
       if (root !== "/") return;
       const { error, status, stderr } = spawnSync(command, args, { encoding: "utf8" });
-      if (error) throw new Error((error as NodeJS.ErrnoException).code === "ENOENT" ? "command not found" : error.message);
+      if (error)
+        throw new Error((error as NodeJS.ErrnoException).code === "ENOENT" ? "command not found" : error.message);
       if (status !== 0) throw new Error(stderr.trim() || `it ended with exit code ${status}`);
     },
   };
@@ -48,13 +49,16 @@ export function machineAt(root: string): ResolverMachine {
 
 const DENIED = new Set(["EACCES", "EPERM"]);
 
-/** Changes one file. Where the system denies it, the error tells how to do it with sudo: `again` is that command line. */
+/**
+ * Changes one file. Where the system denies it, the error tells how to do it with sudo: `again` is that command line.
+ */
 function change(what: string, file: string, again: string, action: () => void): void {
   try {
     action();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code && DENIED.has(code)) throw new UserError(`cannot ${what} ${file}: permission denied; run with sudo: sudo ${again}`);
+    if (code && DENIED.has(code))
+      throw new UserError(`cannot ${what} ${file}: permission denied; run with sudo: sudo ${again}`);
     throw new UserError(`cannot ${what} ${file}: ${message}`);
   }
 }
@@ -77,11 +81,15 @@ export function refuseForeign(machine: ResolverMachine, { files }: Pick<Resolver
     const there = machine.read(file);
     if (there === undefined || isOurs(there)) continue;
     const lines = text.split("\n").slice(1).filter(Boolean);
-    throw new UserError(`${file} is there and is not mockube's: it stays as it is; move it away, or put into it yourself: ${lines.join("; ")}`);
+    throw new UserError(
+      `${file} is there and is not mockube's: it stays as it is; move it away, or put into it yourself: ${lines.join("; ")}`,
+    );
   }
 }
 
-/** Writes the files and runs the commands, if anything differs. Returns one line for each thing done. Errors: UserError. */
+/**
+ * Writes the files and runs the commands, if anything differs. Returns one line for each thing done. Errors: UserError.
+ */
 export function install(machine: ResolverMachine, setup: ResolverSetup, again: string): string[] {
   const { files, commands } = setup;
   refuseForeign(machine, setup);
@@ -95,12 +103,25 @@ export function install(machine: ResolverMachine, setup: ResolverSetup, again: s
 /** The places that hold files of mockube's, with these files only. */
 export function oursAmong(machine: ResolverMachine, places: readonly ResolverRemoval[]): readonly ResolverRemoval[] {
   const isThere = (file: string): boolean => isOurs(machine.read(file) ?? "");
-  return places.map((place) => ({ ...place, files: place.files.filter(isThere) })).filter(({ files }) => files.length > 0);
+  return places
+    .map((place) => ({ ...place, files: place.files.filter(isThere) }))
+    .filter(({ files }) => files.length > 0);
 }
 
-/** Removes mockube's files and runs the commands before and after it. Returns one line for each thing done. Errors: UserError. */
-export function remove(machine: ResolverMachine, { files, stop, removed }: Omit<ResolverRemoval, "resolver">, again: string): string[] {
+/**
+ * Removes mockube's files and runs the commands before and after it. Returns one line for each thing done. Errors:
+ * UserError.
+ */
+export function remove(
+  machine: ResolverMachine,
+  { files, stop, removed }: Omit<ResolverRemoval, "resolver">,
+  again: string,
+): string[] {
   const stopped = runAll(machine, stop, `nothing is removed (it may take sudo: sudo ${again})`);
   for (const file of files) change("remove", file, again, () => machine.remove(file));
-  return [...stopped, ...files.map((file) => `removed ${file}`), ...runAll(machine, removed, `${files.join(" and ")} is removed`)];
+  return [
+    ...stopped,
+    ...files.map((file) => `removed ${file}`),
+    ...runAll(machine, removed, `${files.join(" and ")} is removed`),
+  ];
 }

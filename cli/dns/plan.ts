@@ -45,7 +45,10 @@ interface ResolverMethod {
 const RESTART_RESOLVED: CommandLines = [["systemctl", "restart", "systemd-resolved"]];
 const LINK = "mockube";
 const SERVICE = "mockube-dns.service";
-/** systemd-resolved ignores a link without an address. This one is reserved for documentation (RFC 5737), so no machine has it. */
+/**
+ * systemd-resolved ignores a link without an address. This one is reserved for documentation (RFC 5737), so no machine
+ * has it.
+ */
 const LINK_ADDRESS = "192.0.2.53/32";
 
 const server = ({ address, port }: Responder): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
@@ -54,11 +57,14 @@ const WAYS = {
   // systemd.dns-delegate(5): names below the domain, and no others
   delegate: {
     resolver: "systemd-resolved",
-    files: (at) => ({ "/etc/systemd/dns-delegate.d/mockube.dns-delegate": ["[Delegate]", `DNS=${server(at)}`, `Domains=~${at.domain}`] }),
+    files: (at) => ({
+      "/etc/systemd/dns-delegate.d/mockube.dns-delegate": ["[Delegate]", `DNS=${server(at)}`, `Domains=~${at.domain}`],
+    }),
     commands: RESTART_RESOLVED,
   },
-  // Before systemd 258 only a network link has names of its own: every name may go to the servers of resolved.conf, whatever its Domains= says
-  // (systemd-resolved.service(8), "Protocols and routing"). The service makes such a link at each start of systemd-resolved.
+  // Before systemd 258 only a network link has names of its own: every name may go to the servers of resolved.conf,
+  // whatever its Domains= says (systemd-resolved.service(8), "Protocols and routing"). The service makes such a link at
+  // each start of systemd-resolved.
   link: {
     resolver: "systemd-resolved",
     files: (at) => ({
@@ -91,7 +97,11 @@ const WAYS = {
     removed: [["systemctl", "daemon-reload"]],
   },
   // files of older versions of mockube, which are only removed
-  global: { resolver: "systemd-resolved", files: () => ({ "/etc/systemd/resolved.conf.d/mockube.conf": [] }), commands: RESTART_RESOLVED },
+  global: {
+    resolver: "systemd-resolved",
+    files: () => ({ "/etc/systemd/resolved.conf.d/mockube.conf": [] }),
+    commands: RESTART_RESOLVED,
+  },
   // resolver(5): the name of the file is the domain; the flush removes cached negative answers
   macos: {
     resolver: "macos",
@@ -103,13 +113,17 @@ const WAYS = {
   },
   dnsmasq: {
     resolver: "dnsmasq",
-    files: ({ address, port, domain }, folder = "/etc/dnsmasq.d") => ({ [`${folder}/mockube.conf`]: [`server=/${domain}/${address}#${port}`] }),
+    files: ({ address, port, domain }, folder = "/etc/dnsmasq.d") => ({
+      [`${folder}/mockube.conf`]: [`server=/${domain}/${address}#${port}`],
+    }),
     commands: [["systemctl", "restart", "dnsmasq"]],
   },
   // NetworkManager starts its own dnsmasq, which reads only this folder
   networkmanager: {
     resolver: "dnsmasq",
-    files: ({ address, port, domain }) => ({ "/etc/NetworkManager/dnsmasq.d/mockube.conf": [`server=/${domain}/${address}#${port}`] }),
+    files: ({ address, port, domain }) => ({
+      "/etc/NetworkManager/dnsmasq.d/mockube.conf": [`server=/${domain}/${address}#${port}`],
+    }),
     commands: [["nmcli", "general", "reload", "dns-full"]],
   },
 } as const satisfies Readonly<Record<string, ResolverMethod>>;
@@ -121,7 +135,9 @@ export interface ResolverChoice {
   readonly folder?: string;
 }
 
-/** All places that may hold mockube's files if dnsmasq reads this folder; the usual folder may still hold older ones. */
+/**
+ * All places that may hold mockube's files if dnsmasq reads this folder; the usual folder may still hold older ones.
+ */
 export function placesOf(domain: string, folder?: string): readonly ResolverRemoval[] {
   const at = { address: "", port: 0, domain };
   return Object.values<ResolverMethod>(WAYS).map(({ resolver, files, commands, stop = [], removed = commands }) => {
@@ -132,7 +148,10 @@ export function placesOf(domain: string, folder?: string): readonly ResolverRemo
 /** What makes a resolver ask the cluster for the names of its domain, and for no others. */
 export function setupOf({ way, folder }: ResolverChoice, at: Responder): ResolverSetup {
   const { resolver, files, commands }: ResolverMethod = WAYS[way];
-  const texts = Object.entries(files(at, folder)).map(([file, lines]) => ({ file, text: `${[MARK, ...lines].join("\n")}\n` }));
+  const texts = Object.entries(files(at, folder)).map(([file, lines]) => ({
+    file,
+    text: `${[MARK, ...lines].join("\n")}\n`,
+  }));
   return { resolver, files: texts, commands };
 }
 

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import type { DnsQueryResult } from "../../cluster/control/dns-query.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import type { DnsQueryResult } from "../../cluster/control/dns-query.js";
 import { dim, print, printJson } from "../print.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 
 interface QueryFlags extends TargetFlags {
   readonly from?: string;
@@ -15,7 +15,10 @@ export function queryCommand(): Command {
     .description("ask the cluster's DNS as a pod would, and explain the answer")
     .argument("<name>", "the name; the pod's search list applies, unless the name ends with a dot")
     .argument("[type]", "A, AAAA, SRV, PTR, TXT, ...", "A")
-    .option("--from <namespace[/pod]>", "who asks: any pod of a namespace, or this one (default: the kubeconfig's namespace)")
+    .option(
+      "--from <namespace[/pod]>",
+      "who asks: any pod of a namespace, or this one (default: the kubeconfig's namespace)",
+    )
     .option("-o, --output <format>", "json: output for programs");
   return addTargetFlags(command)
     .addHelpText(
@@ -42,13 +45,24 @@ async function doQuery(name: string, type: string, flags: QueryFlags, command: C
 }
 
 /** The answer as text for a terminal. */
-export function formatDnsQuery({ from, tried, answers, additionals, plugin, rule, objects }: DnsQueryResult): readonly string[] {
+export function formatDnsQuery({
+  from,
+  tried,
+  answers,
+  additionals,
+  plugin,
+  rule,
+  objects,
+}: DnsQueryResult): readonly string[] {
   const title = (text: string): string => dim(text.padEnd(9));
-  const lines = (name: string, list: readonly string[]): string[] => list.map((line, i) => `${title(i === 0 ? name : "")}${line}`);
+  const lines = (name: string, list: readonly string[]): string[] =>
+    list.map((line, i) => `${title(i === 0 ? name : "")}${line}`);
   const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string =>
     records > 0 ? `${records} record${records === 1 ? "" : "s"}` : rcode === "NOERROR" ? "nothing of this type" : rcode;
   return [
-    ...lines("from", [`${from.pod ? `pod ${from.namespace}/${from.pod}` : `namespace ${from.namespace}`}, ndots:${from.ndots}`]),
+    ...lines("from", [
+      `${from.pod ? `pod ${from.namespace}/${from.pod}` : `namespace ${from.namespace}`}, ndots:${from.ndots}`,
+    ]),
     ...lines("search", [from.search.join(" ") || "none"]),
     ...lines(
       "tried",

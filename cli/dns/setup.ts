@@ -1,14 +1,23 @@
 import path from "node:path";
 import { Command, Option } from "commander";
-import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
+import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import { number } from "../flags.js";
 import { print, printFile, tell } from "../print.js";
-import { install, machineAt, oursAmong, refuseForeign, remove } from "./install.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { dnsmasqFolder, resolverOf, wayOf } from "./detect.js";
-import { installScript, isOurs, placesOf, RESOLVERS, type ResolverName, type Responder, removeScript, setupOf } from "./plan.js";
+import { install, machineAt, oursAmong, refuseForeign, remove } from "./install.js";
+import {
+  installScript,
+  isOurs,
+  placesOf,
+  RESOLVERS,
+  type ResolverName,
+  type Responder,
+  removeScript,
+  setupOf,
+} from "./plan.js";
 
 interface SetupFlags extends TargetFlags {
   readonly yes?: boolean;
@@ -22,14 +31,22 @@ interface InstallFlags extends SetupFlags {
 const addSetupFlags = (command: Command): Command =>
   command
     .option("--yes", "run the commands; without it they are only printed, as a shell script")
-    .addOption(new Option("--for <resolver>", "the resolver of this machine (default: the one that is found)").choices(RESOLVERS))
+    .addOption(
+      new Option("--for <resolver>", "the resolver of this machine (default: the one that is found)").choices(
+        RESOLVERS,
+      ),
+    )
     .option("--root <dir>", "write below this folder and run no command: for an image of another machine", "/");
 
 /** `mockube dns install`: makes the machine's resolver ask the cluster for its names. */
 export function installCommand(): Command {
   const command = new Command("install")
     .description("let this machine resolve names below cluster.local: print the commands, or run them with --yes")
-    .addOption(new Option("--dns-port <port>", "port of the cluster's DNS (default: that of the running cluster)").argParser(number(65535)));
+    .addOption(
+      new Option("--dns-port <port>", "port of the cluster's DNS (default: that of the running cluster)").argParser(
+        number(65535),
+      ),
+    );
   return addTargetFlags(addSetupFlags(command))
     .addHelpText(
       "after",
@@ -45,7 +62,9 @@ Examples:
 
 /** `mockube dns remove`: removes only what `install` wrote. */
 export function removeCommand(): Command {
-  const command = new Command("remove").description("undo `mockube dns install`: print the commands, or run them with --yes");
+  const command = new Command("remove").description(
+    "undo `mockube dns install`: print the commands, or run them with --yes",
+  );
   return addSetupFlags(command)
     .addHelpText(
       "after",
@@ -102,8 +121,11 @@ async function responderOf(command: Command, flags: InstallFlags): Promise<Respo
 function doRemove(flags: SetupFlags): void {
   const root = rootOf(flags);
   const machine = machineAt(root);
-  const places = placesOf(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(({ resolver }) => !flags.for || resolver === flags.for);
-  for (const file of places.flatMap(({ files }) => files)) if (!isOurs(machine.read(file) ?? "# mockube:")) tell(`${file} is not mockube's: it stays`);
+  const places = placesOf(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
+    ({ resolver }) => !flags.for || resolver === flags.for,
+  );
+  for (const file of places.flatMap(({ files }) => files))
+    if (!isOurs(machine.read(file) ?? "# mockube:")) tell(`${file} is not mockube's: it stays`);
   const ours = oursAmong(machine, places);
   if (ours.length === 0) tell("there is nothing to remove");
   for (const place of ours) {

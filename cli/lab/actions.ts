@@ -1,17 +1,29 @@
 /** The actions of `mockube lab`, loaded when one runs, because other commands do not need them. */
 import type { Command } from "commander";
-import { kubeconfigOf, type TargetFlags } from "../target.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
-import { bold, linesOf, print } from "../print.js";
-import { restartStep, checkStep, finishExam, goOn, goTo, isAtEnd, labAfter, nextHint, sessionWith, solutions, solveStep } from "../../labs/engine/course.js";
+import {
+  checkStep,
+  finishExam,
+  goOn,
+  goTo,
+  isAtEnd,
+  labAfter,
+  nextHint,
+  restartStep,
+  sessionWith,
+  solutions,
+  solveStep,
+} from "../../labs/engine/course.js";
 import { isDone } from "../../labs/engine/done.js";
 import { findLab, ownLabs, wordsAt } from "../../labs/engine/format.js";
-import { phrasesFor } from "../../labs/engine/phrases.js";
-import { codeText, failureText, lastTaskText, readable, resultText, stepText, table } from "./text.js";
-import { type LabSession, stepAt, whyOf } from "../../labs/engine/steps.js";
 import { createLab } from "../../labs/engine/new.js";
+import { phrasesFor } from "../../labs/engine/phrases.js";
 import { playAll } from "../../labs/engine/play.js";
+import { type LabSession, stepAt, whyOf } from "../../labs/engine/steps.js";
+import { bold, linesOf, print } from "../print.js";
+import { kubeconfigOf, type TargetFlags } from "../target.js";
+import { codeText, failureText, lastTaskText, readable, resultText, stepText, table } from "./text.js";
 
 export { startLab } from "./start.js";
 
@@ -31,7 +43,8 @@ export async function sessionOf(flags: TargetFlags, command: Command): Promise<L
 /** Prints what is missing, or why the solution works. Error: UserError if the step is not done. */
 async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
-  for (const failure of failures) print(...failureText(failure, wordsAt(session.lab, session.progress), await whyOf(session, failure)));
+  for (const failure of failures)
+    print(...failureText(failure, wordsAt(session.lab, session.progress), await whyOf(session, failure)));
   if (failures.length > 0) throw new UserError(phrasesFor(session.progress).notDone);
   print(...whyText(session));
 }
@@ -79,7 +92,8 @@ export async function step(session: LabSession, { number }: { readonly number: n
 }
 
 export async function solution(session: LabSession): Promise<void> {
-  for (const { title, commands } of solutions(session)) print(...(session.lab.exam ? ["", bold(title)] : []), ...codeText(commands));
+  for (const { title, commands } of solutions(session))
+    print(...(session.lab.exam ? ["", bold(title)] : []), ...codeText(commands));
 }
 
 export async function finish(session: LabSession): Promise<void> {
@@ -95,7 +109,9 @@ export async function reset(session: LabSession): Promise<void> {
 
 export async function newLab(folder: string): Promise<void> {
   await createLab(folder);
-  print(`${folder} is a small lab. Change it, and play it with \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``);
+  print(
+    `${folder} is a small lab. Change it, and play it with \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``,
+  );
 }
 
 export async function testLabs(names: readonly string[], isQuick: boolean): Promise<void> {
@@ -104,7 +120,10 @@ export async function testLabs(names: readonly string[], isQuick: boolean): Prom
   for (const [i, played] of playAll(labs, { isQuick }).entries()) {
     const problems = await played;
     failed += Number(problems.length > 0);
-    print(`${problems.length > 0 ? "✗" : "✓"} ${labs[i].name}`, ...problems.flatMap((one) => linesOf(one).map((line) => `    ${line}`)));
+    print(
+      `${problems.length > 0 ? "✗" : "✓"} ${labs[i].name}`,
+      ...problems.flatMap((one) => linesOf(one).map((line) => `    ${line}`)),
+    );
   }
   if (failed > 0) throw new UserError(`${failed} of ${labs.length} labs failed`);
 }

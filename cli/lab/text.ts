@@ -1,11 +1,12 @@
 /** Labs as lines for a terminal. */
-import { bold, cyan, dim, green, linesOf, red } from "../print.js";
+
 import type { CheckFailure } from "../../labs/engine/check.js";
-import { minutesLeft, type ExamResult } from "../../labs/engine/exam.js";
+import { type ExamResult, minutesLeft } from "../../labs/engine/exam.js";
 import { inLanguage, type Lab, placeOf, wordsAt } from "../../labs/engine/format.js";
 import { type LabPhrases, phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
 import type { StepWords } from "../../labs/engine/words.js";
+import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { wrap } from "./wrap.js";
 
 /** Long lines are hard to read; a file gets them whole. */
@@ -24,7 +25,9 @@ export function readable(markdown: string): readonly string[] {
       return [];
     }
     if (indent !== undefined) return [indent + cyan(line)];
-    return wrap(line, columns()).map((one) => one.replace(/^#+ +(.*)$/, (_, title) => bold(title)).replace(/`([^`]+)`/g, (_, code) => cyan(code)));
+    return wrap(line, columns()).map((one) =>
+      one.replace(/^#+ +(.*)$/, (_, title) => bold(title)).replace(/`([^`]+)`/g, (_, code) => cyan(code)),
+    );
   });
 }
 
@@ -42,12 +45,25 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
   if (!words) {
     const { title } = inLanguage(lab, progress.language);
     const next = after ? readable(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
-    return ["", `${green("✓")} ${phrases.allDone}: ${bold(title)}`, "", ...next, ...readable(phrases.again(placeOf(lab)))];
+    return [
+      "",
+      `${green("✓")} ${phrases.allDone}: ${bold(title)}`,
+      "",
+      ...next,
+      ...readable(phrases.again(placeOf(lab))),
+    ];
   }
   const isOver = progress.finished > 0;
   const time = lab.exam ? `, ${isOver ? phrases.isOver : `${minutesLeft(lab, progress)} min`}` : "";
   const commands = lab.exam ? (isOver ? AFTER_EXAM : IN_EXAM) : COMMANDS;
-  return ["", `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(words.title)}`, "", ...readable(words.text), "", dim(commands)];
+  return [
+    "",
+    `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(words.title)}`,
+    "",
+    ...readable(words.text),
+    "",
+    dim(commands),
+  ];
 }
 
 /** What a learner can do after the last task of an exam. */
@@ -58,7 +74,11 @@ export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
 }
 
 /** What a step still lacks, and what the cluster says about it. */
-export function failureText({ check, found }: CheckFailure, words: StepWords | undefined, why: string | undefined): readonly string[] {
+export function failureText(
+  { check, found }: CheckFailure,
+  words: StepWords | undefined,
+  why: string | undefined,
+): readonly string[] {
   const [first = "", ...more] = readable(words?.missing.get(check.name) ?? check.name);
   const details = [found, why].flatMap((detail) => (detail ? linesOf(detail) : []));
   return [`${red("✗")} ${first}`, ...more, ...details.map((line) => `    ${dim(line)}`)];
@@ -67,7 +87,9 @@ export function failureText({ check, found }: CheckFailure, words: StepWords | u
 /** The labs that teach what was missing, each once. */
 function lessonsOf(steps: ExamResult["steps"], { practise }: LabPhrases): readonly string[] {
   const lessons = new Set(steps.flatMap(({ lesson }) => lesson ?? []));
-  return lessons.size === 0 ? [] : ["", practise, ...[...lessons].map((name) => `    ${cyan(`mockube lab start ${name}`)}`)];
+  return lessons.size === 0
+    ? []
+    : ["", practise, ...[...lessons].map((name) => `    ${cyan(`mockube lab start ${name}`)}`)];
 }
 
 /** The result of an exam that has ended: the points of each task, and whether they are enough to pass. */
@@ -77,7 +99,9 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
   return [
     ...steps.flatMap(({ title, points: reached, of, missing, isNotBegun }) => [
       `${reached === of ? green("✓") : red("✗")} ${reached}/${of}  ${title}`,
-      ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((one) => readable(one).map((line) => `       ${dim(line)}`)),
+      ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((one) =>
+        readable(one).map((line) => `       ${dim(line)}`),
+      ),
     ]),
     ...lessonsOf(steps, phrases),
     "",

@@ -1,7 +1,8 @@
 /** Breaks lines between words, because terminals break them anywhere. Pure. */
 
 /** Characters that take two columns: those of East Asian scripts. Source: Unicode's East Asian Width, W and F. */
-const WIDE = /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]/gu;
+const WIDE =
+  /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]/gu;
 
 /** Backticks are not shown. */
 const widthOf = (word: string): number => word.replaceAll("`", "").length + (word.match(WIDE)?.length ?? 0);

@@ -1,10 +1,14 @@
-import { isInteractive, confirm } from "../confirm.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
-import { isMockube } from "../data/mockube-only.js";
 import { UserError } from "../../client/user-error.js";
+import { confirm, isInteractive } from "../confirm.js";
+import { isMockube } from "../data/mockube-only.js";
 
 /** Asks before writing to a cluster that is not mockube's, because KUBECONFIG may point to production. */
-export async function confirmTarget(api: ClusterApi, isConfirmed: boolean, hasTerminal = isInteractive()): Promise<void> {
+export async function confirmTarget(
+  api: ClusterApi,
+  isConfirmed: boolean,
+  hasTerminal = isInteractive(),
+): Promise<void> {
   if (isConfirmed || (await isMockube(api))) return;
   const { url } = api.access;
   if (!hasTerminal) throw new UserError(`${url} is not a cluster of mockube's: add --yes to write to it`);

@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError } from "commander";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
-import { formatCount } from "../data/summary.js";
 import { UserError } from "../../client/user-error.js";
+import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
+import { formatCount } from "../data/summary.js";
 import { print, printJson, progress, tell } from "../print.js";
 import { untilSignal } from "../signals.js";
-import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { formatSummary } from "./summary.js";
 
 interface LoadRunFlags extends TargetFlags {
@@ -18,7 +18,9 @@ interface LoadRunFlags extends TargetFlags {
 
 export function loadCommand(): Command {
   const command = new Command("load")
-    .description("keep a cluster busy: create, scale, update and delete objects as a file describes it, until that is done or Ctrl-C")
+    .description(
+      "keep a cluster busy: create, scale, update and delete objects as a file describes it, until that is done or Ctrl-C",
+    )
     .argument("[file]", "the description: templates of objects, how many, and how fast")
     .option("--audit-log <file>", "play the writes of an audit log instead")
     .option("--speed <factor>", "with --audit-log: 10 plays ten seconds of the log in one (default: 1)", factor)
@@ -51,14 +53,19 @@ function factor(text: string): number {
 
 async function load(file: string | undefined, flags: LoadRunFlags, command: Command): Promise<void> {
   const { auditLog, speed } = flags;
-  if ((file === undefined) === (auditLog === undefined)) throw new UserError("name either a file that describes the load, or an audit log with --audit-log");
-  if (speed !== undefined && auditLog === undefined) throw new UserError("--speed is about --audit-log, which is not given");
-  const description = file === undefined ? undefined : await (await import("../../testing/load/description.js")).readDescription(file);
+  if ((file === undefined) === (auditLog === undefined))
+    throw new UserError("name either a file that describes the load, or an audit log with --audit-log");
+  if (speed !== undefined && auditLog === undefined)
+    throw new UserError("--speed is about --audit-log, which is not given");
+  const description =
+    file === undefined ? undefined : await (await import("../../testing/load/description.js")).readDescription(file);
   const api = await connect(kubeconfigOf(command, flags));
   await (await import("./confirm.js")).confirmTarget(api, flags.yes === true);
   const { describedSource, recordedSource } = await import("../../testing/load/source.js");
   const errors = await run(api, flags, (target) =>
-    description ? describedSource(description, target) : Promise.resolve(recordedSource(auditLog as string, speed ?? 1, target)),
+    description
+      ? describedSource(description, target)
+      : Promise.resolve(recordedSource(auditLog as string, speed ?? 1, target)),
   );
   if (errors > 0) process.exitCode = 1;
 }
@@ -66,7 +73,11 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
 const REFRESH_MS = 250;
 
 /** Returns how many requests have failed. */
-async function run(api: ClusterApi, { clean = false, json }: LoadRunFlags, open: (target: LoadTarget) => Promise<LoadSource>): Promise<number> {
+async function run(
+  api: ClusterApi,
+  { clean = false, json }: LoadRunFlags,
+  open: (target: LoadTarget) => Promise<LoadSource>,
+): Promise<number> {
   const { createTransport } = await import("../../client/remote/transport.js");
   const { LoadReport } = await import("../../testing/load/report.js");
   const { play } = await import("../../testing/load/player.js");
@@ -106,7 +117,11 @@ async function run(api: ClusterApi, { clean = false, json }: LoadRunFlags, open:
     if (clean) {
       progress("deleting what this run has made");
       // Ctrl-C may have ended the run: then only a second one ends the clean-up
-      const count = await removeOwned(api, await source.owned(), signal.aborted ? new AbortController().signal : signal);
+      const count = await removeOwned(
+        api,
+        await source.owned(),
+        signal.aborted ? new AbortController().signal : signal,
+      );
       progress();
       tell(`deleted ${formatCount(count, "object")} that this run has made, and all that was in its namespaces`);
     }

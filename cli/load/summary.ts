@@ -1,25 +1,32 @@
 import type { LoadSummary } from "../../testing/load/report.js";
 import { dim } from "../print.js";
 
-const duration = (ms = 0): string => (ms < 10 ? `${ms.toFixed(1)} ms` : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`);
+const duration = (ms = 0): string =>
+  ms < 10 ? `${ms.toFixed(1)} ms` : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 
 /** Formats the result of a run: a table of requests, a table of pods, and the errors. */
 export function formatSummary({ seconds, requests, errors, pods }: LoadSummary): readonly string[] {
   const total = requests.reduce((sum, { count }) => sum + count, 0);
-  const cells = (name: readonly string[], { count, p50Ms, p99Ms }: { count: number; p50Ms?: number; p99Ms?: number }): string[] => [
-    ...name,
-    String(count),
-    duration(p50Ms),
-    duration(p99Ms),
-  ];
-  const podRows = pods && pods.scheduled.count + pods.waiting > 0 ? [cells(["scheduled"], pods.scheduled), cells(["running"], pods.running)] : [];
+  const cells = (
+    name: readonly string[],
+    { count, p50Ms, p99Ms }: { count: number; p50Ms?: number; p99Ms?: number },
+  ): string[] => [...name, String(count), duration(p50Ms), duration(p99Ms)];
+  const podRows =
+    pods && pods.scheduled.count + pods.waiting > 0
+      ? [cells(["scheduled"], pods.scheduled), cells(["running"], pods.running)]
+      : [];
   return [
     `${total} requests in ${seconds.toFixed(1)} s: ${Math.round(total / Math.max(seconds, 0.1))} per second`,
     "",
-    ...table([["VERB", "RESOURCE", "COUNT", "P50", "P99", "ERRORS"], ...requests.map((row) => [...cells([row.verb, row.resource], row), String(row.errors)])]),
+    ...table([
+      ["VERB", "RESOURCE", "COUNT", "P50", "P99", "ERRORS"],
+      ...requests.map((row) => [...cells([row.verb, row.resource], row), String(row.errors)]),
+    ]),
     ...(podRows.length > 0 ? ["", ...table([["PODS", "COUNT", "P50", "P99"], ...podRows])] : []),
     ...(pods && pods.waiting > 0 ? [`${pods.waiting} pods do not run yet`] : []),
-    ...(errors.length > 0 ? ["", ...errors.map(({ reason, count, message }) => `${count} × ${reason}: ${message}`)] : []),
+    ...(errors.length > 0
+      ? ["", ...errors.map(({ reason, count, message }) => `${count} × ${reason}: ${message}`)]
+      : []),
   ];
 }
 

@@ -1,18 +1,18 @@
 /** `mockube nodes`: simulated nodes in a cluster whose API server is elsewhere. */
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
+import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
 import type { NodePool } from "../../cluster/index.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
-import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { DEFAULT_STATE, number } from "../flags.js";
-import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
 import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
 import { createLog, LEVELS } from "../log.js";
 import { dim, print, tell } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { spinner } from "../spinner.js";
 import { taintFlag } from "./taint.js";
-import { connectTo, removeNodes, mustAgreeWith } from "./target.js";
+import { connectTo, mustAgreeWith, removeNodes } from "./target.js";
 
 /** Numbers that stay the same for this time are printed. */
 const LOOK_MS = 3000;
@@ -36,7 +36,8 @@ interface NodesFlags extends ImageFlags {
 
 /** What Node names may be at their beginning; numbers follow. */
 function prefix(text: string): string {
-  if (!/^[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?$/.test(text)) throw new InvalidArgumentError("must be lower case letters, digits and -, such as test.");
+  if (!/^[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?$/.test(text))
+    throw new InvalidArgumentError("must be lower case letters, digits and -, such as test.");
   return text;
 }
 
@@ -45,26 +46,47 @@ export const nodesCommand = (): Command =>
     .description("join simulated nodes to any Kubernetes cluster, and run them until Ctrl-C")
     .option("--kubeconfig <file>", "kubeconfig of the cluster (default: that of kubectl)")
     .option("--context <name>", "context in the kubeconfig (default: the current one)")
-    .addOption(new Option("--count <count>", "number of nodes, spread over three zones (default: 3)").argParser(number(50_000)))
-    .addOption(new Option("--node-pools <file>", "YAML file with the pools of the nodes, in place of --count").conflicts("count"))
-    .addOption(new Option("--name-prefix <prefix>", "beginning of the nodes' names").argParser(prefix).default("mockube"))
     .addOption(
-      new Option("--taint <key=value:effect>", "taint of the nodes; can be repeated. '' for none (default: mockube.dev/node=simulated:NoSchedule)").argParser(
-        taintFlag,
+      new Option("--count <count>", "number of nodes, spread over three zones (default: 3)").argParser(number(50_000)),
+    )
+    .addOption(
+      new Option("--node-pools <file>", "YAML file with the pools of the nodes, in place of --count").conflicts(
+        "count",
       ),
     )
-    .option("--address <address>", "address of this machine that the API server reaches, for logs and exec (default: it is found)")
+    .addOption(
+      new Option("--name-prefix <prefix>", "beginning of the nodes' names").argParser(prefix).default("mockube"),
+    )
+    .addOption(
+      new Option(
+        "--taint <key=value:effect>",
+        "taint of the nodes; can be repeated. '' for none (default: mockube.dev/node=simulated:NoSchedule)",
+      ).argParser(taintFlag),
+    )
+    .option(
+      "--address <address>",
+      "address of this machine that the API server reaches, for logs and exec (default: it is found)",
+    )
     .option("--storage-class <name>", "StorageClass for volumes on the nodes; '' for none", "mockube")
-    .option("--state <dir>", "folder for volumes and logs; processes on one machine share it", path.join(DEFAULT_STATE, "nodes"))
+    .option(
+      "--state <dir>",
+      "folder for volumes and logs; processes on one machine share it",
+      path.join(DEFAULT_STATE, "nodes"),
+    )
     .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default("brisk"))
     .addOption(
-      new Option("--images <which>", "any: every image exists and runs. known: a version that never existed cannot be pulled")
+      new Option(
+        "--images <which>",
+        "any: every image exists and runs. known: a version that never existed cannot be pulled",
+      )
         .choices([...IMAGE_MODES])
         .default("known"),
     )
     .option("--remove", "remove all simulated nodes from the cluster, and end")
     .option("--yes", "do not ask before it writes to a cluster that has real nodes")
-    .addOption(new Option("--log-level <level>", "write a log to stderr, as JSON lines").choices(LEVELS).default("warn"))
+    .addOption(
+      new Option("--log-level <level>", "write a log to stderr, as JSON lines").choices(LEVELS).default("warn"),
+    )
     .addHelpText(
       "after",
       `

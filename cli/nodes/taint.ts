@@ -7,6 +7,7 @@ const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 export function taintFlag(text: string, before: readonly Taint[] = []): readonly Taint[] {
   if (text === "") return before;
   const [, key, value, effect = ""] = /^([^=:]+)(?:=([^:]*))?:([^:]+)$/.exec(text) ?? [];
-  if (!key || !EFFECTS.includes(effect)) throw new InvalidArgumentError(`write it as key=value:effect, with ${EFFECTS.join(", ")} for the effect.`);
+  if (!key || !EFFECTS.includes(effect))
+    throw new InvalidArgumentError(`write it as key=value:effect, with ${EFFECTS.join(", ")} for the effect.`);
   return [...before, { key, ...(value ? { value } : {}), effect }];
 }

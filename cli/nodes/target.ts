@@ -3,10 +3,10 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Node } from "../../client/api.js";
-import { isInteractive, confirm } from "../confirm.js";
-import { kubeconfigFiles } from "../target.js";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
+import { confirm, isInteractive } from "../confirm.js";
+import { kubeconfigFiles } from "../target.js";
 
 interface NodesTarget extends ClusterApi {
   /** A name for the cluster that no other one has. */
@@ -19,8 +19,13 @@ const NODES = "/api/v1/nodes";
 /** The kubeconfig that the user names, or else the one of kubectl. */
 export async function connectTo(kubeconfig: string | undefined, context: string | undefined): Promise<NodesTarget> {
   const variable = kubeconfigFiles(process.env.KUBECONFIG);
-  const files = kubeconfig ? [path.resolve(kubeconfig)] : variable.length > 0 ? variable : [path.join(homedir(), ".kube/config")];
-  if (!files.some((file) => existsSync(file))) throw new UserError(`no kubeconfig at ${files.join(" or ")}: say where it is with --kubeconfig`);
+  const files = kubeconfig
+    ? [path.resolve(kubeconfig)]
+    : variable.length > 0
+      ? variable
+      : [path.join(homedir(), ".kube/config")];
+  if (!files.some((file) => existsSync(file)))
+    throw new UserError(`no kubeconfig at ${files.join(" or ")}: say where it is with --kubeconfig`);
   const api = await connect(files, false, context);
   // the usual identity of a cluster, as it has none of its own
   const { metadata } = await requireSuccess(api.ask("GET", "/api/v1/namespaces/kube-system"));
@@ -29,7 +34,11 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
 }
 
 /** Asks before a cluster is written to that has nodes on which real pods run. */
-export async function mustAgreeWith({ access, nodes }: NodesTarget, hasAgreed: boolean, hasTerminal = isInteractive()): Promise<void> {
+export async function mustAgreeWith(
+  { access, nodes }: NodesTarget,
+  hasAgreed: boolean,
+  hasTerminal = isInteractive(),
+): Promise<void> {
   const { isReal } = await import("../../cluster/remote-nodes/simulated.js");
   const real = nodes.filter(isReal).map(({ metadata }) => metadata.name);
   if (hasAgreed || real.length === 0) return;

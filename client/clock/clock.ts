@@ -14,7 +14,10 @@ export const systemClock: Clock = {
     const timer: RealTimer = {};
     const due = Date.now() + ms;
     const arm = (delay: number): void => {
-      timer.handle = setTimeout(() => (due - Date.now() > 0 && delay === MAX_DELAY ? arm(Math.min(due - Date.now(), MAX_DELAY)) : run()), delay);
+      timer.handle = setTimeout(
+        () => (due - Date.now() > 0 && delay === MAX_DELAY ? arm(Math.min(due - Date.now(), MAX_DELAY)) : run()),
+        delay,
+      );
       timer.handle.unref();
     };
     arm(Math.min(Math.max(ms, 0), MAX_DELAY));
@@ -37,11 +40,14 @@ export interface ManualClock extends Clock {
   /** Moves on by `ms`. Timers run in order of time, each at its own `now()`, also those that are set on the way. */
   advance(ms: number): void;
   /**
-   * Jumps to a time, as after a machine slept. Each timer that is due by then runs once, in order, with `rest` in between, so a jump over a year costs no more
-   * than one over an hour.
+   * Jumps to a time, as after a machine slept. Each timer that is due by then runs once, in order, with `rest` in
+   * between, so a jump over a year costs no more than one over an hour.
    */
   leap(to: number, rest: () => Promise<void>): Promise<void>;
-  /** When the next timer is due (milliseconds since the epoch); undefined when none is set. With `advance`, a caller can move from timer to timer. */
+  /**
+   * When the next timer is due (milliseconds since the epoch); undefined when none is set. With `advance`, a caller can
+   * move from timer to timer.
+   */
   next(): number | undefined;
   /** Whether a timer is set that does not repeat, so that work is left to do. */
   readonly pending: boolean;

@@ -1,10 +1,11 @@
 /**
- * A clock that never goes back. Go measures timeouts, backoffs and probe periods on a monotonic clock. Here one number serves as both timestamp and deadline,
- * so a machine clock that is set back by an hour would delay all of them by an hour.
+ * A clock that never goes back. Go measures timeouts, backoffs and probe periods on a monotonic clock. Here one number
+ * serves as both timestamp and deadline, so a machine clock that is set back by an hour would delay all of them by an
+ * hour.
  */
 import { performance } from "node:perf_hooks";
-import { systemClock } from "./clock.js";
 import type { Clock } from "../component/types.js";
+import { systemClock } from "./clock.js";
 
 /** The speed of the clock while it is ahead of the machine's: 1/12 slower, which is chrony's maximum slew rate. */
 const SLEWED = 11 / 12;
@@ -16,10 +17,13 @@ interface SteadyClock extends Clock {
 export const isSteady = (clock: Clock): clock is SteadyClock => "steady" in clock;
 
 /**
- * Follows `machine`, including its forward jumps. When `machine` is set back, this clock keeps running, slightly slower, until the two agree again.
- * `monotonic` counts milliseconds from any origin.
+ * Follows `machine`, including its forward jumps. When `machine` is set back, this clock keeps running, slightly
+ * slower, until the two agree again. `monotonic` counts milliseconds from any origin.
  */
-export function steadyClock(machine: Clock = systemClock, monotonic: () => number = () => performance.now()): SteadyClock {
+export function steadyClock(
+  machine: Clock = systemClock,
+  monotonic: () => number = () => performance.now(),
+): SteadyClock {
   let time = machine.now();
   let readAt = monotonic();
   const now = (): number => {

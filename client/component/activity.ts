@@ -8,7 +8,10 @@ interface Deferred {
   readonly limit: NodeJS.Timeout;
 }
 
-/** A counter of work in progress. `onWait` is called when a caller starts to wait, and may start work that the caller then waits for. */
+/**
+ * A counter of work in progress. `onWait` is called when a caller starts to wait, and may start work that the caller
+ * then waits for.
+ */
 export function createActivity(onWait: () => unknown = () => {}): ActivityTracker {
   let count = 0;
   let waiting: (() => void)[] = [];

@@ -1,10 +1,10 @@
 import type { Client, Informers } from "../client.js";
-import { createActivity } from "./activity.js";
 import { createEventNameGenerator, type EventNameGenerator } from "../events/names.js";
+import { createRecorders } from "../events/recorder.js";
+import { WorkQueueMetrics } from "../workqueue/metrics.js";
+import { createActivity } from "./activity.js";
 import { Heartbeats } from "./heartbeats.js";
 import { createJournal, type DecisionJournal } from "./journal.js";
-import { WorkQueueMetrics } from "../workqueue/metrics.js";
-import { createRecorders } from "../events/recorder.js";
 import type { ActivityTracker, Clock, ControllerContext, Logger } from "./types.js";
 
 /** The context of all controllers. All that write Events share one sequence of names. */
@@ -48,7 +48,8 @@ export function createControllerContext(deps: {
 }
 
 /** A client with the service account of a controller in kube-controller-manager, such as `statefulset-controller`. */
-export const controllerClient = (client: Client, name: string): Client => client.as(`system:serviceaccount:kube-system:${name}`, "kube-controller-manager");
+export const controllerClient = (client: Client, name: string): Client =>
+  client.as(`system:serviceaccount:kube-system:${name}`, "kube-controller-manager");
 
 /** Writes nothing; for embedding and tests. */
 export const silentLog: Logger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -1,6 +1,7 @@
 /**
- * How the control plane knows that the nodes of this process are alive. To renew all their Leases each ten seconds would be most of the work of an idle cluster,
- * so their kubelets write them only for clients: before a client reads them, and regularly while one watches them.
+ * How the control plane knows that the nodes of this process are alive. To renew all their Leases each ten seconds
+ * would be most of the work of an idle cluster, so their kubelets write them only for clients: before a client reads
+ * them, and regularly while one watches them.
  */
 
 /** The kubelets of this process. */

@@ -1,8 +1,10 @@
 /**
- * What components hold back at present, and by which rule, so that users can ask for it. Each sync of a key replaces its statements. No component acts on them.
+ * What components hold back at present, and by which rule, so that users can ask for it. Each sync of a key replaces
+ * its statements. No component acts on them.
  */
-import type { Informer } from "../client.js";
+
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { Informer } from "../client.js";
 import { type Phrase, phraseValuesEqual } from "./phrase.js";
 import type { Clock } from "./types.js";
 
@@ -24,7 +26,8 @@ export interface DecisionStatement {
   /** `web-0 is not Ready` */
   readonly because: Phrase;
   /**
-   * `because` is about a part of the object: it reads `its container nginx is …`, or `web-0's container nginx is …` where another object waits for this one.
+   * `because` is about a part of the object: it reads `its container nginx is …`, or `web-0's container nginx is …`
+   * where another object waits for this one.
    */
   readonly part?: true;
   /** The rule, by the name that users know: a policy, a field, a plugin. A rule without a name is a phrase. */
@@ -49,20 +52,30 @@ export interface ControllerDecision extends DecisionStatement {
 
 /** The statements of one component about its objects. */
 export interface DecisionNotes {
-  /** Replaces the statements about an object (`namespace/name`, or `name`); without any, the journal forgets the object. */
+  /**
+   * Replaces the statements about an object (`namespace/name`, or `name`); without any, the journal forgets the object.
+   */
   state(key: string, statements?: readonly DecisionStatement[]): void;
 }
 
 export interface DecisionJournal {
   /** `by`: the component's name in Events; `kind`: of its objects. Each component calls this once, when it starts. */
   notes(by: string, kind: string): DecisionNotes;
-  /** For a component that works out its statements only when a client asks. Returns a function that removes the source. */
+  /**
+   * For a component that works out its statements only when a client asks. Returns a function that removes the source.
+   */
   source(by: string, decide: (about: NamedObject) => readonly DecisionStatement[]): () => void;
-  /** Decisions about an object, and those about other objects that its reconcile has led to. In the order in which components started. */
+  /**
+   * Decisions about an object, and those about other objects that its reconcile has led to. In the order in which
+   * components started.
+   */
   about(object: NamedObject): ControllerDecision[];
 }
 
-/** Objects remembered for each component. At the limit, the one that has been held back for longest is forgotten until its next sync. */
+/**
+ * Objects remembered for each component. At the limit, the one that has been held back for longest is forgotten until
+ * its next sync.
+ */
 export const MAX_KEYS = 10_000;
 /** Statements remembered per object. */
 export const MAX_STATEMENTS = 16;
@@ -70,14 +83,21 @@ export const MAX_STATEMENTS = 16;
 const NONE: readonly DecisionStatement[] = [];
 
 /** Whether both name the same object. */
-export const isSameObject = (a: NamedObject, b: NamedObject): boolean => a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
+export const isSameObject = (a: NamedObject, b: NamedObject): boolean =>
+  a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
 /** Whether two statements are the same, but for the time of `next`. */
 const isSameStatement = (a: DecisionStatement, b: DecisionStatement): boolean =>
-  phraseValuesEqual(a.state, b.state) && phraseValuesEqual(a.because, b.because) && phraseValuesEqual(a.rule, b.rule) && isSameObject(a.about, b.about);
+  phraseValuesEqual(a.state, b.state) &&
+  phraseValuesEqual(a.because, b.because) &&
+  phraseValuesEqual(a.rule, b.rule) &&
+  isSameObject(a.about, b.about);
 const areSameObjects = (a: readonly NamedObject[] = [], b: readonly NamedObject[] = []): boolean =>
   a.length === b.length && a.every((named, i) => isSameObject(named, b[i]));
 const unchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
-  isSameStatement(a, b) && a.next?.at === b.next?.at && phraseValuesEqual(a.unblocks, b.unblocks) && areSameObjects(a.waitsFor, b.waitsFor);
+  isSameStatement(a, b) &&
+  a.next?.at === b.next?.at &&
+  phraseValuesEqual(a.unblocks, b.unblocks) &&
+  areSameObjects(a.waitsFor, b.waitsFor);
 
 /** What a source decides about the objects of one kind. */
 export const explainKind =
@@ -104,10 +124,14 @@ class ComponentNotes implements DecisionNotes {
       return;
     }
     // most syncs state the same as the one before
-    if (before?.length === statements.length && statements.every((statement, i) => unchanged(before[i], statement))) return;
+    if (before?.length === statements.length && statements.every((statement, i) => unchanged(before[i], statement)))
+      return;
     const now = this.clock.now();
     const slash = key.indexOf("/");
-    const of: NamedObject = slash < 0 ? { kind: this.kind, name: key } : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
+    const of: NamedObject =
+      slash < 0
+        ? { kind: this.kind, name: key }
+        : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
       const since = statement.since ?? before?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
       return { ...statement, by: this.by, of, since };
@@ -117,9 +141,13 @@ class ComponentNotes implements DecisionNotes {
   }
 
   *about(object: NamedObject): Iterable<ControllerDecision> {
-    const own = object.kind === this.kind ? this.kept.get(object.namespace ? `${object.namespace}/${object.name}` : object.name) : undefined;
+    const own =
+      object.kind === this.kind
+        ? this.kept.get(object.namespace ? `${object.namespace}/${object.name}` : object.name)
+        : undefined;
     if (own) yield* own;
-    for (const decisions of this.kept.values()) if (decisions !== own) for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
+    for (const decisions of this.kept.values())
+      if (decisions !== own) for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
   }
 }
 

@@ -17,16 +17,22 @@ const ALONE = ["", ""];
 export const verbatim = (text: string): Phrase => ({ english: ALONE, values: [text] });
 
 /** `a, b, c` */
-export const joinPhrases = ([first, ...others]: readonly Phrase[]): Phrase => others.reduce((all, one) => say`${all}, ${one}`, first ?? verbatim(""));
+export const joinPhrases = ([first, ...others]: readonly Phrase[]): Phrase =>
+  others.reduce((all, one) => say`${all}, ${one}`, first ?? verbatim(""));
 
 const isPhrase = (value: PhraseValue): value is Phrase => typeof value === "object";
 
 /** Whether both say the same. Phrases of the same place in the code share their English text. */
 export const phraseValuesEqual = (a: PhraseValue, b: PhraseValue): boolean =>
-  a === b || (isPhrase(a) && isPhrase(b) && a.english === b.english && a.values.every((value, i) => phraseValuesEqual(value, b.values[i])));
+  a === b ||
+  (isPhrase(a) &&
+    isPhrase(b) &&
+    a.english === b.english &&
+    a.values.every((value, i) => phraseValuesEqual(value, b.values[i])));
 
 /** The phrase in English. */
 export const inEnglish = ({ english, values }: Phrase): string =>
   english.map((text, i) => (i === 0 ? text : `${formatPhraseValue(values[i - 1], inEnglish)}${text}`)).join("");
 
-export const formatPhraseValue = (value: PhraseValue, say: (phrase: Phrase) => string): string => (isPhrase(value) ? say(value) : String(value));
+export const formatPhraseValue = (value: PhraseValue, say: (phrase: Phrase) => string): string =>
+  isPhrase(value) ? say(value) : String(value);

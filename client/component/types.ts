@@ -1,22 +1,26 @@
-import type { Heartbeats } from "./heartbeats.js";
-import type { Client, Informers } from "../client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { Client, Informers } from "../client.js";
 import type { EventNameGenerator } from "../events/names.js";
-import type { DecisionJournal } from "./journal.js";
 import type { WorkQueueMetrics } from "../workqueue/metrics.js";
+import type { Heartbeats } from "./heartbeats.js";
+import type { DecisionJournal } from "./journal.js";
 
 /** A timer, opaque. */
 export type Timer = unknown;
 
 /**
- * Timers that repeat while the cluster runs. A clock that moves until no work is left does not stop for them. `periodic`: internal work (leases, resyncs).
- * `scheduled`: work that users wait for, such as the next run of a CronJob.
+ * Timers that repeat while the cluster runs. A clock that moves until no work is left does not stop for them.
+ * `periodic`: internal work (leases, resyncs). `scheduled`: work that users wait for, such as the next run of a
+ * CronJob.
  */
 export type RecurringTimerKind = "periodic" | "scheduled";
 
 /** The source of all time. Tests stop it and move it, so no controller may use Date or the global timers. */
 export interface Clock {
-  /** Milliseconds since the epoch. Deadlines are computed from it, so it must not go back: `steadyClock` wraps a clock that may. */
+  /**
+   * Milliseconds since the epoch. Deadlines are computed from it, so it must not go back: `steadyClock` wraps a clock
+   * that may.
+   */
   now(): number;
   /** `repeats`: the timer repeats, and does not count as work that is left. */
   setTimeout(run: () => void, ms: number, repeats?: RecurringTimerKind): Timer;
@@ -31,7 +35,10 @@ export interface Logger {
   error(fields: object, message: string): void;
 }
 
-/** Writes core/v1 Events as client-go's recorder and correlator do. Never throws, never waits: an Event that cannot be written is lost, as upstream. */
+/**
+ * Writes core/v1 Events as client-go's recorder and correlator do. Never throws, never waits: an Event that cannot be
+ * written is lost, as upstream.
+ */
 export interface EventRecorder {
   /** `fieldPath` names a part of the object in involvedObject: `spec.containers{nginx}`. */
   event(about: KubeObject, type: "Normal" | "Warning", reason: string, message: string, fieldPath?: string): void;
@@ -44,7 +51,10 @@ export interface ControllerContext {
   readonly informers: Informers;
   readonly clock: Clock;
   readonly log: Logger;
-  /** `component` is the Event's source: `statefulset-controller`, `default-scheduler`, `kubelet`; `host` only for kubelets. */
+  /**
+   * `component` is the Event's source: `statefulset-controller`, `default-scheduler`, `kubelet`; `host` only for
+   * kubelets.
+   */
   recorder(component: string, host?: string): EventRecorder;
   /** For components that write Events without a recorder, so that all names of Events differ. */
   readonly eventNames: EventNameGenerator;
@@ -55,9 +65,15 @@ export interface ControllerContext {
   random(): number;
   /** In a fork: the origin's controllers have handled these objects already, so Events are not written again. */
   readonly isResumed?: boolean;
-  /** Whether the API server has more writes to do than it can do at once. Work that waits in a queue takes far less memory than writes that wait there. */
+  /**
+   * Whether the API server has more writes to do than it can do at once. Work that waits in a queue takes far less
+   * memory than writes that wait there.
+   */
   readonly isBehind?: () => boolean;
-  /** Whether the work that is queued right now is only the first look at an object after a restart. It waits for all other work. */
+  /**
+   * Whether the work that is queued right now is only the first look at an object after a restart. It waits for all
+   * other work.
+   */
   readonly isOldWork?: (() => boolean) | undefined;
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
   readonly activity: ActivityTracker;
@@ -75,19 +91,25 @@ export interface ActivityTracker {
   /** Resolves in the next turn in which nothing is queued or running. */
   idle(): Promise<void>;
   /**
-   * Calls back when all remaining work is deferred, or after this many milliseconds of real time. Deferred work holds one count from before this call until it
-   * is done.
+   * Calls back when all remaining work is deferred, or after this many milliseconds of real time. Deferred work holds
+   * one count from before this call until it is done.
    */
   defer(run: () => void, withinMs: number): void;
 }
 
-/** The next step after a reconcile: none, or another reconcile of the key after this time. `periodic`: as `repeats` of a Clock's timers. */
-// biome-ignore lint/suspicious/noConfusingVoidType: an async function that returns nothing is the usual reconcile
-export type ReconcileResult = { readonly requeueAfterMs: number; readonly periodic?: RecurringTimerKind } | undefined | void;
+/**
+ * The next step after a reconcile: none, or another reconcile of the key after this time. `periodic`: as `repeats` of a
+ * Clock's timers.
+ */
+export type ReconcileResult =
+  | { readonly requeueAfterMs: number; readonly periodic?: RecurringTimerKind }
+  | undefined
+  // biome-ignore lint/suspicious/noConfusingVoidType: an async function that returns nothing is the usual reconcile
+  | void;
 
 /**
- * Reconciles one key (`namespace/name`, or `name`): reads informers, decides (plan.ts), acts. After an error, the queue tries the key again with client-go's
- * back-off (5 ms doubling to 1000 s, or to `longestRetryMs`).
+ * Reconciles one key (`namespace/name`, or `name`): reads informers, decides (plan.ts), acts. After an error, the queue
+ * tries the key again with client-go's back-off (5 ms doubling to 1000 s, or to `longestRetryMs`).
  */
 export type Reconcile = (key: string) => Promise<ReconcileResult>;
 
@@ -102,11 +124,17 @@ export interface QueueOptions {
   readonly name: string;
   /** How many keys run at a time; 1 by default. */
   readonly workers?: number;
-  /** Milliseconds for which the queue waits for other work; absent: none. For summaries of many objects, where one reconcile can serve a hundred changes. */
+  /**
+   * Milliseconds for which the queue waits for other work; absent: none. For summaries of many objects, where one
+   * reconcile can serve a hundred changes.
+   */
   readonly batchDelayMs?: number;
   /** Which keys may wait that long; all by default. A key that may not wait starts the waiting ones too. */
   canDelay?(key: string): boolean;
-  /** How many pods one reconcile of the key looks at. With hundreds, the key waits while other work goes on, so that one look serves many changes. */
+  /**
+   * How many pods one reconcile of the key looks at. With hundreds, the key waits while other work goes on, so that one
+   * look serves many changes.
+   */
   sizeOf?(key: string): number;
   readonly reconcile: Reconcile;
 }

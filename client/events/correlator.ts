@@ -1,6 +1,6 @@
 import type { Event } from "../api.js";
-import { type Digest, digest, DigestLruCache } from "./digest-lru-cache.js";
 import { timestamp } from "../helpers/time.js";
+import { type Digest, DigestLruCache, digest } from "./digest-lru-cache.js";
 
 /** Sources: client-go tools/record/events_cache.go. */
 const CACHE_SIZE = 4096;
@@ -33,11 +33,16 @@ export class EventCorrelator {
   /** The time is when the bucket of tokens is full again. */
   private readonly buckets = new DigestLruCache<undefined>(CACHE_SIZE);
 
-  /** `newName` names a combined Event about `involved`. Undefined: the Event is dropped. Times are milliseconds since the epoch. */
+  /**
+   * `newName` names a combined Event about `involved`. Undefined: the Event is dropped. Times are milliseconds since
+   * the epoch.
+   */
   correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {
     const { involvedObject: o } = event;
     // One correlator has one source and one reporter, and a uid stands for kind, namespace and name.
-    const involved = o.uid ? join(o.uid, o.apiVersion, event.type) : join(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
+    const involved = o.uid
+      ? join(o.uid, o.apiVersion, event.type)
+      : join(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
     const about = digest(involved);
     const group = digest(join(involved, event.reason));
     const record = this.groups.get(group);
@@ -70,7 +75,12 @@ export class EventCorrelator {
     let patch: EventCorrelateResult["patch"];
     if (before) {
       const count = countIn(before.value) + 1;
-      observed = { ...observed, metadata: { ...observed.metadata, name: nameIn(before.value) }, firstTimestamp: timestamp(before.time), count };
+      observed = {
+        ...observed,
+        metadata: { ...observed.metadata, name: nameIn(before.value) },
+        firstTimestamp: timestamp(before.time),
+        count,
+      };
       patch = { count, lastTimestamp: observed.lastTimestamp ?? "", message: observed.message ?? "" };
     }
     const { metadata, count = 1 } = observed;

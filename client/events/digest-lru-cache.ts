@@ -21,10 +21,16 @@ interface DigestLruEntry<V> {
 }
 
 const NONE = -1;
-/** The links of each place: the next place with the same remainder, the one used before, the one used after, and the first place with this remainder. */
+/**
+ * The links of each place: the next place with the same remainder, the one used before, the one used after, and the
+ * first place with this remainder.
+ */
 const [NEXT, OLDER, NEWER, FIRST, LINKS] = [0, 1, 2, 3, 4];
 
-/** Forgets the entry that was not used for longest. It takes a quarter of the memory of a Map, as a cluster can have tens of thousands of these. */
+/**
+ * Forgets the entry that was not used for longest. It takes a quarter of the memory of a Map, as a cluster can have
+ * tens of thousands of these.
+ */
 export class DigestLruCache<V> {
   readonly #keys: Digest[] = [];
   readonly #times: number[] = [];

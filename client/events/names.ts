@@ -1,15 +1,15 @@
 import { randomBytes } from "node:crypto";
-import type { ResourceClient } from "../client.js";
 import { isDNS1123Subdomain } from "../../api/machinery/names.js";
 import type { Event } from "../api.js";
+import type { ResourceClient } from "../client.js";
 import { isAlreadyExists } from "../errors.js";
 
 /** A new name for an Event about an object called `about`, at `now` (milliseconds since the epoch). */
 export type EventNameGenerator = (about: string, now: number) => string;
 
 /**
- * `<object>.<unix nanoseconds in hex>`, as in client-go. All components of a cluster share one sequence, so that two Events never get one name. Source:
- * client-go tools/record/util GenerateEventName.
+ * `<object>.<unix nanoseconds in hex>`, as in client-go. All components of a cluster share one sequence, so that two
+ * Events never get one name. Source: client-go tools/record/util GenerateEventName.
  */
 export function createEventNameGenerator(): EventNameGenerator {
   let last = 0n;
@@ -27,12 +27,23 @@ function uuid(): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20)}`;
 }
 
-/** Writes a new Event, under another name if this one is taken, and returns the name. After a restart, a cluster may generate the same names again. */
-export async function createEvent(events: ResourceClient<Event>, event: Event, name: string, another: () => string): Promise<string> {
+/**
+ * Writes a new Event, under another name if this one is taken, and returns the name. After a restart, a cluster may
+ * generate the same names again.
+ */
+export async function createEvent(
+  events: ResourceClient<Event>,
+  event: Event,
+  name: string,
+  another: () => string,
+): Promise<string> {
   const { namespace = "" } = event.metadata;
   for (let free = name; ; free = another()) {
     try {
-      await events.create(namespace, free === event.metadata.name ? event : { ...event, metadata: { ...event.metadata, name: free } });
+      await events.create(
+        namespace,
+        free === event.metadata.name ? event : { ...event, metadata: { ...event.metadata, name: free } },
+      );
       return free;
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;

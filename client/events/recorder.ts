@@ -1,11 +1,11 @@
-import type { Client } from "../client.js";
 import { EVENTS, type Event, type KubeObject } from "../api.js";
-import { type EventCorrelateResult, EventCorrelator } from "./correlator.js";
-import { isNamespaceTerminating, isNotFound, errorMessage } from "../errors.js";
-import { createEvent, type EventNameGenerator } from "./names.js";
-import type { Digest } from "./digest-lru-cache.js";
+import type { Client } from "../client.js";
+import type { ActivityTracker, Clock, EventRecorder, Logger } from "../component/types.js";
+import { errorMessage, isNamespaceTerminating, isNotFound } from "../errors.js";
 import { timestamp } from "../helpers/time.js";
-import type { ActivityTracker, Clock, Logger, EventRecorder } from "../component/types.js";
+import { type EventCorrelateResult, EventCorrelator } from "./correlator.js";
+import type { Digest } from "./digest-lru-cache.js";
+import { createEvent, type EventNameGenerator } from "./names.js";
 
 interface RecorderDeps {
   readonly client: Client;
@@ -27,8 +27,8 @@ function recorderIdentity(component: string, host: string | undefined): [user: s
 }
 
 /**
- * The recorders of one cluster, one for each component and host. Callers do not wait for the writes; writes about one Event follow each other. Source:
- * client-go tools/record.
+ * The recorders of one cluster, one for each component and host. Callers do not wait for the writes; writes about one
+ * Event follow each other. Source: client-go tools/record.
  */
 export function createRecorders(deps: RecorderDeps): (component: string, host?: string) => EventRecorder {
   const made = new Map<string, EventRecorder>();
@@ -66,10 +66,13 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
           if (!isNotFound(error)) throw error;
         }
       }
-      const free = await createEvent(events, event, name, () => deps.eventNames(event.involvedObject.name ?? "", deps.clock.now()));
+      const free = await createEvent(events, event, name, () =>
+        deps.eventNames(event.involvedObject.name ?? "", deps.clock.now()),
+      );
       if (free !== name) correlator.rename(key, free);
     } catch (error) {
-      if (!isNamespaceTerminating(error)) deps.log.debug({ component, event: name, error: errorMessage(error) }, "the server rejected an event");
+      if (!isNamespaceTerminating(error))
+        deps.log.debug({ component, event: name, error: errorMessage(error) }, "the server rejected an event");
     }
   };
 
@@ -108,7 +111,13 @@ interface EventReporter {
   readonly host: string | undefined;
 }
 
-function makeEvent(about: KubeObject, { type, reason, message, fieldPath }: EventText, { component, host }: EventReporter, name: string, now: number): Event {
+function makeEvent(
+  about: KubeObject,
+  { type, reason, message, fieldPath }: EventText,
+  { component, host }: EventReporter,
+  name: string,
+  now: number,
+): Event {
   const { metadata } = about;
   return {
     apiVersion: "v1",

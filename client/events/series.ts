@@ -1,14 +1,15 @@
 /**
- * Events of the newer kind (events.k8s.io), as the scheduler writes them. The first repetition turns an Event into a series; further ones only count in memory.
- * Source: client-go tools/events.
+ * Events of the newer kind (events.k8s.io), as the scheduler writes them. The first repetition turns an Event into a
+ * series; further ones only count in memory. Source: client-go tools/events.
  */
-import type { Client } from "../client.js";
+
 import { EVENTS, type Event, type KubeObject } from "../api.js";
-import { isNotFound, errorMessage } from "../errors.js";
-import { createEvent } from "./names.js";
-import { type Digest, digest } from "./digest-lru-cache.js";
-import { microTimestamp } from "../helpers/time.js";
+import type { Client } from "../client.js";
 import type { ControllerContext } from "../component/types.js";
+import { errorMessage, isNotFound } from "../errors.js";
+import { microTimestamp } from "../helpers/time.js";
+import { type Digest, digest } from "./digest-lru-cache.js";
+import { createEvent } from "./names.js";
 
 /** How long an Event without repetition is remembered, in milliseconds. */
 const WINDOW_MS = 6 * 60_000;
@@ -33,17 +34,28 @@ interface RelatedObjects {
   readonly related: KubeObject;
 }
 
-export type EventSeriesRecorder = (about: KubeObject | RelatedObjects, type: "Normal" | "Warning", reason: string, action: string, note: string) => void;
+export type EventSeriesRecorder = (
+  about: KubeObject | RelatedObjects,
+  type: "Normal" | "Warning",
+  reason: string,
+  action: string,
+  note: string,
+) => void;
 
 function objectReference({ kind = "Pod", apiVersion = "v1", metadata }: KubeObject): Event["involvedObject"] {
   const { namespace, name, uid, resourceVersion } = metadata;
   return { kind, namespace, name, uid, apiVersion, resourceVersion };
 }
 
-const truncateNote = (note: string): string => (note.length <= NOTE_LIMIT ? note : `${note.slice(0, NOTE_LIMIT - 4)} ...`);
+const truncateNote = (note: string): string =>
+  note.length <= NOTE_LIMIT ? note : `${note.slice(0, NOTE_LIMIT - 4)} ...`;
 
 /** `component` is the reporter, such as `default-scheduler`. Never throws, never waits. */
-export function createEventSeriesRecorder(ctx: ControllerContext, client: Client, component: string): EventSeriesRecorder {
+export function createEventSeriesRecorder(
+  ctx: ControllerContext,
+  client: Client,
+  component: string,
+): EventSeriesRecorder {
   const events = client.resource<Event>(EVENTS);
   const seen = new Map<Digest, SeriesRecord>();
   const forget = (now: number): void => {
@@ -66,12 +78,15 @@ export function createEventSeriesRecorder(ctx: ControllerContext, client: Client
     }
   };
   return (about, type, reason, action, text) => {
-    const { regarding, related } = "regarding" in about ? (about as RelatedObjects) : { regarding: about as KubeObject, related: undefined };
+    const { regarding, related } =
+      "regarding" in about ? (about as RelatedObjects) : { regarding: about as KubeObject, related: undefined };
     const now = ctx.clock.now();
     forget(now);
     const involvedObject = objectReference(regarding);
     const relatedObject = related && objectReference(related);
-    const key = digest([type, action, reason, ...[involvedObject, relatedObject].flatMap((o) => [o?.uid, o?.resourceVersion])].join("/"));
+    const key = digest(
+      [type, action, reason, ...[involvedObject, relatedObject].flatMap((o) => [o?.uid, o?.resourceVersion])].join("/"),
+    );
     const { name: object = "" } = regarding.metadata;
     // Events about cluster-scoped objects are in the default namespace.
     const namespace = regarding.metadata.namespace || "default";
@@ -111,7 +126,9 @@ export function createEventSeriesRecorder(ctx: ControllerContext, client: Client
     }
     const name = ctx.eventNames(object, now);
     const note = truncateNote(text);
-    const written = write(() => createEvent(events, eventOf(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())));
+    const written = write(() =>
+      createEvent(events, eventOf(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())),
+    );
     const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
     remembered.name = written.then((free = name) => {
       remembered.name = free;

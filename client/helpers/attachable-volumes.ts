@@ -1,6 +1,6 @@
 /**
- * How controller and kubelet name a volume that is attached to nodes. Pure. Sources: k8s.io/csi-translation-lib, pkg/volume/util (GetUniqueVolumeName,
- * GetVolumesInUse), pkg/volume/csi csi_plugin.go.
+ * How controller and kubelet name a volume that is attached to nodes. Pure. Sources: k8s.io/csi-translation-lib,
+ * pkg/volume/util (GetUniqueVolumeName, GetVolumesInUse), pkg/volume/csi csi_plugin.go.
  */
 import { BETA_ZONE, ZONE } from "../../api/kinds/core/node/labels.js";
 import type { CSIDriver, Node, PersistentVolume } from "../api.js";
@@ -45,21 +45,42 @@ export function translateToCsi(volume: PersistentVolume): AttachableVolume | und
   const { spec } = volume;
   if (spec.csi) return toAttachableVolume(spec.csi.driver, spec.csi.volumeHandle);
   // An EBS volume may be named with its zone, `aws://zone/id`.
-  if (spec.awsElasticBlockStore) return toAttachableVolume(migratedDriver("kubernetes.io/aws-ebs"), spec.awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, ""));
-  if (spec.gcePersistentDisk) return toAttachableVolume(migratedDriver("kubernetes.io/gce-pd"), gceHandle(volume, spec.gcePersistentDisk.pdName));
+  if (spec.awsElasticBlockStore)
+    return toAttachableVolume(
+      migratedDriver("kubernetes.io/aws-ebs"),
+      spec.awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, ""),
+    );
+  if (spec.gcePersistentDisk)
+    return toAttachableVolume(migratedDriver("kubernetes.io/gce-pd"), gceHandle(volume, spec.gcePersistentDisk.pdName));
   if (spec.azureDisk) return toAttachableVolume(migratedDriver("kubernetes.io/azure-disk"), spec.azureDisk.diskURI);
-  if (spec.azureFile) return toAttachableVolume(migratedDriver("kubernetes.io/azure-file"), `#${spec.azureFile.secretName}#${spec.azureFile.shareName}#`);
+  if (spec.azureFile)
+    return toAttachableVolume(
+      migratedDriver("kubernetes.io/azure-file"),
+      `#${spec.azureFile.secretName}#${spec.azureFile.shareName}#`,
+    );
   if (spec.cinder) return toAttachableVolume(migratedDriver("kubernetes.io/cinder"), spec.cinder.volumeID);
-  if (spec.vsphereVolume) return toAttachableVolume(migratedDriver("kubernetes.io/vsphere-volume"), spec.vsphereVolume.volumePath);
-  if (spec.portworxVolume) return toAttachableVolume(migratedDriver("kubernetes.io/portworx-volume"), spec.portworxVolume.volumeID);
+  if (spec.vsphereVolume)
+    return toAttachableVolume(migratedDriver("kubernetes.io/vsphere-volume"), spec.vsphereVolume.volumePath);
+  if (spec.portworxVolume)
+    return toAttachableVolume(migratedDriver("kubernetes.io/portworx-volume"), spec.portworxVolume.volumeID);
   return undefined;
 }
 
-/** The volume when it must be attached. A driver without a CSIDriver object needs that too. Source: csi_plugin.go skipAttach. */
-export function getAttachableVolume(volume: PersistentVolume, driver: (name: string) => CSIDriver | undefined): AttachableVolume | undefined {
+/**
+ * The volume when it must be attached. A driver without a CSIDriver object needs that too. Source: csi_plugin.go
+ * skipAttach.
+ */
+export function getAttachableVolume(
+  volume: PersistentVolume,
+  driver: (name: string) => CSIDriver | undefined,
+): AttachableVolume | undefined {
   const found = translateToCsi(volume);
   return found && driver(found.driver)?.spec.attachRequired !== false ? found : undefined;
 }
 
-/** Whether the controller attaches volumes to the node. Only the presence of the annotation counts. Source: attach_detach_controller.go nodeUpdate. */
-export const isControllerAttached = (node: Pick<Node, "metadata"> | undefined): boolean => node?.metadata.annotations?.[CONTROLLER_MANAGED_ATTACH_ANNOTATION] !== undefined;
+/**
+ * Whether the controller attaches volumes to the node. Only the presence of the annotation counts. Source:
+ * attach_detach_controller.go nodeUpdate.
+ */
+export const isControllerAttached = (node: Pick<Node, "metadata"> | undefined): boolean =>
+  node?.metadata.annotations?.[CONTROLLER_MANAGED_ATTACH_ANNOTATION] !== undefined;

@@ -1,17 +1,30 @@
 /**
- * How the status of a claim shows its expansion. The resizer writes the first steps, the kubelet the last. Pure. Sources: kubernetes-csi/external-resizer
- * pkg/util, pkg/controller/resize_status.go; pkg/volume/util/resize_util.go.
+ * How the status of a claim shows its expansion. The resizer writes the first steps, the kubelet the last. Pure.
+ * Sources: kubernetes-csi/external-resizer pkg/util, pkg/controller/resize_status.go; pkg/volume/util/resize_util.go.
  */
-import type { PersistentVolumeClaimCondition, PersistentVolumeClaimStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type {
+  PersistentVolumeClaimCondition,
+  PersistentVolumeClaimStatus,
+} from "../../api/kinds/schema/api/core.v1.js";
 import type { PersistentVolumeClaim } from "../api.js";
 
 /** The states of status.allocatedResourceStatuses; absent once the expansion is complete. */
-type ResizeState = "ControllerResizeInProgress" | "ControllerResizeInfeasible" | "NodeResizePending" | "NodeResizeInProgress" | "NodeResizeInfeasible";
+type ResizeState =
+  | "ControllerResizeInProgress"
+  | "ControllerResizeInfeasible"
+  | "NodeResizePending"
+  | "NodeResizeInProgress"
+  | "NodeResizeInfeasible";
 
 /** On a claim: the driver has completed the expansion, and no node has to expand a file system. */
 export const NODE_EXPANSION_NOT_REQUIRED = "volume.kubernetes.io/node-expansion-not-required";
 
-const RESIZE_CONDITIONS: ReadonlySet<string> = new Set(["Resizing", "FileSystemResizePending", "ControllerResizeError", "NodeResizeError"]);
+const RESIZE_CONDITIONS: ReadonlySet<string> = new Set([
+  "Resizing",
+  "FileSystemResizePending",
+  "ControllerResizeError",
+  "NodeResizeError",
+]);
 
 export const resizeState = (claim: PersistentVolumeClaim): ResizeState | undefined =>
   (claim.status?.allocatedResourceStatuses?.storage as ResizeState | undefined) || undefined;
@@ -34,7 +47,10 @@ export function mergeResizeConditions(
 }
 
 /** The claim with a changed status; empty lists and maps are left out, as in JSON. */
-export function withClaimStatus(claim: PersistentVolumeClaim, change: Partial<PersistentVolumeClaimStatus>): PersistentVolumeClaim {
+export function withClaimStatus(
+  claim: PersistentVolumeClaim,
+  change: Partial<PersistentVolumeClaimStatus>,
+): PersistentVolumeClaim {
   const status = { ...claim.status, ...change };
   for (const field of ["conditions", "allocatedResources", "allocatedResourceStatuses"] as const)
     if (!status[field] || Object.keys(status[field]).length === 0) delete status[field];

@@ -1,9 +1,17 @@
 /**
- * Whether nodes are ready, and which of them a pod may run on (selectors, affinity, taints). Pure. Source: component-helpers scheduling/corev1, api/core/v1
- * Toleration.ToleratesTaint.
+ * Whether nodes are ready, and which of them a pod may run on (selectors, affinity, taints). Pure. Source:
+ * component-helpers scheduling/corev1, api/core/v1 Toleration.ToleratesTaint.
  */
 import type { KubeObject } from "../../api/kinds/object.js";
-import type { NodeCondition, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, PodSpec, Taint, Toleration } from "../../api/kinds/schema/api/core.v1.js";
+import type {
+  NodeCondition,
+  NodeSelector,
+  NodeSelectorRequirement,
+  NodeSelectorTerm,
+  PodSpec,
+  Taint,
+  Toleration,
+} from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../api.js";
 
 /** The Ready condition of a node, written by its kubelet or by the node controller. */
@@ -40,7 +48,10 @@ function requirementMatches(r: NodeSelectorRequirement, value: string | undefine
   }
 }
 
-/** Whether a node matches all of a term; an empty term matches none. Source: component-helpers scheduling/corev1/nodeaffinity. */
+/**
+ * Whether a node matches all of a term; an empty term matches none. Source: component-helpers
+ * scheduling/corev1/nodeaffinity.
+ */
 export function nodeTermMatches(term: NodeSelectorTerm, node: SelectableNode): boolean {
   const expressions = term.matchExpressions ?? [];
   const fields = term.matchFields ?? [];
@@ -90,5 +101,7 @@ export function untoleratedTaint(
   taints: readonly Taint[] | undefined,
   effects: readonly string[],
 ): Taint | undefined {
-  return taints?.find((taint) => effects.includes(taint.effect) && !(tolerations ?? []).some((t) => tolerates(t, taint)));
+  return taints?.find(
+    (taint) => effects.includes(taint.effect) && !(tolerations ?? []).some((t) => tolerates(t, taint)),
+  );
 }

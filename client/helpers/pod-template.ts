@@ -12,15 +12,22 @@ export const controllerRef = (owner: KubeObject, gvk: Gvk): OwnerReference => ({
 });
 
 /** The reference to the managing controller, if there is one. */
-export const controllerOf = (object: KubeObject): OwnerReference | undefined => object.metadata.ownerReferences?.find((ref) => ref.controller === true);
+export const controllerOf = (object: KubeObject): OwnerReference | undefined =>
+  object.metadata.ownerReferences?.find((ref) => ref.controller === true);
 
-/** The prefix of pod names: the parent's name and a dash. Source: getPodsPrefix, which drops the dash when the result would be no valid prefix. */
+/**
+ * The prefix of pod names: the parent's name and a dash. Source: getPodsPrefix, which drops the dash when the result
+ * would be no valid prefix.
+ */
 function podPrefix(name: string): string {
   const prefix = `${name}-`;
   return prefix.length <= 253 && /^[a-z0-9]([-a-z0-9.]*[-a-z0-9])?$/.test(prefix) ? prefix : name;
 }
 
-/** A new pod from a template, without name or namespace. The caller may change all of it. Source: pkg/controller GetPodFromTemplate. */
+/**
+ * A new pod from a template, without name or namespace. The caller may change all of it. Source: pkg/controller
+ * GetPodFromTemplate.
+ */
 export function podFromTemplate(template: PodTemplateSpec, parent: KubeObject, gvk: Gvk): Pod {
   const { labels, annotations, finalizers } = template.metadata ?? {};
   const pod: Pod = {

@@ -1,8 +1,12 @@
-/** Functions over pods for controllers. Sources: pkg/api/v1/pod/util.go, pkg/controller/controller_utils.go. Times are milliseconds since the epoch. */
-import type { Informer } from "../client.js";
+/**
+ * Functions over pods for controllers. Sources: pkg/api/v1/pod/util.go, pkg/controller/controller_utils.go. Times are
+ * milliseconds since the epoch.
+ */
+
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { PodCondition } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../api.js";
+import type { Informer } from "../client.js";
 import { parseTime } from "./time.js";
 
 const BY_NODE = "pods/node";
@@ -13,16 +17,18 @@ export function indexByNode<T extends KubeObject | Pod>(pods: Informer<T>): (nod
   return (node) => pods.byIndex(BY_NODE, node);
 }
 
-export const podCondition = (pod: Pod, type: string): PodCondition | undefined => pod.status?.conditions?.find((c) => c.type === type);
+export const podCondition = (pod: Pod, type: string): PodCondition | undefined =>
+  pod.status?.conditions?.find((c) => c.type === type);
 
 /**
- * The pod's conditions with this one set; undefined when it is right already. Its transition time changes only with its status. `now` is RFC 3339. Source:
- * UpdatePodCondition.
+ * The pod's conditions with this one set; undefined when it is right already. Its transition time changes only with its
+ * status. `now` is RFC 3339. Source: UpdatePodCondition.
  */
 export function withPodCondition(pod: Pod, condition: PodCondition, now: string): PodCondition[] | undefined {
   const conditions = pod.status?.conditions ?? [];
   const old = podCondition(pod, condition.type);
-  if (old?.status === condition.status && old.reason === condition.reason && old.message === condition.message) return undefined;
+  if (old?.status === condition.status && old.reason === condition.reason && old.message === condition.message)
+    return undefined;
   const { type, status, reason, message, observedGeneration = pod.metadata.generation } = condition;
   const next: PodCondition = {
     type,
@@ -79,8 +85,11 @@ export function nextAvailabilityCheck(pods: readonly Pod[], minReadySeconds: num
 export function maxRestarts(pod: Pod): { regular: number; sidecar: number } {
   let regular = 0;
   for (const c of pod.status?.containerStatuses ?? []) regular = Math.max(regular, c.restartCount ?? 0);
-  const sidecars = new Set((pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always").map((c) => c.name));
+  const sidecars = new Set(
+    (pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always").map((c) => c.name),
+  );
   let sidecar = 0;
-  for (const c of pod.status?.initContainerStatuses ?? []) if (sidecars.has(c.name)) sidecar = Math.max(sidecar, c.restartCount ?? 0);
+  for (const c of pod.status?.initContainerStatuses ?? [])
+    if (sidecars.has(c.name)) sidecar = Math.max(sidecar, c.restartCount ?? 0);
   return { regular, sidecar };
 }

@@ -1,8 +1,12 @@
-/** Which claims on devices a pod uses: the same rules for all components. Pure. Source: k8s.io/dynamic-resource-allocation/resourceclaim. */
-import type { Informer } from "../client.js";
+/**
+ * Which claims on devices a pod uses: the same rules for all components. Pure. Source:
+ * k8s.io/dynamic-resource-allocation/resourceclaim.
+ */
+
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as v1 from "../../api/kinds/schema/api/resource.v1.js";
-import type { WithObjectMeta, Pod } from "../api.js";
+import type { Pod, WithObjectMeta } from "../api.js";
+import type { Informer } from "../client.js";
 import { controllerOf } from "./pod-template.js";
 
 export type ResourceClaim = WithObjectMeta<v1.ResourceClaim>;
@@ -16,7 +20,10 @@ export const RESOURCE_CLAIM_TEMPLATES = ref("resourceclaimtemplates");
 export const DEVICE_CLASSES = ref("deviceclasses");
 export const RESOURCE_SLICES = ref("resourceslices");
 
-/** The claim for an entry of a pod. `own`: it was made for the pod; "missing": it is not made yet; "unneeded": the pod needs none. */
+/**
+ * The claim for an entry of a pod. `own`: it was made for the pod; "missing": it is not made yet; "unneeded": the pod
+ * needs none.
+ */
 type PodClaimReference = { readonly name: string; readonly own: boolean } | "missing" | "unneeded";
 
 export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClaimReference {
@@ -27,7 +34,8 @@ export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClai
 }
 
 /** Whether a pod uses claims: its own, or the one that the scheduler has made for its extended resources. */
-export const usesClaims = ({ spec, status }: Pod): boolean => spec.resourceClaims !== undefined || status?.extendedResourceClaimStatus !== undefined;
+export const usesClaims = ({ spec, status }: Pod): boolean =>
+  spec.resourceClaims !== undefined || status?.extendedResourceClaimStatus !== undefined;
 
 /** The known names of the claims that a pod uses. */
 export function podClaimNames(pod: Pod): string[] {
@@ -45,7 +53,9 @@ const BY_CLAIM = "resourceclaim/claim";
 
 /** Adds the index for `podsUsingClaim`. */
 export const addClaimIndex = (pods: Informer<Pod>): void =>
-  pods.addIndex(BY_CLAIM, (pod) => (usesClaims(pod) ? podClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`) : []));
+  pods.addIndex(BY_CLAIM, (pod) =>
+    usesClaims(pod) ? podClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`) : [],
+  );
 
 /** The pods that use a claim; `key` is its namespace and name. */
 export const podsUsingClaim = (pods: Informer<Pod>, key: string): readonly Pod[] => pods.byIndex(BY_CLAIM, key);

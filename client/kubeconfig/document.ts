@@ -1,6 +1,6 @@
 import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, visit, type YAMLMap, YAMLSeq } from "yaml";
-import { KubeconfigError } from "./error.js";
 import type { KubeconfigEntries, KubeconfigItem } from "./entries.js";
+import { KubeconfigError } from "./error.js";
 
 type KubeconfigSection = "clusters" | "users" | "contexts";
 
@@ -33,13 +33,15 @@ export function openKubeconfig(text: string): KubeconfigDocument {
       if (found.items.length === 0) found.flow = json;
       return found as YAMLSeq;
     }
-    if (found !== undefined && !(isScalar(found) && ["", "~", "null"].includes(String(found.value ?? "")))) throw new KubeconfigError(`${name} is not a list`);
+    if (found !== undefined && !(isScalar(found) && ["", "~", "null"].includes(String(found.value ?? ""))))
+      throw new KubeconfigError(`${name} is not a list`);
     const made = new YAMLSeq(document.schema);
     made.flow = json;
     root.set(name, made);
     return made;
   };
-  const find = (items: YAMLSeq, name: string): number => items.items.findIndex((item) => isMap(item) && item.get("name") === name);
+  const find = (items: YAMLSeq, name: string): number =>
+    items.items.findIndex((item) => isMap(item) && item.get("name") === name);
   return {
     config: () => readEntries(document),
     put(name, item, field, value) {
@@ -73,16 +75,26 @@ function readEntries(document: Document): KubeconfigEntries {
   } catch (error) {
     throw new KubeconfigError((error as Error).message);
   }
-  const items = (list: KubeconfigSection): KubeconfigItem[] => (Array.isArray(plain[list]) ? plain[list].filter((item) => typeof item === "object") : []);
+  const items = (list: KubeconfigSection): KubeconfigItem[] =>
+    Array.isArray(plain[list]) ? plain[list].filter((item) => typeof item === "object") : [];
   const current = plain["current-context"];
-  return { clusters: items("clusters"), users: items("users"), contexts: items("contexts"), current: typeof current === "string" ? current : undefined };
+  return {
+    clusters: items("clusters"),
+    users: items("users"),
+    contexts: items("contexts"),
+    current: typeof current === "string" ? current : undefined,
+  };
 }
 
 /** Quotes texts that YAML would otherwise read as another type. */
 function quoteAmbiguousScalars<T extends Node>(node: T): T {
   visit(node, {
     Scalar(key, scalar) {
-      if (key === "key" || (/^[A-Za-z][\w./:@+=-]*$/.test(String(scalar.value)) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(String(scalar.value))))
+      if (
+        key === "key" ||
+        (/^[A-Za-z][\w./:@+=-]*$/.test(String(scalar.value)) &&
+          !/^(true|false|null|yes|no|on|off|y|n)$/i.test(String(scalar.value)))
+      )
         return;
       scalar.type = "QUOTE_DOUBLE";
     },

@@ -1,6 +1,17 @@
 import { type KubeconfigDocument, openKubeconfig } from "./document.js";
-import { type KubeconfigEntries, contextExtensions, itemFields, type IsClusterGone, hasOurCA, readOwnerExtension, type KubeconfigItem, findByName, chooseEntryNames, ownedEntryNames } from "./entries.js";
-import { type AdminConnection, clusterFields, type OwnerExtension, NAME, type KubeconfigOwner } from "./render.js";
+import {
+  chooseEntryNames,
+  contextExtensions,
+  findByName,
+  hasOurCA,
+  type IsClusterGone,
+  itemFields,
+  type KubeconfigEntries,
+  type KubeconfigItem,
+  ownedEntryNames,
+  readOwnerExtension,
+} from "./entries.js";
+import { type AdminConnection, clusterFields, type KubeconfigOwner, NAME, type OwnerExtension } from "./render.js";
 import { isUserOf } from "./user.js";
 
 /** The context of a cluster in a file, and the context that was current before. */
@@ -10,7 +21,12 @@ export interface ContextChange {
 }
 
 /** Adds a cluster to the text of a kubeconfig, and makes its context the current one. Throws KubeconfigError. */
-export function putCluster(text: string, connection: AdminConnection, owner: KubeconfigOwner, gone: IsClusterGone): ContextChange & { readonly text: string } {
+export function putCluster(
+  text: string,
+  connection: AdminConnection,
+  owner: KubeconfigOwner,
+  gone: IsClusterGone,
+): ContextChange & { readonly text: string } {
   const opened = openKubeconfig(text);
   const config = opened.config();
   const { context, cluster, user } = chooseEntryNames(config, owner, gone);
@@ -18,7 +34,9 @@ export function putCluster(text: string, connection: AdminConnection, owner: Kub
   const previous = config.current === context ? readOwnerExtension(old)?.previousContext : config.current || undefined;
   const fields = clusterFields(connection);
   // user settings such as a namespace stay only if it is the same cluster
-  const same = itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] === fields["certificate-authority-data"];
+  const same =
+    itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] ===
+    fields["certificate-authority-data"];
   // users of an earlier cluster with this name are removed
   if (!same && old) removeUsers(opened, userContexts(config, [old]));
   opened.put("clusters", cluster, "cluster", fields);
@@ -35,7 +53,12 @@ export function putCluster(text: string, connection: AdminConnection, owner: Kub
 
 const withOwnerExtension = (context: KubeconfigItem | undefined, mark: OwnerExtension): KubeconfigItem[] => [
   ...contextExtensions(context).filter((extension) => extension.name !== NAME),
-  { name: NAME, extension: Object.fromEntries(Object.entries(mark).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]]))) },
+  {
+    name: NAME,
+    extension: Object.fromEntries(
+      Object.entries(mark).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),
+    ),
+  },
 ];
 
 /** The contexts that were removed, and the context that is current now. */
@@ -45,8 +68,8 @@ export interface RemovedContexts {
 }
 
 /**
- * Removes mockube clusters from the text of a kubeconfig: that of a state folder, or all. If one of them was current, the context from before it becomes
- * current again. Throws KubeconfigError.
+ * Removes mockube clusters from the text of a kubeconfig: that of a state folder, or all. If one of them was current,
+ * the context from before it becomes current again. Throws KubeconfigError.
  */
 export function removeClusters(text: string, state?: string): RemovedContexts & { readonly text: string } {
   const opened = openKubeconfig(text);
@@ -56,7 +79,10 @@ export function removeClusters(text: string, state?: string): RemovedContexts & 
     if (state !== undefined) return mark?.state === state;
     const place = ownedEntryNames(context);
     // an entry without a mark comes from a version that wrote none
-    return mark !== undefined || (place !== undefined && place.context === place.cluster && hasOurCA(findByName(config.clusters, place.cluster)));
+    return (
+      mark !== undefined ||
+      (place !== undefined && place.context === place.cluster && hasOurCA(findByName(config.clusters, place.cluster)))
+    );
   });
   if (ours.length === 0) return { text, contexts: [], current: config.current };
   /** The users of the removed clusters. */
@@ -78,7 +104,10 @@ export function removeClusters(text: string, state?: string): RemovedContexts & 
     if (mark?.previousContext && findByName(ours, mark.previousContext))
       opened.put("contexts", String(context.name), "context", {
         ...itemFields(context, "context"),
-        extensions: withOwnerExtension(context, { ...mark, previousContext: earlier(mark.previousContext) || undefined }),
+        extensions: withOwnerExtension(context, {
+          ...mark,
+          previousContext: earlier(mark.previousContext) || undefined,
+        }),
       });
   }
   const selected = findByName(users, config.current);

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { type OwnerExtension, NAME, type KubeconfigOwner, adminUserName } from "./render.js";
+import { adminUserName, type KubeconfigOwner, NAME, type OwnerExtension } from "./render.js";
 
 /** An entry of a kubeconfig's lists. Values are texts: see document.ts. */
 export interface KubeconfigItem {
@@ -38,17 +38,27 @@ export const contextExtensions = (context: KubeconfigItem | undefined): readonly
 export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerExtension | undefined {
   const ours = contextExtensions(context).find((e) => e?.name === NAME);
   if (!ours) return undefined;
-  const { state, pid, previousContext } = itemFields(ours, "extension") as Partial<Record<keyof OwnerExtension, string>>;
+  const { state, pid, previousContext } = itemFields(ours, "extension") as Partial<
+    Record<keyof OwnerExtension, string>
+  >;
   return { state, pid: pid === undefined ? undefined : Number(pid), previousContext };
 }
 
-export const findByName = (list: readonly KubeconfigItem[], name: unknown): KubeconfigItem | undefined => list.find((item) => item?.name === name);
+export const findByName = (list: readonly KubeconfigItem[], name: unknown): KubeconfigItem | undefined =>
+  list.find((item) => item?.name === name);
 export const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
   String(itemFields(findByName(config.clusters, itemFields(context, "context").cluster), "cluster").server);
 
 /** The names for a cluster: those that it already has in the file, or the first free ones: mockube, mockube-2, … */
-export function chooseEntryNames(config: KubeconfigEntries, { state }: KubeconfigOwner, gone: IsClusterGone): KubeconfigNames {
-  const own = state === undefined ? undefined : config.contexts.find((context) => readOwnerExtension(context)?.state === state && ownedEntryNames(context));
+export function chooseEntryNames(
+  config: KubeconfigEntries,
+  { state }: KubeconfigOwner,
+  gone: IsClusterGone,
+): KubeconfigNames {
+  const own =
+    state === undefined
+      ? undefined
+      : config.contexts.find((context) => readOwnerExtension(context)?.state === state && ownedEntryNames(context));
   if (own) return ownedEntryNames(own) as KubeconfigNames;
   for (let n = 1; ; n++) {
     const name = n === 1 ? NAME : `${NAME}-${n}`;
@@ -59,7 +69,8 @@ export function chooseEntryNames(config: KubeconfigEntries, { state }: Kubeconfi
 /** The entries of a context that mockube wrote, if it still refers to them. The user may have renamed the context. */
 export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | undefined {
   const { cluster, user } = itemFields(context, "context");
-  if (typeof cluster !== "string" || !/^mockube(-\d+)?$/.test(cluster) || user !== adminUserName(cluster)) return undefined;
+  if (typeof cluster !== "string" || !/^mockube(-\d+)?$/.test(cluster) || user !== adminUserName(cluster))
+    return undefined;
   return { context: String(context.name), cluster, user };
 }
 

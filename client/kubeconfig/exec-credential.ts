@@ -1,11 +1,14 @@
-/** Runs the commands that print a user's credentials, which kubeconfigs for clusters in a cloud use. Source: client-go plugin/pkg/client/auth/exec/exec.go. */
+/**
+ * Runs the commands that print a user's credentials, which kubeconfigs for clusters in a cloud use. Source: client-go
+ * plugin/pkg/client/auth/exec/exec.go.
+ */
 import { spawn } from "node:child_process";
 import { isatty } from "node:tty";
 import { LinesError } from "../../api/kinds/text.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
-import { effectiveInteractiveMode } from "./select-context.js";
 import { KubeconfigError } from "./error.js";
-import type { KubeconfigCluster, ExecConfig } from "./fields.js";
+import type { ExecConfig, KubeconfigCluster } from "./fields.js";
+import { effectiveInteractiveMode } from "./select-context.js";
 
 /** The credentials that a command printed. */
 export interface ExecCredential {
@@ -16,7 +19,10 @@ export interface ExecCredential {
 }
 
 export interface ExecPlugin {
-  /** The current credentials. The command runs at the first call, and again when its credentials have expired. Rejects with a CredentialError. */
+  /**
+   * The current credentials. The command runs at the first call, and again when its credentials have expired. Rejects
+   * with a CredentialError.
+   */
   issued(): Promise<ExecCredential>;
   /** To be called when the server has refused these credentials. */
   refused(old: ExecCredential): Promise<void>;
@@ -39,8 +45,14 @@ To learn more about this feature, consult the documentation available at:
       https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins`;
 
 /** Prepares the command, which first runs when `issued` is called. Throws KubeconfigError. */
-export function execPlugin(config: ExecConfig, cluster: KubeconfigCluster, ca: Buffer | undefined, now: () => number = Date.now): ExecPlugin {
-  if (!VERSIONS.includes(config.apiVersion)) throw new KubeconfigError(`exec plugin: invalid apiVersion "${config.apiVersion}"`);
+export function execPlugin(
+  config: ExecConfig,
+  cluster: KubeconfigCluster,
+  ca: Buffer | undefined,
+  now: () => number = Date.now,
+): ExecPlugin {
+  if (!VERSIONS.includes(config.apiVersion))
+    throw new KubeconfigError(`exec plugin: invalid apiVersion "${config.apiVersion}"`);
   let last: Promise<ExecCredential & { readonly expires: number }> | undefined;
   const ask = async () => {
     const interactive = isInteractive(effectiveInteractiveMode(config));
@@ -74,7 +86,8 @@ export function execPlugin(config: ExecConfig, cluster: KubeconfigCluster, ca: B
 
 function isInteractive(mode: string): boolean {
   const isTerminal = isatty(0);
-  if (mode === "Always" && !isTerminal) throw new CredentialError("exec plugin cannot support interactive mode: standard input is not a terminal");
+  if (mode === "Always" && !isTerminal)
+    throw new CredentialError("exec plugin cannot support interactive mode: standard input is not a terminal");
   return mode !== "Never" && isTerminal;
 }
 
@@ -89,7 +102,11 @@ const toExecCluster = (cluster: KubeconfigCluster, ca: Buffer | undefined) => ({
   config: cluster.extensions.find(({ name }) => name === EXTENSION)?.extension ?? null,
 });
 
-function runPlugin({ command, args, env, installHint }: ExecConfig, info: string, interactive: boolean): Promise<string> {
+function runPlugin(
+  { command, args, env, installHint }: ExecConfig,
+  info: string,
+  interactive: boolean,
+): Promise<string> {
   const more = Object.fromEntries(env.map(({ name, value }) => [name, value]));
   return new Promise((resolve, reject) => {
     const fail = (why: string, hint?: string): void => reject(new CredentialError(`exec: ${why}`, hint));
@@ -102,24 +119,42 @@ function runPlugin({ command, args, env, installHint }: ExecConfig, info: string
       text += part;
     });
     child.on("error", ({ code, message }: NodeJS.ErrnoException) =>
-      code === "ENOENT" ? fail(`executable ${command} not found`, HINT + (installHint && `\n\n${installHint}`)) : fail(message),
+      code === "ENOENT"
+        ? fail(`executable ${command} not found`, HINT + (installHint && `\n\n${installHint}`))
+        : fail(message),
     );
-    child.on("close", (code) => (code === 0 ? resolve(text) : fail(`executable ${command} failed with exit code ${code ?? -1}`)));
+    child.on("close", (code) =>
+      code === 0 ? resolve(text) : fail(`executable ${command} failed with exit code ${code ?? -1}`),
+    );
   });
 }
 
-async function parseExecCredential(output: string, wanted: string): Promise<ExecCredential & { readonly expires: number }> {
+async function parseExecCredential(
+  output: string,
+  wanted: string,
+): Promise<ExecCredential & { readonly expires: number }> {
   const { value } = await yamlToJson(output).catch((error: Error) => {
     throw new CredentialError(`decoding stdout: ${error.message}`);
   });
-  const { apiVersion, kind, status } = (typeof value === "object" && value !== null ? value : {}) as Readonly<Record<string, unknown>>;
+  const { apiVersion, kind, status } = (typeof value === "object" && value !== null ? value : {}) as Readonly<
+    Record<string, unknown>
+  >;
   if (apiVersion !== wanted || kind !== "ExecCredential")
-    throw new CredentialError(`exec plugin is configured to use API version ${wanted}, plugin returned version ${String(apiVersion ?? "none")}`);
-  if (typeof status !== "object" || status === null) throw new CredentialError("exec plugin didn't return a status field");
-  const { token, clientCertificateData: cert, clientKeyData: key, expirationTimestamp } = status as Readonly<Record<string, string | undefined>>;
+    throw new CredentialError(
+      `exec plugin is configured to use API version ${wanted}, plugin returned version ${String(apiVersion ?? "none")}`,
+    );
+  if (typeof status !== "object" || status === null)
+    throw new CredentialError("exec plugin didn't return a status field");
+  const {
+    token,
+    clientCertificateData: cert,
+    clientKeyData: key,
+    expirationTimestamp,
+  } = status as Readonly<Record<string, string | undefined>>;
   if (!token && !cert && !key) throw new CredentialError("exec plugin didn't return a token or cert/key pair");
   if (!cert !== !key) throw new CredentialError("exec plugin returned only certificate or key, not both");
   const expires = expirationTimestamp ? Date.parse(expirationTimestamp) : Number.POSITIVE_INFINITY;
-  if (Number.isNaN(expires)) throw new CredentialError(`decoding stdout: expirationTimestamp is no time: ${expirationTimestamp}`);
+  if (Number.isNaN(expires))
+    throw new CredentialError(`decoding stdout: expirationTimestamp is no time: ${expirationTimestamp}`);
   return { token, cert, key, expires };
 }

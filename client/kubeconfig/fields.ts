@@ -1,6 +1,6 @@
 /**
- * The fields of a kubeconfig and their types. Unknown fields are ignored; a value of the wrong type is an error, in Go's words. Source: client-go
- * tools/clientcmd/api/v1 types.go.
+ * The fields of a kubeconfig and their types. Unknown fields are ignored; a value of the wrong type is an error, in
+ * Go's words. Source: client-go tools/clientcmd/api/v1 types.go.
  */
 import { canonicalBase64, jsonTypeName } from "../../server/codec/specials.js";
 import { KubeconfigError } from "./error.js";
@@ -19,7 +19,9 @@ interface FieldReader<T> {
 type FieldValue<R> = R extends FieldReader<infer T> ? T : never;
 
 function mismatch(value: unknown, { struct, path }: FieldLocation, go: string): KubeconfigError {
-  return new KubeconfigError(`json: cannot unmarshal ${jsonTypeName(value)} into Go struct field ${struct}.${path} of type ${go}`);
+  return new KubeconfigError(
+    `json: cannot unmarshal ${jsonTypeName(value)} into Go struct field ${struct}.${path} of type ${go}`,
+  );
 }
 
 const scalar = <T extends string | boolean>(go: string, zero: T): FieldReader<T> => ({
@@ -52,7 +54,8 @@ const list = <T>(item: FieldReader<T>): FieldReader<readonly T[]> => ({
   },
 });
 
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null && !Array.isArray(value);
+const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 const map = <T>(item: FieldReader<T>): FieldReader<Readonly<Record<string, T>>> => ({
   go: `map[string]${item.go}`,
@@ -71,8 +74,14 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
   read(value, place) {
     if (value !== undefined && value !== null && !isMap(value)) throw mismatch(value, place, this.go);
     const given = value ?? {};
-    const at = (field: string): FieldLocation => ({ struct: name, path: place.path === "" ? field : `${place.path}.${field}` });
-    const read = Object.entries(fields).map(([field, type]) => [field, type.read(Object.hasOwn(given, field) ? given[field] : undefined, at(field))]);
+    const at = (field: string): FieldLocation => ({
+      struct: name,
+      path: place.path === "" ? field : `${place.path}.${field}`,
+    });
+    const read = Object.entries(fields).map(([field, type]) => [
+      field,
+      type.read(Object.hasOwn(given, field) ? given[field] : undefined, at(field)),
+    ]);
     return Object.fromEntries(read) as { [K in keyof F]: FieldValue<F[K]> };
   },
 });
@@ -138,10 +147,13 @@ export type Kubeconfig = FieldValue<typeof CONFIG>;
 
 /** Reads a parsed document as a kubeconfig. Throws KubeconfigError. */
 export function decodeKubeconfig(value: unknown): Kubeconfig {
-  if (value !== null && !isMap(value)) throw new KubeconfigError(`it holds ${jsonTypeName(value) === "array" ? "a list" : "no fields"}, not a kubeconfig`);
+  if (value !== null && !isMap(value))
+    throw new KubeconfigError(`it holds ${jsonTypeName(value) === "array" ? "a list" : "no fields"}, not a kubeconfig`);
   const { kind, apiVersion } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if ((kind || "Config") !== "Config" || (apiVersion || "v1") !== "v1")
-    throw new KubeconfigError(`no kind "${String(kind || "Config")}" is registered for version "${String(apiVersion || "v1")}"`);
+    throw new KubeconfigError(
+      `no kind "${String(kind || "Config")}" is registered for version "${String(apiVersion || "v1")}"`,
+    );
   const config = CONFIG.read(value, { struct: "Config", path: "" });
   for (const field of ["clusters", "users", "contexts"] as const) {
     const names = config[field].map(({ name }) => name);

@@ -10,11 +10,15 @@ const LOCK_WAIT_MS = 5000;
 const LOCK_PAUSE_MS = 20;
 
 /**
- * Changes a kubeconfig under client-go's lock, because other programs read and change it, too. They always find either the complete old text or the new one,
- * even if this process is killed. A link stays a link; the file keeps its mode and owner. A missing file counts as an empty text. `change` may be called more
- * than once. Errors: KubeconfigError, or the system's. Source of the lock: tools/clientcmd/loader.go lockFile.
+ * Changes a kubeconfig under client-go's lock, because other programs read and change it, too. They always find either
+ * the complete old text or the new one, even if this process is killed. A link stays a link; the file keeps its mode
+ * and owner. A missing file counts as an empty text. `change` may be called more than once. Errors: KubeconfigError, or
+ * the system's. Source of the lock: tools/clientcmd/loader.go lockFile.
  */
-export async function modifyKubeconfig(file: string, change: (text: string) => string | Promise<string>): Promise<void> {
+export async function modifyKubeconfig(
+  file: string,
+  change: (text: string) => string | Promise<string>,
+): Promise<void> {
   const target = followLinks(path.resolve(file));
   fs.mkdirSync(path.dirname(target), { recursive: true });
   const found = fs.statSync(target, { throwIfNoEntry: false });
@@ -98,8 +102,8 @@ function replace(target: string, old: Buffer, text: string, { name, fits }: Repl
 }
 
 /**
- * Runs a synchronous action while the lock keeps other programs from changing these files. A link and its target are both locked, because other programs may
- * use either name.
+ * Runs a synchronous action while the lock keeps other programs from changing these files. A link and its target are
+ * both locked, because other programs may use either name.
  */
 async function withFileLocks<T>(files: readonly string[], deadline: number, action: () => T): Promise<T> {
   const locks = [...new Set(files)].sort().map((file) => `${file}.lock`);
@@ -114,7 +118,8 @@ async function withFileLocks<T>(files: readonly string[], deadline: number, acti
     } catch (error) {
       const { code, path: lock } = error as NodeJS.ErrnoException;
       if (code !== "EEXIST") throw error;
-      if (performance.now() > deadline) throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
+      if (performance.now() > deadline)
+        throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
     } finally {
       // another program that waited for the lock may have removed the folder
       for (const lock of taken) fs.rmSync(lock, { force: true });

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { ContextChange } from "./edit.js";
+import type { IsClusterGone } from "./entries.js";
 import { KubeconfigError } from "./error.js";
 import { modifyKubeconfig } from "./file.js";
-import type { IsClusterGone } from "./entries.js";
-import { type UserCertificate, type AdminConnection, renderKubeconfig, NAME, type KubeconfigOwner } from "./render.js";
+import { type AdminConnection, type KubeconfigOwner, NAME, renderKubeconfig, type UserCertificate } from "./render.js";
 
 export type { ContextChange } from "./edit.js";
 export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./render.js";
@@ -28,7 +28,11 @@ function isProcessRunning(pid: number | undefined): boolean {
 }
 
 /** Adds a cluster to a kubeconfig that may have other entries. Throws KubeconfigError, or the system's errors. */
-export async function writeKubeconfig(file: string, connection: AdminConnection, state: string | undefined): Promise<ContextChange> {
+export async function writeKubeconfig(
+  file: string,
+  connection: AdminConnection,
+  state: string | undefined,
+): Promise<ContextChange> {
   const owner: KubeconfigOwner = state === undefined ? { pid: process.pid } : { state };
   const alone = renderKubeconfig(connection, owner);
   const server = /^ {4}server: .*$/m;
@@ -36,7 +40,8 @@ export async function writeKubeconfig(file: string, connection: AdminConnection,
   if (state === undefined) runningServers.add(connection.server);
   await modifyKubeconfig(file, async (text) => {
     placed = { context: NAME };
-    // if the file is empty, was lost in a power cut, or has only this cluster at another port, the YAML library need not be loaded
+    // if the file is empty, was lost in a power cut, or has only this cluster at another port, the YAML library need
+    // not be loaded
     if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(alone)?.[0] ?? "") === alone) return alone;
     const { putCluster } = await import("./edit.js");
     const { text: changed, ...where } = withFileInError(file, () => putCluster(text, connection, owner, isClusterGone));
@@ -47,8 +52,8 @@ export async function writeKubeconfig(file: string, connection: AdminConnection,
 }
 
 /**
- * Adds a user to the kubeconfig that has their cluster: the first file with a current context. Returns the name of the new context. Throws KubeconfigError, or
- * the system's errors.
+ * Adds a user to the kubeconfig that has their cluster: the first file with a current context. Returns the name of the
+ * new context. Throws KubeconfigError, or the system's errors.
  */
 export async function addUser(files: readonly string[], user: UserCertificate, namespace?: string): Promise<string> {
   const { hasCurrent, putUser } = await import("./user.js");
@@ -82,6 +87,8 @@ function withFileInError<T>(file: string, action: () => T): T {
     return action();
   } catch (error) {
     if (!(error instanceof KubeconfigError)) throw error;
-    throw new KubeconfigError(`${file} is left as it is, for it cannot be read as a kubeconfig: ${error.message}. Correct it, or choose another file`);
+    throw new KubeconfigError(
+      `${file} is left as it is, for it cannot be read as a kubeconfig: ${error.message}. Correct it, or choose another file`,
+    );
   }
 }

@@ -4,7 +4,13 @@ import path from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { KubeconfigError } from "./error.js";
-import { type KubeconfigCluster, type Kubeconfig, type KubeconfigContext, decodeKubeconfig, type KubeconfigUser } from "./fields.js";
+import {
+  decodeKubeconfig,
+  type Kubeconfig,
+  type KubeconfigCluster,
+  type KubeconfigContext,
+  type KubeconfigUser,
+} from "./fields.js";
 
 /** Several kubeconfigs, merged into one. */
 export interface MergedKubeconfig {
@@ -15,14 +21,15 @@ export interface MergedKubeconfig {
 }
 
 /**
- * Merges several files. The first entry with a name wins, and the first current context. Missing files are ignored if there are several. Errors:
- * KubeconfigError, and the system's if there is no file at all.
+ * Merges several files. The first entry with a name wins, and the first current context. Missing files are ignored if
+ * there are several. Errors: KubeconfigError, and the system's if there is no file at all.
  */
 export async function loadKubeconfigs(files: readonly string[]): Promise<MergedKubeconfig> {
   const read = await Promise.allSettled(files.map(loadKubeconfig));
   const failed = read.flatMap((one) => (one.status === "rejected" ? [one.reason as NodeJS.ErrnoException] : []));
   const broken = failed.filter(({ code }) => code !== "ENOENT");
-  if (broken.length > 0) throw broken.length === 1 ? broken[0] : new KubeconfigError(`[${broken.map(({ message }) => message).join(", ")}]`);
+  if (broken.length > 0)
+    throw broken.length === 1 ? broken[0] : new KubeconfigError(`[${broken.map(({ message }) => message).join(", ")}]`);
   if (failed.length === files.length) throw failed[0] ?? new KubeconfigError("no kubeconfig is named");
   return merge(read.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
 }
@@ -64,7 +71,10 @@ function resolveLocalPaths(config: Kubeconfig, folder: string): Kubeconfig {
         "client-key": from(user["client-key"]),
         tokenFile: from(user.tokenFile),
         // a bare command name is searched in PATH
-        exec: user.exec && { ...user.exec, command: user.exec.command.includes(path.sep) ? from(user.exec.command) : user.exec.command },
+        exec: user.exec && {
+          ...user.exec,
+          command: user.exec.command.includes(path.sep) ? from(user.exec.command) : user.exec.command,
+        },
       },
     })),
   };

@@ -26,7 +26,10 @@ export const NAME = "mockube";
 export const adminUserName = (name: string): string => `${name}-admin`;
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
-export const clusterFields = ({ server, ca }: AdminConnection) => ({ server, "certificate-authority-data": base64(ca) });
+export const clusterFields = ({ server, ca }: AdminConnection) => ({
+  server,
+  "certificate-authority-data": base64(ca),
+});
 
 /** A kubeconfig with one cluster, one user, and one context, which is the current one. */
 export function renderKubeconfig(connection: AdminConnection, mark?: OwnerExtension): string {
@@ -74,12 +77,19 @@ export interface UserCertificate {
   readonly key: string;
 }
 
-export const userFields = ({ cert, key }: UserCertificate) => ({ "client-certificate-data": base64(cert), "client-key-data": base64(key) });
+export const userFields = ({ cert, key }: UserCertificate) => ({
+  "client-certificate-data": base64(cert),
+  "client-key-data": base64(key),
+});
 /** The name of a context, as kubeadm builds it. */
 export const contextName = (user: string, cluster: string): string => `${user}@${cluster}`;
 
 /** A kubeconfig for one user. */
-export function renderUserKubeconfig({ server, ca }: ClusterAddress, user: UserCertificate, namespace?: string): string {
+export function renderUserKubeconfig(
+  { server, ca }: ClusterAddress,
+  user: UserCertificate,
+  namespace?: string,
+): string {
   const { "client-certificate-data": cert, "client-key-data": key } = userFields(user);
   const name = JSON.stringify(user.name);
   const context = JSON.stringify(contextName(user.name, NAME));

@@ -1,7 +1,10 @@
-/** Finds the cluster and the user of a context, and checks whether they can be used. Sources: client-go tools/clientcmd client_config.go, validation.go. */
+/**
+ * Finds the cluster and the user of a context, and checks whether they can be used. Sources: client-go tools/clientcmd
+ * client_config.go, validation.go.
+ */
 import { accessSync, constants } from "node:fs";
 import { KubeconfigError } from "./error.js";
-import type { KubeconfigCluster, KubeconfigContext, ExecConfig, KubeconfigUser } from "./fields.js";
+import type { ExecConfig, KubeconfigCluster, KubeconfigContext, KubeconfigUser } from "./fields.js";
 import type { MergedKubeconfig } from "./load.js";
 
 export interface KubeconfigSelection {
@@ -12,16 +15,25 @@ export interface KubeconfigSelection {
 }
 
 /** The chosen context, or the current one by default. Throws KubeconfigError. */
-export function selectContext({ contexts, clusters, users, current }: MergedKubeconfig, wanted?: string): KubeconfigSelection {
+export function selectContext(
+  { contexts, clusters, users, current }: MergedKubeconfig,
+  wanted?: string,
+): KubeconfigSelection {
   const name = wanted || current;
   if (!name && contexts.size + clusters.size + users.size === 0) throw invalid(["no configuration has been provided"]);
   if (!name) throw new KubeconfigError("no current context; choose one with `kubectl config use-context`");
   const context = contexts.get(name);
-  if (!context) throw wanted ? new KubeconfigError(`context "${name}" does not exist`) : invalid([`context was not found for specified context: ${name}`]);
+  if (!context)
+    throw wanted
+      ? new KubeconfigError(`context "${name}" does not exist`)
+      : invalid([`context was not found for specified context: ${name}`]);
   const cluster = clusters.get(context.cluster);
   if (!cluster) throw invalid([`cluster "${context.cluster}" was not found for context "${name}"`]);
   const user = users.get(context.user);
-  const problems = [...(user ? validateAuthInfo(context.user, user) : []), ...validateClusterInfo(context.cluster, cluster)];
+  const problems = [
+    ...(user ? validateAuthInfo(context.user, user) : []),
+    ...validateClusterInfo(context.cluster, cluster),
+  ];
   if (problems.length > 0) throw invalid(problems);
   return { context, cluster, user };
 }
@@ -35,10 +47,14 @@ function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[]
   const { server, "proxy-url": proxy, "certificate-authority": file, "certificate-authority-data": data } = cluster;
   return [
     ...(server ? [] : [`no server found for cluster "${name}"`]),
-    ...(proxy ? validateProxyUrl(proxy).map((fault) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${fault}`) : []),
+    ...(proxy
+      ? validateProxyUrl(proxy).map((fault) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${fault}`)
+      : []),
     // client-go's words, although it refuses the kubeconfig and neither value overrides the other
     ...(file && data.length > 0
-      ? [`certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`]
+      ? [
+          `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,
+        ]
       : []),
     ...validateReadable("certificate-authority", file, name),
   ];
@@ -47,31 +63,50 @@ function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[]
 function validateProxyUrl(url: string): string[] {
   if (!URL.canParse(url)) return [`could not parse: ${url}`];
   const { protocol } = new URL(url);
-  return PROXIES.includes(protocol) ? [] : [`unsupported scheme "${protocol.slice(0, -1)}", must be http, https, or socks5`];
+  return PROXIES.includes(protocol)
+    ? []
+    : [`unsupported scheme "${protocol.slice(0, -1)}", must be http, https, or socks5`];
 }
 
 function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
-  const { "client-certificate": cert, "client-certificate-data": certData, "client-key": key, "client-key-data": keyData } = user;
+  const {
+    "client-certificate": cert,
+    "client-certificate-data": certData,
+    "client-key": key,
+    "client-key-data": keyData,
+  } = user;
   const ways = [...(user.token ? ["token"] : []), ...(user.username || user.password ? ["basicAuth"] : [])];
-  const isNobody = user["as-uid"] !== "" || user["as-groups"].length > 0 || Object.keys(user["as-user-extra"]).length > 0;
+  const isNobody =
+    user["as-uid"] !== "" || user["as-groups"].length > 0 || Object.keys(user["as-user-extra"]).length > 0;
   const certProblems = [
-    ...(cert && certData.length > 0 ? [`client-cert-data and client-cert are both specified for ${name}. client-cert-data will override.`] : []),
-    ...(key && keyData.length > 0 ? [`client-key-data and client-key are both specified for ${name}; client-key-data will override`] : []),
-    ...(key || keyData.length > 0 ? [] : [`client-key-data or client-key must be specified for ${name} to use the clientCert authentication method.`]),
+    ...(cert && certData.length > 0
+      ? [`client-cert-data and client-cert are both specified for ${name}. client-cert-data will override.`]
+      : []),
+    ...(key && keyData.length > 0
+      ? [`client-key-data and client-key are both specified for ${name}; client-key-data will override`]
+      : []),
+    ...(key || keyData.length > 0
+      ? []
+      : [`client-key-data or client-key must be specified for ${name} to use the clientCert authentication method.`]),
     ...validateReadable("client-cert", cert, name),
     ...validateReadable("client-key", key, name),
   ];
   return [
     ...(cert || certData.length > 0 ? certProblems : []),
     ...(user.exec ? validateExecConfig(name, user.exec, user["auth-provider"] !== undefined) : []),
-    ...(ways.length > 1 ? [`more than one authentication method found for ${name}; found [${ways.join(" ")}], only one is allowed`] : []),
+    ...(ways.length > 1
+      ? [`more than one authentication method found for ${name}; found [${ways.join(" ")}], only one is allowed`]
+      : []),
     ...(isNobody && !user.as ? [`requesting uid, groups or user-extra for ${name} without impersonating a user`] : []),
   ];
 }
 
 const INTERACTIVE_MODES = ["Never", "IfAvailable", "Always"];
 
-/** The default for configurations of the first version, which lack the field. Source: tools/clientcmd/api/v1 SetDefaults_ExecConfig. */
+/**
+ * The default for configurations of the first version, which lack the field. Source: tools/clientcmd/api/v1
+ * SetDefaults_ExecConfig.
+ */
 export const effectiveInteractiveMode = ({ interactiveMode, apiVersion }: ExecConfig): string =>
   interactiveMode || (/^client\.authentication\.k8s\.io\/v1(alpha|beta)1$/.test(apiVersion) ? "IfAvailable" : "");
 

@@ -1,10 +1,13 @@
-/** How a kubeconfig says to reach an API server. Source: client-go tools/clientcmd client_config.go ClientConfig, rest/transport.go TransportConfig. */
+/**
+ * How a kubeconfig says to reach an API server. Source: client-go tools/clientcmd client_config.go ClientConfig,
+ * rest/transport.go TransportConfig.
+ */
 import { readFile } from "node:fs/promises";
-import { type ExecPlugin, execPlugin } from "./exec-credential.js";
-import { type KubeconfigSelection, selectContext } from "./select-context.js";
 import { KubeconfigError } from "./error.js";
+import { type ExecPlugin, execPlugin } from "./exec-credential.js";
 import type { KubeconfigCluster, KubeconfigUser } from "./fields.js";
 import { loadKubeconfigs } from "./load.js";
+import { type KubeconfigSelection, selectContext } from "./select-context.js";
 
 /** How to reach an API server, and as which user. `client/remote/transport.ts` connects with it. */
 export interface ServerAccess {
@@ -40,8 +43,9 @@ export interface ImpersonationConfig {
 }
 
 /**
- * Reads a context, the current one by default, from one kubeconfig or from several, merged as client-go does. Sends no request and runs no command. Errors:
- * KubeconfigError for what client-go refuses or mockube does not support, and those of the system.
+ * Reads a context, the current one by default, from one kubeconfig or from several, merged as client-go does. Sends no
+ * request and runs no command. Errors: KubeconfigError for what client-go refuses or mockube does not support, and
+ * those of the system.
  */
 export async function readKubeconfig(files: string | readonly string[], chosen?: string): Promise<ServerAccess> {
   return buildServerAccess(selectContext(await loadKubeconfigs([files].flat()), chosen));
@@ -51,7 +55,9 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
   const url = parseServerUrl(cluster.server);
   const access: ServerAccess = {
     url,
-    as: user?.as ? { user: user.as, uid: user["as-uid"], groups: user["as-groups"], extra: user["as-user-extra"] } : undefined,
+    as: user?.as
+      ? { user: user.as, uid: user["as-uid"], groups: user["as-groups"], extra: user["as-user-extra"] }
+      : undefined,
     proxy: cluster["proxy-url"] || undefined,
     namespace: context.namespace || undefined,
   };
@@ -59,7 +65,8 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
   if (url.startsWith("http:")) return access;
   const ca = await dataOrFile(cluster["certificate-authority-data"], cluster["certificate-authority"]);
   const insecure = cluster["insecure-skip-tls-verify"];
-  if (ca && insecure) throw new KubeconfigError("specifying a root certificates file with the insecure flag is not allowed");
+  if (ca && insecure)
+    throw new KubeconfigError("specifying a root certificates file with the insecure flag is not allowed");
   const server = { ...access, ca, insecure, servername: cluster["tls-server-name"] || undefined };
   return user ? { ...server, ...(await loadUserCredentials(user, cluster, ca)) } : server;
 }
@@ -68,16 +75,25 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
 function parseServerUrl(server: string): string {
   const whole = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
   const { protocol, host, pathname, username } = URL.canParse(whole) ? new URL(whole) : ({} as Partial<URL>);
-  if (!host || (whole !== server && pathname !== "/")) throw new KubeconfigError(`host must be a URL or a host:port pair: "${server}"`);
+  if (!host || (whole !== server && pathname !== "/"))
+    throw new KubeconfigError(`host must be a URL or a host:port pair: "${server}"`);
   if (protocol !== "https:" && protocol !== "http:")
     throw new KubeconfigError(`unsupported protocol scheme "${protocol?.slice(0, -1)}" of the server ${server}`);
-  if (username) throw new KubeconfigError("a user in the server's URL is not supported: write username and password in the kubeconfig's user");
+  if (username)
+    throw new KubeconfigError(
+      "a user in the server's URL is not supported: write username and password in the kubeconfig's user",
+    );
   return `${protocol}//${host}${pathname}`.replace(/\/+$/, "");
 }
 
-const dataOrFile = async (data: Buffer, file: string): Promise<Buffer | undefined> => (data.length > 0 ? data : file ? readFile(file) : undefined);
+const dataOrFile = async (data: Buffer, file: string): Promise<Buffer | undefined> =>
+  data.length > 0 ? data : file ? readFile(file) : undefined;
 
-async function loadUserCredentials(user: KubeconfigUser, cluster: KubeconfigCluster, ca: Buffer | undefined): Promise<Partial<ServerAccess>> {
+async function loadUserCredentials(
+  user: KubeconfigUser,
+  cluster: KubeconfigCluster,
+  ca: Buffer | undefined,
+): Promise<Partial<ServerAccess>> {
   const { tokenFile, username, password, "auth-provider": provider } = user;
   if (provider) throw new KubeconfigError(`no Auth Provider found for name "${provider.name}"`);
   const token = user.token || (tokenFile && (await readFile(tokenFile, "utf8")).trim());

@@ -1,13 +1,20 @@
 /** Adds users to a kubeconfig that also has other entries. */
 import { openKubeconfig } from "./document.js";
+import { findByName, itemFields, type KubeconfigItem } from "./entries.js";
 import { KubeconfigError } from "./error.js";
-import { itemFields, type KubeconfigItem, findByName } from "./entries.js";
-import { type UserCertificate, contextName, userFields } from "./render.js";
+import { contextName, type UserCertificate, userFields } from "./render.js";
 
 export const hasCurrent = (text: string): boolean => Boolean(openKubeconfig(text).config().current);
 
-/** Adds a user for the cluster of the current context, with a new context. The current context stays. Throws KubeconfigError. */
-export function putUser(text: string, user: UserCertificate, namespace?: string): { readonly text: string; readonly context: string } {
+/**
+ * Adds a user for the cluster of the current context, with a new context. The current context stays. Throws
+ * KubeconfigError.
+ */
+export function putUser(
+  text: string,
+  user: UserCertificate,
+  namespace?: string,
+): { readonly text: string; readonly context: string } {
   const opened = openKubeconfig(text);
   const { contexts, current } = opened.config();
   const { cluster } = itemFields(findByName(contexts, current), "context");
@@ -21,5 +28,9 @@ export function putUser(text: string, user: UserCertificate, namespace?: string)
 /** Whether `putUser` made the context for one of these clusters. */
 export function isUserOf(context: KubeconfigItem, contexts: readonly KubeconfigItem[]): boolean {
   const { cluster, user } = itemFields(context, "context");
-  return user === context.name && String(user).endsWith(`@${cluster}`) && contexts.some((other) => itemFields(other, "context").cluster === cluster);
+  return (
+    user === context.name &&
+    String(user).endsWith(`@${cluster}`) &&
+    contexts.some((other) => itemFields(other, "context").cluster === cluster)
+  );
 }

@@ -2,9 +2,16 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { isConflict } from "../../server/errors.js";
-import type { Client, ClientDeleteOptions, ClientListOptions, ResourceClient, ResourceRef, WriteOptions } from "../client.js";
-import { validateResourceName, resourcePath } from "../paths.js";
+import type {
+  Client,
+  ClientDeleteOptions,
+  ClientListOptions,
+  ResourceClient,
+  ResourceRef,
+  WriteOptions,
+} from "../client.js";
 import { createLimiter, type Limiter } from "../limiter.js";
+import { resourcePath, validateResourceName } from "../paths.js";
 import type { ApiConnection, Sleep } from "./connection.js";
 import { listAll } from "./list.js";
 import { createRequestSender, type RestClientOptions, realSleep, type SendRequest } from "./requests.js";
@@ -23,9 +30,19 @@ export interface RemoteClientOptions extends RestClientOptions {
   readonly fieldManager?: string;
 }
 
-/** `as` changes the field manager and the User-Agent, and not the user: that is whoever the connection authenticates. */
-export function createRemoteClient(server: ApiConnection, { informers, fieldManager = "mockube", ...options }: RemoteClientOptions = {}): Client {
-  const shared: RemoteClientState = { send: createRequestSender(server, options), informers, pause: options.pause ?? realSleep, changing: new Map() };
+/**
+ * `as` changes the field manager and the User-Agent, and not the user: that is whoever the connection authenticates.
+ */
+export function createRemoteClient(
+  server: ApiConnection,
+  { informers, fieldManager = "mockube", ...options }: RemoteClientOptions = {},
+): Client {
+  const shared: RemoteClientState = {
+    send: createRequestSender(server, options),
+    informers,
+    pause: options.pause ?? realSleep,
+    changing: new Map(),
+  };
   return clientAs(shared, fieldManager);
 }
 
@@ -33,19 +50,26 @@ interface RemoteClientState {
   readonly send: SendRequest;
   readonly informers: ObjectCache | undefined;
   readonly pause: Sleep;
-  /** The objects that are being modified: the changes of this process follow each other, and have no conflicts among themselves. */
+  /**
+   * The objects that are being modified: the changes of this process follow each other, and have no conflicts among
+   * themselves.
+   */
   readonly changing: Map<string, { readonly inTurn: Limiter; users: number }>;
 }
 
 const clientAs = (shared: RemoteClientState, manager: string): Client => ({
   as: (_, nextManager) => clientAs(shared, nextManager),
-  resource: <T extends KubeObject>(ref: ResourceRef) => new RemoteResourceClient(shared, manager, ref) as unknown as ResourceClient<T>,
+  resource: <T extends KubeObject>(ref: ResourceRef) =>
+    new RemoteResourceClient(shared, manager, ref) as unknown as ResourceClient<T>,
 });
 
 /** Source: client-go util/retry DefaultRetry. */
 const CONFLICT_ATTEMPTS = 5;
 const CONFLICT_DELAY_MS = 10;
-/** For Leases and node status, so that a retry comes before the node is NotReady. Source: cmd/kubelet/app/server.go heartbeatClientConfig.Timeout. */
+/**
+ * For Leases and node status, so that a retry comes before the node is NotReady. Source: cmd/kubelet/app/server.go
+ * heartbeatClientConfig.Timeout.
+ */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
 
 interface RemoteCall {
@@ -76,8 +100,18 @@ class RemoteResourceClient implements ResourceClient {
       ...(force && { force: "true" }),
     });
     const path = resourcePath(ref, namespace, name, subresource) + (query.size > 0 ? `?${query}` : "");
-    const isHeartbeat = ref.resource === "leases" || (ref.resource === "nodes" && (method === "GET" || subresource === "status"));
-    return this.shared.send<T>({ method, path, body, type, ref, name, userAgent: manager, timeoutMs: isHeartbeat ? HEARTBEAT_TIMEOUT_MS : undefined });
+    const isHeartbeat =
+      ref.resource === "leases" || (ref.resource === "nodes" && (method === "GET" || subresource === "status"));
+    return this.shared.send<T>({
+      method,
+      path,
+      body,
+      type,
+      ref,
+      name,
+      userAgent: manager,
+      timeoutMs: isHeartbeat ? HEARTBEAT_TIMEOUT_MS : undefined,
+    });
   }
 
   /** Sends a write whose answer is the whole object, except for that of `scale`. */
@@ -107,8 +141,20 @@ class RemoteResourceClient implements ResourceClient {
     return this.put(namespace, object, "status", options);
   }
 
-  private async put(namespace: string, object: KubeObject, subresource: string, options?: WriteOptions): Promise<KubeObject> {
-    return this.write({ method: "PUT", namespace, name: validateResourceName(object.metadata.name), subresource, body: withoutPartialManagedFields(object), options });
+  private async put(
+    namespace: string,
+    object: KubeObject,
+    subresource: string,
+    options?: WriteOptions,
+  ): Promise<KubeObject> {
+    return this.write({
+      method: "PUT",
+      namespace,
+      name: validateResourceName(object.metadata.name),
+      subresource,
+      body: withoutPartialManagedFields(object),
+      options,
+    });
   }
 
   async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
@@ -122,7 +168,12 @@ class RemoteResourceClient implements ResourceClient {
         // only the object that `change` has seen may be replaced
         const { resourceVersion } = current.metadata;
         try {
-          return await this.put(namespace, { ...next, metadata: { ...next.metadata, name, resourceVersion } }, subresource, options);
+          return await this.put(
+            namespace,
+            { ...next, metadata: { ...next.metadata, name, resourceVersion } },
+            subresource,
+            options,
+          );
         } catch (error) {
           if (!isConflict(error) || tries === CONFLICT_ATTEMPTS) throw error;
         }
@@ -148,7 +199,15 @@ class RemoteResourceClient implements ResourceClient {
   }
 
   async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
-    return this.write({ method: "PATCH", namespace, name: validateResourceName(name), subresource: options?.subresource, type, body, options });
+    return this.write({
+      method: "PATCH",
+      namespace,
+      name: validateResourceName(name),
+      subresource: options?.subresource,
+      type,
+      body,
+      options,
+    });
   }
 
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
@@ -163,10 +222,19 @@ class RemoteResourceClient implements ResourceClient {
   }
 
   async updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject> {
-    return this.request({ method: "PUT", namespace, name: validateResourceName(scale.metadata.name), subresource: "scale", body: scale, options });
+    return this.request({
+      method: "PUT",
+      namespace,
+      name: validateResourceName(scale.metadata.name),
+      subresource: "scale",
+      body: scale,
+      options,
+    });
   }
 
-  async createSubresource(...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>): Promise<KubeObject> {
+  async createSubresource(
+    ...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>
+  ): Promise<KubeObject> {
     return this.request({ method: "POST", namespace, name: validateResourceName(name), subresource, body, options });
   }
 }

@@ -24,7 +24,11 @@ export interface ClusterApi {
 }
 
 /** `isInProcess`: the cluster runs in this process, so no proxy is used. `context`: by default the current one. */
-export async function connect(files: string | readonly string[], isInProcess = false, context?: string): Promise<ClusterApi> {
+export async function connect(
+  files: string | readonly string[],
+  isInProcess = false,
+  context?: string,
+): Promise<ClusterApi> {
   const { readKubeconfig } = await import("../kubeconfig/server-access.js");
   const file = [files].flat().join(", ");
   const access = await readKubeconfig(files, context).catch((error: Error) => {
@@ -35,12 +39,15 @@ export async function connect(files: string | readonly string[], isInProcess = f
   const send = (...args: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
     server.request(...args).catch((error: NodeJS.ErrnoException) => {
       if (error instanceof LinesError) throw new UserError(error.lines);
-      throw new UserError(`nobody answers at ${access.url} (${error.code ?? error.message}), where ${file} says that the cluster is`);
+      throw new UserError(
+        `nobody answers at ${access.url} (${error.code ?? error.message}), where ${file} says that the cluster is`,
+      );
     });
   return {
     namespace: access.namespace ?? "default",
     access,
-    ask: (method, route, body, type = "application/json", accept = "application/json") => ask(send, access, { method, route, body, type, accept }),
+    ask: (method, route, body, type = "application/json", accept = "application/json") =>
+      ask(send, access, { method, route, body, type, accept }),
     lines: (route) => lines(send, route),
   };
 }
@@ -73,7 +80,11 @@ interface JsonRequest {
   readonly accept: string;
 }
 
-async function ask(send: Send, { url }: ServerAccess, { method, route, body, type, accept }: JsonRequest): Promise<ApiResponse> {
+async function ask(
+  send: Send,
+  { url }: ServerAccess,
+  { method, route, body, type, accept }: JsonRequest,
+): Promise<ApiResponse> {
   const headers = { accept, ...(body === undefined ? {} : { "content-type": type }) };
   const response = await send(method, route, { headers, body: body === undefined ? undefined : JSON.stringify(body) });
   const chunks: Buffer[] = [];
@@ -83,7 +94,10 @@ async function ask(send: Send, { url }: ServerAccess, { method, route, body, typ
     return { code: response.statusCode ?? 0, body: JSON.parse(text) };
   } catch {
     // another API server has no such path
-    const what = response.statusCode === 404 && route.startsWith("/mockube/") ? "is not a cluster of mockube's" : "is no API server";
+    const what =
+      response.statusCode === 404 && route.startsWith("/mockube/")
+        ? "is not a cluster of mockube's"
+        : "is no API server";
     throw new UserError(`${url} ${what}: it says ${JSON.stringify(text.trim().slice(0, 80))}`);
   }
 }

@@ -1,8 +1,14 @@
 import type { IncomingMessage } from "node:http";
 
-/** A connection to an API server, with a user's credentials. `remoteServer` in client/remote/transport.ts makes one from a kubeconfig. */
+/**
+ * A connection to an API server, with a user's credentials. `remoteServer` in client/remote/transport.ts makes one from
+ * a kubeconfig.
+ */
 export interface ApiConnection {
-  /** Resolves when an answer begins, with any status. `timeoutMs`: the time limit in milliseconds for that, and for each pause in the answer. */
+  /**
+   * Resolves when an answer begins, with any status. `timeoutMs`: the time limit in milliseconds for that, and for each
+   * pause in the answer.
+   */
   request(method: string, path: string, options?: ConnectionRequestOptions): Promise<IncomingMessage>;
 }
 

@@ -1,5 +1,5 @@
 import type { ResourceRef } from "../client.js";
-import type { SendRequest, RestRequest } from "./requests.js";
+import type { RestRequest, SendRequest } from "./requests.js";
 
 interface DiscoveredGroups {
   readonly groups?: readonly { readonly name: string; readonly versions: readonly { readonly version: string }[] }[];
@@ -10,15 +10,21 @@ interface DiscoveredResources {
 }
 
 /**
- * Whether the server's discovery documents list a resource. A 404 cannot tell: kube-apiserver answers a request for an unknown API group with the same plain
- * text as a gateway that has lost its route. Rejects if the documents cannot be read.
+ * Whether the server's discovery documents list a resource. A 404 cannot tell: kube-apiserver answers a request for an
+ * unknown API group with the same plain text as a gateway that has lost its route. Rejects if the documents cannot be
+ * read.
  */
-export async function isServed(send: SendRequest, ref: ResourceRef, options: Pick<RestRequest, "userAgent" | "signal">): Promise<boolean> {
+export async function isServed(
+  send: SendRequest,
+  ref: ResourceRef,
+  options: Pick<RestRequest, "userAgent" | "signal">,
+): Promise<boolean> {
   const { group, version, resource } = ref;
   const get = <T>(path: string): Promise<T> => send<T>({ method: "GET", path, ref, ...options });
   if (group) {
     const { groups } = await get<DiscoveredGroups>("/apis");
-    if (!groups?.some(({ name, versions }) => name === group && versions.some((one) => one.version === version))) return false;
+    if (!groups?.some(({ name, versions }) => name === group && versions.some((one) => one.version === version)))
+      return false;
   }
   const { resources } = await get<DiscoveredResources>(group ? `/apis/${group}/${version}` : `/api/${version}`);
   return resources?.some(({ name }) => name === resource) === true;

@@ -1,4 +1,7 @@
-/** Makes errors of answers, as client-go does. Sources: client-go rest/request.go transformResponse, errors.NewGenericServerResponse. */
+/**
+ * Makes errors of answers, as client-go does. Sources: client-go rest/request.go transformResponse,
+ * errors.NewGenericServerResponse.
+ */
 import { ApiError, qualifiedResource, type Status } from "../../server/errors.js";
 import { responseErrorText } from "../../server/webhooks/status.js";
 import type { ResourceRef } from "../client.js";
@@ -21,19 +24,28 @@ export interface ReceivedResponse {
 }
 
 /**
- * A response that the API server has probably not written: a gateway's error page, or a body that is cut off. client-go derives a reason from the HTTP code.
- * This error has none, so that no caller takes a gateway's 404 for a deleted object, or its 409 for a conflict.
+ * A response that the API server has probably not written: a gateway's error page, or a body that is cut off. client-go
+ * derives a reason from the HTTP code. This error has none, so that no caller takes a gateway's 404 for a deleted
+ * object, or its 409 for a conflict.
  */
 export class UnexpectedResponse extends ApiError {}
 
-/** Whether the API server has considered the request and said no. Otherwise it was unreachable, unhealthy or busy, or the credentials have expired. */
-export const isRejectedByServer = (error: unknown): boolean => hasServerStatus(error) && error.code < 500 && error.code !== 401 && error.code !== 429;
+/**
+ * Whether the API server has considered the request and said no. Otherwise it was unreachable, unhealthy or busy, or
+ * the credentials have expired.
+ */
+export const isRejectedByServer = (error: unknown): boolean =>
+  hasServerStatus(error) && error.code < 500 && error.code !== 401 && error.code !== 429;
 
 /** Whether the error is a Status that the server has sent, and not a network error or a gateway's response. */
-export const hasServerStatus = (error: unknown): error is ApiError => error instanceof ApiError && !(error instanceof UnexpectedResponse);
+export const hasServerStatus = (error: unknown): error is ApiError =>
+  error instanceof ApiError && !(error instanceof UnexpectedResponse);
 
 /** The server's Status, or an UnexpectedResponse with client-go's message. */
-export function errorFromResponse({ code, type, text, retryAfter }: ReceivedResponse, { method, ref, name = "" }: RequestSubject): ApiError {
+export function errorFromResponse(
+  { code, type, text, retryAfter }: ReceivedResponse,
+  { method, ref, name = "" }: RequestSubject,
+): ApiError {
   const told = parseStatus(text);
   if (told) return new ApiError({ ...told, code: told.code ?? code });
   const { group, resource } = ref;

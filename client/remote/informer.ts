@@ -3,17 +3,22 @@ import { compareKeys } from "../../storage/keys.js";
 import type { InformerHandler } from "../client.js";
 import { IndexedInformer, type InformerChange } from "../indexed-informer.js";
 
-/** Whether a resourceVersion is later than another. Source: apimachinery pkg/util/resourceversion CompareResourceVersion. */
-export const isNewerResourceVersion = (version = "", than = ""): boolean => (version.length === than.length ? version > than : version.length > than.length);
+/**
+ * Whether a resourceVersion is later than another. Source: apimachinery pkg/util/resourceversion
+ * CompareResourceVersion.
+ */
+export const isNewerResourceVersion = (version = "", than = ""): boolean =>
+  version.length === than.length ? version > than : version.length > than.length;
 
 const resourceVersionOf = (object: KubeObject | undefined): string | undefined => object?.metadata.resourceVersion;
-const keyOf = ({ metadata: { namespace, name } }: KubeObject): string => (namespace ? `${namespace}/${name}` : (name ?? ""));
+const keyOf = ({ metadata: { namespace, name } }: KubeObject): string =>
+  namespace ? `${namespace}/${name}` : (name ?? "");
 
 const NONE: readonly KubeObject[] = [];
 
 /**
- * The objects that the server has told of. It hears of some changes twice, and not in order: by a watch, and by the answer to a write of its own process. So
- * only a later version replaces an object.
+ * The objects that the server has told of. It hears of some changes twice, and not in order: by a watch, and by the
+ * answer to a write of its own process. So only a later version replaces an object.
  */
 export class RemoteInformer extends IndexedInformer {
   /** By namespace and name; "" is the namespace of cluster-scoped objects. */
@@ -32,7 +37,9 @@ export class RemoteInformer extends IndexedInformer {
 
   list(namespace = ""): readonly KubeObject[] {
     if (namespace) return this.#sorted(namespace);
-    this.#all ??= [...this.#objects.keys()].sort((a, b) => compareKeys(`${a}/`, `${b}/`)).flatMap((space) => this.#sorted(space));
+    this.#all ??= [...this.#objects.keys()]
+      .sort((a, b) => compareKeys(`${a}/`, `${b}/`))
+      .flatMap((space) => this.#sorted(space));
     return this.#all;
   }
 
@@ -77,12 +84,14 @@ export class RemoteInformer extends IndexedInformer {
   }
 
   /**
-   * All objects of a namespace, or of all with "", as they were at `version`. `isReset`: the server's history has begun anew, so what is known of later
-   * versions is void.
+   * All objects of a namespace, or of all with "", as they were at `version`. `isReset`: the server's history has begun
+   * anew, so what is known of later versions is void.
    */
   replace(namespace: string, objects: readonly KubeObject[], version: string, isReset: boolean): void {
     const present = new Set(objects.map(keyOf));
-    for (const known of this.list(namespace)) if (!present.has(keyOf(known)) && (isReset || !isNewerResourceVersion(resourceVersionOf(known), version))) this.#drop(known);
+    for (const known of this.list(namespace))
+      if (!present.has(keyOf(known)) && (isReset || !isNewerResourceVersion(resourceVersionOf(known), version)))
+        this.#drop(known);
     for (const object of objects) this.put(object, isReset);
   }
 

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import type { Informer, Informers, ResourceRef } from "../client.js";
 import type { ObjectCache } from "./client.js";
 import type { ApiConnection } from "./connection.js";
-import { type InformerOptions, ReflectedInformer, type InformerSelection } from "./reflected-informer.js";
+import { type InformerOptions, type InformerSelection, ReflectedInformer } from "./reflected-informer.js";
 import { createRequestSender, type RestClientOptions, realSleep } from "./requests.js";
 
 export interface RemoteInformersOptions extends RestClientOptions {
@@ -17,19 +17,35 @@ export interface RemoteInformersOptions extends RestClientOptions {
 
 export interface RemoteInformers extends Informers, ObjectCache {
   /**
-   * Resolves when the informers of these resources have their objects. A resource that the server does not have is empty. Waits while no server answers.
-   * Rejects with an ApiError if the server refuses a list.
+   * Resolves when the informers of these resources have their objects. A resource that the server does not have is
+   * empty. Waits while no server answers. Rejects with an ApiError if the server refuses a list.
    */
   ready(refs: readonly ResourceRef[]): Promise<void>;
-  /** Resumes all watches at once, on new connections. After an outage, they may be in a long backoff, or on a connection that has died silently. */
+  /**
+   * Resumes all watches at once, on new connections. After an outage, they may be in a long backoff, or on a connection
+   * that has died silently.
+   */
   reconnect(): void;
 }
 
 const gvrKey = ({ group, version, resource }: ResourceRef): string => `${group}/${version}/${resource}`;
 
 export function createRemoteInformers(server: ApiConnection, options: RemoteInformersOptions = {}): RemoteInformers {
-  const { selections = [], userAgent = "mockube", report = () => {}, random = Math.random, pause = realSleep } = options;
-  const shared: InformerOptions = { server, send: createRequestSender(server, options), userAgent, report, random, pause };
+  const {
+    selections = [],
+    userAgent = "mockube",
+    report = () => {},
+    random = Math.random,
+    pause = realSleep,
+  } = options;
+  const shared: InformerOptions = {
+    server,
+    send: createRequestSender(server, options),
+    userAgent,
+    report,
+    random,
+    pause,
+  };
   const made = new Map<string, ReflectedInformer>();
   const reflected = (ref: ResourceRef): ReflectedInformer => {
     const known = made.get(gvrKey(ref));

@@ -32,18 +32,29 @@ export interface ListRequest extends ClientListOptions {
 export const isExpired = (error: unknown): boolean => error instanceof ApiError && error.code === 410;
 
 /** The query of a list or watch. */
-export function listQuery({ labelSelector, fieldSelector }: ClientListOptions, more: Readonly<Record<string, string>>): string {
-  return String(new URLSearchParams({ ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }), ...more }));
+export function listQuery(
+  { labelSelector, fieldSelector }: ClientListOptions,
+  more: Readonly<Record<string, string>>,
+): string {
+  return String(
+    new URLSearchParams({ ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }), ...more }),
+  );
 }
 
 /** All objects of one state, read page by page. Source: client-go tools/pager. */
-export async function listAll(send: SendRequest, { keep = (object) => object, ...request }: ListRequest): Promise<ListedObjects> {
+export async function listAll(
+  send: SendRequest,
+  { keep = (object) => object, ...request }: ListRequest,
+): Promise<ListedObjects> {
   const { ref, namespace, userAgent } = request;
   const ask = (more: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
     send({ method: "GET", path: `${resourcePath(ref, namespace)}?${listQuery(request, more)}`, ref, userAgent });
   const items: KubeObject[] = [];
   for (let next = ""; ; ) {
-    const page: RemoteListPage | undefined = await ask({ limit: String(PAGE_SIZE), ...(next && { continue: next }) }).catch((error: unknown) => {
+    const page: RemoteListPage | undefined = await ask({
+      limit: String(PAGE_SIZE),
+      ...(next && { continue: next }),
+    }).catch((error: unknown) => {
       if (next && isExpired(error)) return undefined;
       throw error;
     });

@@ -9,11 +9,15 @@ export interface InformerSelection extends ClientListOptions {
   /** Only those in this namespace. */
   readonly namespace?: string;
   /**
-   * Only those in namespaces that have objects of another resource, such as Secrets where pods are. `counts`: which of these other objects matter; all by
-   * default. Informers show the others only when all that is beside them is there. Each of these namespaces has a watch, and so a connection, of its own.
+   * Only those in namespaces that have objects of another resource, such as Secrets where pods are. `counts`: which of
+   * these other objects matter; all by default. Informers show the others only when all that is beside them is there.
+   * Each of these namespaces has a watch, and so a connection, of its own.
    */
   readonly beside?: { readonly ref: ResourceRef; counts?(object: KubeObject): boolean };
-  /** Leaves out which fields each manager owns (`fieldsV1`): this can be half of an object. Updates do not change what the server knows of it. */
+  /**
+   * Leaves out which fields each manager owns (`fieldsV1`): this can be half of an object. Updates do not change what
+   * the server knows of it.
+   */
   readonly isLean?: boolean;
 }
 
@@ -22,7 +26,10 @@ export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send
   report(error: Error, ref: ResourceRef): void;
 }
 
-/** How long the objects of a namespace are kept after the last one beside them has gone, because the next one often follows. */
+/**
+ * How long the objects of a namespace are kept after the last one beside them has gone, because the next one often
+ * follows.
+ */
 const NAMESPACE_LINGER_MS = 300_000;
 
 const stripManagedFieldSets = (object: KubeObject): KubeObject => {
@@ -32,13 +39,19 @@ const stripManagedFieldSets = (object: KubeObject): KubeObject => {
 const unchanged = (object: KubeObject): KubeObject => object;
 const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace ?? "";
 
-/** An informer with the lists and watches that fill it: one for all its objects, or one for each namespace that is needed. */
+/**
+ * An informer with the lists and watches that fill it: one for all its objects, or one for each namespace that is
+ * needed.
+ */
 export class ReflectedInformer {
   readonly informer: RemoteInformer;
   readonly #reflectors = new Map<string, Reflector>();
   /** Informers with objects that are needed beside those of this one. */
   readonly #companions: ReflectedInformer[] = [];
-  /** The namespaces that are about to be closed. Each pause has its own signal, because Node warns about more than ten listeners on one. */
+  /**
+   * The namespaces that are about to be closed. Each pause has its own signal, because Node warns about more than ten
+   * listeners on one.
+   */
   readonly #leaving = new Map<string, AbortController>();
   readonly #keep: (object: KubeObject) => KubeObject;
 
@@ -70,7 +83,9 @@ export class ReflectedInformer {
     const reflector = this.#reflectors.get(this.neighbour || this.selection.namespace ? namespace : "");
     // what the watch has told already may be newer: the object can be gone since
     if (!reflector?.isBefore(resourceVersion)) return;
-    const isSelected = !(this.selection.fieldSelector || this.selection.labelSelector) || this.informer.get(namespace, name) !== undefined;
+    const isSelected =
+      !(this.selection.fieldSelector || this.selection.labelSelector) ||
+      this.informer.get(namespace, name) !== undefined;
     if (isSelected) this.informer.put(this.#keep(object));
   }
 
@@ -98,11 +113,18 @@ export class ReflectedInformer {
     return reflector;
   }
 
-  /** Opens the namespaces of these objects, and resolves when theirs are there. If the server refuses them, the objects are shown without. */
+  /**
+   * Opens the namespaces of these objects, and resolves when theirs are there. If the server refuses them, the objects
+   * are shown without.
+   */
   async #accompany(objects: readonly KubeObject[]): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
     const namespaces = new Set(objects.filter(counts).map(namespaceOf));
-    await Promise.all([...namespaces].map((namespace) => (this.#reflectors.get(namespace) ?? this.#open(namespace)).synced.catch(() => {})));
+    await Promise.all(
+      [...namespaces].map((namespace) =>
+        (this.#reflectors.get(namespace) ?? this.#open(namespace)).synced.catch(() => {}),
+      ),
+    );
   }
 
   /** Closes a namespace some time after the last object has gone for which it is open. */

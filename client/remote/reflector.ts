@@ -5,9 +5,9 @@ import { ApiError, isForbidden, type Status } from "../../server/errors.js";
 import { resourcePath } from "../paths.js";
 import type { ApiConnection, Sleep } from "./connection.js";
 import { isServed } from "./discovery.js";
+import { errorFromResponse, hasServerStatus } from "./errors.js";
 import { isNewerResourceVersion, type RemoteInformer } from "./informer.js";
-import { isExpired, listAll, listQuery, type ListRequest } from "./list.js";
-import { hasServerStatus, errorFromResponse } from "./errors.js";
+import { isExpired, type ListRequest, listAll, listQuery } from "./list.js";
 import { readJson, readResponse, type SendRequest } from "./requests.js";
 
 export interface ReflectorOptions {
@@ -43,7 +43,10 @@ const VERY_SHORT_WATCH_MS = 1000;
 const TRANSIENT_STATUS_CODES: readonly number[] = [401, 403, 429, 503, 504];
 
 export class Reflector {
-  /** Resolves when the informer has the objects. Rejects if the server refuses the first list; this one is tried again, too. */
+  /**
+   * Resolves when the informer has the objects. Rejects if the server refuses the first list; this one is tried again,
+   * too.
+   */
   readonly synced: Promise<void>;
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };
   /** The version up to which changes were heard. Undefined: the objects have to be listed. */
@@ -120,7 +123,10 @@ export class Reflector {
     if (!(error instanceof ApiError) || error.code !== 404) return false;
     const { send, request } = this.options;
     // if the user may not read discovery, that refusal shows at least that the API server is answering
-    return isServed(send, request.ref, { userAgent: request.userAgent, signal: this.#attempt.signal }).then((served) => !served, isForbidden);
+    return isServed(send, request.ref, { userAgent: request.userAgent, signal: this.#attempt.signal }).then(
+      (served) => !served,
+      isForbidden,
+    );
   }
 
   async #backOff(): Promise<void> {
@@ -133,7 +139,9 @@ export class Reflector {
     await this.options.pause(delay, this.#attempt.signal);
   }
 
-  /** Whether the server is at an earlier version than the one that was heard last. A watch from there would stay silent. */
+  /**
+   * Whether the server is at an earlier version than the one that was heard last. A watch from there would stay silent.
+   */
   async #hasBegunAnew(): Promise<boolean> {
     const { send, request } = this.options;
     const { ref, namespace, userAgent } = request;
@@ -148,7 +156,14 @@ export class Reflector {
     const { items, resourceVersion } = await listAll(send, request);
     await this.options.prepare(items);
     if (this.#isStopped) return resourceVersion;
-    runHandlers(() => informer.replace(request.namespace, items, resourceVersion, isNewerResourceVersion(this.#reached, resourceVersion)));
+    runHandlers(() =>
+      informer.replace(
+        request.namespace,
+        items,
+        resourceVersion,
+        isNewerResourceVersion(this.#reached, resourceVersion),
+      ),
+    );
     this.#reached = resourceVersion;
     this.#settle.resolve();
     return resourceVersion;
@@ -161,7 +176,11 @@ export class Reflector {
     const timeoutSeconds = String(Math.round(MIN_WATCH_TIMEOUT_SECONDS * (1 + random())));
     const query = listQuery(request, { watch: "true", allowWatchBookmarks: "true", resourceVersion, timeoutSeconds });
     const headers = { accept: "application/json", ...(userAgent && { "user-agent": userAgent }) };
-    const response = await server.request("GET", `${resourcePath(ref, namespace)}?${query}`, { headers, timeoutMs: WATCH_IDLE_TIMEOUT_MS, signal: this.#attempt.signal });
+    const response = await server.request("GET", `${resourcePath(ref, namespace)}?${query}`, {
+      headers,
+      timeoutMs: WATCH_IDLE_TIMEOUT_MS,
+      signal: this.#attempt.signal,
+    });
     if (response.statusCode !== 200) throw errorFromResponse(await readResponse(response), { method: "GET", ref });
     let events = 0;
     try {
@@ -180,7 +199,10 @@ export class Reflector {
 
   async #hear(lines: readonly ReceivedEvent[]): Promise<void> {
     const { informer, prepare, request } = this.options;
-    const events = lines.map(({ type, object }) => ({ type, object: type === "ERROR" || type === "BOOKMARK" ? object : request.keep(object) }));
+    const events = lines.map(({ type, object }) => ({
+      type,
+      object: type === "ERROR" || type === "BOOKMARK" ? object : request.keep(object),
+    }));
     await prepare(events.flatMap(({ type, object }) => (type === "ADDED" || type === "MODIFIED" ? [object] : [])));
     for (const { type, object } of events) {
       if (this.#isStopped) return;
@@ -211,7 +233,10 @@ function runHandlers(change: () => void): void {
   }
 }
 
-/** The lines of an answer, as many at once as have arrived. The end of a line that is cut off is missing, so it is left out. */
+/**
+ * The lines of an answer, as many at once as have arrived. The end of a line that is cut off is missing, so it is left
+ * out.
+ */
 async function* readLineBatches(response: IncomingMessage): AsyncGenerator<readonly string[]> {
   let parts: string[] = [];
   for await (const part of response.setEncoding("utf8") as AsyncIterable<string>) {

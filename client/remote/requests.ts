@@ -1,12 +1,12 @@
 /** Sends requests, and tries again as client-go does. Sources: client-go rest/request.go, rest/with_retry.go. */
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { jsonText } from "../../api/machinery/exact.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { jsonText } from "../../api/machinery/exact.js";
 import { parseJson } from "../../server/codec/json.js";
 import { createLimiter } from "../limiter.js";
 import type { ApiConnection, Sleep } from "./connection.js";
-import { type ReceivedResponse, type RequestSubject, errorFromResponse } from "./errors.js";
+import { errorFromResponse, type ReceivedResponse, type RequestSubject } from "./errors.js";
 
 export interface RestRequest extends RequestSubject {
   /** With the query. */
@@ -20,7 +20,10 @@ export interface RestRequest extends RequestSubject {
 }
 
 export interface RestClientOptions {
-  /** How many requests may wait for an answer; 50 by default. Watches do not count. Events have places of their own, a quarter of these. */
+  /**
+   * How many requests may wait for an answer; 50 by default. Watches do not count. Events have places of their own, a
+   * quarter of these.
+   */
   readonly atOnce?: number;
   /** Called when a request has ended: with its error, or with undefined after a success. */
   onResult?(error: Error | undefined): void;
@@ -40,14 +43,24 @@ export const realSleep: Sleep = async (ms, signal) => {
 
 export type SendRequest = <T>(request: RestRequest) => Promise<T>;
 
-/** The value of the answer. Rejects with an ApiError if the server refuses, and with the system's error if there is no answer. */
-export function createRequestSender(server: ApiConnection, { atOnce = DEFAULT_CONCURRENCY, pause = realSleep, onResult }: RestClientOptions = {}): SendRequest {
+/**
+ * The value of the answer. Rejects with an ApiError if the server refuses, and with the system's error if there is no
+ * answer.
+ */
+export function createRequestSender(
+  server: ApiConnection,
+  { atOnce = DEFAULT_CONCURRENCY, pause = realSleep, onResult }: RestClientOptions = {},
+): SendRequest {
   const inTurn = createLimiter(atOnce);
   // thousands of pods that start at once have several Events each, and Leases must not wait for those
   const eventsInTurn = createLimiter(Math.ceil(atOnce / 4));
   const send = async (request: RestRequest): Promise<ReceivedResponse> => {
     const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
-    const headers = { accept: "application/json", ...(userAgent && { "user-agent": userAgent }), ...(body !== undefined && { "content-type": type }) };
+    const headers = {
+      accept: "application/json",
+      ...(userAgent && { "user-agent": userAgent }),
+      ...(body !== undefined && { "content-type": type }),
+    };
     const text = body === undefined ? undefined : jsonText(body).text;
     return readResponse(await server.request(method, path, { headers, body: text, timeoutMs, signal }));
   };
@@ -74,17 +87,26 @@ export function createRequestSender(server: ApiConnection, { atOnce = DEFAULT_CO
 }
 
 /** How many seconds the server asks to wait before another try. Source: with_retry.go checkWait. */
-const retryAfterSeconds = ({ code, retryAfter }: ReceivedResponse): number | undefined => (code === 429 || code >= 500 ? retryAfter : undefined);
+const retryAfterSeconds = ({ code, retryAfter }: ReceivedResponse): number | undefined =>
+  code === 429 || code >= 500 ? retryAfter : undefined;
 
 export async function readResponse(response: IncomingMessage): Promise<ReceivedResponse> {
   let text = "";
   for await (const part of response.setEncoding("utf8")) text += part;
   const { statusCode: code = 0, headers } = response;
   const after = headers["retry-after"];
-  return { code, type: headers["content-type"], text, retryAfter: after && /^\d+$/.test(after) ? Number(after) : undefined };
+  return {
+    code,
+    type: headers["content-type"],
+    text,
+    retryAfter: after && /^\d+$/.test(after) ? Number(after) : undefined,
+  };
 }
 
-/** A gateway can answer 200 with a page or with JSON of its own, and that must not pass for an object or for an empty list. */
+/**
+ * A gateway can answer 200 with a page or with JSON of its own, and that must not pass for an object or for an empty
+ * list.
+ */
 function decodeResponse(answer: ReceivedResponse, request: RequestSubject): unknown {
   try {
     const content = readJson(answer.text) as Partial<KubeObject>;

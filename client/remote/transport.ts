@@ -1,6 +1,7 @@
 /**
- * Connects to the API server that a kubeconfig names. All code that connects with a kubeconfig does it here, so that no field of the kubeconfig is forgotten.
- * Sources: client-go transport (transport.go, cache.go, round_trippers.go, token_source.go), Go's net/http Transport.
+ * Connects to the API server that a kubeconfig names. All code that connects with a kubeconfig does it here, so that no
+ * field of the kubeconfig is forgotten. Sources: client-go transport (transport.go, cache.go, round_trippers.go,
+ * token_source.go), Go's net/http Transport.
  */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -8,17 +9,27 @@ import { readFile } from "node:fs/promises";
 import { Agent, type ClientRequestArgs, type IncomingMessage, request } from "node:http";
 import { connect as connectPlainly, isIP, type Socket } from "node:net";
 import { checkServerIdentity, connect as connectSafely, createSecureContext, type SecureContext } from "node:tls";
-import { connectThrough, type FindProxy, type ProxyEndpoint, isForwarded, proxyFromEnvironment, proxyHeaders, type Target } from "../../server/egress/proxy.js";
+import {
+  connectThrough,
+  type FindProxy,
+  isForwarded,
+  type ProxyEndpoint,
+  proxyFromEnvironment,
+  proxyHeaders,
+  type Target,
+} from "../../server/egress/proxy.js";
 import { escapedKey } from "../../server/proxy/headers.js";
-import type { ServerAccess, ImpersonationConfig } from "../kubeconfig/server-access.js";
 import type { ExecCredential } from "../kubeconfig/exec-credential.js";
+import type { ImpersonationConfig, ServerAccess } from "../kubeconfig/server-access.js";
 
 type RemoteHeaders = Readonly<Record<string, string | readonly string[]>>;
 
 interface TransportRequestOptions {
   readonly headers?: RemoteHeaders;
   readonly body?: string;
-  /** The timeout in milliseconds for the start of the response, including the time to connect, and for each pause in it. */
+  /**
+   * The timeout in milliseconds for the start of the response, including the time to connect, and for each pause in it.
+   */
   readonly timeoutMs?: number;
   /** Aborts the request, and its response. */
   readonly signal?: AbortSignal;
@@ -26,9 +37,14 @@ interface TransportRequestOptions {
 
 export interface RestTransport {
   readonly url: string;
-  /** Resolves when an answer begins, with any status. Rejects if there is none: with a CredentialError if no request was sent. */
+  /**
+   * Resolves when an answer begins, with any status. Rejects if there is none: with a CredentialError if no request was
+   * sent.
+   */
   request(method: string, path: string, asking?: TransportRequestOptions): Promise<IncomingMessage>;
-  /** For callers that write HTTP themselves: opens a connection, and returns the headers with the user's credentials. */
+  /**
+   * For callers that write HTTP themselves: opens a connection, and returns the headers with the user's credentials.
+   */
   connect(): Promise<Socket>;
   headers(): Promise<RemoteHeaders>;
   close(): void;
@@ -41,7 +57,10 @@ const TOKEN_FILE_MS = 60_000;
 const CERTIFICATE_FILES_MS = 1000;
 
 /** `findProxy`: finds the proxy if the access names none. */
-export function createTransport(access: ServerAccess, findProxy: FindProxy = proxyFromEnvironment(process.env)): RestTransport {
+export function createTransport(
+  access: ServerAccess,
+  findProxy: FindProxy = proxyFromEnvironment(process.env),
+): RestTransport {
   const { protocol, hostname, port, host, pathname } = new URL(access.url);
   const target: Target = {
     protocol: protocol as Target["protocol"],
@@ -54,7 +73,11 @@ export function createTransport(access: ServerAccess, findProxy: FindProxy = pro
   const certificateNow = cachingCertificateLoader(access);
   const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.issued() ?? certificateNow();
 
-  const open = async ({ host: to, port: at, isSecure }: ProxyEndpoint, issued: ExecCredential | undefined, over?: Socket): Promise<Socket> => {
+  const open = async (
+    { host: to, port: at, isSecure }: ProxyEndpoint,
+    issued: ExecCredential | undefined,
+    over?: Socket,
+  ): Promise<Socket> => {
     const name = access.servername ?? to;
     const socket = isSecure
       ? connectSafely({
@@ -79,7 +102,9 @@ export function createTransport(access: ServerAccess, findProxy: FindProxy = pro
   const connect = async (issued: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
     const hop = { host: target.host, port: target.port, isSecure: protocol === "https:" };
     if (!proxy) return open(hop, issued);
-    const through = (await connectThrough(proxy, isTunnel ? { ...target, protocol: "https:" } : target, (first) => open(first, issued))) as Socket;
+    const through = (await connectThrough(proxy, isTunnel ? { ...target, protocol: "https:" } : target, (first) =>
+      open(first, issued),
+    )) as Socket;
     return hop.isSecure ? open(hop, issued, through) : through;
   };
   const headersFor = async (issued: ExecCredential | undefined): Promise<RemoteHeaders> => {
@@ -95,7 +120,11 @@ export function createTransport(access: ServerAccess, findProxy: FindProxy = pro
   const agent = new CertificateAgent((issued) => connect(issued));
   const isWhole = isForwarded(proxy, target);
   const prefix = (isWhole ? `${protocol}//${host}` : "") + pathname.replace(/\/$/, "");
-  const send = (options: AgentRequestOptions, body: string | undefined, signal: AbortSignal | undefined): Promise<IncomingMessage> =>
+  const send = (
+    options: AgentRequestOptions,
+    body: string | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       const sent = request(options, resolve);
@@ -106,7 +135,8 @@ export function createTransport(access: ServerAccess, findProxy: FindProxy = pro
       };
       const abort = (): void => fail(signal?.reason);
       const timeOut = (): void => {
-        // what has silenced this connection has probably silenced the idle ones too. Source: cmd/kubelet/app/server.go, OnHeartbeatFailure
+        // what has silenced this connection has probably silenced the idle ones too. Source: cmd/kubelet/app/server.go,
+        // OnHeartbeatFailure
         agent.closeIdle();
         fail(new Error(`${access.url} does not answer`));
       };
@@ -127,8 +157,21 @@ export function createTransport(access: ServerAccess, findProxy: FindProxy = pro
       const issued = await credentials();
       // Node sends the body of a DELETE without its length, and the server takes it for the next request
       const length = body === undefined ? undefined : { "content-length": String(Buffer.byteLength(body)) };
-      const all = { host, ...length, ...headers, ...(await headersFor(issued)), ...(isWhole && proxy && proxyHeaders(proxy)) };
-      const options: AgentRequestOptions = { agent, issued, method, path: prefix + path, headers: all as ClientRequestArgs["headers"], timeout: timeoutMs };
+      const all = {
+        host,
+        ...length,
+        ...headers,
+        ...(await headersFor(issued)),
+        ...(isWhole && proxy && proxyHeaders(proxy)),
+      };
+      const options: AgentRequestOptions = {
+        agent,
+        issued,
+        method,
+        path: prefix + path,
+        headers: all as ClientRequestArgs["headers"],
+        timeout: timeoutMs,
+      };
       const response = await send(options, body, signal);
       // the next request gets new credentials, and reports any error itself
       if (response.statusCode === 401 && issued) await access.plugin?.refused(issued).catch(() => {});
@@ -158,7 +201,10 @@ class CertificateAgent extends Agent {
     return options?.issued?.cert ?? "";
   }
 
-  override createConnection(options: AgentRequestOptions, done: (error: Error | null, socket: Socket) => void = () => {}): undefined {
+  override createConnection(
+    options: AgentRequestOptions,
+    done: (error: Error | null, socket: Socket) => void = () => {},
+  ): undefined {
     this.open(options.issued).then(
       (socket) => done(null, socket),
       (error: Error) => done(error, undefined as unknown as Socket),
@@ -171,9 +217,15 @@ function cachingSecureContext({ ca, cert, key }: ServerAccess): (issued: ExecCre
   let last: { readonly cert: ExecCredential["cert"]; readonly context: SecureContext } | undefined;
   return (issued) => {
     if (last && last.cert === issued?.cert) return last.context;
-    if (ca && !ca.includes("-----BEGIN CERTIFICATE-----")) throw new Error("unable to load root certificates: unable to parse bytes as PEM block");
+    if (ca && !ca.includes("-----BEGIN CERTIFICATE-----"))
+      throw new Error("unable to load root certificates: unable to parse bytes as PEM block");
     // like Go, this trusts the given certificates even if they are not certificate authorities
-    const context = createSecureContext({ ca, cert: issued?.cert ?? cert, key: issued?.key ?? key, allowPartialTrustChain: true });
+    const context = createSecureContext({
+      ca,
+      cert: issued?.cert ?? cert,
+      key: issued?.key ?? key,
+      allowPartialTrustChain: true,
+    });
     last = { cert: issued?.cert, context };
     return context;
   };
@@ -192,15 +244,18 @@ function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<s
 }
 
 /**
- * Reads the client certificate again when its files may have changed. A rotation writes two files, so the last pair stays in use while they are missing or do
- * not match. Source: transport.go cachingCertificateLoader.
+ * Reads the client certificate again when its files may have changed. A rotation writes two files, so the last pair
+ * stays in use while they are missing or do not match. Source: transport.go cachingCertificateLoader.
  */
-function cachingCertificateLoader({ certificateFiles: files }: ServerAccess): () => Promise<ExecCredential | undefined> {
+function cachingCertificateLoader({
+  certificateFiles: files,
+}: ServerAccess): () => Promise<ExecCredential | undefined> {
   let known: Promise<ExecCredential | undefined> = Promise.resolve(undefined);
   let until = 0;
   const read = async (paths: NonNullable<typeof files>): Promise<ExecCredential> => {
     const [cert, key] = await Promise.all([readFile(paths.cert, "utf8"), readFile(paths.key, "utf8")]);
-    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) throw new Error("private key does not match public key");
+    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+      throw new Error("private key does not match public key");
     return { cert, key };
   };
   return () => {

@@ -6,7 +6,9 @@ interface Backoff {
   failures(key: string): number;
 }
 
-/** `base · 2^n` milliseconds up to `max`; the defaults are those of client-go's item exponential failure rate limiter. */
+/**
+ * `base · 2^n` milliseconds up to `max`; the defaults are those of client-go's item exponential failure rate limiter.
+ */
 export function exponentialBackoff(base = 5, max = 1_000_000): Backoff {
   const counts = new Map<string, number>();
   return {

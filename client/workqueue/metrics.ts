@@ -1,5 +1,5 @@
 /** The metrics of work queues, with upstream's names. Source: component-base metrics/prometheus/workqueue. */
-import { type MetricFamily, Histogram, formatMetrics } from "../../api/kinds/prometheus.js";
+import { formatMetrics, Histogram, type MetricFamily } from "../../api/kinds/prometheus.js";
 
 /** ExponentialBuckets(10e-9, 10, 10). */
 const BUCKETS = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 0.01, 0.1, 1, 10];
@@ -18,13 +18,24 @@ export class WorkQueueMetrics {
   private readonly queues = new Map<string, QueueMetrics>();
 
   of(name: string): QueueMetrics {
-    const known = this.queues.get(name) ?? { adds: 0, retries: 0, depth: 0, waits: new Histogram(BUCKETS), work: new Histogram(BUCKETS) };
+    const known = this.queues.get(name) ?? {
+      adds: 0,
+      retries: 0,
+      depth: 0,
+      waits: new Histogram(BUCKETS),
+      work: new Histogram(BUCKETS),
+    };
     this.queues.set(name, known);
     return known;
   }
 
   text(): string {
-    const family = (name: string, type: MetricFamily["type"], help: string, of: (count: QueueMetrics) => number | Histogram): MetricFamily => ({
+    const family = (
+      name: string,
+      type: MetricFamily["type"],
+      help: string,
+      of: (count: QueueMetrics) => number | Histogram,
+    ): MetricFamily => ({
       name: `workqueue_${name}`,
       type,
       help: `[ALPHA] ${help}`,
@@ -34,8 +45,18 @@ export class WorkQueueMetrics {
       family("adds_total", "counter", "Total number of adds handled by workqueue", ({ adds }) => adds),
       family("retries_total", "counter", "Total number of retries handled by workqueue", ({ retries }) => retries),
       family("depth", "gauge", "Current depth of workqueue", ({ depth }) => depth),
-      family("queue_duration_seconds", "histogram", "How long in seconds an item stays in workqueue before being requested.", ({ waits }) => waits),
-      family("work_duration_seconds", "histogram", "How long in seconds processing an item from workqueue takes.", ({ work }) => work),
+      family(
+        "queue_duration_seconds",
+        "histogram",
+        "How long in seconds an item stays in workqueue before being requested.",
+        ({ waits }) => waits,
+      ),
+      family(
+        "work_duration_seconds",
+        "histogram",
+        "How long in seconds processing an item from workqueue takes.",
+        ({ work }) => work,
+      ),
     ]);
   }
 }

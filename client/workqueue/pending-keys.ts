@@ -1,7 +1,10 @@
 /** Old work keeps the turns of the event loop short, because a new pod needs dozens of them. */
 const LOW_PRIORITY_BATCH = 32;
 
-/** The keys that wait in a queue, first come, first served. Old work comes last, as the first list does in controller-runtime's priority queue. */
+/**
+ * The keys that wait in a queue, first come, first served. Old work comes last, as the first list does in
+ * controller-runtime's priority queue.
+ */
 export class PendingKeys {
   readonly #fresh: string[] = [];
   readonly #old = new Set<string>();

@@ -1,16 +1,27 @@
-import type { Informer } from "../client.js";
 import { type KubeObject, splitKey } from "../api.js";
+import type { Informer } from "../client.js";
+import type {
+  ControllerContext,
+  QueueOptions,
+  RecurringTimerKind,
+  RunningController,
+  Timer,
+  WorkQueue,
+} from "../component/types.js";
 import { exponentialBackoff } from "./backoff.js";
 import { WorkQueueMetrics } from "./metrics.js";
-import type { ControllerContext, WorkQueue, QueueOptions, RecurringTimerKind, RunningController, Timer } from "../component/types.js";
 import { PendingKeys } from "./pending-keys.js";
 
 /** From this number of pods on, a key waits: about ten times as long as its reconcile takes. */
 const LARGE_WORKLOAD_PODS = 500;
 const DELAY_MS_PER_POD = 0.03;
 
-/** Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the others. */
-export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean => begun < 2 || !ctx.isBehind?.();
+/**
+ * Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the
+ * others.
+ */
+export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean =>
+  begun < 2 || !ctx.isBehind?.();
 
 /** `sizeOf` for a queue whose keys name objects that tell their size. */
 export const sizeBy =
@@ -22,11 +33,12 @@ export const sizeBy =
   };
 
 /**
- * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time. Work starts after the current turn, so
- * that all changes of one turn cause one reconcile.
+ * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time.
+ * Work starts after the current turn, so that all changes of one turn cause one reconcile.
  */
 export function createWorkQueue(
-  ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind" | "isOldWork">>,
+  ctx: Pick<ControllerContext, "clock" | "log" | "activity"> &
+    Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind" | "isOldWork">>,
   options: QueueOptions,
 ): WorkQueue {
   const workers = options.workers ?? 1;
@@ -34,8 +46,8 @@ export function createWorkQueue(
   const { batchDelayMs } = options;
   const count = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
   /**
-   * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of `ctx.activity`; those of a patient queue share
-   * one.
+   * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of
+   * `ctx.activity`; those of a patient queue share one.
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
@@ -103,7 +115,10 @@ export function createWorkQueue(
     } catch (error) {
       if (!stopped) {
         const delay = backoff.next(key);
-        ctx.log.debug({ queue: options.name, key, delay, error: error instanceof Error ? error.message : String(error) }, "reconcile failed, will retry");
+        ctx.log.debug(
+          { queue: options.name, key, delay, error: error instanceof Error ? error.message : String(error) },
+          "reconcile failed, will retry",
+        );
         addAfter(key, delay);
       }
     }

@@ -1,16 +1,23 @@
 import { randomUUID } from "node:crypto";
-import { ApiError, type Client, userInfoFor, type WriteOptions } from "../../client/index.js";
-import { goJson } from "../../api/machinery/go-json.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { goJson } from "../../api/machinery/go-json.js";
+import { ApiError, type Client, userInfoFor, type WriteOptions } from "../../client/index.js";
+import {
+  type CallRunner,
+  type ClientCall,
+  type ClientInterceptor,
+  type ClientScope,
+  interceptClient,
+} from "../../client/interceptor.js";
 import type { AuditBroadcaster } from "../../server/audit/index.js";
 import { StorageError } from "../../storage/index.js";
-import { type ClientScope, type ClientCall, type CallRunner, type ClientInterceptor, interceptClient } from "../../client/interceptor.js";
 
 type Annotate = NonNullable<WriteOptions["annotate"]>;
 
 /**
- * A client in this process whose requests appear in the audit log, so that a user who looks for what changed an object also finds the controllers. Watches are
- * left out: informers in this process send no requests. The events have no sourceIPs.
+ * A client in this process whose requests appear in the audit log, so that a user who looks for what changed an object
+ * also finds the controllers. Watches are left out: informers in this process send no requests. The events have no
+ * sourceIPs.
  */
 export const auditedClient = (inner: Client, audience: AuditBroadcaster, user: string, agent: string): Client =>
   interceptClient(inner, createAuditInterceptor(audience), user, agent);
@@ -36,7 +43,10 @@ function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
       requestURI: `/${parts.filter(Boolean).join("/")}`,
       sourceIPs: [],
       userAgent: agent,
-      getAttributes: () => ({ attributes: { user: identity, verb, group, resource, subresource, namespace, name }, version }),
+      getAttributes: () => ({
+        attributes: { user: identity, verb, group, resource, subresource, namespace, name },
+        version,
+      }),
     });
     recording.authenticated(identity);
     if (body !== undefined) recording.logRequestObject((body as Partial<KubeObject>).metadata, () => goJson(body));

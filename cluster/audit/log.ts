@@ -1,17 +1,17 @@
 import type { Logger } from "../../client/component/types.js";
+import { sorted } from "../../server/audit/event.js";
 import {
   type AuditEvent,
   type AuditPolicy,
+  type AuditSink,
   checkPolicy,
   createAuditSink,
   DEFAULT_POLICY,
-  toAuditEvent,
   FORMATS,
   type Format,
   readPolicy,
-  type AuditSink,
+  toAuditEvent,
 } from "../../server/audit/index.js";
-import { sorted } from "../../server/audit/event.js";
 
 /** Which requests to the API are reported, and to whom. */
 export interface AuditSettings {
@@ -20,13 +20,18 @@ export interface AuditSettings {
   /** Called with the same events as lines of kube-apiserver's audit log. */
   readonly lines?: { readonly format?: Format; write(line: string): void };
   /**
-   * Which requests are reported, and in how much detail: the text of a policy file, or its content. By default each request has one event with its metadata.
+   * Which requests are reported, and in how much detail: the text of a policy file, or its content. By default each
+   * request has one event with its metadata.
    */
   readonly policy?: string | AuditPolicy;
 }
 
 /** Opens the audit log of these settings. Error: an invalid policy. */
-export async function openAudit({ onEvent, lines, policy }: AuditSettings, now: () => number, log: Logger): Promise<AuditSink> {
+export async function openAudit(
+  { onEvent, lines, policy }: AuditSettings,
+  now: () => number,
+  log: Logger,
+): Promise<AuditSink> {
   const wanted = await loadPolicy(policy, (text) => log.warn({}, text));
   const listeners: Parameters<typeof createAuditSink>[2][number][] = [];
   if (onEvent)
@@ -51,11 +56,16 @@ export async function openAudit({ onEvent, lines, policy }: AuditSettings, now: 
 const FORK_ANNOTATION = "mockube.dev/fork";
 
 /** The same log for a fork. `url`: the address at which the fork listens. */
-export const createForkAuditLog = ({ evaluatePolicy, emit }: AuditSink, now: () => number, url: () => string): AuditSink => ({
+export const createForkAuditLog = (
+  { evaluatePolicy, emit }: AuditSink,
+  now: () => number,
+  url: () => string,
+): AuditSink => ({
   evaluatePolicy,
   now,
   // an event from a fork of a fork has the annotation already
-  emit: ({ tail, ...event }) => emit({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
+  emit: ({ tail, ...event }) =>
+    emit({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
 });
 
 async function loadPolicy(policy: AuditSettings["policy"], warn: (text: string) => void): Promise<AuditPolicy> {

@@ -11,7 +11,10 @@ export class RecentRequests {
   /** The index of the first event that is not dropped. */
   private first = 0;
   private bytes = 0;
-  /** Requests that have not ended, such as watches, with the size that was counted so far. They are added again when they end. */
+  /**
+   * Requests that have not ended, such as watches, with the size that was counted so far. They are added again when
+   * they end.
+   */
   private readonly open = new Map<AuditRecord, number>();
   dropped = 0;
 

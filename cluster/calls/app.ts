@@ -1,10 +1,10 @@
-import https from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import https from "node:https";
 import type { AdminConnection } from "../../client/kubeconfig/index.js";
 
 /**
- * The cluster as a request handler for Node: `request(cluster.app).get("/api/v1/pods")` with supertest. A request without credentials is made as the
- * administrator if it comes from this machine.
+ * The cluster as a request handler for Node: `request(cluster.app).get("/api/v1/pods")` with supertest. A request
+ * without credentials is made as the administrator if it comes from this machine.
  */
 export type App = (request: object, response: object) => void;
 
@@ -20,10 +20,14 @@ export function createRequestHandler({ server, ca, token }: AdminConnection): Ap
     const isHere = LOOPBACK.test(request.socket.remoteAddress ?? "");
     const headers = { ...(isHere ? { authorization: `Bearer ${token}` } : {}), ...request.headers };
     // the certificate is checked for the cluster's address, not for the name in the request
-    const onward = https.request(new URL(server), { agent, method: request.method, path: request.url, headers, servername: "" }, (reply) => {
-      response.writeHead(reply.statusCode ?? 500, reply.rawHeaders);
-      reply.on("error", () => response.destroy()).pipe(response);
-    });
+    const onward = https.request(
+      new URL(server),
+      { agent, method: request.method, path: request.url, headers, servername: "" },
+      (reply) => {
+        response.writeHead(reply.statusCode ?? 500, reply.rawHeaders);
+        reply.on("error", () => response.destroy()).pipe(response);
+      },
+    );
     onward.on("error", () => response.destroy());
     response.on("close", () => onward.destroy());
     request.pipe(onward);

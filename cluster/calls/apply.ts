@@ -1,28 +1,30 @@
-import { ApiError } from "../../client/index.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import { didYouMean } from "../../api/kinds/nearest.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { knownIn } from "../../api/kinds/releases/rules.js";
+import { ApiError } from "../../client/index.js";
 import { decodeValue } from "../../server/codec/decode.js";
 import { DecodeError } from "../../server/codec/errors.js";
 import { badRequest } from "../../server/errors.js";
-import { sortByInstallOrder, isCrd } from "../copies/import-export/order.js";
+import { isCrd, sortByInstallOrder } from "../copies/import-export/order.js";
 import type { ManifestObject } from "../copies/import-export/read.js";
 import { validateCallOptions } from "../options/rules.js";
-import { knownIn } from "../../api/kinds/releases/rules.js";
-import { isManifestText, loadManifests } from "./manifests.js";
-import { withFieldSuggestion } from "./field-suggestions.js";
-import { didYouMean } from "../../api/kinds/nearest.js";
-import { NAMESPACE_RULES } from "./options.js";
 import type { CallContext } from "./context.js";
+import { withFieldSuggestion } from "./field-suggestions.js";
+import { isManifestText, loadManifests } from "./manifests.js";
+import { NAMESPACE_RULES } from "./options.js";
 import { copyWithTypeMeta } from "./read.js";
 import type { AnyObject, NamespacedOptions } from "./types.js";
 import { createWaitCall } from "./wait.js";
 
 /**
- * Creates objects or updates them, and resolves to them in the order in which they were given. `what` is the text of manifests, the path or file URL of a file
- * or folder, an object, or a list of these. A string with several lines is text, any other is a path.
+ * Creates objects or updates them, and resolves to them in the order in which they were given. `what` is the text of
+ * manifests, the path or file URL of a file or folder, an object, or a list of these. A string with several lines is
+ * text, any other is a path.
  *
- * It uses server-side apply and takes over fields that other managers have set. Definitions and namespaces are applied first, in any order of the files. A
- * misspelt field is an error, and then nothing is applied. `namespace` is for objects that name none.
+ * It uses server-side apply and takes over fields that other managers have set. Definitions and namespaces are applied
+ * first, in any order of the files. A misspelt field is an error, and then nothing is applied. `namespace` is for
+ * objects that name none.
  */
 export type Apply = <T extends object = AnyObject>(what: string | object, options?: NamespacedOptions) => Promise<T[]>;
 
@@ -30,7 +32,10 @@ export type Apply = <T extends object = AnyObject>(what: string | object, option
 const SERVER_SET_FIELDS = ["managedFields", "resourceVersion", "uid", "creationTimestamp", "generation", "selfLink"];
 
 const withSource = (source: string, error: ApiError): ApiError =>
-  new ApiError({ ...error.status, message: `${source}: ${error.status.message ?? error.status.reason}` }, error.headers);
+  new ApiError(
+    { ...error.status, message: `${source}: ${error.status.message ?? error.status.reason}` },
+    error.headers,
+  );
 
 /** Throws kubectl's error for an unknown kind, and names the apiVersion that has it. */
 function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" }: KubeObject): Kind {
@@ -38,16 +43,23 @@ function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" 
   if (found) return found;
   const elsewhere = kinds.all.filter((one) => one.kind === kind).map(apiVersionOf);
   const near = didYouMean(kind, new Set(kinds.all.map((one) => one.kind)));
-  const hint = elsewhere.length > 0 ? ` It is in ${elsewhere.join(", ")}.` : near || " Its definition has to be applied, too.";
+  const hint =
+    elsewhere.length > 0 ? ` It is in ${elsewhere.join(", ")}.` : near || " Its definition has to be applied, too.";
   throw badRequest(`no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}.${hint}`);
 }
 
 /** The mistakes that strict decoding finds. Source: the text of a create with fieldValidation=Strict. */
 function validateStrictly({ kinds }: CallContext, kind: Kind, object: KubeObject): string | undefined {
-  const handled = (why: string): string => `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${why}`;
+  const handled = (why: string): string =>
+    `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${why}`;
   try {
-    const strictErrors = [...decodeValue(kind.schema, object).strictErrors, ...knownIn(kinds.release, kind.schema, object).strictErrors];
-    return strictErrors.length > 0 ? handled(`strict decoding error: ${strictErrors.map((one) => withFieldSuggestion(kind.schema, one)).join(", ")}`) : undefined;
+    const strictErrors = [
+      ...decodeValue(kind.schema, object).strictErrors,
+      ...knownIn(kinds.release, kind.schema, object).strictErrors,
+    ];
+    return strictErrors.length > 0
+      ? handled(`strict decoding error: ${strictErrors.map((one) => withFieldSuggestion(kind.schema, one)).join(", ")}`)
+      : undefined;
   } catch (error) {
     if (error instanceof DecodeError) return handled(error.message);
     throw error;
@@ -57,7 +69,10 @@ function validateStrictly({ kinds }: CallContext, kind: Kind, object: KubeObject
 /** Checks all objects before the first is applied. Objects of kinds that this call defines are checked later. */
 function validateManifests(parts: CallContext, found: readonly ManifestObject[]): void {
   const isDefined = ({ apiVersion = "", kind }: KubeObject): boolean =>
-    found.some(({ object }) => isCrd(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`));
+    found.some(
+      ({ object }) =>
+        isCrd(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`),
+    );
   const faults = found.flatMap(({ object, source }) => {
     if (isDefined(object)) return [];
     try {
@@ -75,13 +90,20 @@ async function applyOne(parts: CallContext, object: KubeObject, inNamespace: str
   const kind = resolveObjectKind(parts, object);
   const fault = validateStrictly(parts, kind, object);
   if (fault !== undefined) throw badRequest(fault);
-  const metadata = Object.fromEntries(Object.entries(object.metadata).filter(([field]) => !SERVER_SET_FIELDS.includes(field)));
+  const metadata = Object.fromEntries(
+    Object.entries(object.metadata).filter(([field]) => !SERVER_SET_FIELDS.includes(field)),
+  );
   const namespace = kind.namespaced ? object.metadata.namespace || inNamespace : "";
   const wanted = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
   const client = parts.client.resource(kind);
   const { name } = object.metadata;
   // an object with generateName gets a new name each time
-  return copyWithTypeMeta(kind, await (name ? client.patch(namespace, name, "application/apply-patch+yaml", wanted, { force: true }) : client.create(namespace, wanted)));
+  return copyWithTypeMeta(
+    kind,
+    await (name
+      ? client.patch(namespace, name, "application/apply-patch+yaml", wanted, { force: true })
+      : client.create(namespace, wanted)),
+  );
 }
 
 export function createApplyCall(parts: CallContext): Apply {
@@ -89,7 +111,10 @@ export function createApplyCall(parts: CallContext): Apply {
   return async <T extends object>(what: string | object, options: NamespacedOptions = {}): Promise<T[]> => {
     validateCallOptions("apply", options, NAMESPACE_RULES);
     const found = await loadManifests(what);
-    if (found.length === 0) throw badRequest(`no objects passed to apply${typeof what === "string" && !isManifestText(what) ? `: there are none in ${what}` : ""}`);
+    if (found.length === 0)
+      throw badRequest(
+        `no objects passed to apply${typeof what === "string" && !isManifestText(what) ? `: there are none in ${what}` : ""}`,
+      );
     validateManifests(parts, found);
     const applied = new Map<ManifestObject, AnyObject>();
     for (const item of sortByInstallOrder(found)) {

@@ -1,18 +1,27 @@
 /**
- * Whether an object is in the state that a test waits for. Pure. Sources: kubectl's polymorphichelpers rollout_status.go and cmd/wait; Helm's pkg/kube
- * ready.go.
+ * Whether an object is in the state that a test waits for. Pure. Sources: kubectl's polymorphichelpers
+ * rollout_status.go and cmd/wait; Helm's pkg/kube ready.go.
  */
 import type { Kind } from "../../api/kinds/kind.js";
+import { didYouMean } from "../../api/kinds/nearest.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { badRequest } from "../../server/errors.js";
-import { didYouMean } from "../../api/kinds/nearest.js";
 
 /** True if the object is in that state. Otherwise the reason, and whether it can never get there. */
 export type WaitVerdict = true | { readonly because: string; readonly never?: true };
 type WaitCheck = (object: KubeObject) => WaitVerdict;
 
 /** The states that a test can wait for, by name. */
-export type WaitCondition = "ready" | "available" | "complete" | "failed" | "running" | "bound" | "created" | "deleted" | `condition=${string}`;
+export type WaitCondition =
+  | "ready"
+  | "available"
+  | "complete"
+  | "failed"
+  | "running"
+  | "bound"
+  | "created"
+  | "deleted"
+  | `condition=${string}`;
 
 interface ObjectCondition {
   readonly type: string;
@@ -24,11 +33,16 @@ interface ObjectCondition {
 
 const notYet = (because: string): WaitVerdict => ({ because });
 const findCondition = ({ status }: KubeObject, type: string): ObjectCondition | undefined =>
-  (Array.isArray(status?.conditions) ? (status.conditions as ObjectCondition[]) : []).find((one) => one.type?.toLowerCase() === type.toLowerCase());
+  (Array.isArray(status?.conditions) ? (status.conditions as ObjectCondition[]) : []).find(
+    (one) => one.type?.toLowerCase() === type.toLowerCase(),
+  );
 const describeCondition = ({ type, status, reason, message }: ObjectCondition): string =>
   `${type} is ${status}${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
 
-/** `condition=TYPE` or `condition=TYPE=STATUS`, in any case. A condition of an earlier generation does not count. Source: ConditionalWait.checkCondition. */
+/**
+ * `condition=TYPE` or `condition=TYPE=STATUS`, in any case. A condition of an earlier generation does not count.
+ * Source: ConditionalWait.checkCondition.
+ */
 const condition =
   (type: string, status = "True"): WaitCheck =>
   (object) => {
@@ -49,15 +63,19 @@ const phase =
 const observed =
   (judge: WaitCheck): WaitCheck =>
   (object) =>
-    (object.status?.observedGeneration ?? 0) < (object.metadata.generation ?? 0) ? notYet("its controller has not seen the latest change yet") : judge(object);
+    (object.status?.observedGeneration ?? 0) < (object.metadata.generation ?? 0)
+      ? notYet("its controller has not seen the latest change yet")
+      : judge(object);
 
-const pods = (have: number | undefined, want: number, are: string): WaitVerdict => (have ?? 0) >= want || notYet(`${have ?? 0} of ${want} pods are ${are}`);
+const pods = (have: number | undefined, want: number, are: string): WaitVerdict =>
+  (have ?? 0) >= want || notYet(`${have ?? 0} of ${want} pods are ${are}`);
 /** The first condition that fails, or true. */
 const all = (...verdicts: readonly WaitVerdict[]): WaitVerdict => verdicts.find((one) => one !== true) ?? true;
 
 const deployment = observed((object) => {
   const { spec, status = {} } = object;
-  if (findCondition(object, "Progressing")?.reason === "ProgressDeadlineExceeded") return { because: "it exceeded its progress deadline", never: true };
+  if (findCondition(object, "Progressing")?.reason === "ProgressDeadlineExceeded")
+    return { because: "it exceeded its progress deadline", never: true };
   const { replicas = 0, updatedReplicas = 0, availableReplicas } = status;
   return all(
     pods(updatedReplicas, spec.replicas ?? 1, "updated"),
@@ -95,7 +113,11 @@ const complete: WaitCheck = (job) => {
 const service: WaitCheck = ({ spec, status }) => {
   if (spec.type === "ExternalName" || spec.externalIPs?.length) return true;
   if (!spec.clusterIP) return notYet("it has no cluster IP");
-  return spec.type !== "LoadBalancer" || (status?.loadBalancer?.ingress?.length ?? 0) > 0 || notYet("its load balancer has no address");
+  return (
+    spec.type !== "LoadBalancer" ||
+    (status?.loadBalancer?.ingress?.length ?? 0) > 0 ||
+    notYet("its load balancer has no address")
+  );
 };
 
 const exists: WaitCheck = () => true;
@@ -107,7 +129,10 @@ const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, Wa
   StatefulSet: { ready: statefulSet, available: replicas("availableReplicas", "available") },
   DaemonSet: { ready: daemonSet, available: daemonSet },
   ReplicaSet: { ready: replicas("readyReplicas", "ready"), available: replicas("availableReplicas", "available") },
-  ReplicationController: { ready: replicas("readyReplicas", "ready"), available: replicas("availableReplicas", "available") },
+  ReplicationController: {
+    ready: replicas("readyReplicas", "ready"),
+    available: replicas("availableReplicas", "available"),
+  },
   Job: { ready: complete, complete, failed: condition("Failed") },
   PersistentVolumeClaim: { ready: phase("Bound"), bound: phase("Bound") },
   PersistentVolume: { ready: phase("Available", "Bound"), available: phase("Available"), bound: phase("Bound") },

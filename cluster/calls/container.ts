@@ -1,21 +1,29 @@
-import { PODS, type Pod } from "../../client/api.js";
 import { labelSelectorAsSelector, selectorFromSet } from "../../api/kinds/labels.js";
 import type { Pod as CorePod } from "../../api/kinds/schema/api/core.v1.js";
+import { PODS, type Pod } from "../../client/api.js";
 import { badRequest } from "../../server/errors.js";
 import { resolveContainer } from "../../server/streams/location.js";
 import type { ContainerReference } from "../../server/streams/pods.js";
-import { formatTarget, resolveTarget } from "./targets.js";
 import type { CallContext } from "./context.js";
+import { formatTarget, resolveTarget } from "./targets.js";
 import type { ObjectLike } from "./types.js";
 
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 /** Ranks pods: ready ones before running ones, and these before the rest. */
 const podRank = ({ status }: Pod): number =>
-  status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ? 2 : status?.phase === "Running" ? 1 : 0;
+  status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True")
+    ? 2
+    : status?.phase === "Running"
+      ? 1
+      : 0;
 
 /** The named pod, or the best pod of a workload. Source: kubectl's polymorphichelpers GetFirstPod. */
-async function resolvePod({ kinds, client }: CallContext, text: string | ObjectLike, inNamespace: string | undefined): Promise<Pod> {
+async function resolvePod(
+  { kinds, client }: CallContext,
+  text: string | ObjectLike,
+  inNamespace: string | undefined,
+): Promise<Pod> {
   const target = resolveTarget(kinds, text, inNamespace);
   const { kind, namespace, name } = target;
   if (kind.kind === "Pod") return client.resource<Pod>(PODS).get(namespace, name);

@@ -1,6 +1,6 @@
-import type { Client, Informers } from "../../client/index.js";
-import type { Clock } from "../../client/component/types.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { Clock } from "../../client/component/types.js";
+import type { Client, Informers } from "../../client/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { ManualTime } from "../time/settle.js";
 import type { Why } from "./why.js";

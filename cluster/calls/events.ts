@@ -1,12 +1,15 @@
-import { EVENTS, type Event } from "../../client/api.js";
 import { cloneJson } from "../../api/machinery/exact.js";
+import { EVENTS, type Event } from "../../client/api.js";
 import { validateCallOptions } from "../options/rules.js";
-import { resolveTarget } from "./targets.js";
-import { NAMESPACE_RULES } from "./options.js";
 import type { CallContext } from "./context.js";
-import type { ObjectForKind, NamespacedOptions, ObjectLike } from "./types.js";
+import { NAMESPACE_RULES } from "./options.js";
+import { resolveTarget } from "./targets.js";
+import type { NamespacedOptions, ObjectForKind, ObjectLike } from "./types.js";
 
-/** The Events about an object, or all of a namespace, the latest last: `events("pod/web-0")`. It also works for a deleted object. */
+/**
+ * The Events about an object, or all of a namespace, the latest last: `events("pod/web-0")`. It also works for a
+ * deleted object.
+ */
 export type Events = (object?: string | ObjectLike, options?: NamespacedOptions) => Promise<ObjectForKind<"events">[]>;
 
 /** Source: kubectl's cmd/events SortableEvents. */
@@ -20,6 +23,8 @@ export const createEventsCall =
     const about = text === undefined ? undefined : resolveTarget(kinds, text, options?.namespace);
     // Events about cluster-scoped objects are in this namespace
     const { items } = await client.resource<Event>(EVENTS).list(about?.namespace || options?.namespace || "default");
-    const meant = items.filter(({ involvedObject: { kind, name } }) => !about || (kind === about.kind.kind && name === about.name));
+    const meant = items.filter(
+      ({ involvedObject: { kind, name } }) => !about || (kind === about.kind.kind && name === about.name),
+    );
     return cloneJson(meant.toSorted((a, b) => eventTimestamp(a) - eventTimestamp(b))) as ObjectForKind<"events">[];
   };

@@ -2,11 +2,11 @@ import { Readable } from "node:stream";
 import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
-import { validateCallOptions, type OptionRule } from "../options/rules.js";
 import { createDeferred } from "../deferred.js";
+import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { findContainer } from "./container.js";
-import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
 import type { CallContext } from "./context.js";
+import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
 export interface ExecOptions extends NamespacedOptions {
@@ -23,27 +23,48 @@ export interface ExecResult {
   readonly code: number;
 }
 
-/** Runs a command in a container: `exec("pod/web-0", ["ls", "/"])`. For shell syntax, run a shell: `["sh", "-c", "ls | wc -l"]`. */
-export type Exec = (object: string | ObjectLike, command: readonly string[], options?: ExecOptions) => Promise<ExecResult>;
+/**
+ * Runs a command in a container: `exec("pod/web-0", ["ls", "/"])`. For shell syntax, run a shell:
+ * `["sh", "-c", "ls | wc -l"]`.
+ */
+export type Exec = (
+  object: string | ObjectLike,
+  command: readonly string[],
+  options?: ExecOptions,
+) => Promise<ExecResult>;
 
 const MAX_OUTPUT = 256 * 1024 * 1024;
-const STDIN: OptionRule = { expected: "a text or bytes", isValid: (value) => ["string", "object"].includes(typeof value) };
+const STDIN: OptionRule = {
+  expected: "a text or bytes",
+  isValid: (value) => ["string", "object"].includes(typeof value),
+};
 
 export const createExecCall = (parts: CallContext): Exec =>
   async function exec(text, command, options = {}) {
     validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN });
-    if (!Array.isArray(command) || command.length === 0) throw badRequest('exec: the command is a list of words: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
+    if (!Array.isArray(command) || command.length === 0)
+      throw badRequest('exec: the command is a list of words: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
     if (!parts.pods) throw badRequest("exec: no kubelet runs in this cluster");
     const { pod, target } = await findContainer(parts, text, options.namespace, options.container);
-    if (!isRunning(pod, target.container)) throw badRequest(`container ${target.container} of pod ${target.pod} does not run`);
+    if (!isRunning(pod, target.container))
+      throw badRequest(`container ${target.container} of pod ${target.pod} does not run`);
     const overflow = createDeferred();
     const [stdout, stderr] = [collectOutput(MAX_OUTPUT, overflow.fulfill), collectOutput(MAX_OUTPUT, overflow.fulfill)];
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
-    const session = await parts.pods.exec(target, command, { stdin, stdout: stdout.stream, stderr: stderr.stream }, undefined);
+    const session = await parts.pods.exec(
+      target,
+      command,
+      { stdin, stdout: stdout.stream, stderr: stderr.stream },
+      undefined,
+    );
     const code = await Promise.race([overflow.promise, session.exited]);
     if (typeof code !== "number") {
       session.end();
       throw badRequest(`exec: the command wrote more than ${MAX_OUTPUT / 1024 / 1024} MiB of output`);
     }
-    return { stdout: stdout.bytes().toString(), stderr: session.refusal ? `${session.refusal}\n` : stderr.bytes().toString(), code };
+    return {
+      stdout: stdout.bytes().toString(),
+      stderr: session.refusal ? `${session.refusal}\n` : stderr.bytes().toString(),
+      code,
+    };
   };

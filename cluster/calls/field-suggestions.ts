@@ -1,11 +1,14 @@
 /** Finds the field that a misspelt field in a manifest probably stands for. Pure. */
 import type { Structural } from "../../api/kinds/apiextensions/structural.js";
+import { didYouMean } from "../../api/kinds/nearest.js";
 import { fieldsOf } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import type { TypeRef } from "../../api/kinds/schema/types.js";
-import { didYouMean } from "../../api/kinds/nearest.js";
 
-/** `spec.containers[0].imge` → spec, containers, [0], imge. A key of a map may contain dots, but there are no known fields below it. */
+/**
+ * `spec.containers[0].imge` → spec, containers, [0], imge. A key of a map may contain dots, but there are no known
+ * fields below it.
+ */
 const splitFieldPath = (path: string): string[] => path.replaceAll("[", ".[").split(".");
 
 function builtInFields(struct: string, parents: readonly string[]): Iterable<string> {
@@ -21,16 +24,26 @@ function customFields(structural: Structural | undefined, parents: readonly stri
   let at = structural;
   for (const part of parents) {
     const { properties, additional, items } = at ?? {};
-    at = part.startsWith("[") ? items : (properties?.get(part) ?? (typeof additional === "object" ? additional : undefined));
+    at = part.startsWith("[")
+      ? items
+      : (properties?.get(part) ?? (typeof additional === "object" ? additional : undefined));
   }
   return at?.properties.keys() ?? [];
 }
 
-/** An error of strict decoding, with the most similar field: `unknown field "spec.replcas". Did you mean "replicas"?` */
+/**
+ * An error of strict decoding, with the most similar field: `unknown field "spec.replcas". Did you mean "replicas"?`
+ */
 export function withFieldSuggestion(schema: KindSchema, finding: string): string {
   const path = /^unknown field "(.+)"$/.exec(finding)?.[1];
   if (!path) return finding;
   const parts = splitFieldPath(path);
   const name = parts.pop() ?? "";
-  return finding + didYouMean(name, schema.builtIn ? builtInFields(schema.name, parts) : customFields(schema.structural, parts)).replace(/^ /, ". ");
+  return (
+    finding +
+    didYouMean(
+      name,
+      schema.builtIn ? builtInFields(schema.name, parts) : customFields(schema.structural, parts),
+    ).replace(/^ /, ". ")
+  );
 }

@@ -1,15 +1,19 @@
 /** The methods of a cluster for tests. Each has its own file. */
-import type { ControlPlane } from "../types.js";
-import { isSkipping } from "../time/skipping/clock.js";
-import { type Apply, createApplyCall } from "./apply.js";
-import { type Events, createEventsCall } from "./events.js";
-import { type Exec, createExecCall } from "./exec.js";
-import { type LogsCall, createLogsCall } from "./logs.js";
-import type { CallContext } from "./context.js";
-import { type Get, createGetCall, type ListCall, createListCall } from "./read.js";
-import { type Wait, createWaitCall } from "./wait.js";
 
-/** Objects are named as in kubectl: `statefulset/db`, `sts/db`, `Pod/web-0`. They are in the namespace `default` unless `{ namespace }` names another. */
+import { isSkipping } from "../time/skipping/clock.js";
+import type { ControlPlane } from "../types.js";
+import { type Apply, createApplyCall } from "./apply.js";
+import type { CallContext } from "./context.js";
+import { createEventsCall, type Events } from "./events.js";
+import { createExecCall, type Exec } from "./exec.js";
+import { createLogsCall, type LogsCall } from "./logs.js";
+import { createGetCall, createListCall, type Get, type ListCall } from "./read.js";
+import { createWaitCall, type Wait } from "./wait.js";
+
+/**
+ * Objects are named as in kubectl: `statefulset/db`, `sts/db`, `Pod/web-0`. They are in the namespace `default` unless
+ * `{ namespace }` names another.
+ */
 export interface ClusterMethods {
   readonly apply: Apply;
   readonly wait: Wait;
@@ -45,9 +49,9 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
 }
 
 export type { ExecOptions, ExecResult } from "./exec.js";
+export type { KindsByName } from "./kinds-by-name.js";
 export type { LogOptions } from "./logs.js";
 export type { ListOptions } from "./read.js";
 export type { AnyObject, NamespacedOptions, Stored } from "./types.js";
 export type { WaitOptions } from "./wait.js";
 export { WaitError } from "./wait-error.js";
-export type { KindsByName } from "./kinds-by-name.js";

@@ -3,8 +3,8 @@ import type { AuditBroadcaster } from "../../server/audit/index.js";
 import { ADMIN } from "../../server/auth/tokens.js";
 import type { RequestFaults } from "../../server/faults/requests.js";
 import { auditedClient } from "../audit/audited-client.js";
-import { faultInjectingClient } from "../faults/fault-injecting-client.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
+import { faultInjectingClient } from "../faults/fault-injecting-client.js";
 
 const AGENT = "mockube";
 
@@ -19,8 +19,16 @@ interface LibraryClientDeps {
 }
 
 /** The client behind the calls of a test, such as `cluster.get`. */
-export function createLibraryClient({ calls = false }: RequestRecordingOptions, { client, rawClient, faults, externalAudit }: LibraryClientDeps): Client {
+export function createLibraryClient(
+  { calls = false }: RequestRecordingOptions,
+  { client, rawClient, faults, externalAudit }: LibraryClientDeps,
+): Client {
   const { name } = ADMIN;
   if (!calls) return client.as(name, AGENT);
-  return auditedClient(faultInjectingClient(rawClient.as(name, AGENT), faults, name, AGENT, false), externalAudit, name, AGENT);
+  return auditedClient(
+    faultInjectingClient(rawClient.as(name, AGENT), faults, name, AGENT, false),
+    externalAudit,
+    name,
+    AGENT,
+  );
 }

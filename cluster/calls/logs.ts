@@ -1,10 +1,10 @@
 import { badRequest } from "../../server/errors.js";
 import { validateContainerLogStatus } from "../../server/streams/containers.js";
 import type { LogStream } from "../../server/streams/pods.js";
-import { validateCallOptions, type OptionRule } from "../options/rules.js";
+import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { findContainer } from "./container.js";
-import { CONTAINER_RULE, LINE_COUNT_RULE, NAMESPACE_RULES, BOOLEAN_RULE } from "./options.js";
 import type { CallContext } from "./context.js";
+import { BOOLEAN_RULE, CONTAINER_RULE, LINE_COUNT_RULE, NAMESPACE_RULES } from "./options.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
 export interface LogOptions extends NamespacedOptions {

@@ -1,13 +1,13 @@
 /** Reads what `apply` is given: text, files, folders or objects. */
 import { fileURLToPath } from "node:url";
-import { jsonText } from "../../api/machinery/exact.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { jsonText } from "../../api/machinery/exact.js";
 import { badRequest } from "../../server/errors.js";
 import { type ManifestObject, readObjects, readPath } from "../copies/import-export/read.js";
 
 /**
- * Whether a string is the text of manifests, and not a path. An object in YAML has more than one line, and one in JSON begins with a brace. So the result does
- * not depend on the files that exist.
+ * Whether a string is the text of manifests, and not a path. An object in YAML has more than one line, and one in JSON
+ * begins with a brace. So the result does not depend on the files that exist.
  */
 export const isManifestText = (given: string): boolean => /[\r\n]/.test(given) || /^\s*[[{]/.test(given);
 
@@ -22,7 +22,8 @@ async function fromPath(place: string): Promise<ManifestObject[]> {
 }
 
 /** Also accepts a URL from another realm, because Jest gives tests their own classes. */
-const isUrl = (given: unknown): given is URL => typeof given === "object" && given !== null && "href" in given && "protocol" in given;
+const isUrl = (given: unknown): given is URL =>
+  typeof given === "object" && given !== null && "href" in given && "protocol" in given;
 
 /** The objects of these manifests, in the same order. Errors say where the mistake is. */
 export async function loadManifests(given: unknown): Promise<ManifestObject[]> {

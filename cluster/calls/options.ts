@@ -1,12 +1,17 @@
 /** The options that the methods accept. */
-import { flag, isObject, isNonEmptyString, type OptionRule, text } from "../options/rules.js";
+import { flag, isNonEmptyString, isObject, type OptionRule, text } from "../options/rules.js";
 import type { NamespacedOptions } from "./types.js";
 
-export const NAMESPACE_RULES: Readonly<Record<keyof NamespacedOptions, OptionRule>> = { namespace: { ...text, expected: "the name of a namespace" } };
+export const NAMESPACE_RULES: Readonly<Record<keyof NamespacedOptions, OptionRule>> = {
+  namespace: { ...text, expected: "the name of a namespace" },
+};
 
 /** Accepts any value as a boolean, except for non-empty text. */
 export const BOOLEAN_RULE: OptionRule = { ...flag, isValid: (value) => typeof value !== "string" || value === "" };
-export const LINE_COUNT_RULE: OptionRule = { expected: "a number of lines", isValid: (value) => Number.isInteger(Number(value)) && typeof value !== "boolean" };
+export const LINE_COUNT_RULE: OptionRule = {
+  expected: "a number of lines",
+  isValid: (value) => Number.isInteger(Number(value)) && typeof value !== "boolean",
+};
 export const CONTAINER_RULE: OptionRule = { ...text, expected: "the name of a container" };
 
 /** The longest time for a timer in Node: longer ones fire at once. */
@@ -20,5 +25,7 @@ export const TIMEOUT_RULE: OptionRule = {
 export const SELECTOR_RULE: OptionRule = {
   expected: 'a selector: { app: "web" }, or "app=web"',
   isValid: (value) =>
-    typeof value === "string" || (isObject(value) && Object.values(value as object).every((one) => ["string", "number", "boolean"].includes(typeof one))),
+    typeof value === "string" ||
+    (isObject(value) &&
+      Object.values(value as object).every((one) => ["string", "number", "boolean"].includes(typeof one))),
 };

@@ -1,16 +1,19 @@
-import { ApiError, isNotFound } from "../../client/index.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { cloneJson } from "../../api/machinery/exact.js";
-import { validateCallOptions, type OptionRule } from "../options/rules.js";
-import { resolveKind, resolveTarget } from "./targets.js";
-import { NAMESPACE_RULES, SELECTOR_RULE, BOOLEAN_RULE } from "./options.js";
+import { ApiError, isNotFound } from "../../client/index.js";
+import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import type { CallContext } from "./context.js";
+import { BOOLEAN_RULE, NAMESPACE_RULES, SELECTOR_RULE } from "./options.js";
 import { notFoundHint } from "./reasons.js";
-import type { AnyObject, ObjectForName, ObjectForKind, NamespacedOptions, ObjectLike } from "./types.js";
+import { resolveKind, resolveTarget } from "./targets.js";
+import type { AnyObject, NamespacedOptions, ObjectForKind, ObjectForName, ObjectLike } from "./types.js";
 
 export interface Get {
-  /** The object, as a copy that the test may change: `get("statefulset/db")`. Throws an ApiError with code 404 if it does not exist. */
+  /**
+   * The object, as a copy that the test may change: `get("statefulset/db")`. Throws an ApiError with code 404 if it
+   * does not exist.
+   */
   <const Name extends string>(object: Name, options?: NamespacedOptions): Promise<ObjectForName<Name>>;
   /** The current state of the object. */
   <T extends ObjectLike>(object: T, options?: NamespacedOptions): Promise<T>;
@@ -28,14 +31,18 @@ export interface ListOptions extends NamespacedOptions {
 }
 
 export interface ListCall {
-  /** Objects of a kind, sorted by name, as copies that the test may change: `list("pods", { labels: { app: "web" } })`. A category such as `all` works, too. */
+  /**
+   * Objects of a kind, sorted by name, as copies that the test may change: `list("pods", { labels: { app: "web" } })`.
+   * A category such as `all` works, too.
+   */
   <const Word extends string>(kind: Word, options?: ListOptions): Promise<ObjectForKind<Word>[]>;
   /** The same for custom kinds. */
   <T extends object>(kind: string, options?: ListOptions): Promise<T[]>;
 }
 
 /** A copy, because tests may change what they get, and the original is shared. */
-export const copyWithTypeMeta = (kind: Kind, object: KubeObject): AnyObject => cloneJson({ ...object, apiVersion: apiVersionOf(kind), kind: kind.kind }) as AnyObject;
+export const copyWithTypeMeta = (kind: Kind, object: KubeObject): AnyObject =>
+  cloneJson({ ...object, apiVersion: apiVersionOf(kind), kind: kind.kind }) as AnyObject;
 
 export const createGetCall = (parts: CallContext): Get =>
   (async (text: string | ObjectLike, options?: NamespacedOptions): Promise<AnyObject> => {
@@ -51,7 +58,12 @@ export const createGetCall = (parts: CallContext): Get =>
     }
   }) as Get;
 
-const LIST: Readonly<Record<keyof ListOptions, OptionRule>> = { ...NAMESPACE_RULES, allNamespaces: BOOLEAN_RULE, labels: SELECTOR_RULE, fields: SELECTOR_RULE };
+const LIST: Readonly<Record<keyof ListOptions, OptionRule>> = {
+  ...NAMESPACE_RULES,
+  allNamespaces: BOOLEAN_RULE,
+  labels: SELECTOR_RULE,
+  fields: SELECTOR_RULE,
+};
 
 const selector = (given: ListOptions["labels"]): string | undefined =>
   typeof given === "object"

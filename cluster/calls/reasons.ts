@@ -1,18 +1,22 @@
 /** Explains why an object is not in the state that a test waits for. */
-import { isNotFound } from "../../client/index.js";
+
 import { oneLine } from "../../api/kinds/text.js";
-import type { Explanation, Reason } from "./why.js";
+import { isNotFound } from "../../client/index.js";
+import type { CallContext } from "./context.js";
 import { createLogsCall } from "./logs.js";
 import { formatTarget, type ObjectTarget } from "./targets.js";
-import type { CallContext } from "./context.js";
+import type { Explanation, Reason } from "./why.js";
 
 /** Names the namespaces that have an object of this name, or similar objects in the same namespace. */
 export function notFoundHint({ informers }: CallContext, target: ObjectTarget): string {
   const { kind, namespace, name } = target;
   const others = informers.informer(kind).list();
-  const elsewhere = others.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace)?.metadata.namespace;
+  const elsewhere = others.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace)?.metadata
+    .namespace;
   if (elsewhere) return `There is one in namespace ${elsewhere}`;
-  const here = others.filter(({ metadata }) => (metadata.namespace ?? "") === namespace).map(({ metadata }) => metadata.name);
+  const here = others
+    .filter(({ metadata }) => (metadata.namespace ?? "") === namespace)
+    .map(({ metadata }) => metadata.name);
   if (here.length === 0) return `There is no ${kind.singular}${namespace ? ` in namespace ${namespace}` : ""} at all`;
   return `There is ${here.slice(0, 5).join(", ")}${here.length > 5 ? " …" : ""}`;
 }
@@ -34,7 +38,9 @@ async function crashLogTail(parts: CallContext, { reasons }: Explanation): Promi
     const { initContainerStatuses = [], containerStatuses = [] } = pods.get(namespace, name)?.status ?? {};
     for (const { name: container, state, lastState } of [...initContainerStatuses, ...containerStatuses]) {
       if (!(state?.terminated ?? lastState?.terminated)?.exitCode) continue;
-      const log = await createLogsCall(parts)(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(() => "");
+      const log = await createLogsCall(parts)(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(
+        () => "",
+      );
       if (log)
         return `\nThe log of ${name} (${container}) ends with:${log
           .trimEnd()
@@ -52,7 +58,10 @@ async function explainTarget(parts: CallContext, target: ObjectTarget): Promise<
   try {
     const explanation = await parts.why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace });
     // the explanation suggests a command, and a test needs the method that does the same
-    const text = explanation.text.replace(/ \(--clock manual\): mockube clock advance (\d+)s$/, ": await cluster.time.advance($1_000)");
+    const text = explanation.text.replace(
+      / \(--clock manual\): mockube clock advance (\d+)s$/,
+      ": await cluster.time.advance($1_000)",
+    );
     return explanation.reasons.length === 0 ? "" : `\n${text}${await crashLogTail(parts, explanation)}`;
   } catch (error) {
     if (!isNotFound(error)) throw error;
@@ -61,5 +70,11 @@ async function explainTarget(parts: CallContext, target: ObjectTarget): Promise<
 }
 
 /** `statefulset/db in namespace default is not ready after 4 s: …` */
-export const describeFailure = async (parts: CallContext, target: ObjectTarget, wanted: string, when: string, because: string): Promise<string> =>
+export const describeFailure = async (
+  parts: CallContext,
+  target: ObjectTarget,
+  wanted: string,
+  when: string,
+  because: string,
+): Promise<string> =>
   `${formatTarget(target)} is not ${wanted} ${when}${because ? `: ${because}` : ""}${await explainTarget(parts, target)}`;

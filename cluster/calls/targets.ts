@@ -1,17 +1,24 @@
-import { validateResourceName, validateNamespaceSegment } from "../../client/paths.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
-import { kindNamed } from "../../api/kinds/resource-name.js";
-import { badRequest } from "../../server/errors.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
+import { kindNamed } from "../../api/kinds/resource-name.js";
+import { validateNamespaceSegment, validateResourceName } from "../../client/paths.js";
+import { badRequest } from "../../server/errors.js";
 import type { ObjectLike } from "./types.js";
 
-const resourceNames = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]);
+const resourceNames = (kinds: readonly Kind[]): string[] =>
+  kinds.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]);
 
-/** The kind for a name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. The error has kubectl's words, and the most similar name. */
+/**
+ * The kind for a name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. The error has
+ * kubectl's words, and the most similar name.
+ */
 export function resolveKind(kinds: KindCatalogue, word: string): Kind {
   const kind = kindNamed(kinds.all, word);
-  if (!kind) throw badRequest(`the server doesn't have a resource type ${JSON.stringify(word)}${didYouMean(word, resourceNames(kinds.all)).replace(/^ /, ". ")}`);
+  if (!kind)
+    throw badRequest(
+      `the server doesn't have a resource type ${JSON.stringify(word)}${didYouMean(word, resourceNames(kinds.all)).replace(/^ /, ". ")}`,
+    );
   return kind;
 }
 
@@ -23,20 +30,31 @@ export interface ObjectTarget {
   readonly name: string;
 }
 
-/** An empty namespace is the default one, as for kubectl. A name that no object can have is refused, because it would pass for a deleted object. */
+/**
+ * An empty namespace is the default one, as for kubectl. A name that no object can have is refused, because it would
+ * pass for a deleted object.
+ */
 const createTarget = (kind: Kind, namespace: string | undefined, name: string): ObjectTarget => ({
   kind,
   namespace: kind.namespaced ? validateNamespaceSegment(namespace || "default") : "",
   name: validateResourceName(name),
 });
 
-function targetFromObject(kinds: KindCatalogue, { apiVersion, kind: named, metadata }: ObjectLike, inNamespace?: string): ObjectTarget {
+function targetFromObject(
+  kinds: KindCatalogue,
+  { apiVersion, kind: named, metadata }: ObjectLike,
+  inNamespace?: string,
+): ObjectTarget {
   const kind = kinds.all.find((one) => one.kind === named && apiVersionOf(one) === apiVersion);
-  if (!kind || !metadata?.name) throw badRequest("an object that stands for itself has an apiVersion, a kind that the cluster serves, and a name");
+  if (!kind || !metadata?.name)
+    throw badRequest("an object that stands for itself has an apiVersion, a kind that the cluster serves, and a name");
   return createTarget(kind, metadata.namespace || inNamespace, metadata.name);
 }
 
-/** Reads `TYPE/NAME`, or takes the name from an object. Errors in kubectl's words. Source: cli-runtime pkg/resource builder splitResourceTypeName. */
+/**
+ * Reads `TYPE/NAME`, or takes the name from an object. Errors in kubectl's words. Source: cli-runtime pkg/resource
+ * builder splitResourceTypeName.
+ */
 export function resolveTarget(kinds: KindCatalogue, given: string | ObjectLike, namespace?: string): ObjectTarget {
   if (typeof given === "object" && given !== null) return targetFromObject(kinds, given, namespace);
   const parts = typeof given === "string" ? given.split("/") : [];
@@ -47,4 +65,5 @@ export function resolveTarget(kinds: KindCatalogue, given: string | ObjectLike, 
 }
 
 /** `statefulset/db in namespace shop`, for messages. */
-export const formatTarget = ({ kind, namespace, name }: ObjectTarget): string => `${kind.singular}/${name}${namespace ? ` in namespace ${namespace}` : ""}`;
+export const formatTarget = ({ kind, namespace, name }: ObjectTarget): string =>
+  `${kind.singular}/${name}${namespace ? ` in namespace ${namespace}` : ""}`;

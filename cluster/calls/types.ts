@@ -11,7 +11,11 @@ interface StoredMeta extends ObjectMeta {
 }
 
 /** A type of the API with the fields that every object in a cluster has. */
-export type Stored<T> = Omit<T, "apiVersion" | "kind" | "metadata"> & { apiVersion: string; kind: string; metadata: StoredMeta };
+export type Stored<T> = Omit<T, "apiVersion" | "kind" | "metadata"> & {
+  apiVersion: string;
+  kind: string;
+  metadata: StoredMeta;
+};
 
 /** An object of a kind without a TypeScript type, such as a custom object. */
 export interface AnyObject {
@@ -23,10 +27,13 @@ export interface AnyObject {
 }
 
 /** `sts` → StatefulSet. */
-export type ObjectForKind<Word extends string> = Lowercase<Word> extends keyof KindsByName ? Stored<KindsByName[Lowercase<Word>]> : AnyObject;
+export type ObjectForKind<Word extends string> =
+  Lowercase<Word> extends keyof KindsByName ? Stored<KindsByName[Lowercase<Word>]> : AnyObject;
 
 /** `sts/db` → StatefulSet. */
-export type ObjectForName<Name extends string> = Name extends `${infer Word}/${string}` ? ObjectForKind<Word> : AnyObject;
+export type ObjectForName<Name extends string> = Name extends `${infer Word}/${string}`
+  ? ObjectForKind<Word>
+  : AnyObject;
 
 /** An object that was applied or read, in place of its name. */
 export interface ObjectLike {

@@ -1,8 +1,11 @@
-/** Explains a claim without a StorageClass. Many test authors meet this with their first StatefulSet, because an EKS cluster has no default StorageClass. */
+/**
+ * Explains a claim without a StorageClass. Many test authors meet this with their first StatefulSet, because an EKS
+ * cluster has no default StorageClass.
+ */
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/index.js";
-import type { Reason } from "./why.js";
-import type { ObjectTarget } from "./targets.js";
 import type { CallContext } from "./context.js";
+import type { ObjectTarget } from "./targets.js";
+import type { Reason } from "./why.js";
 
 function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> {
   for (const { about, below } of reasons) {
@@ -11,11 +14,19 @@ function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> 
   }
 }
 
-/** The option that would give an object its volumes, if it waits for a claim without a class and there is no default class. */
-export async function explainMissingClass({ informers, why }: CallContext, { kind, namespace, name }: ObjectTarget): Promise<string | undefined> {
+/**
+ * The option that would give an object its volumes, if it waits for a claim without a class and there is no default
+ * class.
+ */
+export async function explainMissingClass(
+  { informers, why }: CallContext,
+  { kind, namespace, name }: ObjectTarget,
+): Promise<string | undefined> {
   const classes = informers.informer({ group: "storage.k8s.io", version: "v1", resource: "storageclasses" }).list();
   if (classes.some(isDefaultClass)) return undefined;
-  const { reasons } = await why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace }).catch(() => ({ reasons: [] }));
+  const { reasons } = await why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace }).catch(() => ({
+    reasons: [],
+  }));
   const claims = informers.informer({ group: "", version: "v1", resource: "persistentvolumeclaims" });
   for (const claim of blockingClaims(reasons)) {
     const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;

@@ -1,27 +1,30 @@
-import type { ManualClock } from "../../client/clock/clock.js";
-import { cloneJson } from "../../api/machinery/exact.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { cloneJson } from "../../api/machinery/exact.js";
+import type { ManualClock } from "../../client/clock/clock.js";
 import { validateCallOptions } from "../options/rules.js";
-import { createWaitCheck, type WaitVerdict, type WaitCondition } from "./conditions.js";
-import { type ObjectTarget, resolveTarget } from "./targets.js";
-import { TIMEOUT_RULE, NAMESPACE_RULES } from "./options.js";
+import { createWaitCheck, type WaitCondition, type WaitVerdict } from "./conditions.js";
 import type { CallContext } from "./context.js";
+import { NAMESPACE_RULES, TIMEOUT_RULE } from "./options.js";
 import { describeFailure } from "./reasons.js";
+import { type ObjectTarget, resolveTarget } from "./targets.js";
+import type { AnyObject, NamespacedOptions, ObjectForName, ObjectLike } from "./types.js";
 import { explainMissingClass } from "./volumes.js";
-import type { AnyObject, ObjectForName, NamespacedOptions, ObjectLike } from "./types.js";
 import { WaitError } from "./wait-error.js";
 
 // Saved when the module is loaded, because a test may replace the timers.
 const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis;
 
 export interface WaitOptions extends NamespacedOptions {
-  /** The time limit in milliseconds of real time. Default: 4000, so that the error comes before the test's own time limit. */
+  /**
+   * The time limit in milliseconds of real time. Default: 4000, so that the error comes before the test's own time
+   * limit.
+   */
   readonly timeoutMs?: number;
 }
 
 /**
- * Gives `status.conditions` a list type for all kinds, so that a function can use them without types of its own. Only objects without a TypeScript type are
- * changed.
+ * Gives `status.conditions` a list type for all kinds, so that a function can use them without types of its own. Only
+ * objects without a TypeScript type are changed.
  */
 // biome-ignore lint/suspicious/noExplicitAny: as in AnyObject
 type WithConditions<T> = string extends keyof T ? T & { status: { conditions: any[]; [field: string]: any } } : T;
@@ -35,11 +38,15 @@ export interface Wait {
   /** Waits until the object is deleted, or another object has its name. */
   (object: string | ObjectLike, until: "deleted", options?: WaitOptions): Promise<void>;
   /**
-   * Waits until the object exists and is in the wanted state: `wait("statefulset/db", "ready")`, `wait("pod/web-0", (pod) => pod.status?.phase === "Running")`.
-   * Resolves to the object. With a manual clock, it moves the time to the next timers, by an hour at most. Throws a WaitError after the time limit, which says
-   * what the object waits for.
+   * Waits until the object exists and is in the wanted state: `wait("statefulset/db", "ready")`, `wait("pod/web-0",
+   * (pod) => pod.status?.phase === "Running")`. Resolves to the object. With a manual clock, it moves the time to the
+   * next timers, by an hour at most. Throws a WaitError after the time limit, which says what the object waits for.
    */
-  <const Name extends string>(object: Name, until: WaitCondition | WaitPredicate<WithConditions<ObjectForName<Name>>>, options?: WaitOptions): Promise<ObjectForName<Name>>;
+  <const Name extends string>(
+    object: Name,
+    until: WaitCondition | WaitPredicate<WithConditions<ObjectForName<Name>>>,
+    options?: WaitOptions,
+  ): Promise<ObjectForName<Name>>;
   /** The same for an object that was applied or read. */
   <T extends ObjectLike>(object: T, until: WaitCondition | WaitPredicate<T>, options?: WaitOptions): Promise<T>;
   /** The same for custom kinds. */
@@ -51,13 +58,23 @@ const TIMEOUT_MS = 4000;
 const MAX_ADVANCE_MS = 3_600_000;
 
 /** States that an object without its volumes cannot reach. */
-const STATES_NEEDING_VOLUMES: readonly string[] = ["ready", "available", "running", "complete", "bound"] satisfies WaitCondition[];
-/** For this long, the test may still create what is missing, such as a StorageClass. A caller that wants to wait longer sets `timeoutMs`. */
+const STATES_NEEDING_VOLUMES: readonly string[] = [
+  "ready",
+  "available",
+  "running",
+  "complete",
+  "bound",
+] satisfies WaitCondition[];
+/**
+ * For this long, the test may still create what is missing, such as a StorageClass. A caller that wants to wait longer
+ * sets `timeoutMs`.
+ */
 const FAIL_FAST_DELAY_MS = 1000;
 
 type AsyncWaitCheck = (object: KubeObject) => WaitVerdict | Promise<WaitVerdict>;
 
-const isPromise = <T>(given: T | Promise<T>): given is Promise<T> => typeof (given as Promise<T> | undefined)?.then === "function";
+const isPromise = <T>(given: T | Promise<T>): given is Promise<T> =>
+  typeof (given as Promise<T> | undefined)?.then === "function";
 
 const checkFromPredicate =
   (holds: WaitPredicate<AnyObject>): AsyncWaitCheck =>
@@ -68,7 +85,11 @@ const checkFromPredicate =
   };
 
 export function createWaitCall(parts: CallContext): Wait {
-  return (async (text: string | ObjectLike, until: string | WaitPredicate<AnyObject>, options: WaitOptions = {}): Promise<unknown> => {
+  return (async (
+    text: string | ObjectLike,
+    until: string | WaitPredicate<AnyObject>,
+    options: WaitOptions = {},
+  ): Promise<unknown> => {
     validateCallOptions("wait", options, { ...NAMESPACE_RULES, timeoutMs: TIMEOUT_RULE });
     const { timeoutMs = TIMEOUT_MS } = options;
     const target = resolveTarget(parts.kinds, text, options.namespace);
@@ -76,8 +97,14 @@ export function createWaitCall(parts: CallContext): Wait {
     const check: AsyncWaitCheck = isFunction ? checkFromPredicate(until) : createWaitCheck(target.kind, String(until));
     const expectsDeletion = !isFunction && until.toLowerCase() === "deleted";
     const findPermanentBlocker = (): Promise<string | undefined> => explainMissingClass(parts, target);
-    const isHasty = options.timeoutMs === undefined && !isFunction && STATES_NEEDING_VOLUMES.includes(until.toLowerCase());
-    const { reached, verdict } = await watchUntil(parts, target, { check, expectsDeletion, timeoutMs, findPermanentBlocker: isHasty ? findPermanentBlocker : undefined });
+    const isHasty =
+      options.timeoutMs === undefined && !isFunction && STATES_NEEDING_VOLUMES.includes(until.toLowerCase());
+    const { reached, verdict } = await watchUntil(parts, target, {
+      check,
+      expectsDeletion,
+      timeoutMs,
+      findPermanentBlocker: isHasty ? findPermanentBlocker : undefined,
+    });
     if (reached) return expectsDeletion ? undefined : cloneJson(reached.object);
     const wanted = isFunction ? "as the function wants it" : until;
     const when = verdict !== true && verdict.never ? "and will not be" : `after ${timeoutMs / 1000} s`;
@@ -103,7 +130,11 @@ interface WaitGoal {
 }
 
 /** Checks the object whenever it changes. */
-function watchUntil(parts: CallContext, { kind, namespace, name }: ObjectTarget, { check, expectsDeletion, timeoutMs, findPermanentBlocker }: WaitGoal): Promise<WaitOutcome> {
+function watchUntil(
+  parts: CallContext,
+  { kind, namespace, name }: ObjectTarget,
+  { check, expectsDeletion, timeoutMs, findPermanentBlocker }: WaitGoal,
+): Promise<WaitOutcome> {
   const informer = parts.informers.informer(kind);
   const uid = informer.get(namespace, name)?.metadata.uid;
   return new Promise((resolve, reject) => {
@@ -148,7 +179,8 @@ function watchUntil(parts: CallContext, { kind, namespace, name }: ObjectTarget,
     const hope = findPermanentBlocker && realSetTimeout(() => giveUp().catch(fail), FAIL_FAST_DELAY_MS).unref();
     look(informer.get(namespace, name));
     if (isOver) return;
-    const isIt = ({ metadata }: KubeObject): boolean => metadata.name === name && (metadata.namespace ?? "") === namespace;
+    const isIt = ({ metadata }: KubeObject): boolean =>
+      metadata.name === name && (metadata.namespace ?? "") === namespace;
     unhandle = informer.handle({
       update: (object) => isIt(object) && look(object),
       add: (object) => isIt(object) && look(object),
@@ -163,7 +195,10 @@ function watchUntil(parts: CallContext, { kind, namespace, name }: ObjectTarget,
   });
 }
 
-/** Moves a manual clock to the next timer, again and again. In between it waits in real time, so that a test's own operator can act. */
+/**
+ * Moves a manual clock to the next timer, again and again. In between it waits in real time, so that a test's own
+ * operator can act.
+ */
 async function advanceManualClock({ clock, time }: CallContext, isOver: () => Promise<boolean>): Promise<void> {
   if (!time) return;
   const manual = clock as ManualClock;

@@ -1,16 +1,23 @@
-import type { Client } from "../../client/index.js";
-import type { ControllerDecision, DecisionJournal, NamedObject } from "../../client/component/journal.js";
-import { inEnglish, type Phrase, say, formatPhraseValue } from "../../client/component/phrase.js";
-import { explain } from "../../controllers/why/explain.js";
-import { type DecisionChain, type PhraseTeller, paragraph, sentence, explainStoppedClock, subject } from "../../controllers/why/sentence.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { apiVersionOf } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { oneLine } from "../../api/kinds/text.js";
+import type { ControllerDecision, DecisionJournal, NamedObject } from "../../client/component/journal.js";
+import { formatPhraseValue, inEnglish, type Phrase, say } from "../../client/component/phrase.js";
+import type { Client } from "../../client/index.js";
+import { explain } from "../../controllers/why/explain.js";
+import {
+  type DecisionChain,
+  explainStoppedClock,
+  type PhraseTeller,
+  paragraph,
+  sentence,
+  subject,
+} from "../../controllers/why/sentence.js";
 import { isNotFound } from "../../server/errors.js";
-import { resolveTarget } from "./targets.js";
+import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
 import { NAMESPACE_RULES } from "./options.js";
-import { validateCallOptions, type OptionRule, text } from "../options/rules.js";
+import { resolveTarget } from "./targets.js";
 
 /** One thing that is not done yet, or not as wanted. Times are RFC 3339. */
 export interface Reason {
@@ -35,7 +42,10 @@ export interface Reason {
 export interface Explanation {
   readonly apiVersion: "mockube.dev/v1";
   readonly kind: "Explanation";
-  readonly object: NamedObject & { readonly apiVersion: string /** False for what is yet to be created. */; readonly exists: boolean };
+  readonly object: NamedObject & {
+    readonly apiVersion: string /** False for what is yet to be created. */;
+    readonly exists: boolean;
+  };
   readonly reasons: readonly Reason[];
   /** The cluster's clock is manual, so nothing that takes time happens by itself. */
   readonly timeStandsStill?: true;
@@ -46,14 +56,20 @@ export interface Explanation {
 export interface WhyOptions {
   /** Default: `default`. */
   readonly namespace?: string;
-  /** The language of the texts, such as `ko`. Default: English, as for languages without translations. Messages of the API stay as they are. */
+  /**
+   * The language of the texts, such as `ko`. Default: English, as for languages without translations. Messages of the
+   * API stay as they are.
+   */
   readonly language?: string;
 }
 
 /** Says what an object waits for. `object` is named as in kubectl: `pod/web-0`, `sts/web`. Errors: ApiErrors. */
 export type Why = (object: string, options?: WhyOptions) => Promise<Explanation>;
 
-const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = { ...NAMESPACE_RULES, language: { ...text, expected: "a language, such as ko" } };
+const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = {
+  ...NAMESPACE_RULES,
+  language: { ...text, expected: "a language, such as ko" },
+};
 
 const time = (ms: number): string => new Date(ms).toISOString();
 
@@ -74,7 +90,10 @@ function toReason(link: DecisionChain, now: number, tell: PhraseTeller): Reason 
   };
 }
 
-/** Kinds whose controllers record everything that they hold back. For other kinds, only the garbage collector's reasons are known. */
+/**
+ * Kinds whose controllers record everything that they hold back. For other kinds, only the garbage collector's reasons
+ * are known.
+ */
 const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
   "CertificateSigningRequest",
   "CronJob",
@@ -98,12 +117,16 @@ const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
 /** Describes an object that waits for nothing, by its phase or its pods. */
 function describeIdleObject(about: NamedObject, { spec, status }: KubeObject): Phrase {
   const { phase, conditions, readyReplicas } = status ?? {};
-  const ready = (conditions ?? []).some((c: { type: string; status: string }) => c.type === "Ready" && c.status === "True");
+  const ready = (conditions ?? []).some(
+    (c: { type: string; status: string }) => c.type === "Ready" && c.status === "True",
+  );
   const name = subject(about);
   if (phase) return say`${name} waits for nothing (${phase}${about.kind === "Pod" && ready ? ", Ready" : ""})`;
   const pods = (count: number, of: number): Phrase => say`${name} waits for nothing (${count} of ${of} pods ready)`;
   if (about.kind === "DaemonSet") return pods(status?.numberReady ?? 0, status?.desiredNumberScheduled ?? 0);
-  return spec?.replicas === undefined || !spec.template ? say`${name} waits for nothing` : pods(readyReplicas ?? 0, spec.replicas);
+  return spec?.replicas === undefined || !spec.template
+    ? say`${name} waits for nothing`
+    : pods(readyReplicas ?? 0, spec.replicas);
 }
 
 /** Translations are loaded when a client asks for them. */
@@ -140,7 +163,15 @@ export function createWhy({ kinds, client, journal, now, still = false, refused 
         throw error;
       });
     const moment = now();
-    const rest = found ? [tell(EXPLAINED_KINDS.has(kind.kind) ? describeIdleObject(object, found) : say`${subject(object)} waits for nothing that is known here`)] : [];
+    const rest = found
+      ? [
+          tell(
+            EXPLAINED_KINDS.has(kind.kind)
+              ? describeIdleObject(object, found)
+              : say`${subject(object)} waits for nothing that is known here`,
+          ),
+        ]
+      : [];
     return {
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
@@ -148,7 +179,10 @@ export function createWhy({ kinds, client, journal, now, still = false, refused 
       reasons: links.map((link) => toReason(link, moment, tell)),
       ...(still ? { timeStandsStill: true } : {}),
       text: (links.length > 0
-        ? [...links.flatMap((link) => paragraph(link, moment, tell)), ...(still ? [`  ${tell(explainStoppedClock(links, moment))}`] : [])]
+        ? [
+            ...links.flatMap((link) => paragraph(link, moment, tell)),
+            ...(still ? [`  ${tell(explainStoppedClock(links, moment))}`] : []),
+          ]
         : rest
       )
         // other clients chose these messages and names

@@ -1,8 +1,13 @@
-import { type Client, isNotFound } from "../../client/index.js";
-import { ensureDefaultServiceCIDR } from "../../controllers/servicecidr/index.js";
-import { csiDriversFor, type Environment, snapshotDefinitionsFor, storageClassesFor } from "../../controllers/volume/index.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../../api/kinds/scheduling/priorityclass/index.js";
+import { type Client, isNotFound } from "../../client/index.js";
+import { ensureDefaultServiceCIDR } from "../../controllers/servicecidr/index.js";
+import {
+  csiDriversFor,
+  type Environment,
+  snapshotDefinitionsFor,
+  storageClassesFor,
+} from "../../controllers/volume/index.js";
 import { defaultNodes, type NodePool, poolNodes } from "../../kubelet/index.js";
 import { serviceAddress } from "../../server/pipeline/resources/service-ips.js";
 import { publishClientCas } from "../identity/client-ca.js";
@@ -37,8 +42,9 @@ interface BootstrapOptions {
 }
 
 /**
- * Makes the objects that kube-apiserver makes itself (namespaces, the kubernetes Service and its endpoints). In a new cluster it also makes those that come
- * with the environment: classes, CSI drivers, snapshot kinds, nodes, the kube-dns Service and its configuration. Existing objects stay as they are.
+ * Makes the objects that kube-apiserver makes itself (namespaces, the kubernetes Service and its endpoints). In a new
+ * cluster it also makes those that come with the environment: classes, CSI drivers, snapshot kinds, nodes, the kube-dns
+ * Service and its configuration. Existing objects stay as they are.
  */
 export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
   const ensure = async (group: string, resource: string, namespace: string, object: KubeObject): Promise<void> => {
@@ -51,13 +57,20 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
       await resources.create(namespace, object);
     }
   };
-  const ships = <T extends { readonly metadata: { readonly name?: string } }>(kind: string, objects: readonly T[]): readonly T[] =>
-    objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
-  // made before the namespace default, which marks the end of a first start: after an interruption, the next start is a first start again
+  const ships = <T extends { readonly metadata: { readonly name?: string } }>(
+    kind: string,
+    objects: readonly T[],
+  ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
+  // made before the namespace default, which marks the end of a first start: after an interruption, the next start is a
+  // first start again
   const shipped = options.first
     ? [
-        ...ships("StorageClass", storageClassesFor(options.environment)).map((c) => ensure("storage.k8s.io", "storageclasses", "", c as unknown as KubeObject)),
-        ...ships("CSIDriver", csiDriversFor(options.environment)).map((d) => ensure("storage.k8s.io", "csidrivers", "", d as unknown as KubeObject)),
+        ...ships("StorageClass", storageClassesFor(options.environment)).map((c) =>
+          ensure("storage.k8s.io", "storageclasses", "", c as unknown as KubeObject),
+        ),
+        ...ships("CSIDriver", csiDriversFor(options.environment)).map((d) =>
+          ensure("storage.k8s.io", "csidrivers", "", d as unknown as KubeObject),
+        ),
         ...ships("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
           ensure("apiextensions.k8s.io", "customresourcedefinitions", "", d),
         ),
@@ -72,7 +85,9 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     await Promise.all([
       ensure("", "services", "kube-system", dnsService(options.clusterIPs)),
       ensure("", "configmaps", "kube-system", dnsConfig(options.corefile)),
-      ...(options.metrics ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => ensure(group, resource, "", object)) : []),
+      ...(options.metrics
+        ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => ensure(group, resource, "", object))
+        : []),
     ]);
   }
   await Promise.all(SYSTEM_NAMESPACES.map(namespace));
@@ -80,11 +95,14 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     ensure("", "services", "default", kubernetesService(options)),
     reconcileApiEndpoints(client, options),
     publishClientCas(client, options.clientCa, options.ownCa, options.now),
-    ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) => ensure("scheduling.k8s.io", "priorityclasses", "", { metadata: { name }, ...content })),
+    ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) =>
+      ensure("scheduling.k8s.io", "priorityclasses", "", { metadata: { name }, ...content }),
+    ),
   ]);
 }
 
-const initialNodes = ({ nodes, clusterIPs }: BootstrapOptions) => (typeof nodes === "object" ? poolNodes(nodes, clusterIPs) : defaultNodes(nodes, clusterIPs));
+const initialNodes = ({ nodes, clusterIPs }: BootstrapOptions) =>
+  typeof nodes === "object" ? poolNodes(nodes, clusterIPs) : defaultNodes(nodes, clusterIPs);
 
 /** The address of the host as the simulated nodes see it: endpoints may not have loopback addresses. */
 export const API_ADDRESS = "172.18.0.1";
@@ -131,12 +149,22 @@ const dnsConfig = (corefile: string): KubeObject => ({
   data: { Corefile: corefile },
 });
 
-/** Makes the endpoints of the API server, or updates them when its port has changed. Source: pkg/controlplane/reconcilers. */
-export async function reconcileApiEndpoints(client: Client, { apiPort }: Pick<BootstrapOptions, "apiPort">): Promise<void> {
+/**
+ * Makes the endpoints of the API server, or updates them when its port has changed. Source:
+ * pkg/controlplane/reconcilers.
+ */
+export async function reconcileApiEndpoints(
+  client: Client,
+  { apiPort }: Pick<BootstrapOptions, "apiPort">,
+): Promise<void> {
   const put = async (group: string, resource: string, object: KubeObject): Promise<void> => {
     const resources = client.resource(ref(group, resource));
     try {
-      await resources.modify("default", object.metadata.name as string, (current) => ({ ...current, ...object, metadata: current.metadata }));
+      await resources.modify("default", object.metadata.name as string, (current) => ({
+        ...current,
+        ...object,
+        metadata: current.metadata,
+      }));
     } catch (error) {
       if (!isNotFound(error)) throw error;
       await resources.create("default", object);
@@ -144,7 +172,11 @@ export async function reconcileApiEndpoints(client: Client, { apiPort }: Pick<Bo
   };
   const port = { name: "https", port: apiPort, protocol: "TCP" };
   await put("", "endpoints", {
-    metadata: { name: "kubernetes", namespace: "default", labels: { "endpointslice.kubernetes.io/skip-mirror": "true" } },
+    metadata: {
+      name: "kubernetes",
+      namespace: "default",
+      labels: { "endpointslice.kubernetes.io/skip-mirror": "true" },
+    },
     subsets: [{ addresses: [{ ip: API_ADDRESS }], ports: [port] }],
   });
   await put("discovery.k8s.io", "endpointslices", {

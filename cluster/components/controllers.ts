@@ -1,4 +1,8 @@
-import { createAvailabilityController, type AggregatedServers } from "../../controllers/apiservice/index.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { ALL_VERBS, type Kind } from "../../api/kinds/kind.js";
+import type { Controller } from "../../client/component/types.js";
+import { stoppable } from "../../client/workqueue/work-queue.js";
+import { type AggregatedServers, createAvailabilityController } from "../../controllers/apiservice/index.js";
 import { createCertificatesController, type Sign } from "../../controllers/certificates/index.js";
 import { clusterRoleAggregationController } from "../../controllers/clusterroleaggregation/index.js";
 import { cronJobController } from "../../controllers/cronjob/index.js";
@@ -22,9 +26,7 @@ import { podGCController } from "../../controllers/podgc/index.js";
 import { replicaSetController, replicationControllerController } from "../../controllers/replicaset/index.js";
 import { resourceClaimController } from "../../controllers/resourceclaim/index.js";
 import { createResourceQuotaController } from "../../controllers/resourcequota/index.js";
-import { stoppable } from "../../client/workqueue/work-queue.js";
 import type { ServedResource, ServedResources } from "../../controllers/runtime/served-resources.js";
-import type { Controller } from "../../client/component/types.js";
 import { schedulerController } from "../../controllers/scheduler/index.js";
 import { createRootCAPublisher, serviceAccountController } from "../../controllers/serviceaccount/index.js";
 import { createTokenController, type TokenControllerOptions } from "../../controllers/serviceaccount/tokens.js";
@@ -37,8 +39,6 @@ import { createAttachDetachController } from "../../controllers/volume/attachdet
 import { attributesClassProtectionController } from "../../controllers/volume/attributes-class/index.js";
 import type { Drivers } from "../../controllers/volume/driver/driver.js";
 import { createVolumeController, driversOf, type Environment } from "../../controllers/volume/index.js";
-import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { ALL_VERBS, type Kind } from "../../api/kinds/kind.js";
 import type { ServiceRanges } from "../../server/pipeline/resources/services.js";
 
 /** What the components need from the cluster. */
@@ -63,7 +63,10 @@ export interface ControllerDeps {
 }
 
 /** Controllers that are part of kube-apiserver itself, and run even if all others are off. */
-export const apiServerControllers = ({ clusterIPs }: ServiceRanges, servers: AggregatedServers): readonly Controller[] => [
+export const apiServerControllers = (
+  { clusterIPs }: ServiceRanges,
+  servers: AggregatedServers,
+): readonly Controller[] => [
   createDefaultServiceCIDRController({ cidrs: [clusterIPs] }),
   ipAddressRepairController,
   createAvailabilityController(servers),

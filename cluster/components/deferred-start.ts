@@ -1,22 +1,27 @@
 /**
- * A large cluster that starts again answers before its controllers and kubelets run, as kube-apiserver does. These start when all pods and nodes are read, and
- * take new work first. Then they look at all other objects, which takes many seconds. Clients are served meanwhile.
+ * A large cluster that starts again answers before its controllers and kubelets run, as kube-apiserver does. These
+ * start when all pods and nodes are read, and take new work first. Then they look at all other objects, which takes
+ * many seconds. Clients are served meanwhile.
  */
-import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
+
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
+import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
 import { decodeEntry } from "../../server/pipeline/objects.js";
 import type { Store } from "../../storage/index.js";
-import { componentStartSteps } from "./start.js";
-import type { ControlPlane, DeferredStart } from "../types.js";
 import { createDeferred } from "../deferred.js";
 import type { ShutdownStack } from "../shutdown-stack.js";
+import type { ControlPlane, DeferredStart } from "../types.js";
+import { componentStartSteps } from "./start.js";
 
 /** Up to this many pods, a start takes a few seconds, and waits until the controllers have looked at all. */
 const LARGE_CLUSTER_PODS = 10_000;
 /** Scheduler and kubelets must know all of these before they act. */
 const READ_FIRST: readonly string[] = ["pods", "nodes"];
-/** Controllers read all objects of these resources, and some look them up by name. In the order of their keys, they are read several times faster. */
+/**
+ * Controllers read all objects of these resources, and some look them up by name. In the order of their keys, they are
+ * read several times faster.
+ */
 const READ_LATER: readonly string[] = [
   ...["services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
   ...["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "csinodes"],
@@ -24,9 +29,13 @@ const READ_LATER: readonly string[] = [
 /** How long the look at old objects waits at most until new work is done, in milliseconds. */
 const MAX_DEFER_MS = 3000;
 
-export const isLargeCluster = (store: Pick<Store, "count">): boolean => store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
+export const isLargeCluster = (store: Pick<Store, "count">): boolean =>
+  store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
 
-/** A cluster that starts again is idle after few writes. With this many, it has work that may not end, such as a workload with millions of replicas. */
+/**
+ * A cluster that starts again is idle after few writes. With this many, it has work that may not end, such as a
+ * workload with millions of replicas.
+ */
 const BUSY_WRITES = 1000;
 
 /** Resolves when `idle` does, or when the store has had many writes since `revision`. */
@@ -42,7 +51,8 @@ export function idleOrBusy(store: Store, revision: number, idle: Promise<void>):
 
 function* preloadObjects({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {
   const isRead = (kind: Kind): boolean => kind.schema.builtIn && resources.includes(kind.resource);
-  for (const kind of server.services.kinds.stored.filter(isRead)) for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
+  for (const kind of server.services.kinds.stored.filter(isRead))
+    for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
 }
 
 /** `ready`: resolves when the cluster has said that it is ready. */

@@ -1,6 +1,7 @@
 /** The Leases of nodes are renewed for clients that look at them. */
-import type { Heartbeats } from "../../client/component/heartbeats.js";
+
 import type { Kind } from "../../api/kinds/kind.js";
+import type { Heartbeats } from "../../client/component/heartbeats.js";
 import type { LazyObjects } from "../../server/pipeline/types.js";
 
 const isNodeLeaseRequest = ({ group, resource }: Kind, namespace: string): boolean =>

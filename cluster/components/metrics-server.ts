@@ -17,14 +17,16 @@ const metricsApiService: KubeObject = {
 export const metricsReaderRole: KubeObject = {
   metadata: {
     name: METRICS_READER,
-    labels: Object.fromEntries(["view", "edit", "admin"].map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, "true"])),
+    labels: Object.fromEntries(
+      ["view", "edit", "admin"].map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, "true"]),
+    ),
   },
   rules: [{ apiGroups: ["metrics.k8s.io"], resources: ["pods", "nodes"], verbs: ["get", "list", "watch"] }],
 };
 
 /**
- * The objects of metrics-server that a new cluster has: the registration of its API, and the role for readers. Source: kubernetes-sigs/metrics-server
- * manifests/base.
+ * The objects of metrics-server that a new cluster has: the registration of its API, and the role for readers. Source:
+ * kubernetes-sigs/metrics-server manifests/base.
  */
 export const METRICS_SERVER_OBJECTS = [
   { group: "apiregistration.k8s.io", resource: "apiservices", object: metricsApiService },

@@ -1,14 +1,18 @@
 /** The simulated pods: the kubelets, the programs in their containers, and the connections to them. */
 import path from "node:path";
-import type { Informers } from "../../client/client.js";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
+import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
+import type { Datagrams } from "../../containers/container.js";
+import type { Programs } from "../../containers/own/types.js";
+import { createContainers } from "../../containers/runtime.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { RCODE } from "../../dns/wire/records.js";
-import { createKubelet, type Kubelet, type KubeletOptions } from "../../kubelet/index.js";
 import { heldImage } from "../../kubelet/identity.js";
+import { createKubelet, type Kubelet, type KubeletOptions } from "../../kubelet/index.js";
 import { createFolders, type Folders } from "../../kubelet/inside/folders.js";
 import { emptyDirFolder } from "../../kubelet/inside/recipe/folders.js";
 import type { InsideOptions, KubeletEnvironment } from "../../kubelet/inside/types.js";
@@ -16,17 +20,13 @@ import { type ContainerLogs, createLogs } from "../../kubelet/logs/index.js";
 import { createServing } from "../../kubelet/serving.js";
 import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
 import type { Usages } from "../../kubelet/usage.js";
-import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import type { Datagrams } from "../../containers/container.js";
-import type { Programs } from "../../containers/own/types.js";
-import { createContainers } from "../../containers/runtime.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
-import { API_ADDRESS, dnsAddress } from "./bootstrap.js";
 import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
-import { createNetwork, type InProcessListener } from "../network/pod-network.js";
 import { createNodeServers } from "../network/node-servers.js";
 import { createPodDnsFactory } from "../network/pod-dns.js";
+import { createNetwork, type InProcessListener } from "../network/pod-network.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../options/heap-limits.js";
+import { API_ADDRESS, dnsAddress } from "./bootstrap.js";
 
 interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly clock: Clock;
@@ -47,7 +47,10 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly usage: Usages;
   /** Makes the tokens that pods find in their volumes. */
   readonly token: KubeletEnvironment["token"];
-  /** Whether the pod's tokens are there; if not, `wake` is called later. Absent: they are made when a program reads them. */
+  /**
+   * Whether the pod's tokens are there; if not, `wake` is called later. Absent: they are made when a program reads
+   * them.
+   */
   hasTokens?(pod: Pod, wake: () => void): boolean;
   /** Images that run the user's own programs. */
   readonly programs?: Programs;
@@ -55,13 +58,19 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly programMemory?: number;
   /** Resolves when the kubelets have started, and the pod with this uid has what its programs need. */
   waitForComponents(uid: string): Promise<void>;
-  /** Resolves when the kubelets have started and the cluster is idle, apart from components that wait for this themselves. */
+  /**
+   * Resolves when the kubelets have started and the cluster is idle, apart from components that wait for this
+   * themselves.
+   */
   waitForQuiet(): Promise<void>;
   /** Where pods reach the API server; undefined until it listens. */
   api(): InProcessListener | undefined;
   /** How the kubelets authenticate and authorize clients. */
   readonly access: Omit<KubeletServerOptions, "pods">;
-  /** Whether another process runs this pod (by uid) or node (by name) now, so that its files stay. Absent: no other process does. */
+  /**
+   * Whether another process runs this pod (by uid) or node (by name) now, so that its files stay. Absent: no other
+   * process does.
+   */
   isElsewhere?(of: "pod" | "node", name: string): boolean;
 }
 
@@ -88,8 +97,8 @@ export interface SimulatedPods {
 const PEER = { address: "127.0.0.1", port: 0 };
 
 /**
- * Changes a DNS answer to what a pod would get on a real cluster. If the Corefile forwards nothing, mockube's DNS refuses names outside the cluster. A real
- * cluster forwards such queries, and an unknown name gives NXDOMAIN.
+ * Changes a DNS answer to what a pod would get on a real cluster. If the Corefile forwards nothing, mockube's DNS
+ * refuses names outside the cluster. A real cluster forwards such queries, and an unknown name gives NXDOMAIN.
  */
 export function toForwardedAnswer(answer: Uint8Array): Uint8Array {
   if ((answer[3] & 15) !== RCODE.REFUSED) return answer;
@@ -161,10 +170,15 @@ export function createSimulatedPods({
     programs,
     memory: programMemory,
   });
-  const logs = protectSharedLogs(createLogs({ folder: path.join(folder, "logs"), now: () => clock.now() }), isElsewhere);
+  const logs = protectSharedLogs(
+    createLogs({ folder: path.join(folder, "logs"), now: () => clock.now() }),
+    isElsewhere,
+  );
   // most programs wait for a client, and get their tokens with it
-  const begins = ({ image = "", command, args }: Container): boolean => containers.classifyCommand(heldImage(image).full, command, args) === "acts";
-  const isPrepared = hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
+  const begins = ({ image = "", command, args }: Container): boolean =>
+    containers.classifyCommand(heldImage(image).full, command, args) === "acts";
+  const isPrepared =
+    hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
   const renewsTokens = hasTokens !== undefined;
   const place = {
     isPrepared,
@@ -180,15 +194,24 @@ export function createSimulatedPods({
     standIns.add(find);
     return () => void standIns.delete(find);
   };
-  const kubelet: Kubelet = createKubelet({ ...options, clusterIPs, terminations, inside: { containers, logs, place, standInFor } });
+  const kubelet: Kubelet = createKubelet({
+    ...options,
+    clusterIPs,
+    terminations,
+    inside: { containers, logs, place, standInFor },
+  });
   const serving = createServing({
-    inside: { ...kubelet.inside, container: (uid, name) => waitForComponents(uid).then(() => kubelet.inside.container(uid, name)) },
+    inside: {
+      ...kubelet.inside,
+      container: (uid, name) => waitForComponents(uid).then(() => kubelet.inside.container(uid, name)),
+    },
     logs,
     containers,
     pod: (namespace, name) => informers().informer<Pod>(PODS).get(namespace, name),
     now: () => clock.now(),
   });
-  const connect: StreamingRuntime["connect"] = (address, port) => waitForQuiet().then(() => containers.dial(address, port, API_ADDRESS));
+  const connect: StreamingRuntime["connect"] = (address, port) =>
+    waitForQuiet().then(() => containers.dial(address, port, API_ADDRESS));
   const running: StreamingRuntime = { ...serving, connect };
   const kubelets = createNodeServers(
     informers,
@@ -200,7 +223,11 @@ export function createSimulatedPods({
       dns: place.dns,
       log: serving.logs,
       logFile: logs.file,
-      disk: { emptyDir: (pod, name) => containers.used(emptyDirFolder(place, pod, name)), layer: kubelet.inside.written, log: logs.size },
+      disk: {
+        emptyDir: (pod, name) => containers.used(emptyDirFolder(place, pod, name)),
+        layer: kubelet.inside.written,
+        log: logs.size,
+      },
       usedBy: (volume) => containers.used(place.folders.path("volume", volume)),
     },
   );

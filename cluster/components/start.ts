@@ -1,14 +1,14 @@
-import type { ControlPlane } from "../types.js";
-import { isSkipping } from "../time/skipping/clock.js";
-import { startSkipping } from "../time/skipping/index.js";
-import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
 import { isManual } from "../../client/clock/clock.js";
-import { certificateTime } from "../identity/credential-clock.js";
 import type { Controller, RunningController } from "../../client/component/types.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
-import { apiServerControllers, createControllers } from "./controllers.js";
+import { certificateTime } from "../identity/credential-clock.js";
 import { seededRandom } from "../random.js";
+import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
+import { isSkipping } from "../time/skipping/clock.js";
+import { startSkipping } from "../time/skipping/index.js";
+import type { ControlPlane } from "../types.js";
+import { apiServerControllers, createControllers } from "./controllers.js";
 
 /** DNS has its own random numbers, so that the number of queries does not change the names of pods. */
 const DNS_SEED = 0x646e73;

@@ -1,4 +1,7 @@
-/** What clients wait for where the components start later than the API server: in a fork, and in a large cluster that starts again. */
+/**
+ * What clients wait for where the components start later than the API server: in a fork, and in a large cluster that
+ * starts again.
+ */
 import { systemClock } from "../../client/clock/clock.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 
@@ -17,7 +20,10 @@ interface DeferredComponents {
 interface StartupGates {
   /** For a client that asks what controllers know, or that looks into the pod with this uid. */
   waitForComponents(uid?: string): Promise<void>;
-  /** For connections to pods. It does not wait until the controllers are idle, because one of them may be waiting for this webhook. */
+  /**
+   * For connections to pods. It does not wait until the controllers are idle, because one of them may be waiting for
+   * this webhook.
+   */
   waitForQuiet(): Promise<void>;
 }
 
@@ -44,5 +50,10 @@ export function createStartupGates(
     await deferredStart?.acceptingWork();
     while (activity.busy && !isKnown(uid)) await sleep(POLL_INTERVAL_MS);
   };
-  return { waitForQuiet, waitForComponents: deferredStart ? waitInLargeCluster : () => (idle ??= ensureStarted().then(() => activity.idle())) };
+  return {
+    waitForQuiet,
+    waitForComponents: deferredStart
+      ? waitInLargeCluster
+      : () => (idle ??= ensureStarted().then(() => activity.idle())),
+  };
 }

@@ -1,9 +1,9 @@
 import { badRequest } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { ControlPlane } from "../types.js";
-import { isSkipping } from "../time/skipping/clock.js";
 import type { ManualTime } from "../time/settle.js";
-import { parseDurationMs, durationParameter } from "./parameters.js";
+import { isSkipping } from "../time/skipping/clock.js";
+import type { ControlPlane } from "../types.js";
+import { durationParameter, parseDurationMs } from "./parameters.js";
 
 /** Reads and moves the cluster's clock. */
 export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time">): ControlRoutes {

@@ -1,14 +1,14 @@
+import type { KubeObject } from "../../api/kinds/object.js";
+import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { explain, type ServiceTarget } from "../../dns/explain/rule.js";
 import { candidates, type PodDns, type Stub, stubOf } from "../../dns/explain/search.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { rcodeName } from "../../dns/wire/rcodes.js";
-import { type DnsAnswer, CLASS_IN, labelsOf, nameOf } from "../../dns/wire/records.js";
+import { CLASS_IN, type DnsAnswer, labelsOf, nameOf } from "../../dns/wire/records.js";
 import { recordText } from "../../dns/wire/text.js";
 import { typeName, typeNumber } from "../../dns/wire/types.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { badRequest } from "../../server/errors.js";
-import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 
 /** The answer of `GET /mockube/dns/query`. */
 export interface DnsQueryResult {
@@ -40,35 +40,63 @@ function endpointLine({ addresses, hostname, conditions, targetRef }: SliceEndpo
 }
 
 const endpointHasName = ({ addresses, hostname, targetRef }: SliceEndpoint, name: string): boolean =>
-  hostname === name || targetRef?.name === name || (addresses ?? []).some((address) => address.replace(/[.:]/g, "-") === name);
+  hostname === name ||
+  targetRef?.name === name ||
+  (addresses ?? []).some((address) => address.replace(/[.:]/g, "-") === name);
 
-/** For a service: the Service, its EndpointSlices and their targets. For a single endpoint: the objects that list it. */
-async function describeBackingObjects(client: Client, { namespace, service, endpoint: one }: ServiceTarget): Promise<string[]> {
+/**
+ * For a service: the Service, its EndpointSlices and their targets. For a single endpoint: the objects that list it.
+ */
+async function describeBackingObjects(
+  client: Client,
+  { namespace, service, endpoint: one }: ServiceTarget,
+): Promise<string[]> {
   const { items } = await client.resource(SERVICES).list(namespace, { fieldSelector: `metadata.name=${service}` });
-  const slices = await client.resource(ENDPOINT_SLICES).list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
-  const specOf = ({ spec }: KubeObject) => spec as { readonly type?: string; readonly clusterIP?: string; readonly externalName?: string };
+  const slices = await client
+    .resource(ENDPOINT_SLICES)
+    .list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
+  const specOf = ({ spec }: KubeObject) =>
+    spec as { readonly type?: string; readonly clusterIP?: string; readonly externalName?: string };
   const kind = (object: KubeObject): string => {
     const { type, clusterIP, externalName } = specOf(object);
-    return type === "ExternalName" ? `ExternalName ${externalName}` : clusterIP === "None" ? "headless" : `${clusterIP}`;
+    return type === "ExternalName"
+      ? `ExternalName ${externalName}`
+      : clusterIP === "None"
+        ? "headless"
+        : `${clusterIP}`;
   };
   return [
     ...items.map((object) => `Service ${namespace}/${service} (${kind(object)})`),
     ...slices.items.flatMap((slice) => {
       const name = `EndpointSlice ${namespace}/${slice.metadata.name}`;
       const endpoints = (slice.endpoints ?? []) as readonly SliceEndpoint[];
-      if (one !== undefined) return endpoints.filter((endpoint) => endpointHasName(endpoint, one)).map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
-      return endpoints.length === 0 ? [`${name}: no endpoints`] : endpoints.map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
+      if (one !== undefined)
+        return endpoints
+          .filter((endpoint) => endpointHasName(endpoint, one))
+          .map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
+      return endpoints.length === 0
+        ? [`${name}: no endpoints`]
+        : endpoints.map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
     }),
   ];
 }
 
-/** Sends a query as a pod would, and explains the answer. Errors: 400 for an invalid query, 404 for a pod that does not exist. */
-export async function dnsQuery(query: URLSearchParams, dns: DnsResponder, client: Client, domain: string): Promise<DnsQueryResult> {
+/**
+ * Sends a query as a pod would, and explains the answer. Errors: 400 for an invalid query, 404 for a pod that does not
+ * exist.
+ */
+export async function dnsQuery(
+  query: URLSearchParams,
+  dns: DnsResponder,
+  client: Client,
+  domain: string,
+): Promise<DnsQueryResult> {
   const name = query.get("name") ?? "";
   const type = typeNumber(query.get("type") ?? "A");
   if (name === "") throw badRequest("parameter name is required");
   if (type === undefined) throw badRequest(`there is no type ${query.get("type")}`);
-  if (labelsOf(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254) throw badRequest(`${name} is no name`);
+  if (labelsOf(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254)
+    throw badRequest(`${name} is no name`);
   const [namespace, pod] = (query.get("from") || "default").split("/");
   const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
   const stub = stubOf(namespace, domain, spec);
@@ -83,10 +111,22 @@ export async function dnsQuery(query: URLSearchParams, dns: DnsResponder, client
   const from = { namespace, pod, ...stub };
   if (!last) {
     const rule = "this pod asks the resolver of its node (dnsPolicy), and not the cluster's DNS";
-    return { from, tried, name, type: typeName(type), rcode: "", answers: [], additionals: [], plugin: undefined, rule, objects: [] };
+    return {
+      from,
+      tried,
+      name,
+      type: typeName(type),
+      rcode: "",
+      answers: [],
+      additionals: [],
+      plugin: undefined,
+      rule,
+      objects: [],
+    };
   }
   // if no name is found, the answer to the first one is the most useful
-  const told = last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
+  const told =
+    last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
   const { rule, place } = explain(told.name, type, told.answer, dns.zone, domain);
   return {
     from,

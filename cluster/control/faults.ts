@@ -1,12 +1,15 @@
-import type { ControlRoutes } from "../../server/http/control.js";
-import { requiredParameter } from "../../server/http/control.js";
 import { notFound } from "../../server/errors.js";
 import { FAULT_OPTION_TYPES } from "../../server/faults/options.js";
+import type { ControlRoutes } from "../../server/http/control.js";
+import { requiredParameter } from "../../server/http/control.js";
 import type { ClusterFaults, FaultOptions } from "../faults/index.js";
 
 const BOOLEANS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
-/** Reads the options of a fault from a URL: `verb=update&resource=pods&error=409&times=3`. A repeated name makes a list. The options are checked later. */
+/**
+ * Reads the options of a fault from a URL: `verb=update&resource=pods&error=409&times=3`. A repeated name makes a list.
+ * The options are checked later.
+ */
 function parseFaultQuery(query: URLSearchParams): FaultOptions {
   const options: Record<string, unknown> = {};
   for (const name of new Set(query.keys())) {
@@ -14,7 +17,8 @@ function parseFaultQuery(query: URLSearchParams): FaultOptions {
     const [text = ""] = texts;
     const type = FAULT_OPTION_TYPES.get(name);
     if (texts.length > 1) options[name] = texts;
-    else if (type === "number" || (type === "duration" && /^\d+$/.test(text))) options[name] = text.trim() === "" ? text : Number(text);
+    else if (type === "number" || (type === "duration" && /^\d+$/.test(text)))
+      options[name] = text.trim() === "" ? text : Number(text);
     else if (type === "boolean") options[name] = BOOLEANS[text] ?? text;
     else options[name] = text;
   }

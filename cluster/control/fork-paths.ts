@@ -1,4 +1,7 @@
-/** Forks have their own ports. Clients that reach only the cluster's port, for example in a container, reach its forks below `/mockube/forks/ID/`. */
+/**
+ * Forks have their own ports. Clients that reach only the cluster's port, for example in a container, reach its forks
+ * below `/mockube/forks/ID/`.
+ */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { ControlPlane } from "../types.js";

@@ -1,20 +1,24 @@
 /** Forks for clients over HTTP and gRPC, which may be killed before they end their forks. */
+
+import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { ControlPlane } from "../types.js";
-import { createFork } from "../copies/fork/index.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
-import { renderKubeconfig } from "../../client/kubeconfig/index.js";
-import { formatHostPort } from "./address.js";
-import { createShutdownStack } from "../shutdown-stack.js";
-import { FORK_PATH_PREFIX } from "./fork-paths.js";
+import { createFork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
+import { createShutdownStack } from "../shutdown-stack.js";
+import type { ControlPlane } from "../types.js";
+import { formatHostPort } from "./address.js";
+import { FORK_PATH_PREFIX } from "./fork-paths.js";
 import { createIdleLease } from "./idle-lease.js";
 import { durationParameter } from "./parameters.js";
 
 /** The most forks at a time. Each takes a port and about a megabyte, and more when it is used. */
 const MAX_FORKS = 200;
-/** How long an unused fork is kept: a developer may stop a test in a debugger before its first request. Later an open connection keeps the fork. */
+/**
+ * How long an unused fork is kept: a developer may stop a test in a debugger before its first request. Later an open
+ * connection keeps the fork.
+ */
 const IDLE_MS = 60 * 60_000;
 
 const FORKS = { group: "mockube.dev", resource: "forks" };

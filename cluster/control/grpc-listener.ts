@@ -1,12 +1,21 @@
 import type { Socket } from "node:net";
-import type { ControlPlane } from "../types.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
 import type { ShutdownStack } from "../shutdown-stack.js";
+import type { ControlPlane } from "../types.js";
 
-/** Listens for gRPC clients at this port (0: any free port). The gRPC code is loaded with the first connection. Error: the operating system's. */
-export async function listenControlGrpc(plane: ControlPlane, port: number, serving: () => boolean, shutdown: ShutdownStack): Promise<void> {
+/**
+ * Listens for gRPC clients at this port (0: any free port). The gRPC code is loaded with the first connection. Error:
+ * the operating system's.
+ */
+export async function listenControlGrpc(
+  plane: ControlPlane,
+  port: number,
+  serving: () => boolean,
+  shutdown: ShutdownStack,
+): Promise<void> {
   const { config, forkLease } = plane;
-  const open = async () => (await import("./grpc/index.js")).createControlGrpcServer(plane, () => serving() && !plane.halted);
+  const open = async () =>
+    (await import("./grpc/index.js")).createControlGrpcServer(plane, () => serving() && !plane.halted);
   let control: ReturnType<typeof open> | undefined;
   const enter = async (socket: Socket): Promise<void> => {
     if (forkLease) socket.once("close", forkLease.hold());

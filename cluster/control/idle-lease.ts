@@ -9,7 +9,10 @@ export interface IdleLease {
   end(): void;
 }
 
-/** Calls `onIdle` once, when there was no user for `idleMs`. It uses the machine's clock, because the users are outside the cluster. */
+/**
+ * Calls `onIdle` once, when there was no user for `idleMs`. It uses the machine's clock, because the users are outside
+ * the cluster.
+ */
 export function createIdleLease(idleMs: number, onIdle: () => void): IdleLease {
   let holders = 0;
   let isOver = false;

@@ -1,10 +1,13 @@
-/** The control API: what clients in any language can ask of a cluster beyond the Kubernetes API. Each subject has a file. */
+/**
+ * The control API: what clients in any language can ask of a cluster beyond the Kubernetes API. Each subject has a
+ * file.
+ */
 import type { ControlRoutes } from "../../server/http/control.js";
 import { createClusterMethods } from "../calls/index.js";
-import type { ControlPlane } from "../types.js";
+import { createSnapshots } from "../copies/snapshots/index.js";
 import { runRoutes } from "../run/index.js";
 import { trackCalls } from "../time/skipping/track-calls.js";
-import { createSnapshots } from "../copies/snapshots/index.js";
+import type { ControlPlane } from "../types.js";
 import { clockRoutes } from "./clock.js";
 import { dnsRoutes } from "./dns.js";
 import { faultRoutes } from "./faults.js";

@@ -2,12 +2,22 @@ import { ApiError, badRequest } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { Apply } from "../calls/apply.js";
 
-/** Applies the manifests in the body: YAML or JSON, one object or several. It uses the library's `apply`, with the same errors. */
+/**
+ * Applies the manifests in the body: YAML or JSON, one object or several. It uses the library's `apply`, with the same
+ * errors.
+ */
 export const loadRoutes = (apply: Apply): ControlRoutes => ({
   async "POST load"(query, body) {
     try {
       const objects = await apply(body, { namespace: query.get("namespace") || undefined });
-      return { objects: objects.map(({ apiVersion, kind, metadata: { namespace, name } }) => ({ apiVersion, kind, namespace, name })) };
+      return {
+        objects: objects.map(({ apiVersion, kind, metadata: { namespace, name } }) => ({
+          apiVersion,
+          kind,
+          namespace,
+          name,
+        })),
+      };
     } catch (error) {
       // a plain Error means that the text has no manifests; bugs have other classes
       if (error instanceof ApiError || (error as Error).constructor !== Error) throw error;

@@ -4,7 +4,7 @@ import { type AuditBroadcaster, type AuditPolicy, createAuditSink, FORMATS } fro
 import { badRequest } from "../../server/errors.js";
 import { type RequestSelection, SELECTION } from "../../server/faults/selection.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import { type RecordedRequests, createRequestFilter } from "../audit/request-recorder.js";
+import { createRequestFilter, type RecordedRequests } from "../audit/request-recorder.js";
 
 /** The most that a client may leave unread. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
@@ -14,8 +14,8 @@ const parseRequestSelection = (query: URLSearchParams, names: readonly string[])
   Object.fromEntries(names.filter((name) => query.has(name)).map((name) => [name, query.getAll(name)]));
 
 /**
- * The requests so far: `POST /mockube/requests/recorded` forgets them and starts recording again, `GET` returns those that match, such as
- * `?verb=patch&resource=pods`.
+ * The requests so far: `POST /mockube/requests/recorded` forgets them and starts recording again, `GET` returns those
+ * that match, such as `?verb=patch&resource=pods`.
  */
 export const recordedRoutes = (requests: RecordedRequests): ControlRoutes => ({
   "POST requests/recorded"() {
@@ -29,8 +29,8 @@ export const recordedRoutes = (requests: RecordedRequests): ControlRoutes => ({
 });
 
 /**
- * `GET /mockube/requests`: all requests from now on, as audit events, one on each line; with `objects` also their bodies. `?verb=patch&resource=pods`: only
- * requests that match.
+ * `GET /mockube/requests`: all requests from now on, as audit events, one on each line; with `objects` also their
+ * bodies. `?verb=patch&resource=pods`: only requests that match.
  */
 export const requestRoutes = (audience: AuditBroadcaster, now: () => number, kinds: KindCatalogue): ControlRoutes => ({
   "GET requests"(query) {
@@ -40,7 +40,10 @@ export const requestRoutes = (audience: AuditBroadcaster, now: () => number, kin
     const isMeant = Object.keys(selection).length > 0 ? createRequestFilter(selection, kinds) : () => true;
     const policy: AuditPolicy = {
       omitStages: ["RequestReceived"],
-      rules: [{ level: "None", namespaces: ["kube-node-lease"] }, { level: objects === "true" ? "Request" : "Metadata" }],
+      rules: [
+        { level: "None", namespaces: ["kube-node-lease"] },
+        { level: objects === "true" ? "Request" : "Metadata" },
+      ],
     };
     const lines = new Readable({
       read() {},

@@ -7,6 +7,10 @@ export const userRoutes = (make: (options: UserOptions) => UserCredential): Cont
   "POST users": (query) => {
     const lifetime = durationParameter(query, "for");
     if (lifetime === 0) throw badRequest("a certificate must count for some time");
-    return make({ name: requiredParameter(query, "name"), groups: query.getAll("group"), seconds: lifetime === undefined ? undefined : lifetime / 1000 });
+    return make({
+      name: requiredParameter(query, "name"),
+      groups: query.getAll("group"),
+      seconds: lifetime === undefined ? undefined : lifetime / 1000,
+    });
   },
 });

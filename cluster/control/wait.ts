@@ -12,7 +12,10 @@ export const waitRoutes = (wait: Wait): ControlRoutes => ({
     const options = { namespace: query.get("namespace") || undefined, timeoutMs: durationParameter(query, "within") };
     try {
       // a deleted object cannot be returned
-      return (await wait<object>(requiredParameter(query, "object"), requiredParameter(query, "for") as "ready", options)) ?? GONE;
+      return (
+        (await wait<object>(requiredParameter(query, "object"), requiredParameter(query, "for") as "ready", options)) ??
+        GONE
+      );
     } catch (error) {
       if (error instanceof WaitError) throw customError(504, "Timeout", error.message);
       throw error;

@@ -2,5 +2,9 @@ import { type ControlRoutes, requiredParameter } from "../../server/http/control
 import type { Why } from "../calls/why.js";
 
 export const whyRoutes = (why: Why): ControlRoutes => ({
-  "GET why": (query) => why(requiredParameter(query, "object"), { namespace: query.get("namespace") || undefined, language: query.get("language") || undefined }),
+  "GET why": (query) =>
+    why(requiredParameter(query, "object"), {
+      namespace: query.get("namespace") || undefined,
+      language: query.get("language") || undefined,
+    }),
 });

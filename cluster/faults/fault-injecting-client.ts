@@ -1,12 +1,21 @@
 import { ApiError, type Client } from "../../client/index.js";
-import { customError } from "../../server/errors.js";
-import { parseDelay, type RequestFault } from "../../server/faults/options.js";
-import { createFaultError } from "../../server/faults/errors.js";
-import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
 import { interceptClient } from "../../client/interceptor.js";
+import { customError } from "../../server/errors.js";
+import { createFaultError } from "../../server/faults/errors.js";
+import { parseDelay, type RequestFault } from "../../server/faults/options.js";
+import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
 
-/** A client in this process that is affected by faults for its user. Faults for all users affect it only if it is not the cluster's `own`. */
-export const faultInjectingClient = (inner: Client, faults: RequestFaults, user: string, agent: string, own = true): Client =>
+/**
+ * A client in this process that is affected by faults for its user. Faults for all users affect it only if it is not
+ * the cluster's `own`.
+ */
+export const faultInjectingClient = (
+  inner: Client,
+  faults: RequestFaults,
+  user: string,
+  agent: string,
+  own = true,
+): Client =>
   interceptClient(
     inner,
     {

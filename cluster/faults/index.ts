@@ -1,16 +1,23 @@
 /** The faults that a test can inject into a cluster. */
+
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { NODES } from "../../client/api.js";
 import type { Client } from "../../client/index.js";
-import type { VolumeDriver, Drivers, Provisioned, ProvisionRequest } from "../../controllers/volume/driver/driver.js";
+import type { Drivers, Provisioned, ProvisionRequest, VolumeDriver } from "../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../controllers/volume/driver/errors.js";
 import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/faulty.js";
-import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { STOPPED } from "../../kubelet/node/status.js";
 import { checkOptionNames, invalidFault } from "../../server/faults/check.js";
-import { type HitCount, Faults } from "../../server/faults/faults.js";
+import {
+  type ClaimFaultOptions,
+  type ClaimReference,
+  claimRule,
+  type NameFaultOptions,
+  nameRule,
+} from "../../server/faults/dns-and-claims.js";
+import { Faults, type HitCount } from "../../server/faults/faults.js";
 import { checkFault, type OnlyFault, type RequestFault, withoutUnits } from "../../server/faults/options.js";
-import { type ClaimReference, type ClaimFaultOptions, claimRule, type NameFaultOptions, nameRule } from "../../server/faults/dns-and-claims.js";
 import { RequestFaults } from "../../server/faults/requests.js";
-import { NODES } from "../../client/api.js";
 
 /** A fault that was injected. */
 export interface Fault {
@@ -56,11 +63,18 @@ interface FaultSummary {
 }
 
 async function setStopped(client: Client, name: string, stopped: boolean): Promise<void> {
-  await client.resource(NODES).patch("", name, "application/merge-patch+json", { metadata: { annotations: { [STOPPED]: stopped ? "true" : null } } });
+  await client.resource(NODES).patch("", name, "application/merge-patch+json", {
+    metadata: { annotations: { [STOPPED]: stopped ? "true" : null } },
+  });
 }
 
 /** `revision`: returns the store's revision. */
-export function createFaults(kinds: KindCatalogue, random: () => number, revision: () => number, client: () => Client): ClusterFaults {
+export function createFaults(
+  kinds: KindCatalogue,
+  random: () => number,
+  revision: () => number,
+  client: () => Client,
+): ClusterFaults {
   const requests = new RequestFaults(random, kinds);
   const names = new Faults<string, NameFault>(random);
   const claims = new Faults<ClaimReference, string>(random);
@@ -96,7 +110,9 @@ export function createFaults(kinds: KindCatalogue, random: () => number, revisio
       checkOptionNames(options, ["node"]);
       if (typeof options.node !== "string") throw invalidFault("node must be the name of a node");
       const { node } = options;
-      return setStopped(client(), node, true).then(() => keep(options, id, { hits: 1 }, () => setStopped(client(), node, false)));
+      return setStopped(client(), node, true).then(() =>
+        keep(options, id, { hits: 1 }, () => setStopped(client(), node, false)),
+      );
     }
     if (options.dns !== undefined) {
       const rule = nameRule(options, NAME_FAULTS);

@@ -7,19 +7,29 @@ export interface ServerNames {
   readonly addresses: readonly string[];
 }
 
-const NAMES = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"];
+const NAMES = [
+  "localhost",
+  "kubernetes",
+  "kubernetes.default",
+  "kubernetes.default.svc",
+  "kubernetes.default.svc.cluster.local",
+];
 const ADDRESSES = ["127.0.0.1", "::1"];
 /** The names by which containers of Docker and Podman reach the machine that they run on. */
 const CONTAINER_HOST_NAMES = ["host.docker.internal", "host.containers.internal"];
 
-/** An address or a name in its usual form: `[::1]` and `0::1` are `::1`. Throws an error with one sentence if it is neither. */
+/**
+ * An address or a name in its usual form: `[::1]` and `0::1` are `::1`. Throws an error with one sentence if it is
+ * neither.
+ */
 export function normalizeHost(text: string): string {
   // the fast path for almost all clusters
   if (isIPv4(text)) return text;
   // a link-local address: the zone is only for the socket
   const [address, zone] = text.replace(/^\[(.*)\]$/, "$1").split("%");
   if (isIP(address) === 6) return new URL(`http://[${address}]`).hostname.slice(1, -1) + (zone ? `%${zone}` : "");
-  const name = URL.canParse(`http://${text}`) && !/[^\p{L}\p{M}\p{N}.*_-]/u.test(text) ? new URL(`http://${text}`).hostname : "";
+  const name =
+    URL.canParse(`http://${text}`) && !/[^\p{L}\p{M}\p{N}.*_-]/u.test(text) ? new URL(`http://${text}`).hostname : "";
   if (/^(\*\.)?[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$/.test(name)) return name;
   throw new Error(`"${text}" is neither an IP address nor the name of a host`);
 }
@@ -35,19 +45,28 @@ export function urlHost(host: string): string {
 }
 
 /**
- * The names and addresses by which clients may reach a server that listens at `host`, including the names in `more`. `machine`: returns those of the machine.
+ * The names and addresses by which clients may reach a server that listens at `host`, including the names in `more`.
+ * `machine`: returns those of the machine.
  */
 export function serverNames(host: string, more: readonly string[] = [], machine = localHostNames): ServerNames {
   const all = [host, ...more.map(normalizeHost)].filter((one) => !isUnspecifiedAddress(one));
   if (isUnspecifiedAddress(host)) all.push(...machine(), ...CONTAINER_HOST_NAMES);
   const isAddress = (one: string): boolean => isIP(one) !== 0;
   const addresses = all.filter(isAddress).map((one) => one.split("%")[0]);
-  return { names: [...new Set([...NAMES, ...all.filter((one) => !isAddress(one))])], addresses: [...new Set([...ADDRESSES, ...addresses])] };
+  return {
+    names: [...new Set([...NAMES, ...all.filter((one) => !isAddress(one))])],
+    addresses: [...new Set([...ADDRESSES, ...addresses])],
+  };
 }
 
-/** The machine's name and addresses. Link-local addresses are left out: they come and go with containers, and clients do not use them. */
+/**
+ * The machine's name and addresses. Link-local addresses are left out: they come and go with containers, and clients do
+ * not use them.
+ */
 function localHostNames(): string[] {
-  const addresses = Object.values(os.networkInterfaces()).flatMap((list = []) => list.filter(({ internal }) => !internal).map(({ address }) => address));
+  const addresses = Object.values(os.networkInterfaces()).flatMap((list = []) =>
+    list.filter(({ internal }) => !internal).map(({ address }) => address),
+  );
   return [os.hostname(), ...addresses.filter((address) => !address.startsWith("fe80:"))].flatMap((one) => {
     try {
       return [normalizeHost(one)];

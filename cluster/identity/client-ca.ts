@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
-import { type Client, isNotFound } from "../../client/index.js";
 import { pemBlocks } from "../../api/kinds/certificates/pem.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { decodeText } from "../../api/kinds/text.js";
+import { type Client, isNotFound } from "../../client/index.js";
 import { type ClientCaBundle, readAuthorities } from "../../server/auth/client-certificates.js";
 
 /** The shortest time between two looks at the file. */
@@ -16,13 +16,26 @@ const fileFingerprint = (file: string): string => {
 };
 
 /**
- * The certificate authorities for client certificates: the cluster's own ("": it has none), and those of a file. The file is read again when it changes; if
- * that fails, the earlier authorities stay valid. Throws if the first read fails. Source: apiserver pkg/server/dynamiccertificates DynamicFileCAContent.
+ * The certificate authorities for client certificates: the cluster's own ("": it has none), and those of a file. The
+ * file is read again when it changes; if that fails, the earlier authorities stay valid. Throws if the first read
+ * fails. Source: apiserver pkg/server/dynamiccertificates DynamicFileCAContent.
  */
-export function createClientCaProvider(own: string, file: string | undefined, onError: (error: Error) => void, now = Date.now): () => ClientCaBundle {
+export function createClientCaProvider(
+  own: string,
+  file: string | undefined,
+  onError: (error: Error) => void,
+  now = Date.now,
+): () => ClientCaBundle {
   const { certificates, pem } = own ? readAuthorities(own) : { certificates: [], pem: "" };
   // always valid, because it is renewed in time and the cluster's clock can show any date
-  const ours = { pem, certificates: certificates.map((one) => ({ ...one, notBefore: Number.NEGATIVE_INFINITY, notAfter: Number.POSITIVE_INFINITY })) };
+  const ours = {
+    pem,
+    certificates: certificates.map((one) => ({
+      ...one,
+      notBefore: Number.NEGATIVE_INFINITY,
+      notAfter: Number.POSITIVE_INFINITY,
+    })),
+  };
   if (file === undefined) return () => ours;
   const read = (): ClientCaBundle => {
     try {
@@ -57,8 +70,8 @@ const AUTHENTICATION_CONFIG_MAP = "extension-apiserver-authentication";
 export const FRONT_PROXY_USER = "front-proxy-client";
 
 /**
- * The headers that name the user of a forwarded request, and the certificate authority that confirms them. Source: cmd/kubeadm/app/phases/controlplane
- * getAPIServerCommand.
+ * The headers that name the user of a forwarded request, and the certificate authority that confirms them. Source:
+ * cmd/kubeadm/app/phases/controlplane getAPIServerCommand.
  */
 const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
   "requestheader-allowed-names": JSON.stringify([FRONT_PROXY_USER]),
@@ -69,9 +82,9 @@ const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
 });
 
 /**
- * Publishes the certificate authorities for client certificates to other API servers in the cluster. Published authorities stay until they expire. `own`: the
- * authority that confirms this server's forwarded requests; "" if it has none. `now`: milliseconds since the epoch. Source:
- * pkg/controlplane/controller/clusterauthenticationtrust.
+ * Publishes the certificate authorities for client certificates to other API servers in the cluster. Published
+ * authorities stay until they expire. `own`: the authority that confirms this server's forwarded requests; "" if it has
+ * none. `now`: milliseconds since the epoch. Source: pkg/controlplane/controller/clusterauthenticationtrust.
  */
 export async function publishClientCas(client: Client, pem: string, own: string, now: number): Promise<void> {
   const maps = client.resource(CONFIG_MAPS);
@@ -81,7 +94,10 @@ export async function publishClientCas(client: Client, pem: string, own: string,
   };
   const front = own === "" ? {} : requestHeaders(own);
   const change = (map: KubeObject): KubeObject | undefined => {
-    const wanted: Readonly<Record<string, string>> = { "client-ca-file": combined(map.data?.["client-ca-file"]), ...front };
+    const wanted: Readonly<Record<string, string>> = {
+      "client-ca-file": combined(map.data?.["client-ca-file"]),
+      ...front,
+    };
     const isSame = Object.entries(wanted).every(([name, text]) => map.data?.[name] === text);
     return isSame ? undefined : { ...map, data: { ...map.data, ...wanted } };
   };
@@ -89,7 +105,10 @@ export async function publishClientCas(client: Client, pem: string, own: string,
     await maps.modify("kube-system", AUTHENTICATION_CONFIG_MAP, change);
   } catch (error) {
     if (!isNotFound(error)) throw error;
-    await maps.create("kube-system", { metadata: { name: AUTHENTICATION_CONFIG_MAP, namespace: "kube-system" }, data: { "client-ca-file": combined(), ...front } });
+    await maps.create("kube-system", {
+      metadata: { name: AUTHENTICATION_CONFIG_MAP, namespace: "kube-system" },
+      data: { "client-ca-file": combined(), ...front },
+    });
   }
 }
 

@@ -13,4 +13,5 @@ export const credentialClock = (clock: Clock): { now(): number; at(moment: numbe
   isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), at: (moment) => moment };
 
 /** TLS peers check certificates by the machine's clock, which is behind a steady clock after it was set back. */
-export const certificateTime = (clock: Clock): ReturnType<typeof credentialClock> => (isSteady(clock) ? MACHINE_TIME : credentialClock(clock));
+export const certificateTime = (clock: Clock): ReturnType<typeof credentialClock> =>
+  isSteady(clock) ? MACHINE_TIME : credentialClock(clock);

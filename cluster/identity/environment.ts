@@ -1,6 +1,9 @@
 /** The environment variables by which programs find their cluster. */
 
-/** Variables that programs read before or instead of KUBECONFIG: client-go in a pod and the Java client; Helm; the providers of Terraform. */
+/**
+ * Variables that programs read before or instead of KUBECONFIG: client-go in a pod and the Java client; Helm; the
+ * providers of Terraform.
+ */
 const OVERRIDING_VARIABLES = [
   "KUBERNETES_SERVICE_HOST",
   "KUBERNETES_SERVICE_PORT",
@@ -22,7 +25,10 @@ export function pointToKubeconfig(env: NodeJS.ProcessEnv, kubeconfig: string): v
 }
 
 /** The environment for a child process that uses this cluster. */
-export function environmentFor({ url, token, dnsPort }: { url: string; token: string; dnsPort?: number }, kubeconfig: string): NodeJS.ProcessEnv {
+export function environmentFor(
+  { url, token, dnsPort }: { url: string; token: string; dnsPort?: number },
+  kubeconfig: string,
+): NodeJS.ProcessEnv {
   const env = { ...process.env, MOCKUBE_URL: url, MOCKUBE_TOKEN: token, MOCKUBE_DNS: `127.0.0.1:${dnsPort}` };
   pointToKubeconfig(env, kubeconfig);
   return env;

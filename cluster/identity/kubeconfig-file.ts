@@ -1,20 +1,32 @@
 /**
- * Kubeconfigs for programs that a test starts. There must always be one: if `KUBECONFIG` is not set or names a missing file, clients use the cluster of the
- * user who runs the test, or the one that the test itself runs in.
+ * Kubeconfigs for programs that a test starts. There must always be one: if `KUBECONFIG` is not set or names a missing
+ * file, clients use the cluster of the user who runs the test, or the one that the test itself runs in.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { processTempFolder } from "../state/temporary/index.js";
 import type { ContextChange } from "../../client/kubeconfig/edit.js";
+import { processTempFolder } from "../state/temporary/index.js";
 
-/** The kubeconfig files to which a cluster with these options is written. A state folder always has one, for `mockube kubeconfig` and the other commands. */
-export function kubeconfigDestinations({ kubeconfig, state }: { readonly kubeconfig?: string; readonly state?: string }): readonly string[] {
+/**
+ * The kubeconfig files to which a cluster with these options is written. A state folder always has one, for
+ * `mockube kubeconfig` and the other commands.
+ */
+export function kubeconfigDestinations({
+  kubeconfig,
+  state,
+}: {
+  readonly kubeconfig?: string;
+  readonly state?: string;
+}): readonly string[] {
   const files = [kubeconfig, state && path.join(state, "kubeconfig")];
   return [...new Set(files.flatMap((file) => (file ? [path.resolve(file)] : [])))];
 }
 
-/** Returns a function that gives the path of a file with this text. The file is written at the first call, and removed when the process ends. */
+/**
+ * Returns a function that gives the path of a file with this text. The file is written at the first call, and removed
+ * when the process ends.
+ */
 export function lazyKubeconfigFile(text: string): () => string {
   let file: string | undefined;
   return () => {
@@ -27,10 +39,16 @@ export function lazyKubeconfigFile(text: string): () => string {
   };
 }
 
-/** The current context, as kubectl and mockube write it. If another program wrote it differently, the cluster's own file is used. */
+/**
+ * The current context, as kubectl and mockube write it. If another program wrote it differently, the cluster's own file
+ * is used.
+ */
 const CURRENT = /^current-context: ["']?([^\s"']+)/m;
 
-/** Whether the file's current context is still the one for this server. Users may choose another context, and other clusters may be added. */
+/**
+ * Whether the file's current context is still the one for this server. Users may choose another context, and other
+ * clusters may be added.
+ */
 function pointsToServer(server: string, file: string, { context }: ContextChange): boolean {
   // KUBECONFIG is a list, so a path that contains its separator cannot be used
   if (file.includes(path.delimiter)) return false;
@@ -43,8 +61,18 @@ function pointsToServer(server: string, file: string, { context }: ContextChange
   }
 }
 
-/** Returns a function that gives the path of a kubeconfig for a cluster: `requestedFile` while its current context is this cluster, else a file of its own. */
-export function kubeconfigFileGetter({ server, kubeconfig }: { readonly server: string; readonly kubeconfig: string }, requestedFile?: string, contextChange?: ContextChange): () => string {
+/**
+ * Returns a function that gives the path of a kubeconfig for a cluster: `requestedFile` while its current context is
+ * this cluster, else a file of its own.
+ */
+export function kubeconfigFileGetter(
+  { server, kubeconfig }: { readonly server: string; readonly kubeconfig: string },
+  requestedFile?: string,
+  contextChange?: ContextChange,
+): () => string {
   const own = lazyKubeconfigFile(kubeconfig);
-  return () => (requestedFile !== undefined && contextChange && pointsToServer(server, requestedFile, contextChange) ? requestedFile : own());
+  return () =>
+    requestedFile !== undefined && contextChange && pointsToServer(server, requestedFile, contextChange)
+      ? requestedFile
+      : own();
 }

@@ -1,10 +1,11 @@
 /**
- * The issuer, the keys and the audiences of service account tokens. Sources: pkg/kubeapiserver/options/authentication.go, pkg/controlplane/apiserver/options.
+ * The issuer, the keys and the audiences of service account tokens. Sources:
+ * pkg/kubeapiserver/options/authentication.go, pkg/controlplane/apiserver/options.
  */
 import { readFile } from "node:fs/promises";
-import type { Client } from "../../client/index.js";
-import { quote } from "../../api/machinery/field.js";
 import { decodeText } from "../../api/kinds/text.js";
+import { quote } from "../../api/machinery/field.js";
+import type { Client } from "../../client/index.js";
 import { DEFAULT_AUDIENCES } from "../../server/auth/authenticator.js";
 import type { TokenOptions } from "../../server/auth/serviceaccounts/index.js";
 import { type PublicKey, publicKeys, signingKey } from "../../server/auth/serviceaccounts/keys.js";
@@ -12,9 +13,15 @@ import type { TokenTracker } from "../../server/auth/serviceaccounts/secret-toke
 
 /** These options have the names of kube-apiserver's flags. */
 export interface ServiceAccountOptions {
-  /** The issuer of tokens, usually a URL. Tokens of all issuers in the list are accepted; the first one issues new tokens. */
+  /**
+   * The issuer of tokens, usually a URL. Tokens of all issuers in the list are accepted; the first one issues new
+   * tokens.
+   */
   readonly serviceAccountIssuer?: readonly string[];
-  /** Files with keys that verify tokens: public keys, certificates or private keys, in PEM. Default: the key that signs them. */
+  /**
+   * Files with keys that verify tokens: public keys, certificates or private keys, in PEM. Default: the key that signs
+   * them.
+   */
   readonly serviceAccountKeyFile?: readonly string[];
   /** The file with the private key that signs tokens, RSA or ECDSA, in PEM. Default: the cluster's own key. */
   readonly serviceAccountSigningKeyFile?: string;
@@ -34,7 +41,8 @@ function checkIssuers(issuers: readonly string[]): void {
 }
 
 function checkJwksUri(uri: string): void {
-  if (!/^https:/i.test(uri) || !URL.canParse(uri)) throw new Error(`service-account-jwks-uri requires https scheme, parsed as: ${uri}`);
+  if (!/^https:/i.test(uri) || !URL.canParse(uri))
+    throw new Error(`service-account-jwks-uri requires https scheme, parsed as: ${uri}`);
 }
 
 /** Reads a file of keys. Throws if it cannot be read or has no keys. */
@@ -47,9 +55,16 @@ async function readKeyFile<T>(file: string, what: string, parse: (text: string) 
   }
 }
 
-/** The settings for making and checking tokens. `own`: the cluster's key in PEM, which is parsed only when it is needed. */
+/**
+ * The settings for making and checking tokens. `own`: the cluster's key in PEM, which is parsed only when it is needed.
+ */
 export async function tokenSettings(options: ServiceAccountOptions, own: string): Promise<TokenSettings> {
-  const { serviceAccountIssuer = [], serviceAccountKeyFile: files = [], serviceAccountSigningKeyFile: file, serviceAccountJwksUri: jwksUri } = options;
+  const {
+    serviceAccountIssuer = [],
+    serviceAccountKeyFile: files = [],
+    serviceAccountSigningKeyFile: file,
+    serviceAccountJwksUri: jwksUri,
+  } = options;
   const [first = DEFAULT_AUDIENCES[0] as string, ...others] = serviceAccountIssuer;
   const issuers: TokenSettings["issuers"] = [first, ...others];
   checkIssuers(issuers);
@@ -64,7 +79,10 @@ export async function tokenSettings(options: ServiceAccountOptions, own: string)
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };
 }
 
-/** Labels a Secret whose token is used. If that fails, the token is still accepted. Source: legacyValidator.patchSecretWithLastUsedDate. */
+/**
+ * Labels a Secret whose token is used. If that fails, the token is still accepted. Source:
+ * legacyValidator.patchSecretWithLastUsedDate.
+ */
 export const trackTokens =
   (client: () => Client): TokenTracker =>
   async ({ metadata: { namespace = "", name = "", uid } }, labels) => {

@@ -3,7 +3,7 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { subjectOf } from "../../api/kinds/certificates/subject.js";
 import type { KeyAndCert } from "../../server/auth/ca.js";
 import { issueCertificate } from "../../server/auth/sign.js";
-import { validateCallOptions, isNonEmptyString, type OptionRule, stringList } from "../options/rules.js";
+import { isNonEmptyString, type OptionRule, stringList, validateCallOptions } from "../options/rules.js";
 
 export interface UserOptions {
   readonly name: string;
@@ -23,7 +23,10 @@ export interface UserCredential extends KeyAndCert {
 const OPTIONS: Readonly<Record<keyof UserOptions, OptionRule>> = {
   name: { expected: "the name of the user", isValid: isNonEmptyString },
   groups: stringList("groups"),
-  seconds: { expected: "a number of seconds", isValid: (value) => (typeof value === "number" || isNonEmptyString(value)) && Number.isFinite(Number(value)) },
+  seconds: {
+    expected: "a number of seconds",
+    isValid: (value) => (typeof value === "number" || isNonEmptyString(value)) && Number.isFinite(Number(value)),
+  },
 };
 
 /** Throws a TypeError for an option that would have no effect. */
@@ -38,16 +41,30 @@ const COMMON_NAME = "2.5.4.3";
 const ORGANIZATION = "2.5.4.10";
 
 /**
- * Makes a key and a certificate. `now`: milliseconds since the epoch. Source of the usages: cmd/kubeadm/app/phases/kubeconfig
- * newClientCertConfigFromKubeConfigSpec.
+ * Makes a key and a certificate. `now`: milliseconds since the epoch. Source of the usages:
+ * cmd/kubeadm/app/phases/kubeconfig newClientCertConfigFromKubeConfigSpec.
  */
-export function issueClientCertificate(ca: KeyAndCert, { name, groups = [], seconds = YEAR }: UserOptions, now: number): UserCredential {
+export function issueClientCertificate(
+  ca: KeyAndCert,
+  { name, groups = [], seconds = YEAR }: UserOptions,
+  now: number,
+): UserCredential {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const texts = new Map([
     [COMMON_NAME, [name]],
     [ORGANIZATION, [...new Set(groups)]],
   ]);
-  const cert = issueCertificate(ca, { subject: subjectOf(texts), key: publicKey }, { usages: ["digital signature", "key encipherment", "client auth"], seconds, now });
+  const cert = issueCertificate(
+    ca,
+    { subject: subjectOf(texts), key: publicKey },
+    { usages: ["digital signature", "key encipherment", "client auth"], seconds, now },
+  );
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
-  return { name, groups: texts.get(ORGANIZATION) ?? [], expires: new Date(new X509Certificate(cert).validTo).toISOString(), cert, key };
+  return {
+    name,
+    groups: texts.get(ORGANIZATION) ?? [],
+    expires: new Date(new X509Certificate(cert).validTo).toISOString(),
+    cert,
+    key,
+  };
 }

@@ -1,11 +1,15 @@
-/** Finds services whose pods do not listen at the target port. Only a connection shows this, because the programs decide which ports are open. */
-import type { Informers } from "../../client/index.js";
-import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+/**
+ * Finds services whose pods do not listen at the target port. Only a connection shows this, because the programs decide
+ * which ports are open.
+ */
+
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
-import type { StreamingRuntime } from "../../server/streams/pods.js";
 import { ENDPOINT_SLICES } from "../../client/api.js";
+import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
+import { say } from "../../client/component/phrase.js";
+import type { Informers } from "../../client/index.js";
+import type { StreamingRuntime } from "../../server/streams/pods.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 
@@ -25,7 +29,11 @@ const isConnectionRefused = (connect: ConnectToPort, address: string, port: numb
   );
 
 /** What `mockube why` says about a service whose endpoints refuse connections. */
-export async function explainClosedPorts(informers: Informers, connect: ConnectToPort, about: NamedObject): Promise<ControllerDecision[]> {
+export async function explainClosedPorts(
+  informers: Informers,
+  connect: ConnectToPort,
+  about: NamedObject,
+): Promise<ControllerDecision[]> {
   const { namespace = "", name } = about;
   const slices = informers
     .informer<EndpointSlice & KubeObject>(ENDPOINT_SLICES)
@@ -42,7 +50,9 @@ export async function explainClosedPorts(informers: Informers, connect: ConnectT
         asked.set(port, places);
       }
   const found = [...asked].map(async ([port, places]): Promise<ControllerDecision[]> => {
-    const refusals = await Promise.all([...places].map(async ([address, pod]) => ((await isConnectionRefused(connect, address, port)) ? [pod] : [])));
+    const refusals = await Promise.all(
+      [...places].map(async ([address, pod]) => ((await isConnectionRefused(connect, address, port)) ? [pod] : [])),
+    );
     const pods = refusals.flat();
     if (pods.length === 0) return [];
     return [

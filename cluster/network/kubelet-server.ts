@@ -1,8 +1,8 @@
 /** The HTTP server of a kubelet. Requests into containers are handled by the same code as in the API server. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { systemClock } from "../../client/clock/clock.js";
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
+import { systemClock } from "../../client/clock/clock.js";
 import { forbidden, neededFor } from "../../kubelet/server/access.js";
 import type { KubeletHost } from "../../kubelet/server/host.js";
 import { answerNode, wordsOf } from "../../kubelet/server/index.js";
@@ -11,19 +11,23 @@ import type { AuthorizationDecision, ResourceAttributes } from "../../server/aut
 import { ANONYMOUS } from "../../server/auth/tokens.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
 import { routeUpgrades } from "../../server/http/upgrade.js";
-import { isStreamEndpoint, createStreamReply, serveStreamEndpoint } from "../../server/streams/kubelet.js";
+import { createStreamReply, isStreamEndpoint, serveStreamEndpoint } from "../../server/streams/kubelet.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 
 export interface KubeletServerOptions {
   readonly pods: StreamingRuntime;
   readonly authenticator: Pick<Authenticator, "request">;
-  readonly authorizer: { authorize(attributes: ResourceAttributes): MaybePromise<Pick<AuthorizationDecision, "allowed">> };
+  readonly authorizer: {
+    authorize(attributes: ResourceAttributes): MaybePromise<Pick<AuthorizationDecision, "allowed">>;
+  };
   /** Starts TLS on a connection, then passes it to the server. */
   secure(connection: InProcessConnection, server: Server): void;
 }
 
 export interface KubeletServer {
-  /** Accepts a connection from the API server. It needs no TLS, because both are in this process, and may do everything. */
+  /**
+   * Accepts a connection from the API server. It needs no TLS, because both are in this process, and may do everything.
+   */
   trust(connection: Duplex): void;
   /** Accepts a connection from any other client. */
   enter(connection: InProcessConnection): void;
@@ -37,18 +41,36 @@ export function asSocket(connection: Duplex): Duplex {
 }
 
 /** `host`: returns what is known about the node; undefined if the node has been deleted. */
-export function createKubeletServer(host: () => KubeletHost | undefined, { pods, authenticator, authorizer, secure }: KubeletServerOptions): KubeletServer {
+export function createKubeletServer(
+  host: () => KubeletHost | undefined,
+  { pods, authenticator, authorizer, secure }: KubeletServerOptions,
+): KubeletServer {
   const trusted = new WeakSet<object>();
   const open = new Set<() => void>();
 
-  /** Why a request is refused, as by a kubelet that accepts no anonymous requests and lets the API server authorize the others. */
-  const checkAccess = async (request: IncomingMessage, root: string, name: string): Promise<readonly [status: number, text: string] | undefined> => {
+  /**
+   * Why a request is refused, as by a kubelet that accepts no anonymous requests and lets the API server authorize the
+   * others.
+   */
+  const checkAccess = async (
+    request: IncomingMessage,
+    root: string,
+    name: string,
+  ): Promise<readonly [status: number, text: string] | undefined> => {
     if (trusted.has(request.socket)) return undefined;
     const user = await authenticator.request(request);
     if (!user || user === ANONYMOUS) return [401, "Unauthorized"];
     const needed = neededFor(request.method ?? "", root);
     for (const subresource of needed.subresources) {
-      const { allowed } = await authorizer.authorize({ user, verb: needed.verb, group: "", resource: "nodes", subresource, name, namespace: "" });
+      const { allowed } = await authorizer.authorize({
+        user,
+        verb: needed.verb,
+        group: "",
+        resource: "nodes",
+        subresource,
+        name,
+        namespace: "",
+      });
       if (allowed) return undefined;
     }
     return [403, forbidden(user.name, needed)];
@@ -60,7 +82,8 @@ export function createKubeletServer(host: () => KubeletHost | undefined, { pods,
     const reply = createStreamReply(response);
     const { words, query } = wordsOf(request);
     const refused = await checkAccess(request, words[0] ?? "", known.node.metadata.name ?? "");
-    if (refused) return void reply.code(refused[0]).header("content-type", "text/plain; charset=utf-8").send(refused[1]);
+    if (refused)
+      return void reply.code(refused[0]).header("content-type", "text/plain; charset=utf-8").send(refused[1]);
     if (!isStreamEndpoint(words[0] ?? "")) return answerNode(known, request, response);
     const pod = (namespace: string, name: string): Pod | undefined =>
       known.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name) as Pod | undefined;

@@ -1,15 +1,19 @@
-/** Opens the node ports of services on this machine: a request to 127.0.0.1:30080 is answered as if it had reached a node of the cluster. */
-import type { Duplex } from "node:stream";
+/**
+ * Opens the node ports of services on this machine: a request to 127.0.0.1:30080 is answered as if it had reached a
+ * node of the cluster.
+ */
+
 import type { Socket } from "node:net";
-import type { Informers } from "../../client/client.js";
-import { type Node, NODES, SERVICES } from "../../client/api.js";
+import type { Duplex } from "node:stream";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { ServicePort, ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
-import { internalAddress } from "../../kubelet/addresses.js";
+import { NODES, type Node, SERVICES } from "../../client/api.js";
+import type { Informers } from "../../client/client.js";
 import type { Datagrams } from "../../containers/container.js";
+import { internalAddress } from "../../kubelet/addresses.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
-import { type DatagramFlow, listenUdp } from "./udp-listener.js";
 import { type ListeningPort, listenTcp } from "./tcp-listener.js";
+import { type DatagramFlow, listenUdp } from "./udp-listener.js";
 
 const LOOPBACK = "127.0.0.1";
 
@@ -45,7 +49,9 @@ interface PublishedPort {
 const nodePortsByKey = (service: KubeObject | undefined): ReadonlyMap<string, PublishedPort> =>
   new Map(
     ((service?.spec?.ports ?? []) as readonly ServicePort[]).flatMap(({ nodePort, protocol = "TCP" }) =>
-      nodePort && (protocol === "TCP" || protocol === "UDP") ? [[`${protocol} ${nodePort}`, { protocol, nodePort }]] : [],
+      nodePort && (protocol === "TCP" || protocol === "UDP")
+        ? [[`${protocol} ${nodePort}`, { protocol, nodePort }]]
+        : [],
     ),
   );
 
@@ -80,13 +86,20 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
       socket.resetAndDestroy();
     }
   };
-  /** The target of datagrams. With externalTrafficPolicy Local, only some nodes accept them, but the cluster IP leads to the same endpoints. */
+  /**
+   * The target of datagrams. With externalTrafficPolicy Local, only some nodes accept them, but the cluster IP leads to
+   * the same endpoints.
+   */
   const udpTarget = (service: KubeObject | undefined, nodePort: number): readonly [address: string, port: number] => {
     const { externalTrafficPolicy, clusterIP = "", ports = [] } = (service?.spec ?? {}) as ServiceSpec;
     if (externalTrafficPolicy !== "Local") return [internalAddress(nodes.list()[0]) ?? "", nodePort];
     return [clusterIP, ports.find((one) => one.nodePort === nodePort && one.protocol === "UDP")?.port ?? 0];
   };
-  const flow = ({ metadata: { namespace = "", name = "" } }: KubeObject, nodePort: number, answer: (message: Uint8Array) => void): DatagramFlow => {
+  const flow = (
+    { metadata: { namespace = "", name = "" } }: KubeObject,
+    nodePort: number,
+    answer: (message: Uint8Array) => void,
+  ): DatagramFlow => {
     const inner = bind(answer);
     const place = udpTarget(services.get(namespace, name), nodePort);
     return { send: (message) => inner.send(message, ...place), close: () => inner.close() };

@@ -1,8 +1,19 @@
 /** Serves the kubelets' API at the addresses of their nodes. */
-import type { Informers } from "../../client/client.js";
-import { CLAIMS, keyOf, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, VOLUMES } from "../../client/api.js";
-import { indexByNode } from "../../client/helpers/pod-util.js";
+
 import { quantityValue } from "../../api/machinery/quantity.js";
+import {
+  CLAIMS,
+  keyOf,
+  NODES,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+  VOLUMES,
+} from "../../client/api.js";
+import type { Informers } from "../../client/client.js";
+import { indexByNode } from "../../client/helpers/pod-util.js";
 import { isStopped, KUBELET_PORT } from "../../kubelet/node/status.js";
 import type { KubeletHost } from "../../kubelet/server/host.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
@@ -23,7 +34,11 @@ export interface NodeServers {
   of(node: string): KubeletServer;
 }
 
-export function createNodeServers(informers: () => Informers, options: KubeletServerOptions, { usedBy, ...around }: NodeHost): NodeServers {
+export function createNodeServers(
+  informers: () => Informers,
+  options: KubeletServerOptions,
+  { usedBy, ...around }: NodeHost,
+): NodeServers {
   const nodes = (): readonly Node[] => informers().informer<Node>(NODES).list();
   const room: KubeletHost["room"] = (namespace, claim) => {
     const name = informers().informer<PersistentVolumeClaim>(CLAIMS).get(namespace, claim)?.spec?.volumeName ?? "";
@@ -31,7 +46,9 @@ export function createNodeServers(informers: () => Informers, options: KubeletSe
     const { capacity, hostPath, local } = volume?.spec ?? {};
     // a volume with a path from the user is a part of the node's disk
     const isOwn = !(hostPath ?? local) || volume?.metadata.annotations?.[PROVISIONED_BY] !== undefined;
-    return capacity?.storage && isOwn ? { capacity: quantityValue(String(capacity.storage)), used: usedBy(name) } : undefined;
+    return capacity?.storage && isOwn
+      ? { capacity: quantityValue(String(capacity.storage)), used: usedBy(name) }
+      : undefined;
   };
   /** The servers by the names of their nodes. Each is made with its first connection. */
   const servers = new Map<string, KubeletServer>();

@@ -1,12 +1,15 @@
 /** Lends the cluster's DNS to pods that run CoreDNS with a Corefile of their own. */
+
+import type { ContainersOptions } from "../../containers/runtime.js";
 import { CorefileError } from "../../dns/corefile/directive.js";
 import type { DnsResponder } from "../../dns/index.js";
 import type { PodDnsOptions, PodDnsServer } from "../../dns/pod-server.js";
-import type { ContainersOptions } from "../../containers/runtime.js";
 import { serveNames } from "./pod-network.js";
 
 /** `responder`: the cluster's DNS; undefined if it is off. */
-export function createPodDnsFactory(responder: () => Pick<DnsResponder, "inPod"> | undefined): NonNullable<ContainersOptions["serveNames"]> {
+export function createPodDnsFactory(
+  responder: () => Pick<DnsResponder, "inPod"> | undefined,
+): NonNullable<ContainersOptions["serveNames"]> {
   /** Returns the message for a mistake in the Corefile. */
   const make = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {
@@ -22,8 +25,12 @@ export function createPodDnsFactory(responder: () => Pick<DnsResponder, "inPod">
     const { exchange, pages } = server;
     return {
       pages,
-      answer: async (message, from) => exchange(Buffer.from(message), from.address.includes(":") ? "udp6" : "udp4", from),
-      accept: (connection) => serveNames(connection, async (message) => exchange(Buffer.from(message), "tcp", { address: "127.0.0.1", port: 0 })),
+      answer: async (message, from) =>
+        exchange(Buffer.from(message), from.address.includes(":") ? "udp6" : "udp4", from),
+      accept: (connection) =>
+        serveNames(connection, async (message) =>
+          exchange(Buffer.from(message), "tcp", { address: "127.0.0.1", port: 0 }),
+        ),
     };
   };
 }

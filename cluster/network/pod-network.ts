@@ -2,11 +2,11 @@
 import type { Duplex } from "node:stream";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
+import type { ContainersOptions } from "../../containers/runtime.js";
 import { type Addresses, createAddresses } from "../../kubelet/addresses.js";
 import { createPolicies, NAME_SERVER, type Policies } from "../../kubelet/policies/index.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/proxy-server.js";
-import type { ContainersOptions } from "../../containers/runtime.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
 import { API_ADDRESS } from "../components/bootstrap.js";
 import { serveProxyPorts } from "./proxy-servers.js";
@@ -59,16 +59,27 @@ export function serveNames(connection: Duplex, ask: NetworkOptions["ask"]): void
   });
 }
 
-const isDnsAddress = (address: string, port: number): boolean => address === NAME_SERVER.address && port === NAME_SERVER.port;
+const isDnsAddress = (address: string, port: number): boolean =>
+  address === NAME_SERVER.address && port === NAME_SERVER.port;
 
 export function createNetwork({ informers, names, ask, api, early, ...rest }: NetworkOptions): ClusterNetwork {
-  let parts: { readonly proxy: ServiceProxy; readonly policies: Policies; readonly servers: ReturnType<typeof serveProxyPorts> } | undefined;
+  let parts:
+    | {
+        readonly proxy: ServiceProxy;
+        readonly policies: Policies;
+        readonly servers: ReturnType<typeof serveProxyPorts>;
+      }
+    | undefined;
   /** Made with the first connection, because many clusters never need them. */
   const made = () => {
     if (parts) return parts;
     const addresses: Addresses = createAddresses(informers(), early);
     const shared = { ...rest, informers: informers(), addresses };
-    parts = { proxy: createProxy(shared), policies: createPolicies(shared), servers: serveProxyPorts(createProxyPorts(shared)) };
+    parts = {
+      proxy: createProxy(shared),
+      policies: createPolicies(shared),
+      servers: serveProxyPorts(createProxyPorts(shared)),
+    };
     return parts;
   };
   return {
@@ -78,7 +89,8 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
         const route = made().proxy(to, from, protocol);
         // CoreDNS has no pods in mockube, or real ones on a real node
         const isNames = to.address === names && to.port === NAME_SERVER.port;
-        const isAnswered = isNames && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);
+        const isAnswered =
+          isNames && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);
         return isNames && !isAnswered ? { places: [NAME_SERVER] } : route;
       },
       answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),
@@ -86,7 +98,8 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
       host(address, port, from) {
         if (isDnsAddress(address, port)) return (connection) => serveNames(connection, ask);
         const door = api();
-        if (door && port === door.port && (door.addresses?.() ?? [API_ADDRESS]).includes(address)) return (connection) => door.enter(connection);
+        if (door && port === door.port && (door.addresses?.() ?? [API_ADDRESS]).includes(address))
+          return (connection) => door.enter(connection);
         return isProxyPort(port) ? made().servers(address, port, from) : undefined;
       },
     },

@@ -5,7 +5,9 @@ import type { ProxyAnswerer, ProxyPorts } from "../../kubelet/proxy-server.js";
 import { asSocket } from "./kubelet-server.js";
 
 /** Returns a function that finds the server at an address. */
-export function serveProxyPorts(ports: ProxyPorts): (address: string, port: number, from: string) => ((connection: Duplex) => void) | undefined {
+export function serveProxyPorts(
+  ports: ProxyPorts,
+): (address: string, port: number, from: string) => ((connection: Duplex) => void) | undefined {
   const answerers = new WeakMap<object, ProxyAnswerer>();
   const server = createServer((request, response) => {
     const answer = answerers.get(request.socket)?.((request.url ?? "/").replace(/\?.*/s, ""));

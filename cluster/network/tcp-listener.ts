@@ -11,22 +11,29 @@ export interface ListeningPort {
 const KEEP_ALIVE_DELAY_MS = 60_000;
 
 /**
- * How many new connections may wait to be accepted. Node's default is 511, but thousands of clients may connect at once. The system's own limit also applies;
- * Go uses only that.
+ * How many new connections may wait to be accepted. Node's default is 511, but thousands of clients may connect at
+ * once. The system's own limit also applies; Go uses only that.
  */
 export const BACKLOG = 4096;
 
 /** Listens at this port (0: any free port); `onConnection` gets the connections. Error: the operating system's. */
-export function listenTcp(host: string, port: number, onConnection: (socket: Socket) => unknown): Promise<ListeningPort> {
+export function listenTcp(
+  host: string,
+  port: number,
+  onConnection: (socket: Socket) => unknown,
+): Promise<ListeningPort> {
   const inside = new Set<Socket>();
   // the settings of Node's own HTTP servers, with keep-alive probes to detect peers that have vanished
-  const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS }, (socket) => {
-    inside.add(socket);
-    socket.on("close", () => inside.delete(socket));
-    // a client may disconnect before a server has taken over the connection
-    socket.on("error", () => socket.destroy());
-    onConnection(socket);
-  });
+  const server = createServer(
+    { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS },
+    (socket) => {
+      inside.add(socket);
+      socket.on("close", () => inside.delete(socket));
+      // a client may disconnect before a server has taken over the connection
+      socket.on("error", () => socket.destroy());
+      onConnection(socket);
+    },
+  );
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     server.listen({ host, port, backlog: BACKLOG }, () => {

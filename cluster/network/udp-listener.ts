@@ -2,7 +2,10 @@
 import { createSocket } from "node:dgram";
 import type { ListeningPort } from "./tcp-listener.js";
 
-/** How long after the last datagram answers still find their client. Source: nf_conntrack_udp_timeout_stream, which kube-proxy does not change. */
+/**
+ * How long after the last datagram answers still find their client. Source: nf_conntrack_udp_timeout_stream, which
+ * kube-proxy does not change.
+ */
 const IDLE_MS = 120_000;
 /** The most clients at one port. Beyond that, the client that was silent for longest is forgotten. */
 const MAX_FLOWS = 1000;
@@ -17,8 +20,15 @@ interface ClientFlow extends DatagramFlow {
   readonly timer: NodeJS.Timeout;
 }
 
-/** Opens a port. `begin` makes the flow of a new client; `answer` sends datagrams back to it. Error: the operating system's. */
-export function listenUdp(host: string, port: number, begin: (answer: (message: Uint8Array) => void) => DatagramFlow): Promise<ListeningPort> {
+/**
+ * Opens a port. `begin` makes the flow of a new client; `answer` sends datagrams back to it. Error: the operating
+ * system's.
+ */
+export function listenUdp(
+  host: string,
+  port: number,
+  begin: (answer: (message: Uint8Array) => void) => DatagramFlow,
+): Promise<ListeningPort> {
   const flows = new Map<string, ClientFlow>();
   const socket = createSocket("udp4");
   const forget = (client: string): void => {

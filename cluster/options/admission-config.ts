@@ -1,10 +1,16 @@
 import path from "node:path";
-import type { AdmissionSettings, AdmissionPluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
+import type { AdmissionPluginFlags, AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";
 
 /** Merges an `--admission-control-config-file` into the plugin flags. Paths in the file are relative to its folder. */
-export async function admissionSettings(file: string | undefined, warn: (line: string) => void, flags: AdmissionPluginFlags = {}): Promise<AdmissionSettings> {
+export async function admissionSettings(
+  file: string | undefined,
+  warn: (line: string) => void,
+  flags: AdmissionPluginFlags = {},
+): Promise<AdmissionSettings> {
   if (!file) return flags;
   const { readConfiguration } = await import("../../server/pipeline/admission/configuration.js");
   const { readYamlText } = await import("../copies/import-export/documents.js");
-  return readConfiguration(await readYamlText(file, warn), flags, (name) => readYamlText(path.resolve(path.dirname(file), name), warn));
+  return readConfiguration(await readYamlText(file, warn), flags, (name) =>
+    readYamlText(path.resolve(path.dirname(file), name), warn),
+  );
 }

@@ -27,7 +27,10 @@ export function apiServerFlags(
   };
 }
 
-/** The flags that tell extension API servers how to recognize this server's requests. `publishClientCas` publishes the same values. */
+/**
+ * The flags that tell extension API servers how to recognize this server's requests. `publishClientCas` publishes the
+ * same values.
+ */
 export const FRONT_PROXY_FLAGS: Readonly<Record<string, string>> = {
   "requestheader-allowed-names": `[${FRONT_PROXY_USER}]`,
   "requestheader-extra-headers-prefix": "[X-Remote-Extra-]",

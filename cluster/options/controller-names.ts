@@ -1,4 +1,7 @@
-/** The names of controllers in `kube-controller-manager --controllers`. Source: cmd/kube-controller-manager/names, controller-manager options/generic.go. */
+/**
+ * The names of controllers in `kube-controller-manager --controllers`. Source: cmd/kube-controller-manager/names,
+ * controller-manager options/generic.go.
+ */
 
 interface ControllerDescriptor {
   /** The name of the part of mockube that does its work. */
@@ -38,7 +41,10 @@ const KNOWN_CONTROLLERS: Readonly<Record<string, ControllerDescriptor>> = {
   "replicationcontroller-controller": descriptor("replication-controller", "replicationcontroller"),
   "resourceclaim-controller": descriptor("resource-claim-controller", "resource-claim-controller"),
   "resourcequota-controller": descriptor("resourcequota-controller", "resourcequota"),
-  "root-ca-certificate-publisher-controller": descriptor("root-ca-certificate-publisher-controller", "root-ca-cert-publisher"),
+  "root-ca-certificate-publisher-controller": descriptor(
+    "root-ca-certificate-publisher-controller",
+    "root-ca-cert-publisher",
+  ),
   "service-cidr-controller": descriptor("service-cidr-controller"),
   "service-lb-controller": descriptor("service-lb-controller", "service"),
   "serviceaccount-controller": descriptor("service-account-controller", "serviceaccount"),
@@ -54,14 +60,19 @@ const KNOWN_CONTROLLERS: Readonly<Record<string, ControllerDescriptor>> = {
   scheduler: descriptor("default-scheduler"),
 };
 
-const CANONICAL_NAMES = new Map(Object.entries(KNOWN_CONTROLLERS).flatMap(([name, { short }]) => [name, ...short].map((one) => [one, name] as const)));
+const CANONICAL_NAMES = new Map(
+  Object.entries(KNOWN_CONTROLLERS).flatMap(([name, { short }]) => [name, ...short].map((one) => [one, name] as const)),
+);
 
-/** Whether a part runs, by its name. `external-addresses` only describes what other components would do, so it runs with any choice. */
+/**
+ * Whether a part runs, by its name. `external-addresses` only describes what other components would do, so it runs with
+ * any choice.
+ */
 export type ControllerFilter = (part: string) => boolean;
 
 /**
- * Which parts run: all, none, or those of a list. The list is read as the controller manager does: `*` (or `all`) means all, and `-NAME` leaves one out. Throws
- * for an unknown name.
+ * Which parts run: all, none, or those of a list. The list is read as the controller manager does: `*` (or `all`) means
+ * all, and `-NAME` leaves one out. Throws for an unknown name.
  */
 export function createControllerFilter(wanted: boolean | readonly string[]): ControllerFilter {
   if (typeof wanted === "boolean") return () => wanted;
@@ -75,7 +86,9 @@ export function createControllerFilter(wanted: boolean | readonly string[]): Con
     }
     const name = CANONICAL_NAMES.get(text.replace(/^-/, ""));
     if (name === undefined)
-      throw new Error(`"${text.replace(/^-/, "")}" is not in the list of known controllers: all, gc, namespace, ${Object.keys(KNOWN_CONTROLLERS).join(", ")}`);
+      throw new Error(
+        `"${text.replace(/^-/, "")}" is not in the list of known controllers: all, gc, namespace, ${Object.keys(KNOWN_CONTROLLERS).join(", ")}`,
+      );
     (text.startsWith("-") ? off : on).add(name);
   }
   // a name in the list wins over `-NAME`. Source: IsControllerEnabled

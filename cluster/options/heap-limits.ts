@@ -3,7 +3,10 @@ import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 
 const MIB = 1024 * 1024;
 
-/** The maximum size of the old generation. V8's own figure includes the young generation, which would distort a small heap. */
+/**
+ * The maximum size of the old generation. V8's own figure includes the young generation, which would distort a small
+ * heap.
+ */
 function readHeapSize(): number {
   const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
   const megabytes = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
@@ -15,9 +18,15 @@ const HEAP_SIZE = readHeapSize();
 /** What must stay free to serve requests, to delete pods, and to start again. */
 const RESERVE = Math.max(HEAP_SIZE / 4, 70 * MIB);
 
-/** Garbage counts too. V8 collects it at the latest halfway between the live size and the limit, so on a large heap this is false while half of it is free. */
+/**
+ * Garbage counts too. V8 collects it at the latest halfway between the live size and the limit, so on a large heap this
+ * is false while half of it is free.
+ */
 export function isHeapLow(): boolean {
-  const used = getHeapSpaceStatistics().reduce((sum, space) => sum + (space.space_name.startsWith("new_") ? 0 : space.space_used_size), 0);
+  const used = getHeapSpaceStatistics().reduce(
+    (sum, space) => sum + (space.space_name.startsWith("new_") ? 0 : space.space_used_size),
+    0,
+  );
   return used > HEAP_SIZE - RESERVE;
 }
 

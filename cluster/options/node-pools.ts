@@ -1,15 +1,16 @@
 /** Reads the file of `--node-pools`, and finds what is wrong with node pools. */
-import { byteLength, isDNS1123Label } from "../../api/machinery/names.js";
-import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
-import { isExtendedResource, isHugePageName } from "../../api/kinds/core/pod/resources.js";
+
 import { validateNode } from "../../api/kinds/core/node/validate.js";
+import { isExtendedResource, isHugePageName } from "../../api/kinds/core/pod/resources.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { LinesError } from "../../api/kinds/text.js";
 import { validateLabels } from "../../api/kinds/validation/metadata.js";
+import { byteLength, isDNS1123Label } from "../../api/machinery/names.js";
+import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
 import { type NodePool, nodeOf } from "../../kubelet/node/pools.js";
 import { readYamlFile } from "../copies/import-export/documents.js";
-import { isObject, isNonEmptyString, isNonNegativeInteger, type OptionRule, formatOptionValue } from "./rules.js";
+import { formatOptionValue, isNonEmptyString, isNonNegativeInteger, isObject, type OptionRule } from "./rules.js";
 
 /** The most nodes of a new cluster, as for `--nodes`. */
 const MAX_NODES = 5000;
@@ -18,19 +19,33 @@ const MAX_POOL_NAME_BYTES = 58;
 
 type PoolFields = Readonly<Record<string, unknown>>;
 
-const isTextMap = (value: unknown): boolean => isObject(value) && Object.values(value as object).every((one) => typeof one === "string");
+const isTextMap = (value: unknown): boolean =>
+  isObject(value) && Object.values(value as object).every((one) => typeof one === "string");
 
 const FIELDS: Readonly<Record<keyof NodePool, OptionRule>> = {
   name: { expected: "the name of the pool", isValid: isNonEmptyString },
-  count: { expected: `a whole number from 0 to ${MAX_NODES}`, isValid: (value) => typeof value === "number" && isNonNegativeInteger(value) && value <= MAX_NODES },
+  count: {
+    expected: `a whole number from 0 to ${MAX_NODES}`,
+    isValid: (value) => typeof value === "number" && isNonNegativeInteger(value) && value <= MAX_NODES,
+  },
   machineType: { expected: "a text, such as m5.large", isValid: isNonEmptyString },
   capacity: { expected: "an object of resources: { cpu: 4, memory: 16Gi }", isValid: isObject },
-  labels: { expected: "an object of labels, whose values are texts; write true and numbers in quotes", isValid: isTextMap },
-  taints: { expected: "a list of taints: { key, value, effect }", isValid: (value) => Array.isArray(value) && value.every(isTaint) },
-  zones: { expected: "a list of zones", isValid: (value) => Array.isArray(value) && value.length > 0 && value.every(isNonEmptyString) },
+  labels: {
+    expected: "an object of labels, whose values are texts; write true and numbers in quotes",
+    isValid: isTextMap,
+  },
+  taints: {
+    expected: "a list of taints: { key, value, effect }",
+    isValid: (value) => Array.isArray(value) && value.every(isTaint),
+  },
+  zones: {
+    expected: "a list of zones",
+    isValid: (value) => Array.isArray(value) && value.length > 0 && value.every(isNonEmptyString),
+  },
 };
 const TAINT = ["key", "value", "effect", "timeAdded"];
-const isTaint = (value: unknown): boolean => isTextMap(value) && Object.keys(value as object).every((name) => TAINT.includes(name));
+const isTaint = (value: unknown): boolean =>
+  isTextMap(value) && Object.keys(value as object).every((name) => TAINT.includes(name));
 
 /** How eksctl, kOps, Cluster API and clouds name these fields. */
 const FIELD_SUGGESTIONS: Readonly<Record<string, keyof NodePool>> = {
@@ -76,12 +91,14 @@ function* validatePoolNode(pool: NodePool, at: string): Iterable<string> {
     const [theirs, ours] = Object.entries(places).find(([start]) => field.startsWith(start)) ?? ["", ""];
     yield `${at}.${ours}${field.slice(theirs.length)}: ${message}`;
   }
-  for (const [i, zone] of (pool.zones ?? []).entries()) for (const { message } of validateLabels({ zone }, "")) yield `${at}.zones[${i}]: ${message}`;
+  for (const [i, zone] of (pool.zones ?? []).entries())
+    for (const { message } of validateLabels({ zone }, "")) yield `${at}.zones[${i}]: ${message}`;
   for (const { message } of validateLabels({ type: pool.machineType ?? "" }, "")) yield `${at}.machineType: ${message}`;
 }
 
 function* validateNodePool(pool: unknown, at: string): Iterable<string> {
-  if (!isObject(pool)) return yield `${at} is an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
+  if (!isObject(pool))
+    return yield `${at} is an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
   const fields = pool as PoolFields;
   let sound = true;
   for (const [name, value] of Object.entries(fields)) {
@@ -90,7 +107,8 @@ function* validateNodePool(pool: unknown, at: string): Iterable<string> {
     sound = false;
     if (rule) yield `${at}.${name} is ${rule.expected}, not ${formatOptionValue(value)}`;
     else if (Object.hasOwn(FIELD_SUGGESTIONS, name)) yield `${at}.${name}: write this as ${FIELD_SUGGESTIONS[name]}`;
-    else yield `${at} has no field ${JSON.stringify(name)}. It has ${Object.keys(FIELDS).join(", ")}.${didYouMean(name, Object.keys(FIELDS))}`;
+    else
+      yield `${at} has no field ${JSON.stringify(name)}. It has ${Object.keys(FIELDS).join(", ")}.${didYouMean(name, Object.keys(FIELDS))}`;
   }
   if (fields.name === undefined) return yield `${at} has no name`;
   if (!sound) return;
@@ -120,7 +138,9 @@ export async function readNodePools(file: string): Promise<readonly NodePool[]> 
   const value = await readYamlFile(file);
   const { nodePools, ...others } = (isObject(value) ? value : {}) as PoolFields;
   if (nodePools === undefined) throw new Error(`${file}: this file has no list \`nodePools\` at its beginning`);
-  const foreign = Object.keys(others).map((name) => `${file}: beside nodePools, there is no field ${JSON.stringify(name)}`);
+  const foreign = Object.keys(others).map(
+    (name) => `${file}: beside nodePools, there is no field ${JSON.stringify(name)}`,
+  );
   const problems = [...foreign, ...validateNodePools(nodePools).map((one) => `${file}: ${one}`)];
   if (problems.length > 0) throw new LinesError(problems.slice(0, 10));
   return nodePools as readonly NodePool[];

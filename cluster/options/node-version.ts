@@ -4,7 +4,9 @@ const REQUIRED = "mockube requires Node 20 (from 20.19), 22 (from 22.13), or 24 
 
 const majorAndMinor = (version: string): number[] => version.split(".").map(Number);
 
-/** Older versions lack functions that every cluster calls. The other unsupported versions are untested, but may work. */
+/**
+ * Older versions lack functions that every cluster calls. The other unsupported versions are untested, but may work.
+ */
 export const isNodeTooOld = (version: string): boolean => majorAndMinor(version)[0] < 20;
 
 /** The message for an unsupported version such as "18.20.5", or undefined for a supported one. */

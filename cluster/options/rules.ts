@@ -18,19 +18,23 @@ export interface OptionRule {
 }
 type OptionRules = Readonly<Record<string, OptionRule>>;
 
-export const joinWithOr = (words: readonly string[]): string => (words.length > 1 ? `${words.slice(0, -1).join(", ")} or ${words.at(-1)}` : words[0]);
+export const joinWithOr = (words: readonly string[]): string =>
+  words.length > 1 ? `${words.slice(0, -1).join(", ")} or ${words.at(-1)}` : words[0];
 export const quoted = (words: readonly string[]): string[] => words.map((word) => JSON.stringify(word));
 
-export const isObject: OptionPredicate = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isObject: OptionPredicate = (value) =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 export const isNonEmptyString: OptionPredicate = (value) => typeof value === "string" && value !== "";
 /** Also accepts text, because environment variables are text. */
-export const isNonNegativeInteger: OptionPredicate = (value) => (typeof value === "number" || isNonEmptyString(value)) && /^\d+$/.test(String(value));
+export const isNonNegativeInteger: OptionPredicate = (value) =>
+  (typeof value === "number" || isNonEmptyString(value)) && /^\d+$/.test(String(value));
 export const isPort: OptionPredicate = (value) => isNonNegativeInteger(value) && Number(value) < 65_536;
 export const isStringList: OptionPredicate = (value) => Array.isArray(value) && value.every(isNonEmptyString);
 export const hasMethods =
   (...names: readonly string[]): OptionPredicate =>
   (value) =>
-    ["object", "function"].includes(typeof value) && names.every((name) => typeof (value as Record<string, unknown>)[name] === "function");
+    ["object", "function"].includes(typeof value) &&
+    names.every((name) => typeof (value as Record<string, unknown>)[name] === "function");
 
 export const oneOf = (words: readonly string[], isTolerated?: OptionPredicate): OptionRule => ({
   expected: joinWithOr(quoted(words)),
@@ -41,7 +45,10 @@ export const text: OptionRule = { expected: "a text", isValid: (value) => typeof
 export const stringList = (what: string): OptionRule => ({ expected: `a list of ${what}`, isValid: isStringList });
 export const flag: OptionRule = { expected: "true or false", isValid: (value) => typeof value === "boolean" };
 export const port: OptionRule = { expected: "a port from 0 to 65535", isValid: isPort };
-export const within = (rules: OptionRules, expected = `an object: { ${Object.keys(rules).join(", ")} }`): OptionRule => ({ expected, isValid: isObject, within: rules });
+export const within = (
+  rules: OptionRules,
+  expected = `an object: { ${Object.keys(rules).join(", ")} }`,
+): OptionRule => ({ expected, isValid: isObject, within: rules });
 
 /** A short form of a value for messages, without the source of functions. */
 export function formatOptionValue(value: unknown): string {
@@ -54,14 +61,18 @@ interface OptionProblem {
   readonly text: string;
   /** The path of the option: `dns.pods`. */
   readonly path: string;
-  /** True if no option has a similar name, so that the given one may be meant for other code. Undefined: the option exists, but its value is wrong. */
+  /**
+   * True if no option has a similar name, so that the given one may be meant for other code. Undefined: the option
+   * exists, but its value is wrong.
+   */
   readonly isForeign?: boolean;
   /** Programs that use a released version run with this value. */
   readonly isTolerated: boolean;
 }
 
 /** null counts as no value, except for the state folder: the user wanted to keep that cluster. */
-export const isUnset = (name: string, value: unknown): boolean => value === undefined || (value === null && name !== "state");
+export const isUnset = (name: string, value: unknown): boolean =>
+  value === undefined || (value === null && name !== "state");
 
 /** The most options that a message lists in addition to the one that is meant. */
 const MAX_LISTED_OPTIONS = 10;
@@ -69,11 +80,18 @@ const MAX_LISTED_OPTIONS = 10;
 /** A hint for nested options that were given as one name, such as `admission.enable`. */
 function nestedOptionHint(name: string, names: readonly string[]): string {
   const parts = name.split(".");
-  return parts.length > 1 && names.includes(parts[0]) ? ` Write ${parts.reduceRight((inner, part) => `{ ${part}: ${inner} }`, "…")}.` : "";
+  return parts.length > 1 && names.includes(parts[0])
+    ? ` Write ${parts.reduceRight((inner, part) => `{ ${part}: ${inner} }`, "…")}.`
+    : "";
 }
 
 /** All mistakes, each with what is allowed. `owner`: the call that has the options. */
-export function* findOptionProblems(given: object, rules: OptionRules, owner: string, above = ""): Iterable<OptionProblem> {
+export function* findOptionProblems(
+  given: object,
+  rules: OptionRules,
+  owner: string,
+  above = "",
+): Iterable<OptionProblem> {
   const names = Object.keys(rules);
   for (const [name, value] of Object.entries(given)) {
     if (isUnset(name, value)) continue;
@@ -81,11 +99,21 @@ export function* findOptionProblems(given: object, rules: OptionRules, owner: st
     if (!Object.hasOwn(rules, name)) {
       const meant = nestedOptionHint(name, names) || didYouMean(name, names);
       const all = meant && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
-      yield { path, isForeign: meant === "", isTolerated: false, text: `${owner} has no option ${JSON.stringify(path)}.${all}${meant}` };
+      yield {
+        path,
+        isForeign: meant === "",
+        isTolerated: false,
+        text: `${owner} has no option ${JSON.stringify(path)}.${all}${meant}`,
+      };
       continue;
     }
     const { expected, isValid, isTolerated, within, hint } = rules[name];
-    if (!isValid(value)) yield { path, isTolerated: isTolerated?.(value) ?? false, text: `${path} is ${expected}, not ${formatOptionValue(value)}${hint?.(value) ?? ""}` };
+    if (!isValid(value))
+      yield {
+        path,
+        isTolerated: isTolerated?.(value) ?? false,
+        text: `${path} is ${expected}, not ${formatOptionValue(value)}${hint?.(value) ?? ""}`,
+      };
     else if (within && isObject(value)) yield* findOptionProblems(value as object, within, owner, `${path}.`);
   }
 }
@@ -96,10 +124,16 @@ export function assertNoOptions(call: string, [given]: readonly unknown[]): void
     throw new TypeError(`${call} has no options, and so no ${Object.keys(given as object).join(", ")}`);
 }
 
-/** Checks the options of a call. Throws a TypeError about the first mistake. `isOld`: the first release had this call, and ignored unknown options. */
+/**
+ * Checks the options of a call. Throws a TypeError about the first mistake. `isOld`: the first release had this call,
+ * and ignored unknown options.
+ */
 export function validateCallOptions(call: string, given: unknown, rules: OptionRules, isOld = false): void {
   if (given === undefined) return;
-  if (!isObject(given)) throw new TypeError(`${call}: options are an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(given)}`);
+  if (!isObject(given))
+    throw new TypeError(
+      `${call}: options are an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(given)}`,
+    );
   for (const { text, isForeign } of findOptionProblems(given as object, rules, call)) {
     if (!isForeign || !isOld) throw new TypeError(isForeign === undefined ? `${call}: ${text}` : text);
     process.emitWarning(text);

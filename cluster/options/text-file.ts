@@ -5,7 +5,8 @@ import { textOfFile } from "../../api/kinds/text.js";
 /** Node omits the path from errors after `open`, and its EACCES does not say whether the file was read or written. */
 export function describeReadError(error: NodeJS.ErrnoException, file: string): Error {
   if (error.code === "EISDIR") return Object.assign(error, { path: file });
-  if (error.code === "EACCES") return Object.assign(new Error(`cannot read ${file}: permission denied`), { code: error.code });
+  if (error.code === "EACCES")
+    return Object.assign(new Error(`cannot read ${file}: permission denied`), { code: error.code });
   return error;
 }
 

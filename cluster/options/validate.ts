@@ -1,43 +1,52 @@
 /**
- * Checks options that the compiler has not checked, such as those of a caller in JavaScript. The message for a wrong option says what is allowed. It is an
- * error if the option never did what the caller wanted, such as an unknown clock or the misspelt `clok`. It is a warning if programs that use a released
- * version run with it.
+ * Checks options that the compiler has not checked, such as those of a caller in JavaScript. The message for a wrong
+ * option says what is allowed. It is an error if the option never did what the caller wanted, such as an unknown clock
+ * or the misspelt `clok`. It is a warning if programs that use a released version run with it.
  */
-import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
+
+import { didYouMean } from "../../api/kinds/nearest.js";
 import type { PodSecuritySettings } from "../../api/kinds/podsecurity/settings.js";
 import { MODES } from "../../api/kinds/podsecurity/standards.js";
-import { didYouMean } from "../../api/kinds/nearest.js";
 import { findRelease, KUBERNETES_VERSIONS } from "../../api/kinds/releases/index.js";
+import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
 import { FORMATS } from "../../server/audit/event.js";
 import { PLUGINS, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
 import type { AuditSettings } from "../audit/log.js";
-import { validateNodePools } from "./node-pools.js";
-import { AUTHORIZATION_MODES, type ClusterOptions, type DnsSettings, ENVIRONMENTS, IMAGE_MODES, PACES, WEBHOOKS_MODES } from "./index.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
+import {
+  AUTHORIZATION_MODES,
+  type ClusterOptions,
+  type DnsSettings,
+  ENVIRONMENTS,
+  IMAGE_MODES,
+  PACES,
+  WEBHOOKS_MODES,
+} from "./index.js";
+import { validateNodePools } from "./node-pools.js";
 import {
   findOptionProblems,
   flag,
   hasMethods,
-  isStringList,
-  isUnset,
-  isObject,
-  isPort,
   isNonEmptyString,
   isNonNegativeInteger,
-  oneOf,
+  isObject,
+  isPort,
+  isStringList,
+  isUnset,
   joinWithOr,
+  type OptionPredicate,
+  type OptionRule,
+  oneOf,
   port,
   quoted,
-  type OptionRule,
-  type OptionPredicate,
-  text,
   stringList,
+  text,
   within,
 } from "./rules.js";
 
 /**
- * Values that mean "no" in JavaScript, as in `clock: isSlow && "skipping"`. Programs that use a released version run with them. Other invalid values never had
- * the effect that the caller wanted.
+ * Values that mean "no" in JavaScript, as in `clock: isSlow && "skipping"`. Programs that use a released version run
+ * with them. Other invalid values never had the effect that the caller wanted.
  */
 const isFalsy: OptionPredicate = (value) => !value;
 const anyValue: OptionPredicate = () => true;
@@ -50,7 +59,9 @@ const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
   print: { expected: "a function", isValid: (value) => typeof value === "function", isTolerated: isFalsy },
   extra: {
     expected: `ports by mode: ${joinWithOr(PODS_MODES)}`,
-    isValid: (value) => isObject(value) && Object.entries(value as object).every(([mode, at]) => PODS_MODES.includes(mode as "insecure") && isPort(at)),
+    isValid: (value) =>
+      isObject(value) &&
+      Object.entries(value as object).every(([mode, at]) => PODS_MODES.includes(mode as "insecure") && isPort(at)),
     isTolerated: isFalsy,
   },
   grpc: within({ port, plaintext: { ...flag, isTolerated: anyValue } }),
@@ -64,18 +75,27 @@ const RECORDED: Readonly<Record<keyof RequestRecordingOptions, OptionRule>> = {
 /** The admission plugin checks the texts. */
 const POD_SECURITY: Readonly<Record<keyof PodSecuritySettings, OptionRule>> = {
   defaults: within(Object.fromEntries(MODES.flatMap((mode) => [mode, `${mode}-version`]).map((name) => [name, text]))),
-  exemptions: within({ usernames: stringList("users"), namespaces: stringList("namespaces"), runtimeClasses: stringList("runtime classes") }),
+  exemptions: within({
+    usernames: stringList("users"),
+    namespaces: stringList("namespaces"),
+    runtimeClasses: stringList("runtime classes"),
+  }),
 };
 
 const AUDIT: Readonly<Record<keyof AuditSettings, OptionRule>> = {
   onEvent: { expected: "a function", isValid: (value) => typeof value === "function" },
   lines: {
     expected: `an object: { write, format: ${joinWithOr(quoted(Object.keys(FORMATS)))} }`,
-    isValid: (value) => hasMethods("write")(value) && Object.hasOwn(FORMATS, (value as AuditSettings["lines"])?.format ?? "json"),
+    isValid: (value) =>
+      hasMethods("write")(value) && Object.hasOwn(FORMATS, (value as AuditSettings["lines"])?.format ?? "json"),
   },
-  policy: { expected: "the text of a policy, or its content", isValid: (value) => isNonEmptyString(value) || isObject(value) },
+  policy: {
+    expected: "the text of a policy, or its content",
+    isValid: (value) => isNonEmptyString(value) || isObject(value),
+  },
 };
-const unknownPlugins = (value: unknown): string[] => (isStringList(value) ? (value as string[]).filter((name) => !PLUGINS.includes(name)) : []);
+const unknownPlugins = (value: unknown): string[] =>
+  isStringList(value) ? (value as string[]).filter((name) => !PLUGINS.includes(name)) : [];
 const plugins: OptionRule = {
   expected: "a list of kube-apiserver's admission plugins",
   isValid: (value) => isStringList(value) && unknownPlugins(value).length === 0,
@@ -85,7 +105,8 @@ const plugins: OptionRule = {
       .map((name) => didYouMean(name, PLUGINS).replace(/^ /, ". "))
       .join(""),
 };
-const isTokenEntry = (entry: unknown): boolean => Array.isArray(entry) && isNonEmptyString(entry[0]) && isObject(entry[1]) && typeof entry[1].name === "string";
+const isTokenEntry = (entry: unknown): boolean =>
+  Array.isArray(entry) && isNonEmptyString(entry[0]) && isObject(entry[1]) && typeof entry[1].name === "string";
 /** Values that callers use for `true`. */
 const TRUTHY_VALUES: readonly unknown[] = [1, "1", "true", "yes", "on", "all"];
 
@@ -93,10 +114,19 @@ const TRUTHY_VALUES: readonly unknown[] = [1, "1", "true", "yes", "on", "all"];
 const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   state: { expected: "the path of a folder", isValid: (value) => typeof value === "string" },
   fsync: flag,
-  host: { expected: "an address or the name of a host", isValid: isNonEmptyString, isTolerated: (value) => value === "", treatAsUnset: true },
+  host: {
+    expected: "an address or the name of a host",
+    isValid: isNonEmptyString,
+    isTolerated: (value) => value === "",
+    treatAsUnset: true,
+  },
   san: stringList("names and addresses"),
   port,
-  dnsPort: { expected: `${port.expected}, or false`, isValid: (value) => value === false || isPort(value), isTolerated: isFalsy },
+  dnsPort: {
+    expected: `${port.expected}, or false`,
+    isValid: (value) => value === false || isPort(value),
+    isTolerated: isFalsy,
+  },
   control: within({ port }),
   etcd: within({ port }),
   fromSnapshot: file,
@@ -105,9 +135,16 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isValid: (value) => typeof value === "boolean" || typeof value === "function",
   },
   dns: { ...within(DNS), isTolerated: isFalsy },
-  kubernetesVersion: { expected: joinWithOr(quoted(KUBERNETES_VERSIONS)), isValid: (value) => typeof value === "string" && findRelease(value) !== undefined },
+  kubernetesVersion: {
+    expected: joinWithOr(quoted(KUBERNETES_VERSIONS)),
+    isValid: (value) => typeof value === "string" && findRelease(value) !== undefined,
+  },
   environment: oneOf(ENVIRONMENTS),
-  nodes: { expected: "a whole number up to 50000", isValid: (value) => isNonNegativeInteger(value) && Number(value) <= 50_000, isTolerated: isFalsy },
+  nodes: {
+    expected: "a whole number up to 50000",
+    isValid: (value) => isNonNegativeInteger(value) && Number(value) <= 50_000,
+    isTolerated: isFalsy,
+  },
   nodePools: {
     expected: "a list of node pools",
     isValid: (value) => validateNodePools(value).length === 0,
@@ -118,11 +155,18 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   programs: {
     expected: "an object of programs by the names of images: functions, or objects with a function `fetch`",
     isValid: (value) =>
-      isObject(value) && Object.values(value as object).every((one) => typeof one === "function" || (isObject(one) && hasMethods("fetch")(one))),
+      isObject(value) &&
+      Object.values(value as object).every(
+        (one) => typeof one === "function" || (isObject(one) && hasMethods("fetch")(one)),
+      ),
   },
   maxPods: { expected: "a whole number", isValid: isNonNegativeInteger },
   programMemory: { expected: "a number of bytes", isValid: isNonNegativeInteger },
-  shortestStopMs: { expected: "a number of milliseconds", isValid: (value) => Number(value) >= 0, isTolerated: isFalsy },
+  shortestStopMs: {
+    expected: "a number of milliseconds",
+    isValid: (value) => Number(value) >= 0,
+    isTolerated: isFalsy,
+  },
   from: { expected: "the path of a file or folder", isValid: isNonEmptyString },
   kubeconfig: { ...file, isTolerated: (value) => !value, treatAsUnset: true },
   controllers: {
@@ -133,11 +177,15 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   },
   tokens: {
     expected: 'a Map of users by their tokens: new Map([["secret", { name: "jane", groups: [] }]])',
-    isValid: (value) => isObject(value) && Symbol.iterator in (value as object) && [...(value as Iterable<unknown>)].every(isTokenEntry),
+    isValid: (value) =>
+      isObject(value) && Symbol.iterator in (value as object) && [...(value as Iterable<unknown>)].every(isTokenEntry),
   },
   serviceClusterIPRange: { expected: "an IPv4 network such as 10.96.0.0/16", isValid: isNonEmptyString },
   admission: within({ enable: plugins, disable: plugins, podSecurity: within(POD_SECURITY) }),
-  certificate: within({ cert: { expected: "PEM text", isValid: isNonEmptyString }, key: { expected: "PEM text", isValid: isNonEmptyString } }),
+  certificate: within({
+    cert: { expected: "PEM text", isValid: isNonEmptyString },
+    key: { expected: "PEM text", isValid: isNonEmptyString },
+  }),
   flags: { expected: "an object of flags and their values", isValid: isObject },
   clientCaFile: file,
   authorization: oneOf(AUTHORIZATION_MODES, isFalsy),
@@ -147,14 +195,24 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   outside: flag,
   clock: {
     expected: `${quoted(["real", "manual", "skipping"]).join(", ")} or a clock`,
-    isValid: (value) => ["real", "manual", "skipping"].includes(value as string) || hasMethods("now", "setTimeout", "clearTimeout")(value),
+    isValid: (value) =>
+      ["real", "manual", "skipping"].includes(value as string) ||
+      hasMethods("now", "setTimeout", "clearTimeout")(value),
     isTolerated: isFalsy,
   },
   audit: within(AUDIT),
-  requests: { ...within(RECORDED), expected: `${within(RECORDED).expected}, true or false`, isValid: (value) => typeof value === "boolean" || isObject(value) },
+  requests: {
+    ...within(RECORDED),
+    expected: `${within(RECORDED).expected}, true or false`,
+    isValid: (value) => typeof value === "boolean" || isObject(value),
+  },
   page: { expected: "a function", isValid: (value) => typeof value === "function" },
   seed: { expected: "a number", isValid: (value) => !Number.isNaN(Number(value)), isTolerated: anyValue },
-  log: { expected: "a log with debug, info, warn and error", isValid: hasMethods("debug", "info", "warn", "error"), isTolerated: isObject },
+  log: {
+    expected: "a log with debug, info, warn and error",
+    isValid: hasMethods("debug", "info", "warn", "error"),
+    isTolerated: isObject,
+  },
   onProgress: { expected: "a function", isValid: (value) => typeof value === "function" },
   onNotice: { expected: "a function", isValid: (value) => typeof value === "function" },
   serviceAccountIssuer: stringList("issuers"),
@@ -182,8 +240,17 @@ export function validateClusterOptions(options: ClusterOptions): ClusterOptions 
   return none.length === 0 ? options : { ...options, ...Object.fromEntries(none.map(([name]) => [name, undefined])) };
 }
 
-/** Checks the options of a call that the first release did not have, so every mistake is an error. `without`: options that the call does not accept. */
-export function validateOptionsStrictly(call: string, options: object, without: readonly (keyof ClusterOptions)[] = []): void {
-  const rules = Object.fromEntries(Object.entries(OPTIONS).filter(([name]) => !without.includes(name as keyof ClusterOptions)));
+/**
+ * Checks the options of a call that the first release did not have, so every mistake is an error. `without`: options
+ * that the call does not accept.
+ */
+export function validateOptionsStrictly(
+  call: string,
+  options: object,
+  without: readonly (keyof ClusterOptions)[] = [],
+): void {
+  const rules = Object.fromEntries(
+    Object.entries(OPTIONS).filter(([name]) => !without.includes(name as keyof ClusterOptions)),
+  );
   for (const { text } of findOptionProblems(options, rules, call)) throw new TypeError(text);
 }

@@ -1,8 +1,8 @@
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
-import type { Informers } from "../../client/client.js";
-import { type WithObjectMeta, ENDPOINT_SLICES } from "../../client/api.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { ENDPOINT_SLICES, type WithObjectMeta } from "../../client/api.js";
+import type { Informers } from "../../client/client.js";
 import type { InProcessListener } from "../network/pod-network.js";
 
 /** The Service `kubernetes` as the cluster knows it: where pods reach the API server. */
@@ -16,10 +16,16 @@ export function apiEndpoints(informers: Informers): ApiEndpoints | undefined {
   const port = slice?.ports?.[0]?.port;
   return port === undefined
     ? undefined
-    : { port, addresses: (slice?.endpoints ?? []).flatMap(({ addresses }) => (addresses ?? []).flatMap((one) => one ?? [])) };
+    : {
+        port,
+        addresses: (slice?.endpoints ?? []).flatMap(({ addresses }) => (addresses ?? []).flatMap((one) => one ?? [])),
+      };
 }
 
-/** Leads the pods' connections to the API server there, which is the only place outside of this process that they reach. `url`: its address in the kubeconfig. */
+/**
+ * Leads the pods' connections to the API server there, which is the only place outside of this process that they reach.
+ * `url`: its address in the kubeconfig.
+ */
 export function createApiServerProxy(informers: Informers, url: string): InProcessListener | undefined {
   const endpoints = apiEndpoints(informers);
   if (!endpoints) return undefined;

@@ -1,15 +1,27 @@
 /**
- * Who may ask the kubelets: as a real kubelet, they know clients by the cluster's certificate authority, and ask the API server about tokens and permissions.
- * Sources: cmd/kubelet/app/auth.go BuildAuth, pkg/controlplane/controller/clusterauthenticationtrust.
+ * Who may ask the kubelets: as a real kubelet, they know clients by the cluster's certificate authority, and ask the
+ * API server about tokens and permissions. Sources: cmd/kubelet/app/auth.go BuildAuth,
+ * pkg/controlplane/controller/clusterauthenticationtrust.
  */
-import type { Client } from "../../client/client.js";
-import { hasServerStatus } from "../../client/remote/index.js";
-import { errorMessage } from "../../client/errors.js";
-import type { Clock, Logger, Timer } from "../../client/component/types.js";
+
 import type { KubeObject } from "../../api/kinds/object.js";
-import { type Authenticator, InvalidCredentialsError, createAuthenticator, DEFAULT_AUDIENCES, type TokenAuthenticator } from "../../server/auth/authenticator.js";
+import type { Client } from "../../client/client.js";
+import type { Clock, Logger, Timer } from "../../client/component/types.js";
+import { errorMessage } from "../../client/errors.js";
+import { hasServerStatus } from "../../client/remote/index.js";
+import {
+  type Authenticator,
+  createAuthenticator,
+  DEFAULT_AUDIENCES,
+  InvalidCredentialsError,
+  type TokenAuthenticator,
+} from "../../server/auth/authenticator.js";
 import type { ResourceAttributes } from "../../server/auth/authorizer.js";
-import { type ClientCaBundle, clientCertificateAuthenticator, readAuthorities } from "../../server/auth/client-certificates.js";
+import {
+  type ClientCaBundle,
+  clientCertificateAuthenticator,
+  readAuthorities,
+} from "../../server/auth/client-certificates.js";
 import type { UserInfo } from "../../server/pipeline/types.js";
 import type { KubeletServerOptions } from "../network/kubelet-server.js";
 import { TtlCache } from "./ttl-cache.js";
@@ -19,7 +31,10 @@ const TOKEN_REVIEWS = review("authentication.k8s.io", "tokenreviews");
 const ACCESS_REVIEWS = review("authorization.k8s.io", "subjectaccessreviews");
 const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 
-/** The defaults of a kubelet: authentication.webhook.cacheTTL, authorization.webhook.cacheAuthorizedTTL and cacheUnauthorizedTTL. */
+/**
+ * The defaults of a kubelet: authentication.webhook.cacheTTL, authorization.webhook.cacheAuthorizedTTL and
+ * cacheUnauthorizedTTL.
+ */
 const [TOKEN_TTL_MS, AUTHORIZED_TTL_MS, UNAUTHORIZED_TTL_MS] = [120_000, 300_000, 30_000];
 /** How often the certificate authorities are read again. */
 const CLIENT_CA_REFRESH_MS = 60_000;
@@ -59,14 +74,18 @@ function webhookAuthorizer(client: Client, now: () => number): KubeletServerOpti
         const { status } = await client.resource(ACCESS_REVIEWS).create("", asked);
         return { allowed: status?.allowed === true };
       };
-      return known.getOrLoad(JSON.stringify(spec), ask, ({ allowed }) => (allowed ? AUTHORIZED_TTL_MS : UNAUTHORIZED_TTL_MS));
+      return known.getOrLoad(JSON.stringify(spec), ask, ({ allowed }) =>
+        allowed ? AUTHORIZED_TTL_MS : UNAUTHORIZED_TTL_MS,
+      );
     },
   };
 }
 
 /** The authorities that the API server publishes; "" if it has none. Throws its refusal. */
 async function fetchClientCas(client: Client): Promise<string> {
-  const { data } = await client.resource<KubeObject>(CONFIG_MAPS).get("kube-system", "extension-apiserver-authentication");
+  const { data } = await client
+    .resource<KubeObject>(CONFIG_MAPS)
+    .get("kube-system", "extension-apiserver-authentication");
   return data?.["client-ca-file"] ?? "";
 }
 
@@ -99,5 +118,10 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
     tokens: [webhookTokenAuthenticator(client, now)],
     onFailure: (why) => log.warn({ error: why }, "a kubelet does not know its client"),
   });
-  return { authenticator, authorizer: webhookAuthorizer(client, now), clients: () => clients, stop: () => clock.clearTimeout(timer) };
+  return {
+    authenticator,
+    authorizer: webhookAuthorizer(client, now),
+    clients: () => clients,
+    stop: () => clock.clearTimeout(timer),
+  };
 }

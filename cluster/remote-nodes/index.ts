@@ -1,40 +1,43 @@
-/** Simulated nodes in a cluster whose API server is elsewhere: `mockube nodes`. Puts the kubelets together as cluster/control-plane.ts does for its own cluster. */
+/**
+ * Simulated nodes in a cluster whose API server is elsewhere: `mockube nodes`. Puts the kubelets together as
+ * cluster/control-plane.ts does for its own cluster.
+ */
 import { mkdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createRemoteClient, createRemoteInformers } from "../../client/remote/index.js";
-import { type WithObjectMeta, NODES, type Node, PODS, type Pod, SERVICES } from "../../client/api.js";
-import { createActivity } from "../../client/component/activity.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import { NODES, type Node, PODS, type Pod, SERVICES, type WithObjectMeta } from "../../client/api.js";
 import { steadyClock } from "../../client/clock/steady-clock.js";
+import { createActivity } from "../../client/component/activity.js";
 import { createControllerContext, silentLog } from "../../client/component/context.js";
 import { createJournal } from "../../client/component/journal.js";
-import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import type { Clock, Logger } from "../../client/component/types.js";
-import { createNodeProvisioner } from "../../controllers/volume/provisioner/index.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
+import { createRemoteClient, createRemoteInformers } from "../../client/remote/index.js";
+import { createTransport } from "../../client/remote/transport.js";
+import type { Programs } from "../../containers/own/types.js";
 import { driversOf } from "../../controllers/volume/index.js";
+import { createNodeProvisioner } from "../../controllers/volume/provisioner/index.js";
 import { startDns } from "../../dns/index.js";
-import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { KubeletOptions, NodePool } from "../../kubelet/index.js";
 import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
-import { createOwnNodes } from "../../kubelet/sharing/own-nodes.js";
 import { shareByLeases } from "../../kubelet/sharing/index.js";
+import { createOwnNodes } from "../../kubelet/sharing/own-nodes.js";
 import { createUsage } from "../../kubelet/usage.js";
-import type { Programs } from "../../containers/own/types.js";
-import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { createSimulatedPods } from "../components/simulated-pods.js";
-import { createTransport } from "../../client/remote/transport.js";
 import { createShutdownStack } from "../shutdown-stack.js";
-import { createKubeletAuth } from "./auth.js";
 import { reachableAddress } from "./address.js";
-import { createApiServerProxy, apiEndpoints } from "./api-server-proxy.js";
-import { WATCHED_RESOURCES, informerSelections } from "./watched-resources.js";
+import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";
+import { createKubeletAuth } from "./auth.js";
 import { monitorOutages } from "./outage.js";
 import { kubeletPorts } from "./ports.js";
 import { registerNodes } from "./register.js";
 import { isSimulated, simulatedNodes } from "./simulated.js";
 import { ensureStorageClass } from "./storageclass.js";
 import { remoteTokens } from "./tokens.js";
+import { informerSelections, WATCHED_RESOURCES } from "./watched-resources.js";
 
 export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "shortestStopMs"> {
   readonly access: ServerAccess;
@@ -42,7 +45,10 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "s
   readonly pools: readonly NodePool[];
   /** The taints of new nodes; by default one that keeps other pods away. */
   readonly taints?: readonly core.Taint[];
-  /** The folder for volumes, logs and the disks of nodes. Processes of one machine share it, so that files stay where nodes go to another process. */
+  /**
+   * The folder for volumes, logs and the disks of nodes. Processes of one machine share it, so that files stay where
+   * nodes go to another process.
+   */
   readonly folder: string;
   /** The address of this machine that the API server reaches; by default it is found. */
   readonly address?: string;
@@ -104,10 +110,17 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     progress("Reading the cluster");
     await all.ready([NODES]);
     await all.ready(WATCHED_RESOURCES);
-    const clusterIPs = serviceNetwork(all.informer<WithObjectMeta<core.Service>>(SERVICES).get("default", "kubernetes"));
+    const clusterIPs = serviceNetwork(
+      all.informer<WithObjectMeta<core.Service>>(SERVICES).get("default", "kubernetes"),
+    );
     progress("Making the nodes");
     if (storageClass !== "") await ensureStorageClass(client, storageClass);
-    const made = await registerNodes(simulatedNodes(options.pools, options.taints), { client, informers: all, clusterIPs, pause: (ms) => sleep(ms) });
+    const made = await registerNodes(simulatedNodes(options.pools, options.taints), {
+      client,
+      informers: all,
+      clusterIPs,
+      pause: (ms) => sleep(ms),
+    });
 
     const own = createOwnNodes(all);
     const { informers } = own;
@@ -134,7 +147,15 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const [activity, journal] = [createActivity(), createJournal(clock)];
     const usage = createUsage(pace, () => informers);
     await mkdir(folder, { recursive: true });
-    const dns = await startDns({ informers: all, clock, host: address, port: false, log, random: Math.random, outside: false });
+    const dns = await startDns({
+      informers: all,
+      clock,
+      host: address,
+      port: false,
+      log,
+      random: Math.random,
+      outside: false,
+    });
     shutdown.add(() => dns.stop());
     const pods = createSimulatedPods({
       ...{ clock, activity, journal, folder, clusterIPs, usage, pace, images },
@@ -157,7 +178,16 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       isElsewhere: (of, name) => (of === "pod" ? podWith(name) : all.informer<Node>(NODES).get("", name)) !== undefined,
     });
     shutdown.add(() => pods.stop());
-    const context = createControllerContext({ client, informers, clock, log, random: Math.random, activity, journal, longestRetryMs: LONGEST_RETRY_MS });
+    const context = createControllerContext({
+      client,
+      informers,
+      clock,
+      log,
+      random: Math.random,
+      activity,
+      journal,
+      longestRetryMs: LONGEST_RETRY_MS,
+    });
     const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
     const running = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) => controller.start(context));
 
@@ -201,7 +231,10 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
 }
 
 const BY_UID = "nodes/uid";
-/** A status that could not be written in a long outage follows soon after it. Source: pkg/kubelet/status/status_manager.go syncPeriod. */
+/**
+ * A status that could not be written in a long outage follows soon after it. Source:
+ * pkg/kubelet/status/status_manager.go syncPeriod.
+ */
 const LONGEST_RETRY_MS = 10_000;
 
 /** The addresses of Services. The API server has the first one; how many follow is not published everywhere. */

@@ -1,10 +1,11 @@
 /** Reports an outage of the API server in two log lines, however many requests fail in between. */
-import { isRejectedByServer } from "../../client/remote/index.js";
+
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
+import { isRejectedByServer } from "../../client/remote/index.js";
 
 /**
- * An outage ends when a request has succeeded and none has failed for this long. By then the heartbeats that were sent during the outage have timed out, and a
- * connection that comes and goes counts as one outage.
+ * An outage ends when a request has succeeded and none has failed for this long. By then the heartbeats that were sent
+ * during the outage have timed out, and a connection that comes and goes counts as one outage.
  */
 const STABLE_MS = 10_000;
 

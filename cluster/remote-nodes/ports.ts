@@ -1,12 +1,12 @@
 /**
- * The ports of the kubelets of this process: one for each node, as only the port tells which node a client such as metrics-server asks. One TLS entrance serves all
- * of them.
+ * The ports of the kubelets of this process: one for each node, as only the port tells which node a client such as
+ * metrics-server asks. One TLS entrance serves all of them.
  */
 import { Socket } from "node:net";
-import type { ClientCaBundle } from "../../server/auth/client-certificates.js";
-import { generateCertificates } from "../../server/auth/ca.js";
-import { createTlsTerminator } from "../../server/http/tls-terminator.js";
 import type { KubeletPlace } from "../../kubelet/node/status.js";
+import { generateCertificates } from "../../server/auth/ca.js";
+import type { ClientCaBundle } from "../../server/auth/client-certificates.js";
+import { createTlsTerminator } from "../../server/http/tls-terminator.js";
 import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
 
@@ -20,7 +20,11 @@ interface KubeletPorts {
 }
 
 /** `address`: where to listen, and what the Node objects say. `server`: the server of a node's kubelet. */
-export function kubeletPorts(address: string, clients: () => ClientCaBundle, server: (node: string) => KubeletServer): KubeletPorts {
+export function kubeletPorts(
+  address: string,
+  clients: () => ClientCaBundle,
+  server: (node: string) => KubeletServer,
+): KubeletPorts {
   const { server: own, ca } = generateCertificates([], [address], Date.now());
   const entrance = createTlsTerminator({ key: own.key, cert: `${own.cert}\n${ca.cert}`, clients });
   const open = new Map<string, Promise<ListeningPort>>();
@@ -47,6 +51,7 @@ export function kubeletPorts(address: string, clients: () => ClientCaBundle, ser
       ports.delete(node);
     },
     of: (node) => ({ address, port: ports.get(node) ?? 0 }),
-    secure: (connection, inner) => (connection instanceof Socket ? entrance.accept(connection, inner) : entrance.acceptInProcess(connection, inner)),
+    secure: (connection, inner) =>
+      connection instanceof Socket ? entrance.accept(connection, inner) : entrance.acceptInProcess(connection, inner),
   };
 }

@@ -1,8 +1,9 @@
 /** Makes the Node objects of simulated nodes in a cluster elsewhere, and finds those that are there. */
-import type { Client, Informers } from "../../client/client.js";
+
 import { NODES, type Node } from "../../client/api.js";
+import type { Client, Informers } from "../../client/client.js";
 import { forEachConcurrently } from "../../client/concurrently.js";
-import { isAlreadyExists, ignoreErrors } from "../../client/errors.js";
+import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
 import { createSubnets, type Subnets } from "../../kubelet/subnets.js";
 
 /** How long the controller manager is given to choose the network of a new node. */
@@ -10,10 +11,17 @@ const ALLOCATION_MS = 2000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * The networks for pods of nodes that have none. Processes that were started with the same nodes choose the same ones, so that no two nodes get one network. Pure.
+ * The networks for pods of nodes that have none. Processes that were started with the same nodes choose the same ones,
+ * so that no two nodes get one network. Pure.
  */
-export function allocateMissingPodCIDRs(wanted: readonly string[], present: ReadonlyMap<string, Node>, subnets: Subnets): Map<string, string> {
-  const used = new Set([...present.values()].flatMap(({ spec }) => (spec?.podCIDR ? [subnets.numberOf(spec.podCIDR)] : [])));
+export function allocateMissingPodCIDRs(
+  wanted: readonly string[],
+  present: ReadonlyMap<string, Node>,
+  subnets: Subnets,
+): Map<string, string> {
+  const used = new Set(
+    [...present.values()].flatMap(({ spec }) => (spec?.podCIDR ? [subnets.numberOf(spec.podCIDR)] : [])),
+  );
   const networks = new Map<string, string>();
   wanted.forEach((name, i) => {
     if (present.get(name)?.spec?.podCIDR) return;
@@ -34,17 +42,33 @@ interface NodeRegistrationDeps {
 
 /** Waits while the controller manager chooses networks: until all nodes have one, or no more get one. */
 async function waitForPodCIDRs(missing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
-  for (let [before, now] = [Number.POSITIVE_INFINITY, missing()]; now > 0 && now < before; [before, now] = [now, missing()]) await pause(ALLOCATION_MS);
+  for (
+    let [before, now] = [Number.POSITIVE_INFINITY, missing()];
+    now > 0 && now < before;
+    [before, now] = [now, missing()]
+  )
+    await pause(ALLOCATION_MS);
 }
 
-/** Creates the nodes that do not exist, and gives them networks for their pods where the cluster's controller manager does not. Returns how many are new. */
-export async function registerNodes(nodes: readonly Node[], { client, informers, clusterIPs, pause }: NodeRegistrationDeps): Promise<number> {
+/**
+ * Creates the nodes that do not exist, and gives them networks for their pods where the cluster's controller manager
+ * does not. Returns how many are new.
+ */
+export async function registerNodes(
+  nodes: readonly Node[],
+  { client, informers, clusterIPs, pause }: NodeRegistrationDeps,
+): Promise<number> {
   const known = informers.informer<Node>(NODES);
   const resource = client.resource<Node>(NODES);
   const names = nodes.map(({ metadata }) => metadata.name ?? "");
   const networks = (): Map<string, string> =>
-    allocateMissingPodCIDRs(names, new Map(known.list().map((node) => [node.metadata.name ?? "", node])), createSubnets(clusterIPs));
-  const create = async (node: Node): Promise<void> => void (await resource.create("", node).catch(ignoreErrors(isAlreadyExists)));
+    allocateMissingPodCIDRs(
+      names,
+      new Map(known.list().map((node) => [node.metadata.name ?? "", node])),
+      createSubnets(clusterIPs),
+    );
+  const create = async (node: Node): Promise<void> =>
+    void (await resource.create("", node).catch(ignoreErrors(isAlreadyExists)));
   const within = ({ spec, ...node }: Node, podCIDR: string | undefined): Node => ({
     ...node,
     spec: podCIDR === undefined ? spec : { ...spec, podCIDR, podCIDRs: [podCIDR] },

@@ -1,13 +1,15 @@
 /** What tells simulated nodes of `mockube nodes` from others. */
-import type { Node } from "../../client/api.js";
+
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
+import type { Node } from "../../client/api.js";
 import { type NodePool, nodesOf } from "../../kubelet/node/pools.js";
 
 /** A label of the nodes, and the taint that keeps other pods away. */
 const SIMULATED = { key: "mockube.dev/node", value: "simulated" } as const;
 const DEFAULT_TAINTS: readonly Taint[] = [{ ...SIMULATED, effect: "NoSchedule" }];
 
-export const isSimulated = ({ metadata }: Pick<Node, "metadata">): boolean => metadata.labels?.[SIMULATED.key] === SIMULATED.value;
+export const isSimulated = ({ metadata }: Pick<Node, "metadata">): boolean =>
+  metadata.labels?.[SIMULATED.key] === SIMULATED.value;
 
 /** KWOK's annotation of its nodes. */
 const KWOK = "kwok.x-k8s.io/node";
@@ -18,4 +20,10 @@ export const isReal = (node: Pick<Node, "metadata" | "status">): boolean =>
 
 /** The Node objects of these pools. */
 export const simulatedNodes = (pools: readonly NodePool[], taints = DEFAULT_TAINTS): Node[] =>
-  nodesOf(pools.map((pool) => ({ ...pool, labels: { ...pool.labels, [SIMULATED.key]: SIMULATED.value }, taints: [...taints, ...(pool.taints ?? [])] })));
+  nodesOf(
+    pools.map((pool) => ({
+      ...pool,
+      labels: { ...pool.labels, [SIMULATED.key]: SIMULATED.value },
+      taints: [...taints, ...(pool.taints ?? [])],
+    })),
+  );

@@ -1,9 +1,12 @@
 import type { Client } from "../../client/client.js";
-import { isAlreadyExists, ignoreErrors } from "../../client/errors.js";
+import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
 import { CLASSES, DEFAULT_CLASS, type StorageClass } from "../../controllers/volume/api.js";
 import { NODE_VOLUMES } from "../../controllers/volume/driver/models.js";
 
-/** Makes the class for volumes on simulated nodes, if it does not exist. In a cluster without any class it is the default, so that claims without a class get volumes. */
+/**
+ * Makes the class for volumes on simulated nodes, if it does not exist. In a cluster without any class it is the
+ * default, so that claims without a class get volumes.
+ */
 export async function ensureStorageClass(client: Client, name: string): Promise<void> {
   const classes = client.resource<StorageClass>(CLASSES);
   const { items } = await classes.list("");

@@ -1,9 +1,13 @@
-/** Requests the service account tokens of pods from a remote API server, and renews them before they expire. Source: pkg/kubelet/token/token_manager.go. */
-import type { Client } from "../../client/client.js";
-import { hasServerStatus, isRejectedByServer } from "../../client/remote/index.js";
+/**
+ * Requests the service account tokens of pods from a remote API server, and renews them before they expire. Source:
+ * pkg/kubelet/token/token_manager.go.
+ */
+
 import type { Pod } from "../../client/api.js";
-import { errorMessage } from "../../client/errors.js";
+import type { Client } from "../../client/client.js";
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
+import { errorMessage } from "../../client/errors.js";
+import { hasServerStatus, isRejectedByServer } from "../../client/remote/index.js";
 import type { IssueToken } from "../../kubelet/inside/tokens.js";
 
 interface RemoteTokensOptions {
@@ -30,7 +34,10 @@ const DEFAULT_EXPIRATION_SECONDS = 3600;
 /** A token is renewed after this part of its lifetime, or after a day. */
 const RENEW_AT_FRACTION = 0.8;
 const MAX_RENEW_MS = 24 * 3600_000;
-/** The wait after a failure. It is also the shortest wait, because by a clock that runs ahead a new token may have expired already. */
+/**
+ * The wait after a failure. It is also the shortest wait, because by a clock that runs ahead a new token may have
+ * expired already.
+ */
 const RETRY_MS = 10_000;
 
 interface CachedToken {
@@ -54,7 +61,11 @@ interface CachedToken {
 export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOptions): RemoteTokens {
   const cache = new Map<string, CachedToken>();
 
-  const request = async ({ pod: { metadata, spec }, audience, seconds }: CachedToken): Promise<{ token: string; lifetimeMs: number }> => {
+  const request = async ({
+    pod: { metadata, spec },
+    audience,
+    seconds,
+  }: CachedToken): Promise<{ token: string; lifetimeMs: number }> => {
     const { namespace = "", name = "", uid = "" } = metadata;
     const boundObjectRef = { apiVersion: "v1", kind: "Pod", name, uid };
     const body = {
@@ -63,7 +74,9 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
       metadata: {},
       spec: { audiences: audience ? [audience] : [], expirationSeconds: seconds, boundObjectRef },
     };
-    const { status } = await client.resource(SERVICE_ACCOUNTS).createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
+    const { status } = await client
+      .resource(SERVICE_ACCOUNTS)
+      .createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
     // the server can grant less than was requested (--service-account-max-token-expiration)
     const grantedMs = Date.parse(status?.expirationTimestamp) - clock.now();
     return { token: String(status?.token ?? ""), lifetimeMs: grantedMs < seconds * 1000 ? grantedMs : seconds * 1000 };
@@ -81,7 +94,10 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     } catch (error) {
       // network errors are reported once for all requests, as an outage
       const level = hasServerStatus(error) && !entry.isFailing ? "warn" : "debug";
-      log[level]({ pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: errorMessage(error) }, "cannot get a token for a pod");
+      log[level](
+        { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: errorMessage(error) },
+        "cannot get a token for a pod",
+      );
       entry.isFailing = hasServerStatus(error);
       entry.isSettled ||= isRejectedByServer(error);
     }
@@ -105,7 +121,9 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
   const tokensOf = (pod: Pod): CachedToken[] =>
     (pod.spec.volumes ?? [])
       .flatMap(({ projected }) => projected?.sources ?? [])
-      .flatMap(({ serviceAccountToken: wanted }) => (wanted ? cached(pod, wanted.audience || undefined, wanted.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS) : []));
+      .flatMap(({ serviceAccountToken: wanted }) =>
+        wanted ? cached(pod, wanted.audience || undefined, wanted.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS) : [],
+      );
 
   return {
     issue: (pod, audience, seconds) => cached(pod, audience, seconds).token,

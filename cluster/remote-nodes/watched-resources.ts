@@ -1,8 +1,20 @@
 /** What the processes of `mockube nodes` follow of a cluster elsewhere. */
+
+import {
+  CLAIMS,
+  CSI_DRIVERS,
+  ENDPOINT_SLICES,
+  NAMESPACES,
+  NODES,
+  PODS,
+  type Pod,
+  SECRETS,
+  SERVICES,
+  VOLUMES,
+} from "../../client/api.js";
 import type { ResourceRef } from "../../client/client.js";
-import type { InformerSelection } from "../../client/remote/index.js";
-import { CLAIMS, CSI_DRIVERS, ENDPOINT_SLICES, NAMESPACES, NODES, type Pod, PODS, SECRETS, SERVICES, VOLUMES } from "../../client/api.js";
 import { RESOURCE_CLAIMS, RESOURCE_SLICES } from "../../client/helpers/resource-claims.js";
+import type { InformerSelection } from "../../client/remote/index.js";
 import { ATTRIBUTES_CLASSES, CLASSES } from "../../controllers/volume/api.js";
 import { LEASE_NAMESPACE, LEASES } from "../../kubelet/node/lease.js";
 

@@ -1,8 +1,9 @@
 /** Describes a container for the process that stands for it. Pure. */
-import type { Pod } from "../../client/api.js";
+
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import { portOf } from "../../kubelet/ports.js";
+import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, Mount, VolumeFile } from "../../containers/container.js";
+import { portOf } from "../../kubelet/ports.js";
 import type { RunContainer, RunFile, RunMount } from "./messages.js";
 
 export const toRunFiles = (files: readonly VolumeFile[]): RunFile[] =>
@@ -18,12 +19,20 @@ function toRunMount({ path, subPath, source }: Mount): RunMount {
 function namedPorts(container: Container): number[] {
   const { ports = [], startupProbe, readinessProbe, livenessProbe, lifecycle } = container;
   const probes = [startupProbe, readinessProbe, livenessProbe];
-  const asked = [...probes, lifecycle?.postStart, lifecycle?.preStop].map((handler) => handler && portOf(container, handler));
+  const asked = [...probes, lifecycle?.postStart, lifecycle?.preStop].map(
+    (handler) => handler && portOf(container, handler),
+  );
   const listed = ports.flatMap(({ containerPort, protocol = "TCP" }) => (protocol === "TCP" ? [containerPort] : []));
-  return [...new Set([...listed, ...asked, ...probes.map((probe) => probe?.grpc?.port)])].filter((port) => port !== undefined);
+  return [...new Set([...listed, ...asked, ...probes.map((probe) => probe?.grpc?.port)])].filter(
+    (port) => port !== undefined,
+  );
 }
 
-export const toRunContainer = (pod: Pod, container: Container, { command = [], args = [], env, hostname, address, mounts }: ContainerConfig): RunContainer => ({
+export const toRunContainer = (
+  pod: Pod,
+  container: Container,
+  { command = [], args = [], env, hostname, address, mounts }: ContainerConfig,
+): RunContainer => ({
   pod: pod.metadata.name ?? "",
   command,
   args,

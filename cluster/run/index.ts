@@ -1,12 +1,16 @@
-/** The routes of `mockube run`, by which a process of the user stands for a container of a workload. The cluster never connects to the user's machine. */
-import { isNotFound } from "../../client/index.js";
-import { quote } from "../../api/machinery/field.js";
-import { type WithObjectMeta, PODS, type Pod, SERVICES } from "../../client/api.js";
+/**
+ * The routes of `mockube run`, by which a process of the user stands for a container of a workload. The cluster never
+ * connects to the user's machine.
+ */
+
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { DeploymentSpec } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import { quote } from "../../api/machinery/field.js";
+import { PODS, type Pod, SERVICES, type WithObjectMeta } from "../../client/api.js";
+import { isNotFound } from "../../client/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
-import { type ControlRoutes, requiredParameter, ConnectionHijack } from "../../server/http/control.js";
+import { ConnectionHijack, type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { ClusterMethods } from "../calls/index.js";
 import type { ControlPlane } from "../types.js";
 import { splice } from "./messages.js";
@@ -17,9 +21,14 @@ const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 /** The container that kubectl would choose. Source: kubectl pkg/cmd/util/podcmd FindOrDefaultContainerByName. */
-function findOrDefaultContainer({ metadata, spec }: DeploymentSpec["template"], wanted: string | null, workload: string): string {
+function findOrDefaultContainer(
+  { metadata, spec }: DeploymentSpec["template"],
+  wanted: string | null,
+  workload: string,
+): string {
   const names = spec?.containers.map(({ name }) => name) ?? [];
-  if (wanted && !names.includes(wanted)) throw badRequest(`container ${wanted} not found in ${workload}, which has: ${names.join(", ")}`);
+  if (wanted && !names.includes(wanted))
+    throw badRequest(`container ${wanted} not found in ${workload}, which has: ${names.join(", ")}`);
   return wanted || (names.find((name) => name === metadata?.annotations?.[DEFAULT_CONTAINER]) ?? names[0]);
 }
 
@@ -46,17 +55,27 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
       const word = requiredParameter(query, "workload");
       const workload = await get(word, { namespace: query.get("namespace") || undefined });
       if (!WORKLOADS.includes(workload.kind) || workload.apiVersion !== "apps/v1")
-        throw badRequest(`${word} is a ${workload.kind}: name a Deployment, a StatefulSet, a DaemonSet or a ReplicaSet`);
+        throw badRequest(
+          `${word} is a ${workload.kind}: name a Deployment, a StatefulSet, a DaemonSet or a ReplicaSet`,
+        );
       const { namespace = "", name } = workload.metadata;
       const { selector, template } = workload.spec as DeploymentSpec;
       const container = findOrDefaultContainer(template, query.get("container"), word);
       const id = [namespace, workload.kind, name, container].join("/");
-      if (sessions.has(id)) throw customError(409, "Conflict", `another mockube run stands for container ${quote(container)} of ${word} already`);
-      const isMeant = ({ metadata }: Pod): boolean => metadata.namespace === namespace && matchesLabelSelector(selector, metadata.labels);
+      if (sessions.has(id))
+        throw customError(
+          409,
+          "Conflict",
+          `another mockube run stands for container ${quote(container)} of ${word} already`,
+        );
+      const isMeant = ({ metadata }: Pod): boolean =>
+        metadata.namespace === namespace && matchesLabelSelector(selector, metadata.labels);
 
       return new ConnectionHijack((connection) => {
         if (sessions.has(id)) return void connection.destroy();
-        const stop = pods.standIn((pod, spec) => (spec.name === container && isMeant(pod) ? session.standIn(pod, spec) : undefined));
+        const stop = pods.standIn((pod, spec) =>
+          spec.name === container && isMeant(pod) ? session.standIn(pod, spec) : undefined,
+        );
         const ports = query.get("network") === "pod" ? watchClusterPorts(informers) : undefined;
         const onEnd = (): void => {
           stop();

@@ -61,7 +61,10 @@ export type FromProcess =
   | { readonly type: "ask"; readonly id: number; readonly message: string };
 
 /** Returns the function that sends. A message that cannot be handled ends the connection. */
-export function exchangeMessages<In, Out>(connection: Duplex, onMessage: (message: In) => void): (message: Out) => void {
+export function exchangeMessages<In, Out>(
+  connection: Duplex,
+  onMessage: (message: In) => void,
+): (message: Out) => void {
   const lines = createInterface({ input: connection });
   lines.on("error", () => connection.destroy());
   lines.on("close", () => connection.destroy());

@@ -1,8 +1,12 @@
-/** The ports of all Services and their endpoints. A process with its pod's network can connect only to ports on which `mockube run` listens. */
-import type { Informers, ResourceRef } from "../../client/index.js";
-import { type WithObjectMeta, ENDPOINT_SLICES, type KubeObject, SERVICES } from "../../client/api.js";
+/**
+ * The ports of all Services and their endpoints. A process with its pod's network can connect only to ports on which
+ * `mockube run` listens.
+ */
+
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { ENDPOINT_SLICES, type KubeObject, SERVICES, type WithObjectMeta } from "../../client/api.js";
+import type { Informers, ResourceRef } from "../../client/index.js";
 
 export interface ClusterPorts {
   /** In rising order. It is the same array until the ports change. */
@@ -36,10 +40,15 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
 
   function follow<T extends KubeObject>(resource: ResourceRef, portsOf: (object: T) => Ports): () => void {
     const changed = (object: T): void => set(object, portsOf(object));
-    return informers.informer<T>(resource).handle({ add: changed, update: changed, delete: (object) => set(object, []) });
+    return informers
+      .informer<T>(resource)
+      .handle({ add: changed, update: changed, delete: (object) => set(object, []) });
   }
 
-  const stops = [follow<WithObjectMeta<Service>>(SERVICES, ({ spec }) => spec?.ports), follow<WithObjectMeta<EndpointSlice>>(ENDPOINT_SLICES, ({ ports }) => ports)];
+  const stops = [
+    follow<WithObjectMeta<Service>>(SERVICES, ({ spec }) => spec?.ports),
+    follow<WithObjectMeta<EndpointSlice>>(ENDPOINT_SLICES, ({ ports }) => ports),
+  ];
   return {
     list() {
       sorted ??= [...uses.keys()].sort((a, b) => a - b);

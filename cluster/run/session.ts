@@ -1,11 +1,12 @@
 /**
- * One `mockube run`, as the cluster sees it. Each pod of the workload runs a program that passes connections on to the user's process. One of them also owns
- * the process: the process has that pod's variables and files, writes into its log, and gets its signals. When this pod stops, the newest other one takes over.
- * So does the first pod of a new template: its probes must not be answered by the process of the old one, or a broken rollout would succeed.
+ * One `mockube run`, as the cluster sees it. Each pod of the workload runs a program that passes connections on to the
+ * user's process. One of them also owns the process: the process has that pod's variables and files, writes into its
+ * log, and gets its signals. When this pod stops, the newest other one takes over. So does the first pod of a new
+ * template: its probes must not be answered by the process of the old one, or a broken rollout would succeed.
  */
 import type { Duplex } from "node:stream";
-import type { Pod } from "../../client/api.js";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, StandIn } from "../../containers/container.js";
 import type { NetworkStack, Process } from "../../containers/program.js";
 import { toRunContainer, toRunFiles } from "./container.js";
@@ -15,7 +16,10 @@ export interface SessionOptions {
   readonly id: string;
   /** The ports of the Services that select the pod, as the pod has them. */
   targetPorts(pod: Pod): readonly number[];
-  /** The ports of all Services and their endpoints: the same array until they change. Absent: the process has no network of its own. */
+  /**
+   * The ports of all Services and their endpoints: the same array until they change. Absent: the process has no network
+   * of its own.
+   */
   clusterPorts?(): readonly number[];
   onEnd(): void;
 }
@@ -44,9 +48,11 @@ interface ProcessOwner {
 const POLL_INTERVAL_MS = 1000;
 const SIGKILL_EXIT_CODE = 128 + 9;
 
-const mountedFiles = ({ mounts }: ContainerConfig) => mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
+const mountedFiles = ({ mounts }: ContainerConfig) =>
+  mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
 
-const templateHash = ({ pod }: RunMember): string | undefined => pod.metadata.labels?.["pod-template-hash"] ?? pod.metadata.labels?.["controller-revision-hash"];
+const templateHash = ({ pod }: RunMember): string | undefined =>
+  pod.metadata.labels?.["pod-template-hash"] ?? pod.metadata.labels?.["controller-revision-hash"];
 const createdAt = ({ pod }: RunMember): number => Date.parse(pod.metadata.creationTimestamp ?? "");
 
 export class RunSession {
@@ -122,7 +128,13 @@ export class RunSession {
 
   private replaceOwner(member: RunMember): void {
     const { owner } = this;
-    if (!owner || owner.isReplaced || templateHash(member) === templateHash(owner.member) || createdAt(member) < createdAt(owner.member)) return;
+    if (
+      !owner ||
+      owner.isReplaced ||
+      templateHash(member) === templateHash(owner.member) ||
+      createdAt(member) < createdAt(owner.member)
+    )
+      return;
     owner.isReplaced = true;
     this.signal("SIGTERM");
     const { terminationGracePeriodSeconds: seconds = 30 } = owner.member.pod.spec;
@@ -133,11 +145,21 @@ export class RunSession {
     if (this.owner) this.send({ type: "signal", start: this.owner.start, signal });
   }
 
-  private async requestTunnel(member: RunMember, port: number, isLocal: boolean): Promise<((connection: Duplex) => void) | undefined> {
+  private async requestTunnel(
+    member: RunMember,
+    port: number,
+    isLocal: boolean,
+  ): Promise<((connection: Duplex) => void) | undefined> {
     const { owner } = this;
     if (!owner || (owner.isReplaced && templateHash(member) !== templateHash(owner.member))) return undefined;
     const id = ++this.last;
-    this.send({ type: "connect", id, port, isLocal, isNamed: owner.description.ports.includes(port) || this.options.targetPorts(owner.member.pod).includes(port) });
+    this.send({
+      type: "connect",
+      id,
+      port,
+      isLocal,
+      isNamed: owner.description.ports.includes(port) || this.options.targetPorts(owner.member.pod).includes(port),
+    });
     const tunnel = await new Promise<Duplex | undefined>((resolve) => this.pendingConnections.set(id, resolve));
     return tunnel && ((connection) => splice(connection, tunnel));
   }
@@ -149,7 +171,8 @@ export class RunSession {
       this.pendingConnections.delete(message.id);
     } else if (message.type === "ask") void this.answer(message.id, Buffer.from(message.message, "base64"));
     else if (owner?.start !== message.start) return;
-    else if (message.type === "output") owner.member.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
+    else if (message.type === "output")
+      owner.member.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
     else if (message.isLast) this.end(message.code | 0);
     else this.exited(owner, message.code | 0);
   }

@@ -3,21 +3,34 @@ import path from "node:path";
 import { isStagingFolder } from "../copies/snapshots/staging.js";
 
 /** All files and folders that a cluster makes in its state folder, apart from the store. */
-const STATE_ENTRIES = ["clock", "credentials.json", "etcd", "kubeconfig", "kubernetes-version", "logs", "nodes", "pods", "snapshots", "volumes"];
+const STATE_ENTRIES = [
+  "clock",
+  "credentials.json",
+  "etcd",
+  "kubeconfig",
+  "kubernetes-version",
+  "logs",
+  "nodes",
+  "pods",
+  "snapshots",
+  "volumes",
+];
 const STORE_FILES = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
 
 /** Whether a cluster makes a file or folder with this name in its state folder. */
-export const isClusterFile = (name: string): boolean => STATE_ENTRIES.includes(name) || STORE_FILES.includes(name) || isStagingFolder(name);
+export const isClusterFile = (name: string): boolean =>
+  STATE_ENTRIES.includes(name) || STORE_FILES.includes(name) || isStagingFolder(name);
 
 /**
- * To be called before a new cluster is made in a folder. The returned function removes what was made since, so that the next start can use the folder if this
- * one fails. Earlier files stay, except for the store, which was empty. The function is synchronous, so that no other process can start with these files
- * meanwhile.
+ * To be called before a new cluster is made in a folder. The returned function removes what was made since, so that the
+ * next start can use the folder if this one fails. Earlier files stay, except for the store, which was empty. The
+ * function is synchronous, so that no other process can start with these files meanwhile.
  */
 export function prepareStateCleanup(folder: string): () => void {
   const before = tryReadDir(folder);
   return () => {
-    for (const name of [...STORE_FILES, ...STATE_ENTRIES.filter((one) => !before?.includes(one))]) rmSync(path.join(folder, name), { recursive: true, force: true });
+    for (const name of [...STORE_FILES, ...STATE_ENTRIES.filter((one) => !before?.includes(one))])
+      rmSync(path.join(folder, name), { recursive: true, force: true });
     if (before) return;
     try {
       rmdirSync(folder);

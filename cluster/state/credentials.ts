@@ -1,12 +1,21 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { type Certificates, type KeyAndCert, generateCertificates, renewAuthority, issueServerCertificate } from "../../server/auth/ca.js";
+import {
+  type Certificates,
+  generateCertificates,
+  issueServerCertificate,
+  type KeyAndCert,
+  renewAuthority,
+} from "../../server/auth/ca.js";
 import { generateSigningKey } from "../../server/auth/serviceaccounts/keys.js";
-import { writeFileAtomic } from "./atomic-write.js";
 import type { ServerNames } from "../identity/certificate-names.js";
+import { writeFileAtomic } from "./atomic-write.js";
 
-/** The credentials by which clients know a cluster. They are kept in the state folder, so that a kubeconfig stays valid after a restart. */
+/**
+ * The credentials by which clients know a cluster. They are kept in the state folder, so that a kubeconfig stays valid
+ * after a restart.
+ */
 export interface Credentials {
   readonly certificates: Certificates;
   /** The admin's bearer token. */
@@ -21,15 +30,22 @@ const RENEW_BEFORE_MS = 60 * 24 * 3600_000;
 
 interface LoadedCredentials {
   readonly credentials: Credentials;
-  /** Resolves when the credentials are on the disk. The start can go on before, but clients must not get them earlier. */
+  /**
+   * Resolves when the credentials are on the disk. The start can go on before, but clients must not get them earlier.
+   */
   readonly saved: Promise<void>;
 }
 
 /**
- * Reads the credentials in a state folder, or makes and saves new ones. Without a folder they live as long as the process. The certificate authority and the
- * token stay the same; the server's certificate is renewed when a name is missing or it expires soon. Error: the file is damaged.
+ * Reads the credentials in a state folder, or makes and saves new ones. Without a folder they live as long as the
+ * process. The certificate authority and the token stay the same; the server's certificate is renewed when a name is
+ * missing or it expires soon. Error: the file is damaged.
  */
-export async function loadCredentials(folder: string | undefined, server: ServerNames, now: number): Promise<LoadedCredentials> {
+export async function loadCredentials(
+  folder: string | undefined,
+  server: ServerNames,
+  now: number,
+): Promise<LoadedCredentials> {
   const file = folder === undefined ? undefined : path.join(folder, FILE);
   const kept = file === undefined ? undefined : await readCredentialsFile(file);
   const credentials = kept ? renewCertificates(kept, server, now) : generateCredentials(server, now);
@@ -49,7 +65,11 @@ export const credentialsFromCertificate = (certificate: KeyAndCert): LoadedCrede
 const newToken = (): string => randomBytes(24).toString("base64url");
 
 function generateCredentials({ names, addresses }: ServerNames, now: number): Credentials {
-  return { certificates: generateCertificates(names, addresses, now), token: newToken(), serviceAccountKey: generateSigningKey() };
+  return {
+    certificates: generateCertificates(names, addresses, now),
+    token: newToken(),
+    serviceAccountKey: generateSigningKey(),
+  };
 }
 
 /** The content of the file. */
@@ -72,9 +92,15 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
     const kept = JSON.parse(text) as Partial<Credentials> & Omit<Credentials, "serviceAccountKey">;
     const { certificates, token, serviceAccountKey = generateSigningKey() } = kept;
     const { ca, server } = certificates;
-    if ([token, ca.key, server.key, serviceAccountKey].some((field) => typeof field !== "string")) throw new Error("a field is missing");
+    if ([token, ca.key, server.key, serviceAccountKey].some((field) => typeof field !== "string"))
+      throw new Error("a field is missing");
     const credentials = { certificates, token, serviceAccountKey };
-    return { credentials, isOld: kept.serviceAccountKey === undefined, ca: new X509Certificate(ca.cert), server: new X509Certificate(server.cert) };
+    return {
+      credentials,
+      isOld: kept.serviceAccountKey === undefined,
+      ca: new X509Certificate(ca.cert),
+      server: new X509Certificate(server.cert),
+    };
   } catch (error) {
     throw new Error(
       `${file} is damaged (${(error as Error).message}). Put a copy of it back, or delete it: the cluster stays, and gets a new certificate authority and a new token, so that copies of its kubeconfig must be made anew`,
@@ -83,16 +109,27 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
 }
 
 /** The same credentials, with new certificates where the old ones do not fit any more. */
-function renewCertificates({ credentials, ca, server }: CredentialsFile, wanted: ServerNames, now: number): Credentials {
+function renewCertificates(
+  { credentials, ca, server }: CredentialsFile,
+  wanted: ServerNames,
+  now: number,
+): Credentials {
   const { certificates } = credentials;
   const authority = isValid(ca, now) ? certificates.ca : renewAuthority(certificates.ca, now);
   if (authority === certificates.ca && isValid(server, now) && coversNames(server, wanted)) return credentials;
-  return { ...credentials, certificates: { ca: authority, server: issueServerCertificate(authority, wanted.names, wanted.addresses, now) } };
+  return {
+    ...credentials,
+    certificates: { ca: authority, server: issueServerCertificate(authority, wanted.names, wanted.addresses, now) },
+  };
 }
 
-const isValid = ({ validFrom, validTo }: X509Certificate, now: number): boolean => Date.parse(validFrom) <= now && Date.parse(validTo) > now + RENEW_BEFORE_MS;
+const isValid = ({ validFrom, validTo }: X509Certificate, now: number): boolean =>
+  Date.parse(validFrom) <= now && Date.parse(validTo) > now + RENEW_BEFORE_MS;
 
 function coversNames(certificate: X509Certificate, { names, addresses }: ServerNames): boolean {
   const there = new Set(certificate.subjectAltName?.split(", "));
-  return names.every((name) => there.has(`DNS:${name}`)) && addresses.every((address) => certificate.checkIP(address) !== undefined);
+  return (
+    names.every((name) => there.has(`DNS:${name}`)) &&
+    addresses.every((address) => certificate.checkIP(address) !== undefined)
+  );
 }

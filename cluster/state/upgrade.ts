@@ -9,7 +9,10 @@ import { writeVersionFile } from "./version-file.js";
 export interface Upgrade {
   /** The start has succeeded. */
   commit(): Promise<void>;
-  /** Brings back the earlier objects and version. Call it when the cluster's store is closed, so that no late write can follow. */
+  /**
+   * Brings back the earlier objects and version. Call it when the cluster's store is closed, so that no late write can
+   * follow.
+   */
   rollBack(): Promise<void>;
 }
 
@@ -22,7 +25,10 @@ export function beginUpgrade(folder: string, opened: Store, previous: Kubernetes
       let store: Store | undefined;
       try {
         store = openStore({ file: path.join(folder, "store.db"), fsync: true });
-        await commitAll(store, diffObjects({ store, kinds: readStoredKinds(store) }, { store: before, kinds: readStoredKinds(before) }));
+        await commitAll(
+          store,
+          diffObjects({ store, kinds: readStoredKinds(store) }, { store: before, kinds: readStoredKinds(before) }),
+        );
         // watches must not replay objects of the newer version
         if (store.revision > before.revision) await store.compact(store.revision);
         // last, so that after a crash the folder never has objects that are newer than its version

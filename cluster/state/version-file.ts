@@ -5,14 +5,21 @@ import { KUBERNETES_VERSIONS, type KubernetesVersion, NEWEST, releaseOf } from "
 
 const versionFilePath = (folder: string): string => path.join(folder, "kubernetes-version");
 
-/** The version that a cluster starts with. Throws if that would be older than the one in its folder: objects may have fields that it does not know. */
+/**
+ * The version that a cluster starts with. Throws if that would be older than the one in its folder: objects may have
+ * fields that it does not know.
+ */
 export function resolveKubernetesVersion(folder: string | undefined, wanted: string | undefined): KubernetesVersion {
   const { version } = releaseOf(wanted);
   if (folder === undefined || !existsSync(path.join(folder, "store.db"))) return version;
-  const kept = releaseOf(existsSync(versionFilePath(folder)) ? readFileSync(versionFilePath(folder), "utf8").trim() : undefined).version;
+  const kept = releaseOf(
+    existsSync(versionFilePath(folder)) ? readFileSync(versionFilePath(folder), "utf8").trim() : undefined,
+  ).version;
   if (wanted === undefined) return kept;
   if (KUBERNETES_VERSIONS.indexOf(version) >= KUBERNETES_VERSIONS.indexOf(kept)) return version;
-  throw new Error(`the cluster in ${folder} is Kubernetes ${kept}, and no cluster can go back to ${version}. For a new cluster, name another folder (--state)`);
+  throw new Error(
+    `the cluster in ${folder} is Kubernetes ${kept}, and no cluster can go back to ${version}. For a new cluster, name another folder (--state)`,
+  );
 }
 
 export function writeVersionFile(folder: string, version: KubernetesVersion): void {

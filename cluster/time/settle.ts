@@ -1,7 +1,7 @@
 import type { ManualClock } from "../../client/clock/clock.js";
 import type { ActivityTracker } from "../../client/component/types.js";
-import { formatOptionValue } from "../options/rules.js";
 import { createLimiter } from "../../client/limiter.js";
+import { formatOptionValue } from "../options/rules.js";
 
 /** The result of moving a clock until the cluster was idle. */
 interface SettleResult {
@@ -15,11 +15,15 @@ interface SettleResult {
 export interface ManualTime {
   /** Milliseconds since the epoch. */
   now(): number;
-  /** Moves the clock by this many milliseconds, from timer to timer. After each timer it waits until the control plane is idle. */
+  /**
+   * Moves the clock by this many milliseconds, from timer to timer. After each timer it waits until the control plane
+   * is idle.
+   */
   advance(ms: number): Promise<void>;
   /**
-   * Moves the clock until the cluster has nothing left to do: no queued work, and no timers that matter. Repeated work (leases, resyncs, the schedules of
-   * CronJobs) does not count. Stops after `withinMs` at the latest, because a crashing container restarts for ever.
+   * Moves the clock until the cluster has nothing left to do: no queued work, and no timers that matter. Repeated work
+   * (leases, resyncs, the schedules of CronJobs) does not count. Stops after `withinMs` at the latest, because a
+   * crashing container restarts for ever.
    */
   settle(withinMs?: number): Promise<SettleResult>;
 }
@@ -29,16 +33,28 @@ const SETTLE_WITHIN_MS = 3_600_000;
 
 /** An invalid number would make the cluster's time invalid. */
 function checkMs(call: string, ms: unknown): void {
-  if (!Number.isFinite(ms)) throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
+  if (!Number.isFinite(ms))
+    throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
 }
 
 /** If only leases and Events have changed for this long, all repeated work has run and found nothing to do. */
 const QUIET_MS = 20_000;
-/** The last part before the target time is always passed timer by timer, so that work which a leap has started can finish. */
+/**
+ * The last part before the target time is always passed timer by timer, so that work which a leap has started can
+ * finish.
+ */
 const FINAL_STEPPING_MS = 120_000;
 
-/** The time to which the clock may leap directly, without running repeated timers. Undefined: it moves to the next timer. */
-export function nextLeapTarget(now: number, changed: number, wanted = Number.POSITIVE_INFINITY, until = Number.POSITIVE_INFINITY): number | undefined {
+/**
+ * The time to which the clock may leap directly, without running repeated timers. Undefined: it moves to the next
+ * timer.
+ */
+export function nextLeapTarget(
+  now: number,
+  changed: number,
+  wanted = Number.POSITIVE_INFINITY,
+  until = Number.POSITIVE_INFINITY,
+): number | undefined {
   const to = Math.min(wanted, until - FINAL_STEPPING_MS);
   return now - changed >= QUIET_MS && to - now > QUIET_MS ? to : undefined;
 }
@@ -50,7 +66,11 @@ interface ManualTimeOptions {
   follow?(onChange: () => void): { stop(): void };
 }
 
-export function manualTime(clock: ManualClock, activity: Pick<ActivityTracker, "idle">, { onMoved = async () => {}, follow }: ManualTimeOptions = {}): ManualTime {
+export function manualTime(
+  clock: ManualClock,
+  activity: Pick<ActivityTracker, "idle">,
+  { onMoved = async () => {}, follow }: ManualTimeOptions = {},
+): ManualTime {
   const inTurn = createLimiter();
   /** Moves the clock from timer to timer up to `until`, while `goOn` returns true. It leaps when nothing changes. */
   const run = async (until: number, goOn: () => boolean): Promise<void> => {

@@ -3,14 +3,14 @@ import { fileURLToPath } from "node:url";
 import { jsonText } from "../../api/machinery/exact.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { RequestSelection } from "../../server/faults/selection.js";
+import type { RecordedRequests } from "../audit/request-recorder.js";
 import { createRequestHandler } from "../calls/app.js";
 import type { NamespacedOptions } from "../calls/types.js";
-import { type Cluster, type User, createUserHandle } from "../cluster.js";
-import type { Fault, FaultOptions, NodeFault } from "../faults/index.js";
+import { type Cluster, createUserHandle, type User } from "../cluster.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
+import type { Fault, FaultOptions, NodeFault } from "../faults/index.js";
 import { kubeconfigFileGetter } from "../identity/kubeconfig-file.js";
-import type { RecordedRequests } from "../audit/request-recorder.js";
 import { assertNoOptions } from "../options/rules.js";
 import type { ManualTime } from "../time/settle.js";
 import type { ClusterDescription } from "./host.js";
@@ -22,11 +22,15 @@ export interface ThreadCluster extends Omit<Cluster, "client" | "informers" | "c
   fork(): Promise<ThreadCluster>;
 }
 
-/** Converts the argument of `apply` to values that can be sent to the thread. Objects with their own `toJSON` use it here. */
+/**
+ * Converts the argument of `apply` to values that can be sent to the thread. Objects with their own `toJSON` use it
+ * here.
+ */
 function toCloneable(what: unknown): unknown {
   if (Array.isArray(what)) return what.map(toCloneable);
   if (typeof what !== "object" || what === null || ArrayBuffer.isView(what)) return what;
-  if ("href" in what && "protocol" in what) return what.protocol === "file:" ? fileURLToPath(what as URL) : String(what.href);
+  if ("href" in what && "protocol" in what)
+    return what.protocol === "file:" ? fileURLToPath(what as URL) : String(what.href);
   return JSON.parse(jsonText(what).text);
 }
 
@@ -52,8 +56,10 @@ export function createThreadClusterProxy(
     function call(...args: unknown[]): unknown {
       return thread.call(captureCallSite(call), id, operation, ...args);
     };
-  const now = <T>(operation: string, ...args: unknown[]): T => thread.callSync(captureCallSite(now), id, operation, ...args);
-  const ask = <T>(operation: string, ...args: unknown[]): Promise<T> => thread.call(captureCallSite(ask), id, operation, ...args);
+  const now = <T>(operation: string, ...args: unknown[]): T =>
+    thread.callSync(captureCallSite(now), id, operation, ...args);
+  const ask = <T>(operation: string, ...args: unknown[]): Promise<T> =>
+    thread.call(captureCallSite(ask), id, operation, ...args);
 
   let stopping: Promise<void> | undefined;
   async function* follow(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
@@ -84,7 +90,11 @@ export function createThreadClusterProxy(
   function requests(selection?: RequestSelection): AuditEvent[] {
     return thread.callSync(captureCallSite(requests), id, "requests", selection);
   }
-  const time: ManualTime = { now: () => now("time"), advance: remoteMethod("advance"), settle: remoteMethod("settleTime") };
+  const time: ManualTime = {
+    now: () => now("time"),
+    advance: remoteMethod("advance"),
+    settle: remoteMethod("settleTime"),
+  };
   const snapshots = new WeakMap<Snapshot, number>();
   const file = kubeconfigFileGetter({ server: plain.url, kubeconfig: plain.kubeconfig }, kubeconfigPath, plain.context);
   const forks = new Set<Promise<ThreadCluster>>();
@@ -120,7 +130,8 @@ export function createThreadClusterProxy(
     wait: remoteMethod("wait"),
     get: remoteMethod("get"),
     list: remoteMethod("list"),
-    logs: ((object, options) => (options?.follow ? follow(object, options) : ask("logs", object, options))) as Cluster["logs"],
+    logs: ((object, options) =>
+      options?.follow ? follow(object, options) : ask("logs", object, options)) as Cluster["logs"],
     exec: remoteMethod("exec"),
     events: remoteMethod("events"),
     why: remoteMethod("why"),
@@ -142,7 +153,9 @@ export function createThreadClusterProxy(
     async fork(...args: unknown[]) {
       assertNoOptions("fork", args);
       if (stopping) throw clusterStoppedError();
-      const fork = ask<ClusterDescription>("fork").then((made) => createThreadClusterProxy(thread, made, () => forks.delete(fork)));
+      const fork = ask<ClusterDescription>("fork").then((made) =>
+        createThreadClusterProxy(thread, made, () => forks.delete(fork)),
+      );
       forks.add(fork);
       return fork;
     },

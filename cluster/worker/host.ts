@@ -1,25 +1,28 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
 import type { Cluster } from "../cluster.js";
-import type { Fault } from "../faults/index.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
+import type { Fault } from "../faults/index.js";
+import type { UserOptions } from "../identity/users.js";
 import type { ClusterOptions } from "../options/index.js";
 import { startCluster } from "../start.js";
-import type { UserOptions } from "../identity/users.js";
 import {
   ANSWERED,
-  type ThreadReply,
   type CallbackRequest,
-  ENDED,
-  serializeError,
-  isCallbackHandle,
   type CallbackResult,
+  ENDED,
+  isCallbackHandle,
+  serializeError,
   type ThreadCall,
   type ThreadPorts,
+  type ThreadReply,
 } from "./messages.js";
 
 /** The properties of a cluster that never change. */
 export interface ClusterDescription
-  extends Pick<Cluster, "url" | "port" | "made" | "controlPort" | "ingress" | "token" | "ca" | "kubeconfig" | "context" | "volumesDir"> {
+  extends Pick<
+    Cluster,
+    "url" | "port" | "made" | "controlPort" | "ingress" | "token" | "ca" | "kubeconfig" | "context" | "volumesDir"
+  > {
   readonly id: number;
   readonly isTimed: boolean;
 }
@@ -35,7 +38,18 @@ interface HostedCluster {
 // biome-ignore lint/suspicious/noExplicitAny: the types of the other side are those of the cluster
 type ThreadOperation = (own: HostedCluster, ...args: any[]) => unknown;
 
-const FORWARDED_METHODS = ["apply", "wait", "get", "list", "logs", "exec", "events", "why", "settle", "requests"] as const;
+const FORWARDED_METHODS = [
+  "apply",
+  "wait",
+  "get",
+  "list",
+  "logs",
+  "exec",
+  "events",
+  "why",
+  "settle",
+  "requests",
+] as const;
 
 export function serveClusters({ port, now, signal }: ThreadPorts): void {
   const clusters = new Map<number, HostedCluster>();
@@ -46,7 +60,20 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     const id = ++last;
     clusters.set(id, { id, cluster, faults: new Map(), snapshots: [], logs: new Map() });
     const { url, port, made, controlPort, ingress, token, ca, kubeconfig, context, volumesDir, time } = cluster;
-    return { id, url, port, made, controlPort, ingress, token, ca, kubeconfig, context, volumesDir, isTimed: time !== undefined };
+    return {
+      id,
+      url,
+      port,
+      made,
+      controlPort,
+      ingress,
+      token,
+      ca,
+      kubeconfig,
+      context,
+      volumesDir,
+      isTimed: time !== undefined,
+    };
   };
   const keepFault = ({ faults }: HostedCluster, fault: Fault): string => {
     faults.set(fault.id, fault);
@@ -54,7 +81,10 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
   };
   const operations: Readonly<Record<string, ThreadOperation>> = {
     ...Object.fromEntries(
-      FORWARDED_METHODS.map((name): [string, ThreadOperation] => [name, ({ cluster }, ...args) => Reflect.apply(cluster[name], undefined, args)]),
+      FORWARDED_METHODS.map((name): [string, ThreadOperation] => [
+        name,
+        ({ cluster }, ...args) => Reflect.apply(cluster[name], undefined, args),
+      ]),
     ),
     // without the path of its file, which the main thread writes because this thread's files are removed with it
     user({ cluster }, options: UserOptions) {
@@ -97,14 +127,19 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
   const createCallbackProxy = (callbackId: number) => (object: unknown) =>
     new Promise<boolean>((resolve, reject) => {
       const id = ++last;
-      pendingCallbacks.set(id, ({ satisfied = false, threw }) => (threw ? reject(new Error("the function threw")) : resolve(satisfied)));
+      pendingCallbacks.set(id, ({ satisfied = false, threw }) =>
+        threw ? reject(new Error("the function threw")) : resolve(satisfied),
+      );
       port.postMessage({ callbackId, invocationId: id, object: JSON.stringify(object) } satisfies CallbackRequest);
     });
   const perform = ({ cluster, operation, args }: ThreadCall): unknown => {
     if (operation === "start") return startCluster(args[0] as ClusterOptions).then(host);
     const own = clusters.get(cluster);
     if (!own) throw new Error("this cluster has stopped");
-    return operations[operation](own, ...args.map((one) => (isCallbackHandle(one) ? createCallbackProxy(one.callbackId) : one)));
+    return operations[operation](
+      own,
+      ...args.map((one) => (isCallbackHandle(one) ? createCallbackProxy(one.callbackId) : one)),
+    );
   };
   const answer = (id: number, value: unknown): ThreadReply => ({ id, value: JSON.stringify(value) });
 

@@ -1,8 +1,8 @@
 import path from "node:path";
-import { validateOptionsStrictly } from "../options/validate.js";
-import { kubeconfigDestinations } from "../identity/kubeconfig-file.js";
 import { forgetKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
+import { kubeconfigDestinations } from "../identity/kubeconfig-file.js";
 import type { ClusterOptions, DnsSettings } from "../options/index.js";
+import { validateOptionsStrictly } from "../options/validate.js";
 import { createThreadClusterProxy, type ThreadCluster } from "./cluster.js";
 import type { ClusterDescription } from "./host.js";
 import { WorkerThread } from "./thread.js";
@@ -20,8 +20,8 @@ export interface ThreadOptions extends Omit<ClusterOptions, "clock" | "dns" | (t
 }
 
 /**
- * Starts a cluster in a worker thread, for tests that block the main thread. With `startCluster`, `execSync("kubectl get pods")` would wait for ever. It does
- * not keep the process alive.
+ * Starts a cluster in a worker thread, for tests that block the main thread. With `startCluster`,
+ * `execSync("kubectl get pods")` would wait for ever. It does not keep the process alive.
  */
 export async function startClusterInThread(options: ThreadOptions = {}): Promise<ThreadCluster> {
   const caller = new Error();
@@ -39,7 +39,8 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
     return createThreadClusterProxy(thread, { ...made, context }, () => forgetKubeconfig(server), file);
   } catch (error) {
     await thread.end();
-    if ((error as Error).name === "DataCloneError") throw new TypeError("startClusterInThread: functions, and clocks of your own, cannot go to another thread");
+    if ((error as Error).name === "DataCloneError")
+      throw new TypeError("startClusterInThread: functions, and clocks of your own, cannot go to another thread");
     throw error;
   }
 }

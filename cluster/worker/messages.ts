@@ -1,6 +1,6 @@
 /**
- * The messages between a cluster in a worker thread and the main thread. Objects are sent as JSON text, so that they become values of the realm that reads
- * them.
+ * The messages between a cluster in a worker thread and the main thread. Objects are sent as JSON text, so that they
+ * become values of the realm that reads them.
  */
 import type { MessagePort } from "node:worker_threads";
 import { ApiError } from "../../client/index.js";
@@ -11,7 +11,9 @@ export interface ThreadPorts {
   readonly port: MessagePort;
   /** For answers to a main thread that is blocked. */
   readonly now: MessagePort;
-  /** Two shared numbers: whether there is an answer for a blocked main thread, and whether the worker thread has ended. */
+  /**
+   * Two shared numbers: whether there is an answer for a blocked main thread, and whether the worker thread has ended.
+   */
   readonly signal: Int32Array;
 }
 export const ANSWERED = 0;
@@ -32,7 +34,8 @@ export interface ThreadCall {
 export interface CallbackHandle {
   readonly callbackId: number;
 }
-export const isCallbackHandle = (value: unknown): value is CallbackHandle => typeof value === "object" && value !== null && "callbackId" in value;
+export const isCallbackHandle = (value: unknown): value is CallbackHandle =>
+  typeof value === "object" && value !== null && "callbackId" in value;
 
 export interface ThreadReply {
   readonly id: number;
@@ -69,14 +72,22 @@ interface ThreadError {
 const isPlain = (value: unknown): boolean => value === null || ["string", "number", "boolean"].includes(typeof value);
 
 export function serializeError(error: unknown): ThreadError {
-  if (error instanceof ApiError) return { name: error.name, message: error.message, status: error.status, headers: error.headers };
+  if (error instanceof ApiError)
+    return { name: error.name, message: error.message, status: error.status, headers: error.headers };
   if (!(error instanceof Error)) return { name: "Error", message: String(error) };
-  return { name: error.name, message: error.message, more: Object.fromEntries(Object.entries(error).filter(([, value]) => isPlain(value))) };
+  return {
+    name: error.name,
+    message: error.message,
+    more: Object.fromEntries(Object.entries(error).filter(([, value]) => isPlain(value))),
+  };
 }
 
 const ERRORS: Readonly<Record<string, new (message: string) => Error>> = { WaitError, TypeError, RangeError };
 
-/** Makes an error of the same class again. `caller`: has the stack that it shows, so that it looks like an error of the main thread. */
+/**
+ * Makes an error of the same class again. `caller`: has the stack that it shows, so that it looks like an error of the
+ * main thread.
+ */
 export function deserializeError({ name, message, status, headers, more }: ThreadError, caller: Error): Error {
   const error = status ? new ApiError(status, headers) : Object.assign(new (ERRORS[name] ?? Error)(message), more);
   if (error.name !== name) error.name = name;

@@ -4,14 +4,14 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "
 import { removeFolder, temporaryFolder } from "../state/temporary/index.js";
 import {
   ANSWERED,
-  type ThreadReply,
-  type CallbackRequest,
-  ENDED,
-  deserializeError,
   type CallbackHandle,
+  type CallbackRequest,
   type CallbackResult,
+  deserializeError,
+  ENDED,
   type ThreadCall,
   type ThreadPorts,
+  type ThreadReply,
 } from "./messages.js";
 
 /** In the bundle, this module and the thread's script are in neighbouring folders of dist. */
@@ -55,17 +55,21 @@ export class WorkerThread {
       transferList: [main.port2, now.port2],
       // modules that the user preloads are not meant for this thread
       execArgv: [],
-      // a worker thread is not told when its process ends, so its temporary folders are inside one that the main thread removes
+      // a worker thread is not told when its process ends, so its temporary folders are inside one that the main thread
+      // removes
       env: { ...process.env, NODE_OPTIONS: "", TMPDIR: this.#folder, TEMP: this.#folder, TMP: this.#folder },
     });
-    this.#port.on("message", (message: ThreadReply | CallbackRequest) => ("invocationId" in message ? void this.#runCallback(message) : this.#settle(message)));
+    this.#port.on("message", (message: ThreadReply | CallbackRequest) =>
+      "invocationId" in message ? void this.#runCallback(message) : this.#settle(message),
+    );
     this.#worker.on("error", (error) => {
       this.#why = error instanceof Error ? error.message : String(error);
     });
     this.#ended = new Promise((resolve) => {
       this.#worker.once("exit", () => {
         Atomics.store(this.#signal, ENDED, 1);
-        for (const id of [...this.#pendingCalls.keys()]) this.#settle({ id, error: { name: "Error", message: this.#exitMessage() } });
+        for (const id of [...this.#pendingCalls.keys()])
+          this.#settle({ id, error: { name: "Error", message: this.#exitMessage() } });
         void removeFolder(this.#folder).then(resolve, resolve);
       });
     });
@@ -82,10 +86,18 @@ export class WorkerThread {
     return `the thread of this cluster has ended${this.#why ? `: ${this.#why}` : ""}`;
   }
 
-  #createCall(cluster: number, operation: string, args: readonly unknown[], functions: RegisteredCallback[]): ThreadCall {
+  #createCall(
+    cluster: number,
+    operation: string,
+    args: readonly unknown[],
+    functions: RegisteredCallback[],
+  ): ThreadCall {
     const clones = args.map((one) => {
       if (typeof one !== "function") return one;
-      const registered: RegisteredCallback = { callbackId: ++this.#last, callback: one as RegisteredCallback["callback"] };
+      const registered: RegisteredCallback = {
+        callbackId: ++this.#last,
+        callback: one as RegisteredCallback["callback"],
+      };
       functions.push(registered);
       this.#callbacks.set(registered.callbackId, registered);
       return { callbackId: registered.callbackId } satisfies CallbackHandle;
@@ -119,7 +131,10 @@ export class WorkerThread {
       if (error) throw deserializeError(error, caller);
       return (value === undefined ? undefined : JSON.parse(value)) as T;
     }
-    throw deserializeError({ name: "Error", message: this.hasEnded ? this.#exitMessage() : "the thread of this cluster does not answer" }, caller);
+    throw deserializeError(
+      { name: "Error", message: this.hasEnded ? this.#exitMessage() : "the thread of this cluster does not answer" },
+      caller,
+    );
   }
 
   #settle({ id, value, error }: ThreadReply): void {

@@ -1,6 +1,6 @@
 /**
- * The mounted paths of a disk. As on Linux, a mount follows its folder when that is renamed, and stays empty when it is removed, even if another folder gets
- * its name.
+ * The mounted paths of a disk. As on Linux, a mount follows its folder when that is renamed, and stays empty when it is
+ * removed, even if another folder gets its name.
  */
 export interface Anchor<T> {
   /** Undefined: the folder was removed. */

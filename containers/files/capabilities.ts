@@ -25,7 +25,10 @@ const bitsOf = (names: readonly string[]): bigint =>
     return at < 0 ? bits : bits | (1n << BigInt(at));
   }, 0n);
 
-/** `ALL` counts first, so that single ones can be added or dropped after it. Source: containerd, internal/cri/opts WithCapabilities. */
+/**
+ * `ALL` counts first, so that single ones can be added or dropped after it. Source: containerd, internal/cri/opts
+ * WithCapabilities.
+ */
 export function capabilitiesOf(isPrivileged = false, { add = [], drop = [] }: CapabilityChanges = {}): bigint {
   if (isPrivileged) return ALL;
   const isAll = (name: string): boolean => name.toUpperCase() === "ALL";
@@ -34,4 +37,5 @@ export function capabilitiesOf(isPrivileged = false, { add = [], drop = [] }: Ca
 }
 
 /** Whether a process has a capability. */
-export const hasCapability = ({ machine, files }: Process, name: Capability): boolean => files.user.uid === 0 && (machine.capabilities & bitsOf([name])) !== 0n;
+export const hasCapability = ({ machine, files }: Process, name: Capability): boolean =>
+  files.user.uid === 0 && (machine.capabilities & bitsOf([name])) !== 0n;

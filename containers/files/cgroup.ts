@@ -1,4 +1,7 @@
-/** `/sys/fs/cgroup`: the resource limits of a container, as programs read them. Source of the formats: Linux, Documentation/admin-guide/cgroup-v2.rst. */
+/**
+ * `/sys/fs/cgroup`: the resource limits of a container, as programs read them. Source of the formats: Linux,
+ * Documentation/admin-guide/cgroup-v2.rst.
+ */
 import type { Limits } from "../container.js";
 import type { ContainerMachine } from "../program.js";
 import { madeFile, madeFolder } from "./made.js";
@@ -48,6 +51,10 @@ export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): Co
     "pids.current": count,
     "pids.max": () => "max",
   };
-  const root = madeFolder(() => Object.fromEntries(Object.entries(files).map(([name, text]) => [name, madeFile(() => `${text()}\n`, { mode: 0o644 })])));
+  const root = madeFolder(() =>
+    Object.fromEntries(
+      Object.entries(files).map(([name, text]) => [name, madeFile(() => `${text()}\n`, { mode: 0o644 })]),
+    ),
+  );
   return { root, device: "cgroup", type: "cgroup2", space: () => ({ size: 0, used: 0 }) };
 }

@@ -8,7 +8,11 @@ import type { FileQuota } from "./quota.js";
 const MOST = 1024 * 1024;
 const SIZE = 64 * 1024 * 1024;
 
-const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {}): DeviceEntry => ({ kind: "device", read, write });
+const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {}): DeviceEntry => ({
+  kind: "device",
+  read,
+  write,
+});
 const nothing = (): Uint8Array => new Uint8Array();
 const zeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MOST));
 /** `getRandomValues` fills no more bytes at once. */
@@ -34,4 +38,5 @@ const DEVICES = folder({
 });
 
 /** `/dev`, as container runtimes make it. */
-export const devVolume = (now: () => number, quota?: FileQuota): ContainerVolume => memoryVolume({ layer: DEVICES, size: SIZE, quota, now });
+export const devVolume = (now: () => number, quota?: FileQuota): ContainerVolume =>
+  memoryVolume({ layer: DEVICES, size: SIZE, quota, now });

@@ -1,7 +1,8 @@
 /**
- * Folders below the state folder as file systems for containers. Only this file touches the machine's disk for programs, and no path leads out: each name is
- * checked with lstat, and links are followed inside the container only. All calls are synchronous, so no program can put a link in the way between check and
- * use. Only a hard link that a user makes there on the machine cannot be told from its file.
+ * Folders below the state folder as file systems for containers. Only this file touches the machine's disk for
+ * programs, and no path leads out: each name is checked with lstat, and links are followed inside the container only.
+ * All calls are synchronous, so no program can put a link in the way between check and use. Only a hard link that a
+ * user makes there on the machine cannot be told from its file.
  */
 import {
   appendFileSync,
@@ -32,7 +33,16 @@ import { dirname, join, relative, sep } from "node:path";
 import { isErrno, SystemError } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
 import type { Stat } from "./files.js";
-import type { FileNode, FolderNode, LinkNode, FileTreeNode, OpenNode, FileOwner, ContainerVolume, DiskPlace } from "./node.js";
+import type {
+  ContainerVolume,
+  DiskPlace,
+  FileNode,
+  FileOwner,
+  FileTreeNode,
+  FolderNode,
+  LinkNode,
+  OpenNode,
+} from "./node.js";
 import { Owners, type Rights } from "./owners.js";
 
 /** O_NONBLOCK: does not wait for the other end, if the file has become a named pipe. */
@@ -58,7 +68,8 @@ function ask<T>(call: () => T): T {
 
 /** Refuses names that would lead out of their folder on any machine. */
 function checked(name: string): string {
-  if (name === "" || name === "." || name === ".." || /[/\0]/.test(name) || (sep === "\\" && /[\\:]/.test(name))) throw new SystemError("EINVAL");
+  if (name === "" || name === "." || name === ".." || /[/\0]/.test(name) || (sep === "\\" && /[\\:]/.test(name)))
+    throw new SystemError("EINVAL");
   return name;
 }
 
@@ -150,7 +161,8 @@ class DiskRoot {
   mark(path: string, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
     const real = kind === "link" ? mode : tamed(mode, kind === "directory");
     if (kind !== "link") ask(() => chmodSync(this.at(path), real));
-    if (uid === 0 && gid === 0 && mode === real && !this.first.has(path) && !this.owners.isShared(path)) this.owners.forget(path);
+    if (uid === 0 && gid === 0 && mode === real && !this.first.has(path) && !this.owners.isShared(path))
+      this.owners.forget(path);
     else this.owners.set(path, { uid, gid, mode });
   }
 
@@ -299,7 +311,8 @@ class DiskFile extends DiskNode implements FileNode {
       read(position, length) {
         const bytes = new Uint8Array(Math.max(0, Math.min(length, size() - position)));
         let read = 0;
-        for (let more = 1; more > 0 && read < bytes.length; read += more) more = ask(() => readSync(file, bytes, read, bytes.length - read, position + read));
+        for (let more = 1; more > 0 && read < bytes.length; read += more)
+          more = ask(() => readSync(file, bytes, read, bytes.length - read, position + read));
         return read < bytes.length ? bytes.subarray(0, read) : bytes;
       },
       write(position, bytes) {
@@ -307,7 +320,8 @@ class DiskFile extends DiskNode implements FileNode {
         const from = position === "end" ? end : position;
         room.take(Math.max(0, from + bytes.length - end));
         isChanged = true;
-        for (let written = 0; written < bytes.length; ) written += ask(() => writeSync(file, bytes, written, bytes.length - written, from + written));
+        for (let written = 0; written < bytes.length; )
+          written += ask(() => writeSync(file, bytes, written, bytes.length - written, from + written));
         return from + bytes.length;
       },
       truncate(length) {
@@ -349,7 +363,9 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   makeFile(name: string, mode: number, owner: FileOwner): FileNode {
-    const path = this.make(name, "file", mode, owner, (at) => closeSync(openSync(at, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)));
+    const path = this.make(name, "file", mode, owner, (at) =>
+      closeSync(openSync(at, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)),
+    );
     return new DiskFile(this.disk, path, this.room);
   }
 
@@ -424,7 +440,8 @@ const journalOf = (disk: string): string => `.${disk}.owners`;
 const JOURNAL = /^\.(.+)\.owners$/;
 
 /**
- * The disks of a cluster. Each folder two steps below the state folder is one, such as `volumes/pvc-1` or `nodes/worker`. All users of a disk share one object.
+ * The disks of a cluster. Each folder two steps below the state folder is one, such as `volumes/pvc-1` or
+ * `nodes/worker`. All users of a disk share one object.
  */
 export class Disks {
   private readonly groups = new Set<string>();
@@ -439,7 +456,10 @@ export class Disks {
     private readonly now: () => number,
   ) {}
 
-  /** The disk of a folder, made when it is missing, and the folder's path on it. Error: EACCES for a folder outside the state folder. */
+  /**
+   * The disk of a folder, made when it is missing, and the folder's path on it. Error: EACCES for a folder outside the
+   * state folder.
+   */
   of(folder: string): { readonly disk: DiskRoot; readonly path: string } {
     const [group, name, ...rest] = relative(this.root, folder).split(sep);
     if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
@@ -480,7 +500,8 @@ export class Disks {
   private isSameFolder(before: DiskRoot["identity"], now: Stats): boolean {
     if (before.ino !== now.ino) return false;
     if (before.birthtimeMs === now.birthtimeMs) return true;
-    // A new folder can get the inode of the last one. But some file systems have no birth time, and report the time of the last change instead.
+    // A new folder can get the inode of the last one. But some file systems have no birth time, and report the time of
+    // the last change instead.
     const root = look(this.root);
     return root?.birthtimeMs === root?.ctimeMs;
   }

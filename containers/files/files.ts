@@ -66,8 +66,8 @@ export interface MountInfo {
 }
 
 /**
- * A container's files as one process sees them, with its user, working directory and umask. No path and no link leads out of the container. All calls are
- * synchronous and throw SystemError.
+ * A container's files as one process sees them, with its user, working directory and umask. No path and no link leads
+ * out of the container. All calls are synchronous and throw SystemError.
  */
 export interface ProcessFiles {
   readonly user: ProcessUser;

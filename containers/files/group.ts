@@ -2,15 +2,18 @@ import type { FileTreeNode } from "./node.js";
 
 const SETGID = 0o2000;
 
-/** The mode of a file in a volume that belongs to a pod's fsGroup. Source: pkg/volume/volume_linux.go, changeFilePermission. */
+/**
+ * The mode of a file in a volume that belongs to a pod's fsGroup. Source: pkg/volume/volume_linux.go,
+ * changeFilePermission.
+ */
 export function sharedMode(mode: number, isFolder: boolean, isReadOnly: boolean): number {
   const bits = isReadOnly ? 0o440 : 0o660;
   return mode | bits | (isFolder ? SETGID | 0o110 : 0);
 }
 
 /**
- * Gives a volume to a pod's fsGroup. As with `fsGroupChangePolicy: OnRootMismatch`, nothing changes when the volume's root is right, so a restart does not
- * change modes again.
+ * Gives a volume to a pod's fsGroup. As with `fsGroupChangePolicy: OnRootMismatch`, nothing changes when the volume's
+ * root is right, so a restart does not change modes again.
  */
 export function share(root: FileTreeNode, gid: number): void {
   const { mode, gid: old } = root.stat();

@@ -39,10 +39,26 @@ interface Owned {
   readonly gid?: number;
 }
 
-export const file = (content: string | Uint8Array, { mode = 0o644, uid = 0, gid = 0 }: Owned = {}): FileEntry => ({ kind: "file", mode, uid, gid, content });
-export const executable = (program: Program): FileEntry => ({ kind: "file", mode: 0o755, uid: 0, gid: 0, content: "\x7fELF", program });
+export const file = (content: string | Uint8Array, { mode = 0o644, uid = 0, gid = 0 }: Owned = {}): FileEntry => ({
+  kind: "file",
+  mode,
+  uid,
+  gid,
+  content,
+});
+export const executable = (program: Program): FileEntry => ({
+  kind: "file",
+  mode: 0o755,
+  uid: 0,
+  gid: 0,
+  content: "\x7fELF",
+  program,
+});
 export const link = (target: string): LinkEntry => ({ kind: "link", target });
-export const folder = (entries: Readonly<Record<string, LayerEntry>>, { mode = 0o755, uid = 0, gid = 0 }: Owned = {}): FolderEntry => ({
+export const folder = (
+  entries: Readonly<Record<string, LayerEntry>>,
+  { mode = 0o755, uid = 0, gid = 0 }: Owned = {},
+): FolderEntry => ({
   kind: "directory",
   mode,
   uid,
@@ -51,7 +67,8 @@ export const folder = (entries: Readonly<Record<string, LayerEntry>>, { mode = 0
 });
 
 /** A folder within others: `usr/local/bin`. */
-export const nested = (path: string, inner = folder({})): FolderEntry => path.split("/").reduceRight((below, name) => folder({ [name]: below }), inner);
+export const nested = (path: string, inner = folder({})): FolderEntry =>
+  path.split("/").reduceRight((below, name) => folder({ [name]: below }), inner);
 
 /** Both folders as one; entries of `above` take precedence. */
 export function merged(below: FolderEntry, above: FolderEntry): FolderEntry {

@@ -2,11 +2,19 @@
 import { SystemError } from "../errors.js";
 import type { Stat } from "./files.js";
 import { newInode } from "./memory.js";
-import type { FileNode, FolderNode, LinkNode, FileTreeNode, OpenNode } from "./node.js";
+import type { FileNode, FileTreeNode, FolderNode, LinkNode, OpenNode } from "./node.js";
 
 export type FolderContents = Readonly<Record<string, FileTreeNode>>;
 
-const owned = (mode: number, uid: number) => ({ mode, uid, gid: uid, size: 0, modified: 0, inode: newInode(), links: 1 });
+const owned = (mode: number, uid: number) => ({
+  mode,
+  uid,
+  gid: uid,
+  size: 0,
+  modified: 0,
+  inode: newInode(),
+  links: 1,
+});
 const refuse = (): never => {
   throw new SystemError("EPERM");
 };
@@ -30,7 +38,13 @@ export function madeFile(text: () => string, { mode = 0o444, uid = 0, change }: 
       if (toWrite && !change) throw new SystemError("EROFS");
       if (toWrite) return changing(stat, change as (text: string) => void);
       const bytes = Buffer.from(text());
-      return { stat, read: (position, length) => bytes.subarray(position, position + length), write: refuse, truncate: refuse, close() {} };
+      return {
+        stat,
+        read: (position, length) => bytes.subarray(position, position + length),
+        write: refuse,
+        truncate: refuse,
+        close() {},
+      };
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { Stat } from "./files.js";
-import { type DeviceEntry, type LayerEntry, type FileEntry, type FolderEntry, folder } from "./layer.js";
-import type { FileNode, FolderNode, LinkNode, OpenNode, FileOwner, ContainerVolume } from "./node.js";
+import { type DeviceEntry, type FileEntry, type FolderEntry, folder, type LayerEntry } from "./layer.js";
+import type { ContainerVolume, FileNode, FileOwner, FolderNode, LinkNode, OpenNode } from "./node.js";
 import { FileQuota } from "./quota.js";
 
 /** One count for all file systems in memory, so that a number always means the same file. */
@@ -116,7 +116,9 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
     this.space.quota.take(size - (this.isOwn ? this.size : 0));
     const isMuchLess = size < this.bytes.length / 4;
     if (!this.isOwn || size > this.bytes.length || isMuchLess) {
-      const grown = new Uint8Array(size > this.size ? Math.max(size, Math.min(2 * this.size, this.size + 0x100_0000)) : size);
+      const grown = new Uint8Array(
+        size > this.size ? Math.max(size, Math.min(2 * this.size, this.size + 0x100_0000)) : size,
+      );
       grown.set(this.bytes.subarray(0, Math.min(this.size, size)));
       this.bytes = grown;
       this.isOwn = true;
@@ -158,7 +160,13 @@ class MemoryPipe extends MemoryNode implements FileNode {
   }
 
   open(): OpenNode {
-    return { stat: () => this.stat(), read: () => new Uint8Array(), write: (_, { length }) => length, truncate() {}, close() {} };
+    return {
+      stat: () => this.stat(),
+      read: () => new Uint8Array(),
+      write: (_, { length }) => length,
+      truncate() {},
+      close() {},
+    };
   }
 }
 

@@ -7,9 +7,9 @@ import type { ProcessUser } from "./files.js";
 import { share } from "./group.js";
 import { type FolderEntry, file, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
-import { DISK, partOf, type ContainerVolume } from "./node.js";
+import { type ContainerVolume, DISK, partOf } from "./node.js";
 import { objectsVolume } from "./objects.js";
-import { type MountedNode, FileTree, mountedBelow, type TreeMount } from "./tree.js";
+import { FileTree, type MountedNode, mountedBelow, type TreeMount } from "./tree.js";
 
 const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
 const SETGID = 0o2000;
@@ -28,10 +28,14 @@ interface Mounting {
 }
 
 /**
- * Makes the volumes of all mounts. Errors: MountError, as from a container runtime: EROFS when a mount point is missing in a read-only volume, ENOTDIR when a
- * folder would be mounted on a file or the reverse, EACCES for a subPath that leads out of its volume.
+ * Makes the volumes of all mounts. Errors: MountError, as from a container runtime: EROFS when a mount point is missing
+ * in a read-only volume, ENOTDIR when a folder would be mounted on a file or the reverse, EACCES for a subPath that
+ * leads out of its volume.
  */
-export function mountsOf(mounts: readonly Mount[], { root, disks, now, system = [], layerOf = () => folder({}) }: Mounting): readonly TreeMount[] {
+export function mountsOf(
+  mounts: readonly Mount[],
+  { root, disks, now, system = [], layerOf = () => folder({}) }: Mounting,
+): readonly TreeMount[] {
   const paths = mounts.map(({ path }) => posix.resolve("/", path));
   const wanted = mounts.map(({ source, subPath, readOnly, propagation }, i): TreeMount => {
     const within = paths.flatMap((one) => (one.startsWith(`${paths[i]}/`) ? one.slice(paths[i].length + 1) : []));
@@ -71,11 +75,23 @@ function mounting<T>(path: string, run: () => T): T {
 const depth = (path: string): number => path.split("/").length;
 
 /** `within`: the mount points of other volumes in it. */
-function volumeOf(source: VolumeSource, disks: Disks, now: () => number, layerOf: (image: string) => FolderEntry, within: readonly string[]): ContainerVolume {
+function volumeOf(
+  source: VolumeSource,
+  disks: Disks,
+  now: () => number,
+  layerOf: (image: string) => FolderEntry,
+  within: readonly string[],
+): ContainerVolume {
   if (source.kind === "folder") return folderVolume(source, disks);
   if (source.kind === "files") return objectsVolume(source, within, now);
-  if (source.kind === "image") return memoryVolume({ layer: layerOf(source.image), size: 0, device: "overlay", type: "overlay", now });
-  const { root, ...volume } = memoryVolume({ layer: folder({ file: file(source.content()) }), size: FILE_SIZE, ...DISK, now });
+  if (source.kind === "image")
+    return memoryVolume({ layer: layerOf(source.image), size: 0, device: "overlay", type: "overlay", now });
+  const { root, ...volume } = memoryVolume({
+    layer: folder({ file: file(source.content()) }),
+    size: FILE_SIZE,
+    ...DISK,
+    now,
+  });
   return { ...volume, root: root.child("file") as ContainerVolume["root"] };
 }
 
@@ -107,7 +123,10 @@ function begin(disk: ContainerVolume, files: readonly FirstFile[]): void {
   }
 }
 
-/** The part of a volume for a subPath. Missing folders get the volume's mode. Links may lead on within the volume only. Source: pkg/volume/util/subpath. */
+/**
+ * The part of a volume for a subPath. Missing folders get the volume's mode. Links may lead on within the volume only.
+ * Source: pkg/volume/util/subpath.
+ */
 function partAt(volume: ContainerVolume, subPath: string): ContainerVolume {
   const node = memoryVolume({ size: 0, now: () => 0 });
   const tree = new FileTree(node, [{ path: "/volume", volume }]);
@@ -126,8 +145,8 @@ function isThere(tree: FileTree, path: string): boolean {
 }
 
 /**
- * The place at a path. Missing folders on the way are made, and at the end a `kind`. A binary search finds the first missing name, as each check walks the
- * whole path above it.
+ * The place at a path. Missing folders on the way are made, and at the end a `kind`. A binary search finds the first
+ * missing name, as each check walks the whole path above it.
  */
 function reach(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
   const words = path.split("/").filter((word) => word !== "");

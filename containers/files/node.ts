@@ -1,5 +1,5 @@
 /** The nodes of file systems. `tree.ts` connects the file systems, follows links and checks rights. */
-import type { Stat, ProcessUser } from "./files.js";
+import type { ProcessUser, Stat } from "./files.js";
 
 export type FileOwner = Pick<ProcessUser, "uid" | "gid">;
 

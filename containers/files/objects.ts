@@ -1,19 +1,20 @@
 /**
- * Volumes from objects of the API, laid out as by the kubelet's atomic writer: a folder with a timestamp, a link `..data` to it, and links into `..data` for
- * the visible names. Source: pkg/volume/util/atomic_writer.go.
+ * Volumes from objects of the API, laid out as by the kubelet's atomic writer: a folder with a timestamp, a link
+ * `..data` to it, and links into `..data` for the visible names. Source: pkg/volume/util/atomic_writer.go.
  */
 import type { FilesSource, VolumeFile } from "../container.js";
 import { sharedMode } from "./group.js";
-import { type LayerEntry, type FolderEntry, file, folder, link, merged, nested } from "./layer.js";
+import { type FolderEntry, file, folder, type LayerEntry, link, merged, nested } from "./layer.js";
 import { memoryVolume } from "./memory.js";
-import { DISK, MEMORY, type ContainerVolume } from "./node.js";
+import { type ContainerVolume, DISK, MEMORY } from "./node.js";
 
 /** The mode of a tmpfs by default. */
 const TMPFS = 0o1777;
 /** More than an object can contain. */
 const SIZE = 64 * 1024 * 1024;
 
-const bytesOf = (content: string | Uint8Array): Uint8Array => (typeof content === "string" ? Buffer.from(content) : content);
+const bytesOf = (content: string | Uint8Array): Uint8Array =>
+  typeof content === "string" ? Buffer.from(content) : content;
 const isSame = (one: VolumeFile, other: VolumeFile): boolean =>
   one.content === other.content || Buffer.compare(bytesOf(one.content), bytesOf(other.content)) === 0;
 
@@ -21,7 +22,10 @@ const isSame = (one: VolumeFile, other: VolumeFile): boolean =>
 function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): boolean {
   if (old === now) return false;
   const before = new Map(old.map((one) => [one.path, one]));
-  return before.size !== now.length || now.some((one) => !before.has(one.path) || !isSame(one, before.get(one.path) as VolumeFile));
+  return (
+    before.size !== now.length ||
+    now.some((one) => !before.has(one.path) || !isSame(one, before.get(one.path) as VolumeFile))
+  );
 }
 
 /** `..2026_01_02_03_04_05.1234567890` */
@@ -43,24 +47,36 @@ function treeOf(files: readonly VolumeFile[], shared: VolumeOwnership): FolderEn
   for (const one of files) {
     const [name, ...rest] = one.path.split("/").filter((word) => word !== "" && word !== ".");
     if (rest.length > 0) deeper.set(name, [...(deeper.get(name) ?? []), { ...one, path: rest.join("/") }]);
-    else entries.set(name, file(one.content, { mode: isShared ? sharedMode(one.mode, false, true) : one.mode, uid: one.uid, gid }));
+    else
+      entries.set(
+        name,
+        file(one.content, { mode: isShared ? sharedMode(one.mode, false, true) : one.mode, uid: one.uid, gid }),
+      );
   }
   for (const [name, below] of deeper) entries.set(name, treeOf(below, shared));
   return folder(Object.fromEntries(entries), { mode: isShared ? sharedMode(0o755, true, true) : 0o755, gid });
 }
 
-function layerOf(files: readonly VolumeFile[], name: string, { group, isInMemory }: FilesSource, within: readonly string[]): FolderEntry {
+function layerOf(
+  files: readonly VolumeFile[],
+  name: string,
+  { group, isInMemory }: FilesSource,
+  within: readonly string[],
+): FolderEntry {
   const shared = { gid: group ?? 0, isShared: group !== undefined };
   const data = treeOf(files, shared);
   const links = Object.keys(data.entries).map((top): [string, LayerEntry] => [top, link(`..data/${top}`)]);
   const entries = Object.fromEntries([...links, [name, data], ["..data", link(name)]]);
   const places = within.reduce((all, path) => merged(all, nested(path)), folder({}));
-  return merged(places, folder(entries, { mode: (isInMemory ? TMPFS : 0o777) | (shared.isShared ? 0o2000 : 0), gid: shared.gid }));
+  return merged(
+    places,
+    folder(entries, { mode: (isInMemory ? TMPFS : 0o777) | (shared.isShared ? 0o2000 : 0), gid: shared.gid }),
+  );
 }
 
 /**
- * Reads its objects whenever a path leads into it; open files keep their content. `within`: mount points that must exist, as containers cannot make them.
- * Source: pkg/volume/util/nested_volumes.go.
+ * Reads its objects whenever a path leads into it; open files keep their content. `within`: mount points that must
+ * exist, as containers cannot make them. Source: pkg/volume/util/nested_volumes.go.
  */
 export function objectsVolume(source: FilesSource, within: readonly string[], now: () => number): ContainerVolume {
   let files: readonly VolumeFile[] | undefined;
@@ -68,7 +84,8 @@ export function objectsVolume(source: FilesSource, within: readonly string[], no
   let written: ContainerVolume;
   const current = (): ContainerVolume => {
     const next = source.files();
-    if (!files || isChanged(files, next)) written = memoryVolume({ layer: layerOf(next, folderName(now(), ++version), source, within), size: SIZE, now });
+    if (!files || isChanged(files, next))
+      written = memoryVolume({ layer: layerOf(next, folderName(now(), ++version), source, within), size: SIZE, now });
     files = next;
     return written;
   };

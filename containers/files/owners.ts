@@ -1,6 +1,7 @@
 /**
- * Owner and mode of files as containers see them. The machine's disk cannot have them: mockube may not run as root, and no user of the machine may get a setuid
- * or world-writable file from a container. Kept by path, so that a copy of the state folder includes them.
+ * Owner and mode of files as containers see them. The machine's disk cannot have them: mockube may not run as root, and
+ * no user of the machine may get a setuid or world-writable file from a container. Kept by path, so that a copy of the
+ * state folder includes them.
  */
 export interface Rights {
   readonly uid: number;
@@ -29,8 +30,8 @@ const set = (path: string, { uid, gid, mode }: Rights): string => line(path, uid
 const join = (path: string, other: string): string => line(path, other, "join");
 
 /**
- * One line for each change: `["a/b",1000,1000,420]` sets, `["a/b"]` removes, `["a/b","c"]` renames with everything below, `["a/b","c","join"]` adds a hard
- * link.
+ * One line for each change: `["a/b",1000,1000,420]` sets, `["a/b"]` removes, `["a/b","c"]` renames with everything
+ * below, `["a/b","c","join"]` adds a hard link.
  */
 export class Owners {
   private known: OwnerRecords | undefined;

@@ -1,9 +1,11 @@
-/** The parts of `/proc` and `/sys` that scripts read. Source of the formats: Linux, Documentation/filesystems/proc.rst. */
+/**
+ * The parts of `/proc` and `/sys` that scripts read. Source of the formats: Linux, Documentation/filesystems/proc.rst.
+ */
 import type { Limits } from "../container.js";
 import type { ContainerMachine, ProcessInfo } from "../program.js";
 import type { MountInfo } from "./files.js";
 import { type FolderContents, madeFile, madeFolder, madeLink } from "./made.js";
-import type { FolderNode, ContainerVolume } from "./node.js";
+import type { ContainerVolume, FolderNode } from "./node.js";
 import { KERNEL_RELEASE, settingsFolder } from "./settings.js";
 
 const TICKS_PER_SECOND = 100;
@@ -28,12 +30,18 @@ export interface ProcFacts {
 }
 
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
-const table = (all: Readonly<Record<string, string | number>>): string => lines(Object.entries(all).map(([name, value]) => `${name}:\t${value}`));
+const table = (all: Readonly<Record<string, string | number>>): string =>
+  lines(Object.entries(all).map(([name, value]) => `${name}:\t${value}`));
 const nameOf = ({ args }: ProcessInfo): string => (args[0] ?? "").replace(/.*\//, "").slice(0, 15);
 const ended = (words: Iterable<string>): string => [...words].map((word) => `${word}\0`).join("");
 
 const mountLines = (mounts: readonly MountInfo[]): string =>
-  lines(mounts.map(({ path, device, type, readOnly }) => `${device} ${path.replace(/[ \t\n\\]/g, octal)} ${type} ${readOnly ? "ro" : "rw"},relatime 0 0`));
+  lines(
+    mounts.map(
+      ({ path, device, type, readOnly }) =>
+        `${device} ${path.replace(/[ \t\n\\]/g, octal)} ${type} ${readOnly ? "ro" : "rw"},relatime 0 0`,
+    ),
+  );
 const octal = (one: string): string => `\\${one.charCodeAt(0).toString(8).padStart(3, "0")}`;
 
 function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcFacts): string {
@@ -123,7 +131,10 @@ function memoryText(memory: number): string {
 }
 
 const cpuText = (cpus: number): string =>
-  Array.from({ length: cpus }, (_, i) => `processor\t: ${i}\nvendor_id\t: mockube\nmodel name\t: simulated\ncpu cores\t: ${cpus}\n\n`).join("");
+  Array.from(
+    { length: cpus },
+    (_, i) => `processor\t: ${i}\nvendor_id\t: mockube\nmodel name\t: simulated\ncpu cores\t: ${cpus}\n\n`,
+  ).join("");
 
 const text = (value: string | number): ReturnType<typeof madeFile> => madeFile(() => `${value}\n`, { mode: 0o644 });
 const fixedFolder = (entries: FolderContents): FolderNode => madeFolder(() => entries);
@@ -150,7 +161,8 @@ function sysEntries({ machine, cpus = CPUS }: ProcFacts): FolderContents {
   // Docker makes a MAC address from the IP address
   const hex = machine.network.address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"));
   const mac = hex.length === 4 ? ["02", "42", ...hex].join(":") : "02:42:00:00:00:01";
-  const card = (address: string, mtu: number): FolderNode => fixedFolder({ address: text(address), mtu: text(mtu), operstate: text("up") });
+  const card = (address: string, mtu: number): FolderNode =>
+    fixedFolder({ address: text(address), mtu: text(mtu), operstate: text("up") });
   return {
     class: fixedFolder({ net: fixedFolder({ eth0: card(mac, 1500), lo: card("00:00:00:00:00:00", 65_536) }) }),
     devices: fixedFolder({ system: fixedFolder({ cpu: fixedFolder({ online }) }) }),
@@ -159,5 +171,15 @@ function sysEntries({ machine, cpus = CPUS }: ProcFacts): FolderContents {
 }
 
 const nothing = { space: () => ({ size: 0, used: 0 }) };
-export const procVolume = (facts: ProcFacts): ContainerVolume => ({ root: madeFolder(() => procEntries(facts)), device: "proc", type: "proc", ...nothing });
-export const sysVolume = (facts: ProcFacts): ContainerVolume => ({ root: madeFolder(() => sysEntries(facts)), device: "sysfs", type: "sysfs", ...nothing });
+export const procVolume = (facts: ProcFacts): ContainerVolume => ({
+  root: madeFolder(() => procEntries(facts)),
+  device: "proc",
+  type: "proc",
+  ...nothing,
+});
+export const sysVolume = (facts: ProcFacts): ContainerVolume => ({
+  root: madeFolder(() => sysEntries(facts)),
+  device: "sysfs",
+  type: "sysfs",
+  ...nothing,
+});

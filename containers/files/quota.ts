@@ -1,4 +1,7 @@
-/** The space for files in memory. Each file system has its size, and those of all containers share one quota, as they share the disk of a real node. */
+/**
+ * The space for files in memory. Each file system has its size, and those of all containers share one quota, as they
+ * share the disk of a real node.
+ */
 import { SystemError } from "../errors.js";
 
 /** Counts bytes and directory entries against limits, and against those of its parent. */
@@ -14,7 +17,8 @@ export class FileQuota {
   /** Negative numbers give space back. Error: SystemError ENOSPC, and then nothing has changed. */
   take(bytes: number, entries = 0): void {
     const { bytes: maxBytes = Number.POSITIVE_INFINITY, entries: maxEntries = Number.POSITIVE_INFINITY } = this.limits;
-    if ((bytes > 0 && this.bytes + bytes > maxBytes) || (entries > 0 && this.entries + entries > maxEntries)) throw new SystemError("ENOSPC");
+    if ((bytes > 0 && this.bytes + bytes > maxBytes) || (entries > 0 && this.entries + entries > maxEntries))
+      throw new SystemError("ENOSPC");
     this.parent?.take(bytes, entries);
     this.bytes += bytes;
     this.entries += entries;

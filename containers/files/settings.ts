@@ -62,7 +62,9 @@ export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode 
         .map((name) => {
           const [first, ...more] = name.slice(before.length).split(".");
           if (more.length > 0) return [first, settingsFolder(kernel, `${before}${first}.`)];
-          const change = isPrivileged ? (text: string) => void settings.set(name, text.trim().replace(/\s+/g, "\t")) : undefined;
+          const change = isPrivileged
+            ? (text: string) => void settings.set(name, text.trim().replace(/\s+/g, "\t"))
+            : undefined;
           return [first, madeFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
         }),
     );

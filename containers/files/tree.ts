@@ -2,7 +2,14 @@ import { posix } from "node:path";
 import type { MountPropagation } from "../container.js";
 import { type Errno, SystemError } from "../errors.js";
 import type { MountInfo, ProcessUser } from "./files.js";
-import { type ContainerVolume, type DiskPlace, type FolderNode, type LinkNode, type FileTreeNode, partOf } from "./node.js";
+import {
+  type ContainerVolume,
+  type DiskPlace,
+  type FileTreeNode,
+  type FolderNode,
+  type LinkNode,
+  partOf,
+} from "./node.js";
 
 export interface TreeMount {
   /** The absolute path, without links. */
@@ -70,7 +77,9 @@ export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
   if (!place || place.mounts.size === 0) return [];
   return [...place.mounts].flatMap(([path, volume]) => {
     const rest = posix.relative(place.path, path);
-    return rest === "" || rest.startsWith("..") ? [] : [{ path: posix.join(mount.path, rest), volume, isNodes: true as const }];
+    return rest === "" || rest.startsWith("..")
+      ? []
+      : [{ path: posix.join(mount.path, rest), volume, isNodes: true as const }];
   });
 }
 
@@ -79,21 +88,32 @@ export const targetOf = (link: LinkNode, { pid = 0 }: Viewer): string => link.po
 const placeOf = (mount: TreeMount): MountedNode => ({ path: mount.path, node: mount.volume.root, mount });
 const isFolder = (place: MountedNode): place is FolderPlace => place.node.kind === "directory";
 
-/** The parts of a path, the last one first. A path with a slash at its end has a `.` there, so that it can only be a folder. */
+/**
+ * The parts of a path, the last one first. A path with a slash at its end has a `.` there, so that it can only be a
+ * folder.
+ */
 function wordsOf(path: string): string[] {
   const words = path.split("/").filter((word) => word !== "");
   if (path.endsWith("/")) words.push(".");
   return words.reverse();
 }
 
-/** The file systems of a container as one tree. Links are followed within it, and `..` stops at its root, so no path leads out. */
+/**
+ * The file systems of a container as one tree. Links are followed within it, and `..` stops at its root, so no path
+ * leads out.
+ */
 export class FileTree {
   private readonly mounted: Map<string, TreeMount>;
   private readonly rootMount: TreeMount;
   /** Mounts that came from the node, as this tree has shown them. */
   private readonly received = new Map<string, TreeMount>();
 
-  constructor(root: ContainerVolume, mounts: readonly TreeMount[] = [], isRootReadOnly = false, propagation?: MountPropagation) {
+  constructor(
+    root: ContainerVolume,
+    mounts: readonly TreeMount[] = [],
+    isRootReadOnly = false,
+    propagation?: MountPropagation,
+  ) {
     this.rootMount = { path: "/", volume: root, readOnly: isRootReadOnly, propagation };
     this.mounted = new Map(mounts.map((mount) => [mount.path, mount]));
   }
@@ -105,15 +125,30 @@ export class FileTree {
     return place;
   }
 
-  /** The last name of a path, and its folder. Errors: as for `find`, but the last name may be missing; `none`: the error for a path without a last name. */
-  name(user: Viewer, from: string, path: string, follow: boolean, none: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR"): DirectoryEntry {
+  /**
+   * The last name of a path, and its folder. Errors: as for `find`, but the last name may be missing; `none`: the error
+   * for a path without a last name.
+   */
+  name(
+    user: Viewer,
+    from: string,
+    path: string,
+    follow: boolean,
+    none: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
+  ): DirectoryEntry {
     const { folder, name, place } = this.walk(user, from, path, follow);
     if (!folder) throw new SystemError(none);
     return { folder, name, place };
   }
 
   infos(): readonly MountInfo[] {
-    return this.all().map(({ path, volume, readOnly = false }) => ({ path, device: volume.device, type: volume.type, readOnly, ...volume.space() }));
+    return this.all().map(({ path, volume, readOnly = false }) => ({
+      path,
+      device: volume.device,
+      type: volume.type,
+      readOnly,
+      ...volume.space(),
+    }));
   }
 
   /** The tree for processes whose root is this folder. `isNode`: it is the disk of the node, and they work there. */
@@ -121,7 +156,9 @@ export class FileTree {
     if (path === "/") return this;
     const mounts = [...this.mounted.values()].flatMap((mount) =>
       // on the node, its present mounts count
-      mount.path.startsWith(`${path}/`) && !(isNode && mount.isNodes) ? [{ ...mount, path: mount.path.slice(path.length) }] : [],
+      mount.path.startsWith(`${path}/`) && !(isNode && mount.isNodes)
+        ? [{ ...mount, path: mount.path.slice(path.length) }]
+        : [],
     );
     return new FileTree(partOf(volume, node), mounts, readOnly && !isNode, isNode ? "Bidirectional" : undefined);
   }
@@ -147,7 +184,12 @@ export class FileTree {
 
   private all(): readonly TreeMount[] {
     const own = [this.rootMount, ...this.mounted.values()];
-    return [...own, ...own.flatMap((mount) => (mount.propagation ? mountedBelow(mount).filter(({ path }) => !this.mounted.has(path)) : []))];
+    return [
+      ...own,
+      ...own.flatMap((mount) =>
+        mount.propagation ? mountedBelow(mount).filter(({ path }) => !this.mounted.has(path)) : [],
+      ),
+    ];
   }
 
   /** Errors: as for `find`; the last name may be missing. */
@@ -157,7 +199,10 @@ export class FileTree {
     return end;
   }
 
-  /** As `walk`, but returns errors. Shells look for each command in six folders, and exceptions would take longer than the search. */
+  /**
+   * As `walk`, but returns errors. Shells look for each command in six folders, and exceptions would take longer than
+   * the search.
+   */
   look(user: Viewer, from: string, path: string, follow: boolean): PathEnd | Errno {
     if (path === "") return "ENOENT";
     if (path.includes("\0")) return "EINVAL";

@@ -1,8 +1,16 @@
 import { SystemError } from "../errors.js";
-import type { ProcessFiles, Handle, MountInfo, Opening, Stat, ProcessUser } from "./files.js";
+import type { Handle, MountInfo, Opening, ProcessFiles, ProcessUser, Stat } from "./files.js";
 import { OpenFile } from "./handle.js";
 import { type ContainerVolume, type FileOwner, type FileTreeNode, partOf } from "./node.js";
-import { type FolderPlace, may, type DirectoryEntry, type MountedNode, type FileTree, targetOf, type Viewer } from "./tree.js";
+import {
+  type DirectoryEntry,
+  type FileTree,
+  type FolderPlace,
+  type MountedNode,
+  may,
+  targetOf,
+  type Viewer,
+} from "./tree.js";
 
 /** Most bytes that are read into memory at once. */
 const LARGEST = 256 * 1024 * 1024;
@@ -74,7 +82,8 @@ export class FileTreeView implements ProcessFiles {
     const { node, mount, isNew } = how.create ? this.findOrMake(path, how) : { ...this.find(path), isNew: false };
     if (node.kind !== "file") throw new SystemError("EISDIR");
     if (!isNew) {
-      if ((how.read && !may(this.user, { node }, "read")) || (how.write && !may(this.user, { node }, "write"))) throw new SystemError("EACCES");
+      if ((how.read && !may(this.user, { node }, "read")) || (how.write && !may(this.user, { node }, "write")))
+        throw new SystemError("EACCES");
       if (how.write && mount.readOnly) throw new SystemError("EROFS");
     }
     const file = new OpenFile(node.open(how.write === true), how, (one) => this.opened.delete(one));
@@ -93,7 +102,11 @@ export class FileTreeView implements ProcessFiles {
     }
   }
 
-  write(path: string, data: string | Uint8Array, { append = false, mode }: { readonly append?: boolean; readonly mode?: number } = {}): void {
+  write(
+    path: string,
+    data: string | Uint8Array,
+    { append = false, mode }: { readonly append?: boolean; readonly mode?: number } = {},
+  ): void {
     const handle = this.open(path, { write: true, create: true, append, truncate: !append, mode });
     try {
       handle.write(typeof data === "string" ? Buffer.from(data) : data);
@@ -169,7 +182,8 @@ export class FileTreeView implements ProcessFiles {
   setOwner(path: string, uid: number, gid: number): void {
     const node = this.owned(path);
     const old = node.stat();
-    if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isIn(gid)))) throw new SystemError("EPERM");
+    if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isIn(gid))))
+      throw new SystemError("EPERM");
     node.setOwner(uid, gid);
     if (node.kind === "file" && old.mode > 0o1777) node.setMode(old.mode & 0o1777);
   }
@@ -275,7 +289,8 @@ export class FileTreeView implements ProcessFiles {
     if (!may(this.user, folder, "write")) throw new SystemError("EACCES");
     const { mode, uid } = folder.node.stat();
     const { uid: own } = this.user;
-    if (taken && (mode & STICKY) !== 0 && own !== 0 && own !== uid && own !== taken.node.stat().uid) throw new SystemError("EPERM");
+    if (taken && (mode & STICKY) !== 0 && own !== 0 && own !== uid && own !== taken.node.stat().uid)
+      throw new SystemError("EPERM");
   }
 
   private checkReplaces(isFolder: boolean, { node, path }: MountedNode): void {

@@ -1,10 +1,19 @@
 /** The image of Kubernetes' own tests. Source: test/images/agnhost. */
-import { inClusterClient, issuerDiscovery } from "./agnhost/account.js";
+
 import { ProcessEnded } from "../errors.js";
 import { executable, file, folder, link } from "../files/layer.js";
 import type { Program } from "../program.js";
+import { inClusterClient, issuerDiscovery } from "./agnhost/account.js";
 import { LOCALHOST } from "./agnhost/certificate.js";
-import { connect, dnsServerList, dnsSuffix, entrypointTester, etcHosts, logsGenerator, pause } from "./agnhost/commands.js";
+import {
+  connect,
+  dnsServerList,
+  dnsSuffix,
+  entrypointTester,
+  etcHosts,
+  logsGenerator,
+  pause,
+} from "./agnhost/commands.js";
 import { crdConversionWebhook } from "./agnhost/conversion.js";
 import { portForwardTester, tcpReset } from "./agnhost/forwarding.js";
 import { guestbook } from "./agnhost/guestbook.js";
@@ -12,11 +21,18 @@ import { grpcHealthChecking } from "./agnhost/health.js";
 import { mounttest } from "./agnhost/mounttest.js";
 import { netexec } from "./agnhost/netexec.js";
 import { nettest } from "./agnhost/nettest.js";
-import { type AgnhostCommand, fakeGitServer, liveness, porter, serveHostname, testWebserver } from "./agnhost/servers.js";
+import {
+  type AgnhostCommand,
+  fakeGitServer,
+  liveness,
+  porter,
+  serveHostname,
+  testWebserver,
+} from "./agnhost/servers.js";
 import { webhook } from "./agnhost/webhook/index.js";
 import { alpineSystem } from "./alpine.js";
-import { debianSystem } from "./debian.js";
 import { coredns } from "./coredns.js";
+import { debianSystem } from "./debian.js";
 import { FlagError } from "./go/flags.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { simulated } from "./simulated.js";
@@ -82,13 +98,22 @@ const image = (): Image => ({
   command: ["pause"],
   layer: layers(
     alpineSystem("3.23", ACCOUNTS, ["sh", "ash", "bash"], ["bind-tools", "curl", "iproute2", "netcat-openbsd"]),
-    folder({ agnhost: executable(agnhost), coredns: executable(coredns), "agnhost-2": link("agnhost"), ...LOCALHOST, uploads: folder({}) }),
+    folder({
+      agnhost: executable(agnhost),
+      coredns: executable(coredns),
+      "agnhost-2": link("agnhost"),
+      ...LOCALHOST,
+      uploads: folder({}),
+    }),
   ),
 });
 
 const pet = (name: string): Image => {
   const picture = `${name}.jpg`;
-  const html = folder({ [picture]: file(Uint8Array.of(0xff, 0xd8, 0xff, 0xd9)), "data.json": file(`{\n  "image": "${picture}"\n}\n`) });
+  const html = folder({
+    [picture]: file(Uint8Array.of(0xff, 0xd8, 0xff, 0xd9)),
+    "data.json": file(`{\n  "image": "${picture}"\n}\n`),
+  });
   const plain = image();
   return { ...plain, command: ["test-webserver"], layer: layers(plain.layer, html) };
 };
@@ -99,7 +124,10 @@ export const AGNHOST: ImageCatalogue = {
   "e2e-test-images/nautilus": () => pet("nautilus"),
   "e2e-test-images/nonewprivs": () => ({
     command: ["nnp"],
-    layer: layers(alpineSystem("3.22"), folder({ usr: folder({ local: folder({ bin: folder({ nnp: { ...executable(nonewprivs), mode: 0o6755 } }) }) }) })),
+    layer: layers(
+      alpineSystem("3.22"),
+      folder({ usr: folder({ local: folder({ bin: folder({ nnp: { ...executable(nonewprivs), mode: 0o6755 } }) }) }) }),
+    ),
   }),
   "e2e-test-images/nonroot": () => ({ command: ["bash"], layer: debianSystem("12"), uid: 1234 }),
 };

@@ -1,11 +1,24 @@
-import { file, type FolderEntry, folder, link } from "../files/layer.js";
+import { type FolderEntry, file, folder, link } from "../files/layer.js";
 import { ALPINE_APPLETS } from "./applets.js";
 import type { ImageCatalogue } from "./image.js";
 import { installer, packages } from "./packages.js";
 import { type Accounts, installed, layers, release, system } from "./system.js";
 import { versionOf } from "./versions.js";
 
-const RELEASES = ["3.23.0", "3.22.2", "3.21.5", "3.20.8", "3.19.9", "3.18.12", "3.17.10", "3.16.9", "3.15.11", "3.14.10", "3.13.12", "3.12.12"];
+const RELEASES = [
+  "3.23.0",
+  "3.22.2",
+  "3.21.5",
+  "3.20.8",
+  "3.19.9",
+  "3.18.12",
+  "3.17.10",
+  "3.16.9",
+  "3.15.11",
+  "3.14.10",
+  "3.13.12",
+  "3.12.12",
+];
 const USERS = [
   "bin:x:1:1:bin:/bin:/sbin/nologin",
   "daemon:x:2:2:daemon:/sbin:/sbin/nologin",
@@ -33,7 +46,8 @@ const GROUPS = [
   "nobody:x:65534:",
 ];
 
-const LACKS = "b2sum column curl dig dircolors file fmt groupadd groupdel host httpd join jq nano sha224sum sha384sum telnet useradd userdel usermod vim";
+const LACKS =
+  "b2sum column curl dig dircolors file fmt groupadd groupdel host httpd join jq nano sha224sum sha384sum telnet useradd userdel usermod vim";
 
 const PERIODS = ["15min", "hourly", "daily", "weekly", "monthly"];
 const CRONTAB = `# do daily/weekly/monthly maintenance
@@ -78,4 +92,6 @@ export function alpineSystem(
   return layers(own, ALPINE_APPLETS, CRON, packages(present), installed({ apk: installer }));
 }
 
-export const ALPINE: ImageCatalogue = { "library/alpine": (tag) => ({ command: ["/bin/sh"], layer: alpineSystem(tag) }) };
+export const ALPINE: ImageCatalogue = {
+  "library/alpine": (tag) => ({ command: ["/bin/sh"], layer: alpineSystem(tag) }),
+};

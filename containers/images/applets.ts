@@ -20,6 +20,7 @@ lpr makedevs man mke2fs mkfs.ext2 mkfs.minix mt popmaildir resume rpm rpm2cpio r
 setuidgid softlimit start-stop-daemon sv svc svlogd svok tc tcpsvd telnetd tftp tftpd ubiattach ubidetach ubimkvol ubirename ubirmvol ubirsvol \
 ubiupdatevol udhcpd udpsvd users wall xz`;
 
-const applets = (names: string): FolderEntry => folder({ bin: folder(Object.fromEntries(names.split(" ").map((name) => [name, executable(lacking)]))) });
+const applets = (names: string): FolderEntry =>
+  folder({ bin: folder(Object.fromEntries(names.split(" ").map((name) => [name, executable(lacking)]))) });
 export const ALPINE_APPLETS = applets(COMMON);
 export const BUSYBOX_APPLETS = applets(`${COMMON} ${REST}`);

@@ -17,7 +17,14 @@ const bare = (name: string): Image => ({
   strangers: new Set([name]),
 });
 
-const COMPONENTS = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "metrics-server/metrics-server"];
+const COMPONENTS = [
+  "etcd",
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-proxy",
+  "kube-scheduler",
+  "metrics-server/metrics-server",
+];
 
 const withCoredns: Image = {
   entrypoint: ["/coredns"],

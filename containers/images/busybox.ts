@@ -4,7 +4,11 @@ import { BUSYBOX_APPLETS } from "./applets.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { layers, system } from "./system.js";
 
-const USERS = ["daemon:x:1:1:daemon:/usr/sbin:/bin/false", "www-data:x:33:33:www-data:/var/www:/bin/false", "nobody:x:65534:65534:nobody:/home:/bin/false"];
+const USERS = [
+  "daemon:x:1:1:daemon:/usr/sbin:/bin/false",
+  "www-data:x:33:33:www-data:/var/www:/bin/false",
+  "nobody:x:65534:65534:nobody:/home:/bin/false",
+];
 const GROUPS = [
   "root:x:0:",
   "daemon:x:1:",
@@ -20,11 +24,23 @@ const GROUPS = [
 ];
 
 /** Docker's image has busybox's default commands, and these are not among them. */
-const LACKS = "b2sum column curl dig dircolors file fmt getent groupadd groupdel host join jq nano sha224sum sha384sum useradd userdel usermod vim";
+const LACKS =
+  "b2sum column curl dig dircolors file fmt getent groupadd groupdel host join jq nano sha224sum sha384sum useradd userdel usermod vim";
 
 const busybox = (): Image => ({
   command: ["sh"],
-  layer: layers(system({ shells: ["sh", "ash"], lacks: LACKS, folders: ["lib64"], isSplit: true, users: USERS, groups: GROUPS, etc: {} }), BUSYBOX_APPLETS),
+  layer: layers(
+    system({
+      shells: ["sh", "ash"],
+      lacks: LACKS,
+      folders: ["lib64"],
+      isSplit: true,
+      users: USERS,
+      groups: GROUPS,
+      etc: {},
+    }),
+    BUSYBOX_APPLETS,
+  ),
   isWhole: true,
 });
 
@@ -39,5 +55,10 @@ const byTag = (tag: string): Image => (/^1\.(?:1?\d|2[0-8])(?!\d)/.test(tag) ? o
 export const BUSYBOX: ImageCatalogue = {
   busybox: byTag,
   // the latest images there are from 2014
-  ...Object.fromEntries(["registry.k8s.io", "k8s.gcr.io", "google-containers", "google_containers"].map((place) => [`${place}/busybox`, old])),
+  ...Object.fromEntries(
+    ["registry.k8s.io", "k8s.gcr.io", "google-containers", "google_containers"].map((place) => [
+      `${place}/busybox`,
+      old,
+    ]),
+  ),
 };

@@ -1,6 +1,6 @@
 /** Decides from image and command alone whether a container must run before a client looks into it. */
 import type { ProgramActivity } from "../container.js";
-import type { LayerEntry, FolderEntry } from "../files/layer.js";
+import type { FolderEntry, LayerEntry } from "../files/layer.js";
 import { isBuiltin } from "../shell/language/builtins/index.js";
 import { type Image, wordsOf } from "./image.js";
 import { readScript } from "./script.js";
@@ -61,7 +61,11 @@ function isLong([name = "", ...args]: readonly string[]): boolean {
   if (base(name) !== "sleep") return false;
   const seconds = args.map((word) => {
     const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(word) ?? [];
-    return number === undefined ? (/^inf(?:inity)?$/.test(word) ? Number.POSITIVE_INFINITY : 0) : Number(number) * UNITS[unit];
+    return number === undefined
+      ? /^inf(?:inity)?$/.test(word)
+        ? Number.POSITIVE_INFINITY
+        : 0
+      : Number(number) * UNITS[unit];
   });
   return seconds.reduce((sum, one) => sum + one, 0) >= LONG;
 }
@@ -86,15 +90,24 @@ function classifyScript(text: string, isBash: boolean, place: ScriptPlace, depth
     name === "$" || place.has(commands[i][0]) || isBuiltin(name) || functions.has(name) || written.has(commands[i][0]);
   const others = commands.filter((_, i) => !isKnown(names[i], i));
   if (!others.every(([path]) => classifyFile(path, place, depth) === "acts")) return "none";
-  if (isBusy || others.length > 0 || commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))) return "acts";
+  if (
+    isBusy ||
+    others.length > 0 ||
+    commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))
+  )
+    return "acts";
   if (hasLoops) return names.every((name) => SILENT.has(name)) && names.includes("sleep") ? "waits" : "acts";
-  return names.every((name) => SILENT.has(name) || WRITING.has(name)) && isLong(commands.at(-1) ?? []) ? "waits" : "acts";
+  return names.every((name) => SILENT.has(name) || WRITING.has(name)) && isLong(commands.at(-1) ?? [])
+    ? "waits"
+    : "acts";
 }
 
 /** The nature of a command that the image does not have: it may be a script in a volume. */
 function classifyFile(path: string, place: ScriptPlace, depth = 0): ProgramActivity {
   const text = path.startsWith("/") && depth < DEEPEST ? place.read(path) : undefined;
-  return text === undefined || classifyScript(text, /^#!.*\bbash\b/.test(text), place, depth + 1) === "none" ? "none" : "acts";
+  return text === undefined || classifyScript(text, /^#!.*\bbash\b/.test(text), place, depth + 1) === "none"
+    ? "none"
+    : "acts";
 }
 
 /** The answer of `Containers.natureOf`. */
@@ -113,12 +126,17 @@ export function readNature(
   const has = (path: string): boolean => {
     if (foreign.some((folder) => path.startsWith(`${folder}/`))) return false;
     const one = base(path);
-    return (image.isWhole || programs.has(one) || SILENT.has(one) || WRITING.has(one)) && !image.strangers?.has(one) && !isLacking(path);
+    return (
+      (image.isWhole || programs.has(one) || SILENT.has(one) || WRITING.has(one)) &&
+      !image.strangers?.has(one) &&
+      !isLacking(path)
+    );
   };
   const place = { has, read };
   // the word after the entry point
   const isServer = (word = ""): boolean => image.servers?.has(base(word)) === true;
-  if (isServer(name) || (isServer(words[1]) && programs.has(name) && !SHELLS.has(name))) return isAsked || image.isBusy?.(words) ? "acts" : "waits";
+  if (isServer(name) || (isServer(words[1]) && programs.has(name) && !SHELLS.has(name)))
+    return isAsked || image.isBusy?.(words) ? "acts" : "waits";
   if (isLong(words)) return "waits";
   const flag = SHELLS.has(name) ? words.findIndex((word) => /^-[a-z]*c$/.test(word)) : -1;
   if (flag > 0) return classifyScript(words[flag + 1] ?? "", name === "bash", place);

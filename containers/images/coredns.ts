@@ -13,7 +13,8 @@ function corefileOf(args: readonly string[]): string {
   return at < 0 ? "Corefile" : (/=(.*)/s.exec(args[at])?.[1] ?? args[at + 1] ?? "");
 }
 
-const readTextFile = ({ files }: Process, path: string): string => (files.may(path, "read") ? Buffer.from(files.read(path)).toString() : "");
+const readTextFile = ({ files }: Process, path: string): string =>
+  files.may(path, "read") ? Buffer.from(files.read(path)).toString() : "";
 
 function listen(process: Process, { answer, accept, pages }: PodNames): () => void {
   const own = process.machine.network.bind(PORT, (message, from) => {
@@ -42,10 +43,16 @@ export const coredns: Program = async (process) => {
   // the process may have ended when a question is logged
   const print = (line: string): void => void process.stdout.write(`${line}\n`).catch(() => {});
   // without `until` this counts as work, so that clients wait until the ports are open
-  const names = await serveNames({ corefile, hosts: readTextFile(process, "/etc/hosts"), env: Object.fromEntries(process.env), print });
+  const names = await serveNames({
+    corefile,
+    hosts: readTextFile(process, "/etc/hosts"),
+    env: Object.fromEntries(process.env),
+    print,
+  });
   await process.turn();
   // a plugin that only mockube lacks is no mistake of the user
-  if (names === undefined || (typeof names === "string" && names.includes("is not supported"))) return simulated(process);
+  if (names === undefined || (typeof names === "string" && names.includes("is not supported")))
+    return simulated(process);
   if (typeof names === "string") {
     await process.stdout.write(`${names}\n`);
     return 1;

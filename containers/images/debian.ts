@@ -35,9 +35,16 @@ export const DEBIAN_FOLDERS = ["boot", "lib64", "media", "mnt", "opt", "run", "s
 export const APT = installed({ apt: installer, "apt-get": installer });
 
 /** The system of most images, unless they name another. `present`: installed packages. */
-export function debianSystem(tag = "", { users = [], groups = [] }: Accounts = {}, present?: readonly string[]): FolderEntry {
+export function debianSystem(
+  tag = "",
+  { users = [], groups = [] }: Accounts = {},
+  present?: readonly string[],
+): FolderEntry {
   const names = Object.keys(RELEASES) as (keyof typeof RELEASES)[];
-  const name = names.find((one) => tag.includes(one) || RELEASES[one] === tag || tag.split("-")[0] === RELEASES[one].split(".")[0]) ?? names[0];
+  const name =
+    names.find(
+      (one) => tag.includes(one) || RELEASES[one] === tag || tag.split("-")[0] === RELEASES[one].split(".")[0],
+    ) ?? names[0];
   const version = RELEASES[name].split(".")[0];
   const own = system({
     shells: ["bash", "sh", "dash"],

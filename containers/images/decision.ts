@@ -17,6 +17,8 @@ export class NextDecision {
       this.due = undefined;
       this.decide();
     };
-    this.due = Number.isFinite(at) ? { at, stop: this.process.after(Math.max(0, at - this.process.now()), run) } : undefined;
+    this.due = Number.isFinite(at)
+      ? { at, stop: this.process.after(Math.max(0, at - this.process.now()), run) }
+      : undefined;
   }
 }

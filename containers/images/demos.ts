@@ -6,19 +6,23 @@ import { debianSystem } from "./debian.js";
 import { readFlags } from "./go/flags.js";
 import { createTextResponse } from "./go/web.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { BUILD_TOOLS } from "./packages.js";
 import { logTime } from "./nginx/texts.js";
+import { BUILD_TOOLS } from "./packages.js";
 import { installed, layers } from "./system.js";
 import { versionOf } from "./versions.js";
 import { serveUntilStopped, type WebHandler, type WebRequest } from "./web/http.js";
 import { finish } from "./write.js";
 
 /** A line of Go's log: `2026/01/02 03:04:05 text`. */
-const say = (process: Process, text: string): Promise<void> => process.stderr.write(`${logTime(process.now())} ${text}\n`);
+const say = (process: Process, text: string): Promise<void> =>
+  process.stderr.write(`${logTime(process.now())} ${text}\n`);
 
 /** Go's names of headers: `User-Agent`. */
 const headersOf = ({ headers }: WebRequest): (readonly [string, string])[] =>
-  Object.entries(headers).map(([name, value]) => [name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()), String(value)]);
+  Object.entries(headers).map(([name, value]) => [
+    name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
+    String(value),
+  ]);
 
 /** The exit code of Go's runtime after a signal that the program does not handle. */
 const GO_STOPPED = 2;
@@ -26,29 +30,50 @@ const GO_STOPPED = 2;
 /** Source: github.com/hashicorp/http-echo. */
 const httpEcho: Program = async (process) => {
   const words = process.args.slice(1).map((arg) => arg.replace(/^-(?=\w{2})/, "--"));
-  const { flags } = readFlags(words, { listen: ":5678", text: process.env.get("ECHO_TEXT") ?? "", version: false, "status-code": 200 });
+  const { flags } = readFlags(words, {
+    listen: ":5678",
+    text: process.env.get("ECHO_TEXT") ?? "",
+    version: false,
+    "status-code": 200,
+  });
   if (flags.text === "") return finish(process.stderr, "Missing -text option!\n", 127);
   const port = Number(flags.listen.slice(flags.listen.lastIndexOf(":") + 1));
   await say(process, `[INFO] server is listening on ${flags.listen}`);
   return serveUntilStopped(process, port, async ({ method, target, version, from, headers }, child) => {
     const line = `"${method} ${target} HTTP/${version}" ${flags["status-code"]} ${Buffer.byteLength(flags.text) + 1} "${headers["user-agent"] ?? ""}"`;
     await say(child, `${headers.host ?? ""} ${from} ${line}`);
-    return createTextResponse(`${flags.text}\n`, flags["status-code"], { "X-App-Name": "http-echo", "X-App-Version": "1.0.0" });
+    return createTextResponse(`${flags.text}\n`, flags["status-code"], {
+      "X-App-Name": "http-echo",
+      "X-App-Version": "1.0.0",
+    });
   });
 };
 
 /** Source: github.com/traefik/whoami. */
 const whoami: Program = async (process) => {
   const words = process.args.slice(1).map((arg) => arg.replace(/^-(?=\w{2})/, "--"));
-  const { flags } = readFlags(words, { port: process.env.get("WHOAMI_PORT_NUMBER") ?? "80", name: process.env.get("WHOAMI_NAME") ?? "", verbose: false });
+  const { flags } = readFlags(words, {
+    port: process.env.get("WHOAMI_PORT_NUMBER") ?? "80",
+    name: process.env.get("WHOAMI_NAME") ?? "",
+    verbose: false,
+  });
   await say(process, `Starting up on port ${flags.port}`);
   const answer: WebHandler = (request, { machine }) => {
     const { method, target, version, from, headers } = request;
     const named = flags.name ? [`Name: ${flags.name}`] : [];
-    const head = [...named, `Hostname: ${machine.hostname}`, "IP: 127.0.0.1", "IP: ::1", `IP: ${machine.network.address}`, `RemoteAddr: ${from}`];
+    const head = [
+      ...named,
+      `Hostname: ${machine.hostname}`,
+      "IP: 127.0.0.1",
+      "IP: ::1",
+      `IP: ${machine.network.address}`,
+      `RemoteAddr: ${from}`,
+    ];
     const own = headersOf(request).filter(([name]) => name !== "Host");
     const shown = own.sort().map(([name, value]) => `${name}: ${value}`);
-    return createTextResponse([...head, `${method} ${target} HTTP/${version}`, `Host: ${headers.host ?? ""}`, ...shown, "", ""].join("\n"));
+    return createTextResponse(
+      [...head, `${method} ${target} HTTP/${version}`, `Host: ${headers.host ?? ""}`, ...shown, "", ""].join("\n"),
+    );
   };
   return serveUntilStopped(process, Number(flags.port), answer, GO_STOPPED);
 };
@@ -103,14 +128,19 @@ const bootcamp =
     const since = process.now();
     const host = process.machine.hostname;
     let requests = 0;
-    await process.stdout.write(`Kubernetes Bootcamp App Started At: ${new Date(since).toISOString()} | Running On:  ${host}\n\n`);
+    await process.stdout.write(
+      `Kubernetes Bootcamp App Started At: ${new Date(since).toISOString()} | Running On:  ${host}\n\n`,
+    );
     return serveUntilStopped(process, 8080, async (_, child) => {
       requests++;
       const uptime = (child.now() - since) / 1000;
       await child.stdout.write(
         `Running On: ${host} | Total Requests: ${requests} | App Uptime: ${uptime} seconds | Log Time: ${new Date(child.now()).toISOString()}\n`,
       );
-      return { headers: { "Content-Type": "text/plain" }, body: `Hello Kubernetes bootcamp! | Running on: ${host} | v=${version}\n` };
+      return {
+        headers: { "Content-Type": "text/plain" },
+        body: `Hello Kubernetes bootcamp! | Running on: ${host} | v=${version}\n`,
+      };
     });
   };
 
@@ -129,12 +159,19 @@ const helloApp =
 
 /** The backend in "Connect a Frontend to a Backend Using Services" of kubernetes.io. */
 const helloGo: Program = (process) =>
-  serveUntilStopped(process, 80, () => ({ headers: { "Content-Type": "application/json" }, body: '{"message":"Hello"}\n' }), GO_STOPPED);
+  serveUntilStopped(
+    process,
+    80,
+    () => ({ headers: { "Content-Type": "application/json" }, body: '{"message":"Hello"}\n' }),
+    GO_STOPPED,
+  );
 
-const nodeHello: Program = (process) => serveUntilStopped(process, 8080, () => ({ headers: { "Content-Type": "text/plain" }, body: "Hello Kubernetes!" }));
+const nodeHello: Program = (process) =>
+  serveUntilStopped(process, 8080, () => ({ headers: { "Content-Type": "text/plain" }, body: "Hello Kubernetes!" }));
 
 /** Source: docs/user-guide/horizontal-pod-autoscaling/image in kubernetes. */
-const hpaExample: Program = (process) => serveUntilStopped(process, 80, () => ({ headers: { "Content-Type": "text/html; charset=UTF-8" }, body: "OK!" }));
+const hpaExample: Program = (process) =>
+  serveUntilStopped(process, 80, () => ({ headers: { "Content-Type": "text/html; charset=UTF-8" }, body: "OK!" }));
 
 /** An image with only one program. */
 const alone = (name: string, program: Program, port = name): Image => ({
@@ -151,7 +188,8 @@ const within = (system: Image["layer"], name: string, program: Program): Image =
 });
 
 /** Source: contrib/for-demos/serve_hostname; agnhost has its own version. */
-const serveHostname: Program = (process) => serveUntilStopped(process, 9376, (_, { machine }) => createTextResponse(`${machine.hostname}\n`));
+const serveHostname: Program = (process) =>
+  serveUntilStopped(process, 9376, (_, { machine }) => createTextResponse(`${machine.hostname}\n`));
 
 export const DEMOS: ImageCatalogue = {
   echoserver: () => within(alpineSystem(), "echoserver", echoserver),
@@ -159,7 +197,8 @@ export const DEMOS: ImageCatalogue = {
   "hello-app": (tag) => within(alpineSystem(), "hello-app", helloApp(versionOf(tag, ["2.0.0", "1.0.0"]))),
   "hello-go-gke": () => within(debianSystem("", {}, BUILD_TOOLS), "hello", helloGo),
   "hpa-example": () => within(debianSystem("", {}, BUILD_TOOLS), "apache2-foreground", hpaExample),
-  "kubernetes-bootcamp": (tag) => within(debianSystem("", {}, BUILD_TOOLS), "server.js", bootcamp(tag.replace(/^v/, "") || "1")),
+  "kubernetes-bootcamp": (tag) =>
+    within(debianSystem("", {}, BUILD_TOOLS), "server.js", bootcamp(tag.replace(/^v/, "") || "1")),
   "node-hello": () => within(debianSystem("", {}, BUILD_TOOLS), "server.js", nodeHello),
   serve_hostname: () => alone("serve_hostname", serveHostname),
   "traefik/whoami": () => alone("whoami", whoami),

@@ -3,13 +3,13 @@ import { file, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
+import { HttpdConfigError, type Listener, listenersOf } from "./httpd/config.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { accessLine } from "./nginx/texts.js";
-import { HttpdConfigError, type Listener, listenersOf } from "./httpd/config.js";
 import { waitForSignals } from "./signals.js";
 import { installed, layers } from "./system.js";
 import { versionOf } from "./versions.js";
-import { type WebHandler, type WebResponse, serveHttp } from "./web/http.js";
+import { serveHttp, type WebHandler, type WebResponse } from "./web/http.js";
 import { typeOf } from "./web/types.js";
 import { finish } from "./write.js";
 
@@ -37,7 +37,11 @@ function pageOf(status: number, location = ""): WebResponse {
 <p>${text.replace("LOCATION", location)}</p>
 </body></html>
 `;
-  return { status, headers: { ...(location ? { Location: location } : {}), "Content-Type": "text/html; charset=iso-8859-1" }, body };
+  return {
+    status,
+    headers: { ...(location ? { Location: location } : {}), "Content-Type": "text/html; charset=iso-8859-1" },
+    body,
+  };
 }
 
 /** `Thu Jan 01 00:00:00.000000 2026` */
@@ -49,7 +53,8 @@ function logTime(ms: number): string {
 function lookUp({ files }: Process, { root, identity }: Listener, path: string, host: string): WebResponse {
   const at = root + path;
   const kind = files.kind(at);
-  if (kind === "directory" && !path.endsWith("/")) return pageOf(301, `${identity ? "https" : "http"}://${host}${path}/`);
+  if (kind === "directory" && !path.endsWith("/"))
+    return pageOf(301, `${identity ? "https" : "http"}://${host}${path}/`);
   const found = kind === "directory" ? `${at}index.html` : at;
   if (files.kind(found) === undefined) {
     if (kind !== "directory") return pageOf(404);
@@ -60,7 +65,11 @@ function lookUp({ files }: Process, { root, identity }: Listener, path: string, 
   try {
     const { modified, size } = files.stat(found);
     const type = typeOf(found);
-    const headers = { "Last-Modified": new Date(modified).toUTCString(), ETag: `"${size.toString(16)}-${modified.toString(16)}"`, "Accept-Ranges": "bytes" };
+    const headers = {
+      "Last-Modified": new Date(modified).toUTCString(),
+      ETag: `"${size.toString(16)}-${modified.toString(16)}"`,
+      "Accept-Ranges": "bytes",
+    };
     return { headers: { ...headers, ...(type ? { "Content-Type": type } : {}) }, body: files.read(found) };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
@@ -78,7 +87,10 @@ function writePidFile(process: Process): readonly string[] | undefined {
     const why = `(${error.code === "EROFS" ? 30 : 13})${error.message}`;
     // the name has a random end
     const temporary = `${PID_FILE}.${Math.floor(process.now()).toString(36).slice(-6)}`;
-    return [`${why}: AH00099: could not create ${temporary}`, `${why}: AH00100: httpd: could not log pid to file ${PID_FILE}`];
+    return [
+      `${why}: AH00099: could not create ${temporary}`,
+      `${why}: AH00100: httpd: could not log pid to file ${PID_FILE}`,
+    ];
   }
 }
 
@@ -92,7 +104,8 @@ const httpd =
   (version: string, isAlpine: boolean): Program =>
   async (process) => {
     const server = `Apache/${version} (Unix)`;
-    if (process.args.some((arg) => arg === "-v" || arg === "-V")) return finish(process.stdout, `Server version: ${server}\n`);
+    if (process.args.some((arg) => arg === "-v" || arg === "-V"))
+      return finish(process.stdout, `Server version: ${server}\n`);
     let listeners: readonly Listener[];
     try {
       listeners = listenersOf(process.files);
@@ -105,7 +118,11 @@ const httpd =
       (listener: Listener): WebHandler =>
       async (request, child) => {
         const isPlain = listener.identity !== undefined && !request.isSecure;
-        const { status = 200, body = "", ...reply } = isPlain ? pageOf(400) : lookUp(child, listener, request.path, request.headers.host ?? "localhost");
+        const {
+          status = 200,
+          body = "",
+          ...reply
+        } = isPlain ? pageOf(400) : lookUp(child, listener, request.path, request.headers.host ?? "localhost");
         const size = Buffer.byteLength(body);
         await child.stdout.write(`${accessLine(request, child.now(), status, size)}\n`);
         const own = { Date: new Date(child.now()).toUTCString(), Server: server };
@@ -121,12 +138,15 @@ const httpd =
       }
     };
     const say = (module: string, text: string, level = "notice"): Promise<void> =>
-      process.stderr.write(`[${logTime(process.now())}] [${module}:${level}] [pid ${process.pid}:tid ${process.pid}] ${text}\n`);
+      process.stderr.write(
+        `[${logTime(process.now())}] [${module}:${level}] [pid ${process.pid}:tid ${process.pid}] ${text}\n`,
+      );
     const name = `AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using ${process.machine.network.address}. Set the 'ServerName' directive globally to suppress this message\n`;
     await process.stderr.write(name + name);
     const closing: (() => void)[] = [];
     try {
-      for (const one of listeners) if (!open(one)) return await finish(process.stderr, portTaken(one.port, isAlpine), 1);
+      for (const one of listeners)
+        if (!open(one)) return await finish(process.stderr, portTaken(one.port, isAlpine), 1);
       const next = waitForSignals(process, "TERM", "INT", "WINCH");
       const fault = writePidFile(process);
       if (fault) {
@@ -136,7 +156,12 @@ const httpd =
       await say("mpm_event", `AH00489: ${server} configured -- resuming normal operations`);
       await say("core", "AH00094: Command line: 'httpd -D FOREGROUND'");
       const signal = await next();
-      await say("mpm_event", signal === "WINCH" ? "AH00492: caught SIGWINCH, shutting down gracefully" : "AH00491: caught SIGTERM, shutting down");
+      await say(
+        "mpm_event",
+        signal === "WINCH"
+          ? "AH00492: caught SIGWINCH, shutting down gracefully"
+          : "AH00491: caught SIGTERM, shutting down",
+      );
       return 0;
     } finally {
       for (const close of closing) close();
@@ -167,4 +192,7 @@ function image(tag: string): Image {
 }
 
 /** The image of Kubernetes' tests has the same content. */
-export const HTTPD: ImageCatalogue = { "library/httpd": image, "e2e-test-images/httpd": (tag) => image(`${tag}-alpine`) };
+export const HTTPD: ImageCatalogue = {
+  "library/httpd": image,
+  "e2e-test-images/httpd": (tag) => image(`${tag}-alpine`),
+};

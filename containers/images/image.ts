@@ -21,7 +21,9 @@ export interface Image {
   readonly writes?: readonly string[];
   /** The ports of the servers. Where two containers share a network, the second server fails. */
   readonly ports?: readonly number[];
-  /** The folder of the servers' settings. With a user's own settings, a server must be started to know whether it fails. */
+  /**
+   * The folder of the servers' settings. With a user's own settings, a server must be started to know whether it fails.
+   */
   readonly settings?: string;
   /** Whether the server works by itself with this command line, as one that connects to other servers. */
   isBusy?(command: readonly string[]): boolean;
@@ -29,14 +31,17 @@ export interface Image {
   readonly main?: Program;
   /** Programs that exist in the image, but are not simulated. */
   readonly strangers?: ReadonlySet<string>;
-  /** Whether the image has a program of this name that mockube does not have. Without this function, any name may exist. */
+  /**
+   * Whether the image has a program of this name that mockube does not have. Without this function, any name may exist.
+   */
   hasBesides?(program: string): boolean;
   /** Whether mockube can run this command line of such a program all the same. */
   knows?(command: readonly string[]): boolean;
   /** Arguments that begin with a command of the system run as that command, as in most entry points. */
   readonly isOpen?: true;
   /**
-   * All programs of the image are known, and any other name is missing. In other images, an unknown program counts as present, and prints that it is simulated.
+   * All programs of the image are known, and any other name is missing. In other images, an unknown program counts as
+   * present, and prints that it is simulated.
    */
   readonly isWhole?: true;
 }
@@ -44,15 +49,26 @@ export interface Image {
 /** Images by name, for any tag. */
 export type ImageCatalogue = Readonly<Record<string, (tag: string) => Image>>;
 
-/** A name without its first parts, one after the other, as registries mirror each other: `docker.io/library/nginx`, `library/nginx`, `nginx`. */
-export const endsOf = (path: string): readonly string[] => path.split("/").map((_, from, parts) => parts.slice(from).join("/"));
+/**
+ * A name without its first parts, one after the other, as registries mirror each other: `docker.io/library/nginx`,
+ * `library/nginx`, `nginx`.
+ */
+export const endsOf = (path: string): readonly string[] =>
+  path.split("/").map((_, from, parts) => parts.slice(from).join("/"));
 
 /** Commands that are never a subcommand of another program, as `install` and `test` are. */
 const PLAIN =
   /^(?:\/\S*\/)?(?:sh|ash|bash|dash|cat|curl|date|dig|echo|env|false|getent|hostname|id|ls|nslookup|ping|printenv|printf|ps|sleep|tail|true|wget|whoami)$/;
 
-/** The command line of a container, from its own settings and the image's. As in Docker, an own command replaces everything from the image. */
-export function wordsOf({ entrypoint = [], command = [], isOpen }: Image, own: readonly string[] = [], args: readonly string[] = []): readonly string[] {
+/**
+ * The command line of a container, from its own settings and the image's. As in Docker, an own command replaces
+ * everything from the image.
+ */
+export function wordsOf(
+  { entrypoint = [], command = [], isOpen }: Image,
+  own: readonly string[] = [],
+  args: readonly string[] = [],
+): readonly string[] {
   if (own.length > 0) return [...own, ...args];
   if (isOpen && PLAIN.test(args[0] ?? "")) return args;
   return [...entrypoint, ...(args.length > 0 ? args : command)];

@@ -29,7 +29,17 @@ const ALL: ImageCatalogue = {
   ...{ ...ALPINE, ...BUSYBOX, ...DEBIAN, ...UBUNTU },
   ...{ ...HTTPD, ...NGINX },
   ...{ ...MONGO, ...MYSQL, ...POSTGRES, ...REDIS },
-  ...{ ...AGNHOST, ...BARE, ...DEMOS, ...HELLO_WORLD, ...LANGUAGE, ...PAUSE, ...SAMPLE_API_SERVER, ...TOOLS, ...XTRABACKUP },
+  ...{
+    ...AGNHOST,
+    ...BARE,
+    ...DEMOS,
+    ...HELLO_WORLD,
+    ...LANGUAGE,
+    ...PAUSE,
+    ...SAMPLE_API_SERVER,
+    ...TOOLS,
+    ...XTRABACKUP,
+  },
 };
 
 let system: FolderEntry | undefined;
@@ -38,10 +48,18 @@ let system: FolderEntry | undefined;
 function other(name: string): Image {
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
   system ??= debianSystem("", {}, ALL_PACKAGES);
-  return { entrypoint: [program], layer: layers(system, installed({ [program]: simulatedImage })), strangers: new Set([program]), isOpen: true };
+  return {
+    entrypoint: [program],
+    layer: layers(system, installed({ [program]: simulatedImage })),
+    strangers: new Set([program]),
+    isOpen: true,
+  };
 }
 
-/** Finds an image by its full name, `docker.io/library/nginx:1.27`, or by the end of it. Undefined: mockube has no description. */
+/**
+ * Finds an image by its full name, `docker.io/library/nginx:1.27`, or by the end of it. Undefined: mockube has no
+ * description.
+ */
 function lookUp(full: string): Image | undefined {
   const [, path = "", tag = "latest"] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(full) ?? [];
   const name = endsOf(path).find((end) => Object.hasOwn(ALL, end));

@@ -3,8 +3,8 @@ import type { Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { BUILD_TOOLS } from "./packages.js";
 import { printedBy } from "./one-liners.js";
+import { BUILD_TOOLS } from "./packages.js";
 import { simulated } from "./simulated.js";
 import { installed, layers } from "./system.js";
 import { versionOf } from "./versions.js";
@@ -45,7 +45,8 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     releases: ["5.42.0", "5.40.3", "5.38.5", "5.36.3", "5.34.3"],
     programs: ["perl"],
     flag: /^(?:-v|--version)$/,
-    says: (version) => `\nThis is perl 5, version ${version.split(".")[1]}, subversion ${version.split(".")[2]} (v${version}) built for x86_64-linux-gnu\n`,
+    says: (version) =>
+      `\nThis is perl 5, version ${version.split(".")[1]}, subversion ${version.split(".")[2]} (v${version}) built for x86_64-linux-gnu\n`,
   },
   php: {
     releases: ["8.5.0", "8.4.15", "8.3.28", "8.2.29", "7.4.33"],
@@ -59,7 +60,10 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     programs: ["python3", "python", "pip", "pip3"],
     variable: "PYTHON_VERSION",
     flag: /^(?:-V|--version)$/,
-    says: (version, program) => (program.startsWith("python") ? `Python ${version}` : `pip 25.3 (python ${version.split(".").slice(0, 2).join(".")})`),
+    says: (version, program) =>
+      program.startsWith("python")
+        ? `Python ${version}`
+        : `pip 25.3 (python ${version.split(".").slice(0, 2).join(".")})`,
   },
   ruby: {
     releases: ["3.4.8", "3.3.10", "3.2.9"],
@@ -91,14 +95,18 @@ const runner =
 function imageOf(name: string, tag: string): Image {
   const language = LANGUAGES[name];
   const version = versionOf(tag, language.releases);
-  const programs = Object.fromEntries(language.programs.map((program) => [program, runner(language, version, program)]));
+  const programs = Object.fromEntries(
+    language.programs.map((program) => [program, runner(language, version, program)]),
+  );
   return {
     command: SHELLS.has(name) ? ["bash"] : [language.programs[0]],
     env: language.variable ? { [language.variable]: version } : {},
     strangers: new Set(language.programs),
     knows: (command) => language.flag.test(command[1] ?? "") || printedBy(command) !== undefined,
     layer: layers(
-      tag.includes("alpine") ? alpineSystem("", {}, ["sh", "ash", "bash"]) : debianSystem(tag, {}, tag.includes("slim") ? [] : BUILD_TOOLS),
+      tag.includes("alpine")
+        ? alpineSystem("", {}, ["sh", "ash", "bash"])
+        : debianSystem(tag, {}, tag.includes("slim") ? [] : BUILD_TOOLS),
       installed(programs),
     ),
   };

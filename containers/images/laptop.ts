@@ -1,4 +1,7 @@
-/** The machine on which a learner works: a Debian with its usual tools, and commands that come from outside of `programs`. */
+/**
+ * The machine on which a learner works: a Debian with its usual tools, and commands that come from outside of
+ * `programs`.
+ */
 import type { Program } from "../program.js";
 import { debianSystem } from "./debian.js";
 import type { Image } from "./image.js";

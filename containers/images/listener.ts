@@ -1,10 +1,17 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
 import type { Process } from "../program.js";
-import { NameError, dialHost, Unreachable } from "../shell/system/connection.js";
+import { dialHost, NameError, Unreachable } from "../shell/system/connection.js";
 
-/** Accepts connections until the returned function is called, which also closes the open ones. Error: SystemError EADDRINUSE. */
-export function acceptConnections(process: Process, port: number | "others", accept: (connection: Duplex) => void): () => void {
+/**
+ * Accepts connections until the returned function is called, which also closes the open ones. Error: SystemError
+ * EADDRINUSE.
+ */
+export function acceptConnections(
+  process: Process,
+  port: number | "others",
+  accept: (connection: Duplex) => void,
+): () => void {
   const open = new Set<Duplex>();
   const close = process.machine.network.listen(port, (connection) => {
     open.add(connection);
@@ -19,7 +26,12 @@ export function acceptConnections(process: Process, port: number | "others", acc
 }
 
 /** Listens until `work` has ended. */
-export async function listening<T>(process: Process, port: number | "others", accept: (connection: Duplex) => void, work: () => Promise<T>): Promise<T> {
+export async function listening<T>(
+  process: Process,
+  port: number | "others",
+  accept: (connection: Duplex) => void,
+  work: () => Promise<T>,
+): Promise<T> {
   const close = acceptConnections(process, port, accept);
   return work().finally(close);
 }
@@ -31,7 +43,12 @@ interface SoleListener<T> {
 }
 
 /** The same for a server that says why it ends when its port is in use. */
-export async function listeningAlone<T>(process: Process, port: number, { accept, isTaken }: SoleListener<T>, work: () => Promise<T>): Promise<T> {
+export async function listeningAlone<T>(
+  process: Process,
+  port: number,
+  { accept, isTaken }: SoleListener<T>,
+  work: () => Promise<T>,
+): Promise<T> {
   let close: () => void;
   try {
     close = acceptConnections(process, port, accept);

@@ -30,8 +30,13 @@ interface MongodOptions {
 
 function optionsOf(process: Process): MongodOptions {
   const setting = fileOf(process);
-  const option = (name: string, inFile: string): string | undefined => optionOf(process.args, `-${name}`, name) ?? setting(inFile);
-  return { port: Number(option("port", "port") ?? DEFAULT_PORT), set: option("replSet", "replSetName"), folder: option("dbpath", "dbPath") ?? "/data/db" };
+  const option = (name: string, inFile: string): string | undefined =>
+    optionOf(process.args, `-${name}`, name) ?? setting(inFile);
+  return {
+    port: Number(option("port", "port") ?? DEFAULT_PORT),
+    set: option("replSet", "replSetName"),
+    folder: option("dbpath", "dbPath") ?? "/data/db",
+  };
 }
 
 type MongoLog = (c: string, id: number, ctx: string, msg: string, attr?: object) => void;
@@ -42,7 +47,10 @@ function logOf(process: Process): MongoLog {
   return (c, id, ctx, msg, attr) => {
     const at = new Date(process.now()).toISOString().replace("Z", "+00:00");
     const rest = JSON.stringify({ ctx, msg, ...(attr ? { attr } : {}) }).slice(1);
-    sink?.put(Buffer.from(`{"t":{"$date":"${at}"},"s":"I",  "c":${`"${c}",`.padEnd(12)}"id":${`${id},`.padEnd(9)}${rest}\n`), () => {});
+    sink?.put(
+      Buffer.from(`{"t":{"$date":"${at}"},"s":"I",  "c":${`"${c}",`.padEnd(12)}"id":${`${id},`.padEnd(9)}${rest}\n`),
+      () => {},
+    );
   };
 }
 
@@ -53,13 +61,28 @@ async function serve(process: Process, server: MongoServer, say: MongoLog): Prom
   const { port, version, set } = server;
   const stopped = stop(process);
   const host = process.machine.hostname;
-  say("CONTROL", 23285, "main", "Automatically disabling TLS 1.0, to force-enable TLS 1.0 specify --sslDisabledProtocols 'none'");
-  say("CONTROL", 4615611, "initandlisten", "MongoDB starting", { pid: process.pid, port, dbPath: server.folder, architecture: "64-bit", host });
+  say(
+    "CONTROL",
+    23285,
+    "main",
+    "Automatically disabling TLS 1.0, to force-enable TLS 1.0 specify --sslDisabledProtocols 'none'",
+  );
+  say("CONTROL", 4615611, "initandlisten", "MongoDB starting", {
+    pid: process.pid,
+    port,
+    dbPath: server.folder,
+    architecture: "64-bit",
+    host,
+  });
   say("CONTROL", 23403, "initandlisten", "Build Info", { buildInfo: { version } });
   const replication = set === undefined ? {} : { replication: { replSet: set } };
-  say("CONTROL", 21951, "initandlisten", "Options set by command line", { options: { net: { bindIp: "*" }, ...replication } });
-  if (set !== undefined && !server.view.config) say("REPL", 21311, "initandlisten", "Did not find local initialized voted for document at startup");
-  for (const address of [`/tmp/mongodb-${port}.sock`, "0.0.0.0"]) say("NETWORK", 23015, "listener", "Listening on", { address });
+  say("CONTROL", 21951, "initandlisten", "Options set by command line", {
+    options: { net: { bindIp: "*" }, ...replication },
+  });
+  if (set !== undefined && !server.view.config)
+    say("REPL", 21311, "initandlisten", "Did not find local initialized voted for document at startup");
+  for (const address of [`/tmp/mongodb-${port}.sock`, "0.0.0.0"])
+    say("NETWORK", 23015, "listener", "Listening on", { address });
   say("NETWORK", 23016, "listener", "Waiting for connections", { port, ssl: "off" });
   server.settle();
   await stopped();
@@ -78,7 +101,11 @@ const mongod =
       options = optionsOf(process);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      return finish(process.stderr, `Error opening config file: ${error.message}\ntry 'mongod --help' for more information\n`, 2);
+      return finish(
+        process.stderr,
+        `Error opening config file: ${error.message}\ntry 'mongod --help' for more information\n`,
+        2,
+      );
     }
     const { port } = options;
     const say = logOf(process);
@@ -104,7 +131,10 @@ export const MONGO: ImageCatalogue = {
     const version = versionOf(tag, RELEASES);
     const major = Number.parseInt(version, 10);
     // version 5.0 brought the new shell, and 6.0 removed the old one
-    const shells = { ...(major < 6 ? { mongo: mongosh(version) } : {}), ...(major >= 5 ? { mongosh: mongosh(version) } : {}) };
+    const shells = {
+      ...(major < 6 ? { mongo: mongosh(version) } : {}),
+      ...(major >= 5 ? { mongosh: mongosh(version) } : {}),
+    };
     const programs = { "docker-entrypoint.sh": entrypointOf("mongod"), mongod: mongod(version), ...shells };
     const layer = folder({ data: folder({ configdb: folder({}), db: folder({}) }) });
     const system = debianSystem("", { users: ["mongodb:x:999:999::/data/db:/bin/sh"], groups: ["mongodb:x:999:"] });

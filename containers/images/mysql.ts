@@ -3,7 +3,7 @@ import { file, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { isOpen, listeningAlone, connectToServer } from "./listener.js";
+import { connectToServer, isOpen, listeningAlone } from "./listener.js";
 import { printed, refuse, variablesFrom, variablesOf } from "./mysql/talk.js";
 import { MARIADB_VOICE, mysqlVoice, type Voice } from "./mysql/texts.js";
 import { stop } from "./signals.js";
@@ -58,7 +58,9 @@ const entrypoint =
     const isServer = command[0] === "mysqld" || command[0] === "mariadbd";
     if (!isServer || command.some((word) => /^(?:-V|--version|--help|-\?)$/.test(word))) return process.become(command);
     const say = (text: string, level = "Note"): Promise<void> =>
-      process.stdout.write(`${new Date(process.now()).toISOString().slice(0, 19).replace("T", " ")}+00:00 [${level}] [Entrypoint]: ${text}\n`);
+      process.stdout.write(
+        `${new Date(process.now()).toISOString().slice(0, 19).replace("T", " ")}+00:00 [${level}] [Entrypoint]: ${text}\n`,
+      );
     const { files, env } = process;
     const voice = brand.voiceOf(version);
     const opening = `Entrypoint script for ${brand.title} Server ${voice.packageOf(version)} started.`;
@@ -69,11 +71,20 @@ const entrypoint =
     }
     const data = "/var/lib/mysql";
     if (files.kind(`${data}/mysql`) !== "directory") {
-      const names = ["MYSQL_", brand.prefix].flatMap((prefix) => [...CHOICES, EMPTY_OF_MARIADB, "ROOT_PASSWORD_HASH"].map((name) => prefix + name));
+      const names = ["MYSQL_", brand.prefix].flatMap((prefix) =>
+        [...CHOICES, EMPTY_OF_MARIADB, "ROOT_PASSWORD_HASH"].map((name) => prefix + name),
+      );
       if (!names.some((name) => env.get(name) || env.get(`${name}_FILE`))) {
-        const wanted = CHOICES.map((name) => `\n    - ${brand.prefix}${name === "ALLOW_EMPTY_PASSWORD" && brand !== MYSQL_BRAND ? EMPTY_OF_MARIADB : name}`);
+        const wanted = CHOICES.map(
+          (name) =>
+            `\n    - ${brand.prefix}${name === "ALLOW_EMPTY_PASSWORD" && brand !== MYSQL_BRAND ? EMPTY_OF_MARIADB : name}`,
+        );
         await say("Database is uninitialized and password option is not specified", "ERROR");
-        return finish(process.stdout, `    You need to specify one of the following as an environment variable:${wanted.join("")}\n`, 1);
+        return finish(
+          process.stdout,
+          `    You need to specify one of the following as an environment variable:${wanted.join("")}\n`,
+          1,
+        );
       }
       await say("Initializing database files");
       files.makeFolder(`${data}/mysql`, 0o750);
@@ -107,17 +118,25 @@ const server =
   (brand: Brand, version: string): Program =>
   async (process) => {
     if (process.args.some((arg) => arg === "-V" || arg === "--version"))
-      return finish(process.stdout, `/usr/sbin/${brand.server}  Ver ${brand.fullVersion(version)} for Linux on x86_64\n`);
+      return finish(
+        process.stdout,
+        `/usr/sbin/${brand.server}  Ver ${brand.fullVersion(version)} for Linux on x86_64\n`,
+      );
     const port = Number(optionOf(process.args, "P", "port") ?? PORT);
     const voice = brand.voiceOf(version);
     const run = () => ({ version, pid: process.pid, port, ms: process.now() });
     const accept = (connection: Duplex): void => refuse(brand.title, connection, variablesOf(process));
-    return listeningAlone(process, port, { accept, isTaken: () => finish(process.stderr, voice.portTaken(run()), 1) }, async () => {
-      const stopped = stop(process);
-      await process.stderr.write(voice.started(run()));
-      await stopped();
-      return finish(process.stderr, voice.stopped(run()));
-    });
+    return listeningAlone(
+      process,
+      port,
+      { accept, isTaken: () => finish(process.stderr, voice.portTaken(run()), 1) },
+      async () => {
+        const stopped = stop(process);
+        await process.stderr.write(voice.started(run()));
+        await stopped();
+        return finish(process.stderr, voice.stopped(run()));
+      },
+    );
   };
 
 const place = ({ args }: Process): { readonly host: string; readonly port: number } => ({
@@ -126,7 +145,9 @@ const place = ({ args }: Process): { readonly host: string; readonly port: numbe
 });
 
 const failure = ({ host, port }: { readonly host: string; readonly port: number }): string =>
-  host === "localhost" ? `Can't connect to local MySQL server through socket '${SOCKET}' (2)` : `Can't connect to MySQL server on '${host}:${port}' (111)`;
+  host === "localhost"
+    ? `Can't connect to local MySQL server through socket '${SOCKET}' (2)`
+    : `Can't connect to MySQL server on '${host}:${port}' (111)`;
 
 /** `mysqladmin ping` */
 const admin: Program = async (process) => {
@@ -141,7 +162,9 @@ const admin: Program = async (process) => {
   const isStatus = process.args.includes("status");
   const isKnown = isStatus || process.args.includes("ping");
   const servers = process.machine.processes().filter(({ args }) => /(?:mysqld|mariadbd)$/.test(args[0]));
-  const uptime = Math.floor((process.now() - Math.min(process.now(), ...servers.map(({ startedAt }) => startedAt))) / 1000);
+  const uptime = Math.floor(
+    (process.now() - Math.min(process.now(), ...servers.map(({ startedAt }) => startedAt))) / 1000,
+  );
   const status = `Uptime: ${uptime}  Threads: 2  Questions: 2  Slow queries: 0  Opens: 119  Flush tables: 3  Open tables: 38  Queries per second avg: 0.0`;
   if (isKnown) await process.stdout.write(`${isStatus ? status : "mysqld is alive"}\n`);
   else await process.stderr.write(`${name}: simulated by mockube, which knows ping and status only\n`);
@@ -159,9 +182,16 @@ const client =
     if (!connection) return finish(process.stderr, `ERROR ${code} (HY000): ${failure(where)}\n`, 1);
     const variables = await variablesFrom(process, connection);
     const isTable = process.descriptors.get(1)?.terminal !== undefined || process.args.includes("-t");
-    const result = printed(optionOf(process.args, "e", "execute") ?? "", brand.fullVersion(version), process.now(), variables, isTable);
+    const result = printed(
+      optionOf(process.args, "e", "execute") ?? "",
+      brand.fullVersion(version),
+      process.now(),
+      variables,
+      isTable,
+    );
     if (result) await process.stdout.write(result);
-    else await process.stderr.write(`ERROR 1040 (08004): this ${brand.title} is simulated by mockube: it holds no data\n`);
+    else
+      await process.stderr.write(`ERROR 1040 (08004): this ${brand.title} is simulated by mockube: it holds no data\n`);
     return result ? 0 : 1;
   };
 
@@ -184,13 +214,25 @@ function image(brand: Brand, tag: string): Image {
   }
   const layer = folder({
     "docker-entrypoint-initdb.d": folder({}),
-    etc: folder({ mysql: folder({ "conf.d": folder({}), "my.cnf": file("[mysqld]\n!includedir /etc/mysql/conf.d/\n") }) }),
+    etc: folder({
+      mysql: folder({ "conf.d": folder({}), "my.cnf": file("[mysqld]\n!includedir /etc/mysql/conf.d/\n") }),
+    }),
     var: folder({ lib: folder({ mysql: folder({}, { mode: 0o1777, uid: 999, gid: 999 }) }) }),
   });
-  const system = debianSystem("", { users: ["mysql:x:999:999::/home/mysql:/bin/bash"], groups: ["mysql:x:999:"] }, ["curl"]);
+  const system = debianSystem("", { users: ["mysql:x:999:999::/home/mysql:/bin/bash"], groups: ["mysql:x:999:"] }, [
+    "curl",
+  ]);
   const env = { [`${brand.prefix === "MYSQL_" ? "MYSQL" : "MARIADB"}_VERSION`]: version };
-  const scripts = { "docker-entrypoint.sh": entrypoint(brand, version), ...(brand === MARIADB_BRAND ? { "healthcheck.sh": healthcheck } : {}) };
-  return { entrypoint: ["docker-entrypoint.sh"], command: [brand.server], env, layer: layers(system, installed(programs, "bin"), installed(scripts), layer) };
+  const scripts = {
+    "docker-entrypoint.sh": entrypoint(brand, version),
+    ...(brand === MARIADB_BRAND ? { "healthcheck.sh": healthcheck } : {}),
+  };
+  return {
+    entrypoint: ["docker-entrypoint.sh"],
+    command: [brand.server],
+    env,
+    layer: layers(system, installed(programs, "bin"), installed(scripts), layer),
+  };
 }
 
 export const MYSQL: ImageCatalogue = {

@@ -7,18 +7,18 @@ import { PROCESSORS } from "../shell/system/machine.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { type NginxRequest, answerOf, answerFromLocation } from "./nginx/answer.js";
+import { answerFromLocation, answerOf, type NginxRequest } from "./nginx/answer.js";
 import { compilerOf, minorOf } from "./nginx/builds.js";
 import { checkDirectives } from "./nginx/check.js";
 import { NginxConfigError, type NginxDirective, readConfig } from "./nginx/config.js";
 import { identitiesOf } from "./nginx/secured.js";
 import { addressesOf, locationFor, type NginxSite, settingOf, siteFor, sitesOf } from "./nginx/sites.js";
 import { AddressesTaken, complain, makeTemporaryFolders, notice, openPorts, pidFile, writePid } from "./nginx/start.js";
-import { proxyRequest, type Upstreams, upstreamsOf } from "./nginx/upstream.js";
 import { accessLine, CONFIG, ERROR_PAGE, logTime, SITE, WELCOME } from "./nginx/texts.js";
+import { proxyRequest, type Upstreams, upstreamsOf } from "./nginx/upstream.js";
 import { waitForSignals } from "./signals.js";
 import { versionOf } from "./versions.js";
-import { type WebHandler, serveHttp } from "./web/http.js";
+import { serveHttp, type WebHandler } from "./web/http.js";
 import { append, finish } from "./write.js";
 
 const RELEASES = [
@@ -59,7 +59,11 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   checkDirectives(config);
   const user = config.find(({ name }) => name === "user");
   if (user && files.user.uid !== 0)
-    await complain(process, `the "user" directive makes sense only if the master process runs with super-user privileges, ignored in ${user.at}`, "warn");
+    await complain(
+      process,
+      `the "user" directive makes sense only if the master process runs with super-user privileges, ignored in ${user.at}`,
+      "warn",
+    );
   if (!config.some(({ name }) => name === "events")) throw new NginxConfigError('no "events" section in configuration');
   const sites = sitesOf(config);
   const http = config.filter(({ name }) => name === "http");
@@ -90,7 +94,12 @@ const answering = ({ sites, identities, upstreams }: NginxSetup, port: number, s
     const entry = `${accessLine(request, process.now(), status, request.method === "HEAD" ? 0 : size)} "${asker}"\n`;
     if (log?.args[0] !== "off") await append(process, log?.args[0] ?? "/var/log/nginx/access.log", entry);
     const { "Content-Type": type, ...others } = headers ?? {};
-    const usual = { Server: server, Date: new Date(process.now()).toUTCString(), "Content-Type": type ?? "text/html", "Content-Length": String(size) };
+    const usual = {
+      Server: server,
+      Date: new Date(process.now()).toUTCString(),
+      "Content-Type": type ?? "text/html",
+      "Content-Length": String(size),
+    };
     return { status, headers: { ...usual, ...others }, body };
   };
 };
@@ -103,7 +112,12 @@ function listen(process: Process, setup: NginxSetup, server: string): () => void
   };
   for (const port of new Set(setup.sites.flatMap((site) => site.ports)))
     try {
-      closing.push(serveHttp(process, port, answering(setup, port, server), { identity: setup.identities.get(port), isMixed: true }));
+      closing.push(
+        serveHttp(process, port, answering(setup, port, server), {
+          identity: setup.identities.get(port),
+          isMixed: true,
+        }),
+      );
     } catch (error) {
       close();
       throw error instanceof SystemError ? new AddressesTaken(addressesOf(setup.sites, port)) : error;
@@ -127,10 +141,16 @@ async function serve(process: Process, path: string, { version, isAlpine }: Ngin
   let close = await openPorts(process, () => listen(process, setup, server), isAlpine);
   try {
     const next = waitForSignals(process, "TERM", "INT", "QUIT", "HUP", "USR1", "WINCH");
-    const first = ['using the "epoll" event method', server, `built by ${compilerOf(version, isAlpine)}`, `OS: Linux ${KERNEL_RELEASE}`];
+    const first = [
+      'using the "epoll" event method',
+      server,
+      `built by ${compilerOf(version, isAlpine)}`,
+      `OS: Linux ${KERNEL_RELEASE}`,
+    ];
     for (const text of [...first, "getrlimit(RLIMIT_NOFILE): 1048576:1048576"]) await notice(process, text);
     writePid(process, setup.config);
-    for (const text of ["start worker processes", ...workers.map((worker) => `start worker process ${worker}`)]) await notice(process, text);
+    for (const text of ["start worker processes", ...workers.map((worker) => `start worker process ${worker}`)])
+      await notice(process, text);
     for (;;) {
       const signal = await next();
       if (signal === "HUP") {
@@ -145,7 +165,10 @@ async function serve(process: Process, path: string, { version, isAlpine }: Ngin
         }
       } else if (signal === "QUIT" || signal === "TERM" || signal === "INT") {
         const number = { QUIT: 3, TERM: 15, INT: 2 }[signal];
-        await notice(process, `signal ${number} (SIG${signal}) received, ${signal === "QUIT" ? "shutting down" : "exiting"}`);
+        await notice(
+          process,
+          `signal ${number} (SIG${signal}) received, ${signal === "QUIT" ? "shutting down" : "exiting"}`,
+        );
         for (const worker of workers) {
           await notice(process, `signal 17 (SIGCHLD) received from ${worker}`);
           await notice(process, `worker process ${worker} exited with code 0`);
@@ -165,7 +188,8 @@ const SIGNALS = { stop: "TERM", quit: "QUIT", reload: "HUP", reopen: "USR1" } as
 async function send(process: Process, what: string, path: string): Promise<number> {
   if (!Object.hasOwn(SIGNALS, what)) return finish(process.stderr, `nginx: invalid option: "-s ${what}"\n`, 1);
   const file = pidFile(readConfig(process.files, path));
-  if (process.files.kind(file) !== "file") return finish(process.stderr, `nginx: [error] open() "${file}" failed (2: No such file or directory)\n`, 1);
+  if (process.files.kind(file) !== "file")
+    return finish(process.stderr, `nginx: [error] open() "${file}" failed (2: No such file or directory)\n`, 1);
   await notice(process, "signal process started");
   const pid = Number(Buffer.from(process.files.read(file)).toString());
   return process.machine.signal(pid, SIGNALS[what as keyof typeof SIGNALS]) ? 0 : 1;
@@ -173,13 +197,15 @@ async function send(process: Process, what: string, path: string): Promise<numbe
 
 /** Whether it stays in the foreground, by its arguments or its configuration. */
 const stays = (process: Process, path: string, more = ""): boolean =>
-  /\bdaemon\s+off\b/.test(more) || readConfig(process.files, path).some(({ name, args }) => name === "daemon" && args[0] === "off");
+  /\bdaemon\s+off\b/.test(more) ||
+  readConfig(process.files, path).some(({ name, args }) => name === "daemon" && args[0] === "off");
 
 const nginx =
   (build: NginxBuild): Program =>
   async (process) => {
     const { args } = process;
-    const after = (flag: string): string | undefined => (args.includes(flag) ? (args[args.indexOf(flag) + 1] ?? "") : undefined);
+    const after = (flag: string): string | undefined =>
+      args.includes(flag) ? (args[args.indexOf(flag) + 1] ?? "") : undefined;
     const path = after("-c") ?? CONFIG_FILE;
     if (args.some((arg) => arg === "-v" || arg === "-V")) {
       const more = args.includes("-V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
@@ -194,7 +220,10 @@ const nginx =
         return 0;
       }
       await readSetup(process, path);
-      return await finish(process.stderr, `nginx: the configuration file ${path} syntax is ok\nnginx: configuration file ${path} test is successful\n`);
+      return await finish(
+        process.stderr,
+        `nginx: the configuration file ${path} syntax is ok\nnginx: configuration file ${path} test is successful\n`,
+      );
     } catch (error) {
       if (!(error instanceof NginxConfigError)) throw error;
       await complain(process, error.message);
@@ -203,7 +232,12 @@ const nginx =
     }
   };
 
-const SCRIPTS = ["10-listen-on-ipv6-by-default.sh", "15-local-resolvers.envsh", "20-envsubst-on-templates.sh", "30-tune-worker-processes.sh"];
+const SCRIPTS = [
+  "10-listen-on-ipv6-by-default.sh",
+  "15-local-resolvers.envsh",
+  "20-envsubst-on-templates.sh",
+  "30-tune-worker-processes.sh",
+];
 const SITE_FILE = "/etc/nginx/conf.d/default.conf";
 
 /** What the first script of the entry point prints about the default site. */
@@ -212,7 +246,10 @@ function siteNotes(process: Process): readonly string[] {
   if (files.kind(SITE_FILE) !== "file") return [`${SITE_FILE} is not a file or does not exist`];
   if (!files.may(SITE_FILE, "write")) return [`can not modify ${SITE_FILE} (read-only file system?)`];
   const isPackaged = Buffer.from(files.read(SITE_FILE)).toString() === SITE;
-  return [`Getting the checksum of ${SITE_FILE}`, isPackaged ? `Enabled listen on IPv6 in ${SITE_FILE}` : `${SITE_FILE} differs from the packaged version`];
+  return [
+    `Getting the checksum of ${SITE_FILE}`,
+    isPackaged ? `Enabled listen on IPv6 in ${SITE_FILE}` : `${SITE_FILE} differs from the packaged version`,
+  ];
 }
 
 /** Docker's entry point of the image. Source: github.com/nginxinc/docker-nginx, entrypoint/. */
@@ -270,7 +307,14 @@ function image(tag: string, { isOpen, ownSite, isPlain = isOlder(tag, 19) }: Var
     "docker-entrypoint.d": folder({}),
     "docker-entrypoint.sh": executable(entrypoint(version)),
     etc: folder({
-      nginx: folder({ "conf.d": conf, "mime.types": file("", own.file), "nginx.conf": file(isOpen ? OPEN_CONFIG : CONFIG, own.file) }, own.folder),
+      nginx: folder(
+        {
+          "conf.d": conf,
+          "mime.types": file("", own.file),
+          "nginx.conf": file(isOpen ? OPEN_CONFIG : CONFIG, own.file),
+        },
+        own.folder,
+      ),
     }),
     usr: folder({
       sbin: folder({ nginx: executable(nginx({ version, isAlpine: tag.includes("alpine") })) }),
@@ -295,8 +339,12 @@ function image(tag: string, { isOpen, ownSite, isPlain = isOlder(tag, 19) }: Var
   };
 }
 
-/** The configuration in front of the service `hello` in "Connect a Frontend to a Backend Using Services" of kubernetes.io. */
-const FRONTEND = "upstream Backend {\n    server hello;\n}\n\nserver {\n    listen 80;\n\n    location / {\n        proxy_pass http://Backend;\n    }\n}\n";
+/**
+ * The configuration in front of the service `hello` in "Connect a Frontend to a Backend Using Services" of
+ * kubernetes.io.
+ */
+const FRONTEND =
+  "upstream Backend {\n    server hello;\n}\n\nserver {\n    listen 80;\n\n    location / {\n        proxy_pass http://Backend;\n    }\n}\n";
 
 export const NGINX: ImageCatalogue = {
   "e2e-test-images/nginx": (tag) => image(`${tag}-alpine`),

@@ -23,7 +23,8 @@ export function pi(digits: number): string {
 }
 
 const FLAG = /^-\w*[ec]$|^--eval$/;
-const PRINTS = /^\s*(print|puts|say|console\.log|echo)\b\s*\(?\s*(?:"([^"\\$@#{}]*)(\\n)?"|'([^'\\]*)'|(-?\d+)|bpi\((\d+)\))\s*\)?\s*;?\s*$/;
+const PRINTS =
+  /^\s*(print|puts|say|console\.log|echo)\b\s*\(?\s*(?:"([^"\\$@#{}]*)(\\n)?"|'([^'\\]*)'|(-?\d+)|bpi\((\d+)\))\s*\)?\s*;?\s*$/;
 
 /** What such a line prints; undefined when it would have to run. `command`: the whole command line. */
 export function printedBy(command: readonly string[]): string | undefined {
@@ -32,6 +33,7 @@ export function printedBy(command: readonly string[]): string | undefined {
   if (verb === undefined || Number(digits) > MOST_DIGITS || Number(digits) === 0) return undefined;
   const text = double ?? single ?? number ?? pi(Number(digits));
   // perl and php print no newline by themselves
-  const isPlain = /(?:^|\/)(?:perl|php)[\d.]*$/.test(command[0]) && verb !== "say" && !command.some((word) => /^-[a-z]*l/.test(word));
+  const isPlain =
+    /(?:^|\/)(?:perl|php)[\d.]*$/.test(command[0]) && verb !== "say" && !command.some((word) => /^-[a-z]*l/.test(word));
   return `${text}${end && "\n"}${isPlain ? "" : "\n"}`;
 }

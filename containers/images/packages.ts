@@ -1,4 +1,7 @@
-/** Packages whose commands mockube has. Images contain these commands in a hidden folder, and installing a package links them. */
+/**
+ * Packages whose commands mockube has. Images contain these commands in a hidden folder, and installing a package links
+ * them.
+ */
 import { SystemError } from "../errors.js";
 import { executable, type FolderEntry, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
@@ -74,7 +77,10 @@ const refusal = (isAlpine: boolean, { message, code }: SystemError): readonly [t
         100,
       ];
 
-/** `apt-get`, `apt` and `apk`. They download nothing and always succeed; packages that mockube does not have stay missing. */
+/**
+ * `apt-get`, `apt` and `apk`. They download nothing and always succeed; packages that mockube does not have stay
+ * missing.
+ */
 export const installer: Program = async (process) => {
   const words = process.args.slice(1).filter((word) => !word.startsWith("-"));
   try {

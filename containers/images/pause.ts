@@ -10,7 +10,13 @@ const pause: Program = async (process) => {
   return finish(process.stderr, `Shutting down, got signal: ${signal === "INT" ? "Interrupt" : "Terminated"}\n`);
 };
 
-const image: Image = { entrypoint: ["/pause"], uid: 65535, layer: folder({ pause: executable(pause) }), servers: new Set(["pause"]), isWhole: true };
+const image: Image = {
+  entrypoint: ["/pause"],
+  uid: 65535,
+  layer: folder({ pause: executable(pause) }),
+  servers: new Set(["pause"]),
+  isWhole: true,
+};
 
 /** The image contains only its program. */
 export const PAUSE: ImageCatalogue = { pause: () => image };

@@ -20,7 +20,9 @@ function guarded(process: Process, work: () => void): void {
 
 export type SendValue = (value: unknown) => void;
 
-/** Reads values from a connection, and returns a function that writes one. A line that is not JSON ends the connection. */
+/**
+ * Reads values from a connection, and returns a function that writes one. A line that is not JSON ends the connection.
+ */
 function exchange(process: Process, connection: Duplex, hear: (value: unknown) => void): SendValue {
   let text = "";
   const read = (line: string): void => {
@@ -57,8 +59,8 @@ interface CalledPlace {
 }
 
 /**
- * Connects to other servers. After a failure, or at the end of a connection, `again` is called: soon at first, then at longer and longer intervals. Calls never
- * end, as a process without a wait would seem to be at work.
+ * Connects to other servers. After a failure, or at the end of a connection, `again` is called: soon at first, then at
+ * longer and longer intervals. Calls never end, as a process without a wait would seem to be at work.
  */
 class PeerCalls {
   private readonly places = new Map<string, CalledPlace>();
@@ -181,7 +183,8 @@ export class PeerLinks {
 
   /** Tells all peers the news. */
   tellAll(): void {
-    for (const name of new Set([...this.links.values()].map((link) => link.name))) if (name !== undefined) this.to(name)?.send(this.talk.tell(name));
+    for (const name of new Set([...this.links.values()].map((link) => link.name)))
+      if (name !== undefined) this.to(name)?.send(this.talk.tell(name));
   }
 
   /** Sends something to one peer. */

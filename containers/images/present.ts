@@ -1,9 +1,12 @@
 /** Which programs images have that mockube does not. With this, a mistyped command is known to be one. */
 import type { FolderEntry } from "../files/layer.js";
-import type { Image } from "./image.js";
 import { programsIn } from "./classify.js";
+import type { Image } from "./image.js";
 
-/** Sources: the required packages of Debian 12, and the settings of busybox in Alpine. Shells are there as well, because a script may need more. */
+/**
+ * Sources: the required packages of Debian 12, and the settings of busybox in Alpine. Shells are there as well, because
+ * a script may need more.
+ */
 const DEBIAN = `\
 sh bash dash \
 add-shell addgroup addpart adduser agetty apt apt-cache apt-cdrom apt-config apt-get apt-key apt-mark badblocks base32 basenc blkdiscard blkid blkzone \
@@ -32,7 +35,9 @@ dnf gosu ibd2sdi innochecksum microdnf my_print_defaults myisam_ftdump myisamchk
 mysql_migrate_keyring mysql_secure_installation mysql_ssl_rsa_setup mysql_tzinfo_to_sql mysql_upgrade mysqlbinlog mysqlcheck mysqld_multi mysqld_safe \
 mysqldump mysqldumpslow mysqlimport mysqlpump mysqlsh mysqlshow mysqlslap openssl perror replace resolveip rpm xz yum zstd`;
 
-/** What servers' images have besides their system, by their names in the catalogue. No other image lists its programs. */
+/**
+ * What servers' images have besides their system, by their names in the catalogue. No other image lists its programs.
+ */
 const OWN: Readonly<Record<string, string>> = {
   "e2e-test-images/nginx": NGINX,
   "library/alpine": "",
@@ -42,7 +47,8 @@ const OWN: Readonly<Record<string, string>> = {
   "library/mariadb": `${MYSQL} galera_new_cluster galera_recovery mariabackup mariadb-backup mariadb-binlog mariadb-check mariadb-dump mariadb-dumpslow \
 mariadb-import mariadb-install-db mariadb-secure-installation mariadb-show mariadb-slap mariadb-tzinfo-to-sql mariadb-upgrade mariadbd-multi mariadbd-safe \
 mbstream pwgen socat wsrep_sst_mariabackup wsrep_sst_rsync`,
-  "library/mongo": "bsondump gosu jq mongodump mongoexport mongofiles mongoimport mongorestore mongos mongostat mongotop numactl openssl",
+  "library/mongo":
+    "bsondump gosu jq mongodump mongoexport mongofiles mongoimport mongorestore mongos mongostat mongotop numactl openssl",
   "library/mysql": MYSQL,
   "library/nginx": NGINX,
   "library/postgres": `\
@@ -56,7 +62,8 @@ pg_verifybackup pg_waldump pg_walsummary pg_xlogdump pgbench postmaster reindexd
   "nginxinc/nginx-unprivileged": NGINX,
 };
 
-const isAlpine = ({ entries: { etc } }: FolderEntry): boolean => etc?.kind === "directory" && Object.hasOwn(etc.entries, "alpine-release");
+const isAlpine = ({ entries: { etc } }: FolderEntry): boolean =>
+  etc?.kind === "directory" && Object.hasOwn(etc.entries, "alpine-release");
 
 const sets = new Map<string, ReadonlySet<string>>();
 /** The words as a set, which all images share that have them. */
@@ -78,13 +85,18 @@ export function withPresent(image: Image, name: string): Image {
 
 /** Where systems have their programs. */
 const SYSTEM_FOLDERS = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
-const covers = (folder: string, path: string): boolean => path.startsWith(`${folder.replace(/\/$/, "")}/`) || path === folder;
+const covers = (folder: string, path: string): boolean =>
+  path.startsWith(`${folder.replace(/\/$/, "")}/`) || path === folder;
 
 /**
- * Whether the image certainly lacks the program that a command line begins with, unless mockube has it. `folders`: where volumes are mounted, as they can have
- * programs; undefined where that is not known.
+ * Whether the image certainly lacks the program that a command line begins with, unless mockube has it. `folders`:
+ * where volumes are mounted, as they can have programs; undefined where that is not known.
  */
-export function lacksProgram({ hasBesides, layer }: Image, [word = ""]: readonly string[], folders: readonly string[] | undefined): boolean {
+export function lacksProgram(
+  { hasBesides, layer }: Image,
+  [word = ""]: readonly string[],
+  folders: readonly string[] | undefined,
+): boolean {
   const name = word.slice(word.lastIndexOf("/") + 1);
   if (!hasBesides || hasBesides(name)) return false;
   const isMounted = (path: string): boolean => folders?.some((folder) => covers(folder, path)) ?? false;

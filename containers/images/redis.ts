@@ -8,16 +8,28 @@ import type { Image, ImageCatalogue } from "./image.js";
 import { listening } from "./listener.js";
 import { folders, run } from "./redis/bitnami.js";
 import { redisCli } from "./redis/cli.js";
+import { ClusterBus } from "./redis/cluster/bus.js";
 import { type RedisConfig, readConfig } from "./redis/config.js";
 import { frontend, hostOf } from "./redis/guestbook.js";
-import { type RedisLogLevel, logOf } from "./redis/log.js";
-import { ClusterBus } from "./redis/cluster/bus.js";
+import { logOf, type RedisLogLevel } from "./redis/log.js";
 import { RedisServer } from "./redis/server.js";
 import { entrypointOf, installed, layers } from "./system.js";
 import { versionOf } from "./versions.js";
 import { finish } from "./write.js";
 
-const RELEASES = ["8.4.0", "8.2.3", "8.0.5", "7.4.7", "7.2.12", "7.0.15", "6.2.21", "6.0.20", "5.0.14", "4.0.14", "3.2.12"];
+const RELEASES = [
+  "8.4.0",
+  "8.2.3",
+  "8.0.5",
+  "7.4.7",
+  "7.2.12",
+  "7.0.15",
+  "6.2.21",
+  "6.0.20",
+  "5.0.14",
+  "4.0.14",
+  "3.2.12",
+];
 
 /** Waits until a signal or a command ends the server. */
 const asked = (process: Process, server: RedisServer): Promise<Signal | undefined> =>
@@ -29,11 +41,15 @@ const asked = (process: Process, server: RedisServer): Promise<Signal | undefine
 /** Source: server.c, prepareForShutdown and finishShutdown. */
 async function shutDown(server: RedisServer, signal: Signal | undefined, level: RedisLogLevel): Promise<number> {
   const { process, log, replicas, stream, disk, config } = server;
-  if (signal) await process.stdout.write(`${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`);
+  if (signal)
+    await process.stdout.write(
+      `${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`,
+    );
   log(level, "User requested shutdown...");
   const all = replicas.list();
   const inStep = all.filter(({ acknowledged }) => acknowledged === stream.offset);
-  if (all.length > 0 && server.isSince(7)) log("*", `${inStep.length} of ${all.length} replicas are in sync when shutting down.`);
+  if (all.length > 0 && server.isSince(7))
+    log("*", `${inStep.length} of ${all.length} replicas are in sync when shutting down.`);
   if (disk.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
   if (config.get("save") !== "") {
     log("*", "Saving the final RDB snapshot before exiting.");
@@ -95,7 +111,8 @@ const redisServer =
     const level = server.isSince(7, 2) ? "*" : "#";
     log(level, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
     log(level, `Redis version=${version}, bits=64, commit=00000000, modified=0, pid=${process.pid}, just started`);
-    const note = "Warning: no config file specified, using the default config. In order to specify a config file use redis-server /path/to/redis.conf";
+    const note =
+      "Warning: no config file specified, using the default config. In order to specify a config file use redis-server /path/to/redis.conf";
     log(args.length > 0 ? level : "#", args.length > 0 ? "Configuration loaded" : note);
     return serve(server, level);
   };
@@ -103,11 +120,16 @@ const redisServer =
 const entrypoint = entrypointOf("redis-server", (word) => word.startsWith("-") || word.endsWith(".conf"));
 
 /** Whether the server talks to others, or a file may say so: then it works before any client connects. */
-const follows = (words: readonly string[]): boolean => words.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
+const follows = (words: readonly string[]): boolean =>
+  words.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
 
 function image(tag: string): Image {
   const version = versionOf(tag, RELEASES);
-  const programs = { "docker-entrypoint.sh": entrypoint, "redis-cli": redisCli(version), "redis-server": redisServer(version) };
+  const programs = {
+    "docker-entrypoint.sh": entrypoint,
+    "redis-cli": redisCli(version),
+    "redis-server": redisServer(version),
+  };
   const layer = folder({ data: folder({}, { uid: 999, gid: 999 }) });
   const user = { users: ["redis:x:999:999::/data:/bin/sh"], groups: ["redis:x:999:"] };
   return {
@@ -117,7 +139,11 @@ function image(tag: string): Image {
     workingDir: "/data",
     servers: new Set(["redis-server"]),
     isBusy: follows,
-    layer: layers(tag.includes("alpine") ? alpineSystem("", user) : debianSystem(tag, user), installed(programs), layer),
+    layer: layers(
+      tag.includes("alpine") ? alpineSystem("", user) : debianSystem(tag, user),
+      installed(programs),
+      layer,
+    ),
   };
 }
 
@@ -136,7 +162,14 @@ const page = (): Image => ({
 
 const bitnami = (tag: string): Image => {
   const plain = image(tag.replace("alpine", ""));
-  return { ...plain, entrypoint: [], command: ["run.sh"], uid: 1001, workingDir: "/", layer: layers(plain.layer, installed({ "run.sh": run }), folders) };
+  return {
+    ...plain,
+    entrypoint: [],
+    command: ["run.sh"],
+    uid: 1001,
+    workingDir: "/",
+    layer: layers(plain.layer, installed({ "run.sh": run }), folders),
+  };
 };
 
 export const REDIS: ImageCatalogue = {

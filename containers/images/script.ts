@@ -1,9 +1,12 @@
 /** Finds the commands of a script without running it. */
 import { ShellParser } from "../shell/language/parser.js";
-import type { ShellCommand, CommandList, Redirection, TestExpression, ShellWord } from "../shell/language/tree.js";
+import type { CommandList, Redirection, ShellCommand, ShellWord, TestExpression } from "../shell/language/tree.js";
 
 export interface Script {
-  /** In the order of the text, with commands that may never run. `$` stands for words that are known only when the script runs. */
+  /**
+   * In the order of the text, with commands that may never run. `$` stands for words that are known only when the
+   * script runs.
+   */
   readonly commands: readonly (readonly string[])[];
   readonly functions: ReadonlySet<string>;
   /** Files that the script writes. */
@@ -26,7 +29,8 @@ class Outline implements Script {
 
   list(list: CommandList): void {
     for (const { first, rest } of list)
-      for (const { commands } of [first, ...rest.map(({ pipeline }) => pipeline)]) for (const one of commands) this.command(one);
+      for (const { commands } of [first, ...rest.map(({ pipeline }) => pipeline)])
+        for (const one of commands) this.command(one);
   }
 
   private word(word: ShellWord | undefined): void {
@@ -37,7 +41,8 @@ class Outline implements Script {
         else if (part.kind === "output" || part.kind === "stream") {
           this.isBusy = true;
           this.list(part.body);
-        } else if (part.kind === "parameter") for (const inner of [part.index, part.word, part.second]) if (inner) visit(inner.parts);
+        } else if (part.kind === "parameter")
+          for (const inner of [part.index, part.word, part.second]) if (inner) visit(inner.parts);
       }
     };
     if (word && word.plain === undefined) visit(word.parts);
@@ -84,7 +89,8 @@ class Outline implements Script {
     if (command.kind === "for") for (const word of command.words ?? []) this.word(word);
     if (command.kind === "while") this.list(command.test);
     if (command.kind === "if" || command.kind === "case") {
-      for (const branch of command.branches) for (const list of ["test" in branch ? branch.test : [], branch.body]) this.list(list);
+      for (const branch of command.branches)
+        for (const list of ["test" in branch ? branch.test : [], branch.body]) this.list(list);
       if (command.kind === "if") this.list(command.otherwise ?? []);
     } else this.list(command.body);
   }

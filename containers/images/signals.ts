@@ -16,5 +16,8 @@ export function waitForSignals(process: Process, ...names: readonly Signal[]): (
   };
 }
 
-/** Handles the signals that stop a program from now on. The returned function waits for one, so a program can do other work before it calls that. */
+/**
+ * Handles the signals that stop a program from now on. The returned function waits for one, so a program can do other
+ * work before it calls that.
+ */
 export const stop = (process: Process): (() => Promise<Signal>) => waitForSignals(process, "TERM", "INT", "QUIT");

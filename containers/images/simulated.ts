@@ -13,7 +13,8 @@ const LONGEST_REQUEST = 65_536;
 const lineOf = (process: Process): string => process.args.join(" ").replace(/\s+/g, " ").slice(0, LONGEST);
 
 /** Stands for a command that mockube does not have, and succeeds at once. */
-export const skipped: Program = (process) => finish(process.stderr, `mockube simulates this command: ${lineOf(process)}\n`);
+export const skipped: Program = (process) =>
+  finish(process.stderr, `mockube simulates this command: ${lineOf(process)}\n`);
 
 /** Answers an HTTP request, and closes other connections. */
 function answer(connection: Duplex, text: string): void {
@@ -41,8 +42,8 @@ async function left(process: Process): Promise<number> {
 }
 
 /**
- * Stands for a program that mockube does not have. A container's main program runs until it is stopped. Its ports accept connections, as its probes succeed and
- * other programs may wait for it.
+ * Stands for a program that mockube does not have. A container's main program runs until it is stopped. Its ports
+ * accept connections, as its probes succeed and other programs may wait for it.
  */
 export const simulated: Program = async (process) => {
   if (process.pid !== process.machine.first) return skipped(process);

@@ -1,5 +1,5 @@
 /** The `~/.bashrc` of new users, with what shows in a terminal. */
-import { file, type FolderEntry, folder } from "../files/layer.js";
+import { type FolderEntry, file, folder } from "../files/layer.js";
 
 const DEBIAN = `\
 # ~/.bashrc: bash runs this before you type.

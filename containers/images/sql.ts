@@ -12,9 +12,15 @@ export function evaluate(statement: string, version: string, now: number, unname
   if (/^-?\d+(?:\.\d+)?$/.test(what)) return { column: unnamed ?? what, value: what, isNumber: true };
   const [, text] = /^'([^']*)'$/.exec(what) ?? [];
   if (text !== undefined) return { column: unnamed ?? text, value: text, isNumber: false };
-  if (/^(?:version\(\)|@@version)$/i.test(what)) return { column: unnamed ? "version" : what, value: version, isNumber: false };
+  if (/^(?:version\(\)|@@version)$/i.test(what))
+    return { column: unnamed ? "version" : what, value: version, isNumber: false };
   const at = new Date(now).toISOString().replace("T", " ");
-  if (/^now\(\)$/i.test(what)) return { column: unnamed ? "now" : what, value: unnamed ? at.replace("Z", "+00") : at.slice(0, 19), isNumber: false };
+  if (/^now\(\)$/i.test(what))
+    return {
+      column: unnamed ? "now" : what,
+      value: unnamed ? at.replace("Z", "+00") : at.slice(0, 19),
+      isNumber: false,
+    };
   return undefined;
 }
 

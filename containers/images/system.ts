@@ -1,5 +1,5 @@
 /** The common parts of all systems: folders, accounts, devices and commands. */
-import { type LayerEntry, executable, type FolderEntry, file, folder, link, merged, nested } from "../files/layer.js";
+import { executable, type FolderEntry, file, folder, type LayerEntry, link, merged, nested } from "../files/layer.js";
 import type { Program } from "../program.js";
 import { COMMANDS } from "../shell/commands.js";
 
@@ -25,18 +25,32 @@ interface SystemOptions extends Accounts {
 /** The first of these that a system has is its `sh`. */
 const SHELLS = ["dash", "ash", "bash"];
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
-const empty = (...names: readonly string[]): Record<string, LayerEntry> => Object.fromEntries(names.map((name) => [name, folder({})]));
+const empty = (...names: readonly string[]): Record<string, LayerEntry> =>
+  Object.fromEntries(names.map((name) => [name, folder({})]));
 
 /** The text of `/etc/os-release`, with quotes where they are needed. */
 export const release = (values: Readonly<Record<string, string>>): LayerEntry =>
-  file(lines(Object.entries(values).map(([name, value]) => `${name}=${/^[\w.]+$/.test(value) ? value : JSON.stringify(value)}`)));
+  file(
+    lines(
+      Object.entries(values).map(
+        ([name, value]) => `${name}=${/^[\w.]+$/.test(value) ? value : JSON.stringify(value)}`,
+      ),
+    ),
+  );
 
 /** Merges layers, the lowest first. */
-export const layers = (first: FolderEntry, ...above: readonly FolderEntry[]): FolderEntry => above.reduce(merged, first);
+export const layers = (first: FolderEntry, ...above: readonly FolderEntry[]): FolderEntry =>
+  above.reduce(merged, first);
 
 /** Puts programs into a folder below `/usr`. */
-export const installed = (programs: Readonly<Record<string, Program>>, where: "bin" | "local/bin" = "local/bin"): FolderEntry =>
-  nested(`usr/${where}`, folder(Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)]))));
+export const installed = (
+  programs: Readonly<Record<string, Program>>,
+  where: "bin" | "local/bin" = "local/bin",
+): FolderEntry =>
+  nested(
+    `usr/${where}`,
+    folder(Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)]))),
+  );
 
 /** The entry point of most images: arguments that begin with a flag are those of its server. */
 export const entrypointOf =
@@ -47,7 +61,15 @@ export const entrypointOf =
   };
 
 /** The folders that every system has. */
-export function system({ etc, users = [], groups = [], shells, lacks, folders, isSplit = false }: SystemOptions): FolderEntry {
+export function system({
+  etc,
+  users = [],
+  groups = [],
+  shells,
+  lacks,
+  folders,
+  isSplit = false,
+}: SystemOptions): FolderEntry {
   const missing = new Set([...SHELLS.filter((name) => !shells.includes(name)), ...lacks.split(" ")]);
   const sh = COMMANDS[SHELLS.find((name) => shells.includes(name)) ?? "bash"];
   const programs = Object.entries<Program>({ ...COMMANDS, sh }).filter(([name]) => !missing.has(name));
@@ -59,9 +81,17 @@ export function system({ etc, users = [], groups = [], shells, lacks, folders, i
   return folder({
     ...top,
     ...empty("home", ...folders),
-    etc: folder({ group: file(lines(groups)), passwd: file(lines([`root:x:0:0:root:/root:/bin/${shells[0]}`, ...users])), ...etc }),
+    etc: folder({
+      group: file(lines(groups)),
+      passwd: file(lines([`root:x:0:0:root:/root:/bin/${shells[0]}`, ...users])),
+      ...etc,
+    }),
     root: folder({}, { mode: 0o700 }),
     tmp: folder({}, { mode: 0o1777 }),
-    var: folder({ ...empty("cache", "lib", "log", "spool"), ...(folders.includes("run") ? { run: link("../run") } : {}), tmp: folder({}, { mode: 0o1777 }) }),
+    var: folder({
+      ...empty("cache", "lib", "log", "spool"),
+      ...(folders.includes("run") ? { run: link("../run") } : {}),
+      tmp: folder({}, { mode: 0o1777 }),
+    }),
   });
 }

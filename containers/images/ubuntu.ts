@@ -5,7 +5,9 @@ import { packages } from "./packages.js";
 import { UBUNTU_SKEL } from "./skel.js";
 import { layers, release, system } from "./system.js";
 
-/** Newest first, each with the Debian version that it is based on; `latest` is the last release with long-term support. */
+/**
+ * Newest first, each with the Debian version that it is based on; `latest` is the last release with long-term support.
+ */
 const RELEASES = [
   ["26.04", "26.04 LTS", "Resolute Raccoon", "forky"],
   ["25.10", "25.10", "Questing Quokka", "forky"],
@@ -39,7 +41,14 @@ export const UBUNTU: ImageCatalogue = {
     const users = [...DEBIAN_USERS, "ubuntu:x:1000:1000:Ubuntu:/home/ubuntu:/bin/bash"];
     const etc = { debian_version: file(`${debian}/sid\n`), "os-release": release(values) };
     const groups = [...DEBIAN_GROUPS, "ubuntu:x:1000:"];
-    const own = system({ shells: ["bash", "sh", "dash"], lacks: DEBIAN_LACKS, folders: DEBIAN_FOLDERS, users, groups, etc });
+    const own = system({
+      shells: ["bash", "sh", "dash"],
+      lacks: DEBIAN_LACKS,
+      folders: DEBIAN_FOLDERS,
+      users,
+      groups,
+      etc,
+    });
     return { command: ["/bin/bash"], layer: layers(own, UBUNTU_SKEL, packages(["procps"]), APT) };
   },
 };

@@ -1,6 +1,6 @@
 /**
- * The full version for a tag: its own three numbers, else the last listed release of its line, else `.0`. `latest` and other words mean the first listed
- * release.
+ * The full version for a tag: its own three numbers, else the last listed release of its line, else `.0`. `latest` and
+ * other words mean the first listed release.
  */
 export function versionOf(tag: string, releases: readonly string[]): string {
   const [asked] = /^v?\d+(?:\.\d+)*/.exec(tag) ?? [];

@@ -1,4 +1,7 @@
-/** The image with which the tutorial for a replicated MySQL copies data. The simulated MySQL holds none, so its backups are empty. */
+/**
+ * The image with which the tutorial for a replicated MySQL copies data. The simulated MySQL holds none, so its backups
+ * are empty.
+ */
 import type { Program } from "../program.js";
 import { readOptions } from "../shell/options.js";
 import { ncat } from "../shell/system/ncat.js";

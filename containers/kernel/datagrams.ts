@@ -9,8 +9,8 @@ type Hear = (bytes: Uint8Array, from: NetworkAddress) => void;
 interface Box {
   readonly hear: Hear;
   /**
-   * The addresses that it has written to, by the endpoints behind them: answers from these are accepted whatever the policies say, as by the kernel's
-   * connection tracking.
+   * The addresses that it has written to, by the endpoints behind them: answers from these are accepted whatever the
+   * policies say, as by the kernel's connection tracking.
    */
   readonly asked: Map<string, NetworkAddress>;
 }
@@ -63,7 +63,12 @@ export class DatagramWires {
     throw new SystemError("EADDRINUSE");
   }
 
-  private async send(bytes: Uint8Array, own: NetworkAddress, { hear, asked }: Box, to: NetworkAddress): Promise<boolean> {
+  private async send(
+    bytes: Uint8Array,
+    own: NetworkAddress,
+    { hear, asked }: Box,
+    to: NetworkAddress,
+  ): Promise<boolean> {
     const led = this.placeFor(own, asked, to);
     if (led === "refused" || led === "lost") return led === "lost";
     const isInner = isOwn(led.address);
@@ -86,7 +91,11 @@ export class DatagramWires {
   }
 
   /** The endpoint for an address: for a service the same as before, as long as it exists. */
-  private placeFor(own: NetworkAddress, asked: ReadonlyMap<string, NetworkAddress>, to: NetworkAddress): NetworkAddress | "lost" | "refused" {
+  private placeFor(
+    own: NetworkAddress,
+    asked: ReadonlyMap<string, NetworkAddress>,
+    to: NetworkAddress,
+  ): NetworkAddress | "lost" | "refused" {
     const route = this.options.route?.(to, own.address, "UDP");
     if (route === "lost") return "lost";
     if (!route) return to;

@@ -3,14 +3,20 @@
 import type { OpenedFile } from "./locks.js";
 
 export interface ByteSource {
-  /** Calls back once, perhaps at once, with the next bytes, or undefined at the end. The returned function cancels the call. */
+  /**
+   * Calls back once, perhaps at once, with the next bytes, or undefined at the end. The returned function cancels the
+   * call.
+   */
   take(done: (bytes: Uint8Array | undefined) => void): () => void;
   /** Puts bytes back to the front. */
   untake(bytes: Uint8Array): void;
 }
 
 export interface ByteSink {
-  /** Calls back once, perhaps at once: true when there is room for more, false when the reader has gone. The returned function cancels the call. */
+  /**
+   * Calls back once, perhaps at once: true when there is room for more, false when the reader has gone. The returned
+   * function cancels the call.
+   */
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void;
 }
 

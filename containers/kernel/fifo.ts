@@ -2,7 +2,10 @@ import type { Opening } from "../files/files.js";
 import { type Descriptor, reading, writing } from "./descriptor.js";
 import { Pipe } from "./pipe.js";
 
-/** A named pipe. Unlike on Linux, opening it does not wait for the other side: a reader waits for bytes, and a writer only when it is full. */
+/**
+ * A named pipe. Unlike on Linux, opening it does not wait for the other side: a reader waits for bytes, and a writer
+ * only when it is full.
+ */
 class Fifo {
   private readonly pipe = new Pipe();
   private readers = 0;

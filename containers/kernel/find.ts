@@ -18,13 +18,17 @@ const MOST_INTERPRETERS = 4;
 function load(files: ProcessFiles, path: string, args: readonly string[], depth = 0): Executable {
   const { program, mode, uid } = files.stat(path);
   if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
-  const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(Buffer.from(files.read(path, 256)).toString("latin1")) ?? [];
+  const [, interpreter, argument] =
+    /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(Buffer.from(files.read(path, 256)).toString("latin1")) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
   if (depth === MOST_INTERPRETERS) throw new SystemError("ELOOP");
   return load(files, interpreter, [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)], depth + 1);
 }
 
-/** Finds a program: the name itself when it is a path, else the first match in PATH. Errors: ENOENT, EACCES when the user may not run it. */
+/**
+ * Finds a program: the name itself when it is a path, else the first match in PATH. Errors: ENOENT, EACCES when the
+ * user may not run it.
+ */
 export function locate(files: ProcessFiles, name: string, path = PATH): string {
   const candidates = name.includes("/") ? [name] : path.split(":").map((folder) => `${folder || "."}/${name}`);
   let code: "ENOENT" | "EACCES" = "ENOENT";

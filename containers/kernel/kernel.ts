@@ -7,9 +7,9 @@ import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, find } from "./find.js";
 import type { MemoryPool } from "./memory.js";
+import { PidAllocator } from "./numbers.js";
 import type { Signal } from "./signals.js";
 import { Task } from "./task.js";
-import { PidAllocator } from "./numbers.js";
 import type { ProgramTurns } from "./turns.js";
 
 /** The parts of the cluster's clock that programs need. */
@@ -93,7 +93,8 @@ export class Kernel implements ContainerMachine {
       };
       return { ...open, close };
     };
-    const connect: NetworkStack["connect"] = async (address, port) => this.connections.keep(await network.connect(address, port));
+    const connect: NetworkStack["connect"] = async (address, port) =>
+      this.connections.keep(await network.connect(address, port));
     this.network = { ...network, listen, bind, connect };
     this.numbers = options.numbers ?? new PidAllocator();
   }
@@ -139,7 +140,9 @@ export class Kernel implements ContainerMachine {
     const parent = from instanceof Task ? from : undefined;
     const env = start.env ?? from.env;
     const own = start.files ?? from.files.fork();
-    const { program, args, owner }: Executable = start.program ? { program: start.program, args: start.args } : find(own, env, start.args);
+    const { program, args, owner }: Executable = start.program
+      ? { program: start.program, args: start.args }
+      : find(own, env, start.args);
     const files = owner === undefined || this.options.isBound ? own : own.fork({ ...own.user, uid: owner });
     const pid = this.numbers.next();
     this.firstPid ??= pid;
@@ -168,7 +171,10 @@ export class Kernel implements ContainerMachine {
     return used;
   }
 
-  /** Ends all processes, including those of `kubectl exec`, because the kubelet sets `memory.oom.group`. `culprit`: by default the largest process. */
+  /**
+   * Ends all processes, including those of `kubectl exec`, because the kubelet sets `memory.oom.group`. `culprit`: by
+   * default the largest process.
+   */
   oomKill(culprit?: Task): void {
     if (this.options.killsSingleProcess) {
       const task = culprit ?? [...this.tasks.values()].reduce((a, b) => (b.memory >= a.memory ? b : a));
@@ -219,7 +225,10 @@ export class Kernel implements ContainerMachine {
     return this.first !== 1 || this.tasks.get(1)?.minds(signal) === true;
   }
 
-  /** Ends all processes from outside. Their ports are free at once, as the next container may need them in the same turn. */
+  /**
+   * Ends all processes from outside. Their ports are free at once, as the next container may need them in the same
+   * turn.
+   */
   kill(): void {
     for (const task of [...this.tasks.values()]) task.end(137);
     for (const stop of this.ports) stop();

@@ -1,4 +1,7 @@
-/** Memory accounting. Programs share the heap with the whole cluster, so they declare what they buffer, and an OOM killer ends those that take too much. */
+/**
+ * Memory accounting. Programs share the heap with the whole cluster, so they declare what they buffer, and an OOM
+ * killer ends those that take too much.
+ */
 
 /** A container, as the OOM killer sees it. */
 export interface MemoryConsumer {
@@ -13,7 +16,9 @@ export class MemoryPool {
 
   constructor(private readonly size = Number.POSITIVE_INFINITY) {}
 
-  /** Records what a container uses now. If the pool is exhausted, the largest consumers are killed, as on a Linux node. */
+  /**
+   * Records what a container uses now. If the pool is exhausted, the largest consumers are killed, as on a Linux node.
+   */
   update(consumer: MemoryConsumer, bytes: number): void {
     const growth = bytes - (this.consumers.get(consumer) ?? 0);
     this.used += growth;

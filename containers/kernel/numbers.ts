@@ -18,7 +18,10 @@ export class PidAllocator {
 
   processes(): readonly ProcessInfo[] {
     const all = [...this.kernels].flatMap((kernel) => kernel.own());
-    return [...(this.first ? [this.first] : []), ...(this.kernels.size > 1 ? all.sort((one, other) => one.pid - other.pid) : all)];
+    return [
+      ...(this.first ? [this.first] : []),
+      ...(this.kernels.size > 1 ? all.sort((one, other) => one.pid - other.pid) : all),
+    ];
   }
 }
 
@@ -37,7 +40,17 @@ export class SharedNumbers {
       for (const [one, { kernels }] of this.known) if (kernels.size === 0) this.known.delete(one);
       this.most = Math.max(100, 2 * this.known.size);
     }
-    const pause = { pid: 1, parent: 0, group: 1, args: ["/pause"], env: new Map(), uid: PAUSE.uid, user: PAUSE, folder: "/", startedAt: this.now() };
+    const pause = {
+      pid: 1,
+      parent: 0,
+      group: 1,
+      args: ["/pause"],
+      env: new Map(),
+      uid: PAUSE.uid,
+      user: PAUSE,
+      folder: "/",
+      startedAt: this.now(),
+    };
     const numbers = this.known.get(name) ?? new PidAllocator(isPod ? pause : undefined);
     this.known.set(name, numbers);
     return numbers;

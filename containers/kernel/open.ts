@@ -2,7 +2,7 @@
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "../program.js";
-import { type Descriptor, held, NULL, type ByteSink, type ByteSource } from "./descriptor.js";
+import { type ByteSink, type ByteSource, type Descriptor, held, NULL } from "./descriptor.js";
 import { openFifo } from "./fifo.js";
 import type { OpenedFile } from "./locks.js";
 
@@ -81,7 +81,10 @@ function known(process: Process, path: string): Descriptor | undefined {
     return terminal;
   }
   if (wanted < 0) return undefined;
-  const found = pid === undefined || pid === "self" ? process.descriptors.get(wanted) : process.machine.descriptor(Number(pid), wanted);
+  const found =
+    pid === undefined || pid === "self"
+      ? process.descriptors.get(wanted)
+      : process.machine.descriptor(Number(pid), wanted);
   if (!found) throw new SystemError("ENOENT");
   return found;
 }

@@ -1,4 +1,4 @@
-import { type Descriptor, reading, type ByteSink, type ByteSource, writing } from "./descriptor.js";
+import { type ByteSink, type ByteSource, type Descriptor, reading, writing } from "./descriptor.js";
 
 /** How many bytes a pipe holds before its writer waits, as on Linux. */
 const ROOM = 65_536;

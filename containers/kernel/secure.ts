@@ -1,4 +1,7 @@
-/** TLS for connections between programs. Only this file of `programs` uses Node's TLS: without a given connection, that opens a socket of the machine. */
+/**
+ * TLS for connections between programs. Only this file of `programs` uses Node's TLS: without a given connection, that
+ * opens a socket of the machine.
+ */
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, createSecureContext, type SecureContext, TLSSocket } from "node:tls";
@@ -36,7 +39,11 @@ function errorOf(error: NodeJS.ErrnoException): TlsError {
 }
 
 /** Starts TLS on a connection to `host`. Error: TlsError. */
-export function secure(stream: Duplex, host: string, { ca, cert, key, isOpen = false }: TlsTrust = {}): Promise<Duplex> {
+export function secure(
+  stream: Duplex,
+  host: string,
+  { ca, cert, key, isOpen = false }: TlsTrust = {},
+): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const isName = !/^[\d.]+$|:/.test(host);
     const fail = (error: NodeJS.ErrnoException): void => {
@@ -46,7 +53,13 @@ export function secure(stream: Duplex, host: string, { ca, cert, key, isOpen = f
     try {
       // without given CAs, Node would trust its built-in ones
       const given = { ca: (ca as string | undefined) ?? [], cert: cert as string, key: key as string };
-      const socket = connect({ ...given, socket: stream as Socket, host, ...(isName ? { servername: host } : {}), rejectUnauthorized: !isOpen });
+      const socket = connect({
+        ...given,
+        socket: stream as Socket,
+        host,
+        ...(isName ? { servername: host } : {}),
+        rejectUnauthorized: !isOpen,
+      });
       socket.once("error", fail);
       socket.once("secureConnect", () => {
         socket.off("error", fail);
@@ -93,10 +106,14 @@ function peek(connection: Duplex, then: (byte: number) => void): void {
 }
 
 /**
- * Returns a function that starts TLS on a server's connections. `ready` gets each one after the handshake. `plain` gets connections without TLS; when absent,
- * they get the error of Go's servers. Error: TlsError, as for `contextOf`.
+ * Returns a function that starts TLS on a server's connections. `ready` gets each one after the handshake. `plain` gets
+ * connections without TLS; when absent, they get the error of Go's servers. Error: TlsError, as for `contextOf`.
  */
-export function securing(identity: TlsIdentity, ready: (socket: Duplex) => void, plain?: (connection: Duplex) => void): (connection: Duplex) => void {
+export function securing(
+  identity: TlsIdentity,
+  ready: (socket: Duplex) => void,
+  plain?: (connection: Duplex) => void,
+): (connection: Duplex) => void {
   const secureContext = contextOf(identity);
   const others = new Map<TlsIdentity, SecureContext>();
   const contextFor = (name: string): SecureContext | undefined => {

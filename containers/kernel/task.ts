@@ -1,6 +1,14 @@
 import { OutOfMemory, ProcessEnded, SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
-import type { Child, ProgramInput, ContainerMachine, ProgramOutput, Process, Program, ProcessStart } from "../program.js";
+import type {
+  Child,
+  ContainerMachine,
+  Process,
+  ProcessStart,
+  Program,
+  ProgramInput,
+  ProgramOutput,
+} from "../program.js";
 import type { Descriptor } from "./descriptor.js";
 import { find } from "./find.js";
 import type { Kernel } from "./kernel.js";
@@ -185,7 +193,11 @@ export class Task implements Process, Child {
     if (error instanceof OutOfMemory) return this.kernel.oomKill(this);
     const text = error instanceof Error ? error.message : String(error);
     await this.stderr
-      .write(this.kernel.isTracing ? `${(error as Error | undefined)?.stack ?? `Uncaught ${text}`}\n` : `${this.args[0]}: ${text}\n`)
+      .write(
+        this.kernel.isTracing
+          ? `${(error as Error | undefined)?.stack ?? `Uncaught ${text}`}\n`
+          : `${this.args[0]}: ${text}\n`,
+      )
       .catch(() => {});
     this.end(1);
   }

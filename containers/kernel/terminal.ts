@@ -1,6 +1,6 @@
 /** A terminal between the raw bytes of a client and the standard streams of a container. */
 import type { WindowSize } from "../container.js";
-import { type Descriptor, held, type ByteSink, type ByteSource, type Terminal } from "./descriptor.js";
+import { type ByteSink, type ByteSource, type Descriptor, held, type Terminal } from "./descriptor.js";
 import type { Signal } from "./signals.js";
 
 interface TerminalOptions {
@@ -13,7 +13,10 @@ interface TerminalOptions {
 }
 
 export interface OpenTerminal {
-  /** For the descriptors 0, 1 and 2. The caller that starts the first program sets `terminal.foreground` to its process group. */
+  /**
+   * For the descriptors 0, 1 and 2. The caller that starts the first program sets `terminal.foreground` to its process
+   * group.
+   */
   readonly descriptor: Descriptor & { readonly terminal: Terminal };
   resize(size: WindowSize): void;
   /** The client has gone. */
@@ -72,7 +75,10 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
     return this.isRaw;
   }
 
-  /** Input that no program has read yet is handled again in the new mode. It is not shown for this, as a program in raw mode shows it itself. */
+  /**
+   * Input that no program has read yet is handled again in the new mode. It is not shown for this, as a program in raw
+   * mode shows it itself.
+   */
   set raw(raw: boolean) {
     if (raw === this.isRaw) return;
     const ahead = this.ready;

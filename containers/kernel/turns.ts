@@ -14,7 +14,10 @@ function afterOthers(done: () => void, since = performance.now(), last = since):
   });
 }
 
-/** Programs share one thread with the whole cluster, so a program that works for long must let other work run. All containers of a cluster share one object. */
+/**
+ * Programs share one thread with the whole cluster, so a program that works for long must let other work run. All
+ * containers of a cluster share one object.
+ */
 export class ProgramTurns {
   private from = 0;
   private streak = 0;

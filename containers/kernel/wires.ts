@@ -14,7 +14,10 @@ class WireEnd extends Duplex {
   other!: WireEnd;
   private blocked: (() => void) | undefined;
 
-  /** Node's HTTP servers call `end` again after their client, which would only cause an unused error, and takes longer than all else here. */
+  /**
+   * Node's HTTP servers call `end` again after their client, which would only cause an unused error, and takes longer
+   * than all else here.
+   */
   override end(...said: unknown[]): this {
     return this.writableEnded && said.length === 0 ? this : (super.end as (...said: unknown[]) => this)(...said);
   }
@@ -76,7 +79,10 @@ export interface ServiceRoute {
 }
 
 export interface WiresOptions {
-  /** Starts a container whose program waits to be used, before a client's connection is refused; false: there is none at the address. */
+  /**
+   * Starts a container whose program waits to be used, before a client's connection is refused; false: there is none at
+   * the address.
+   */
   wake?(address: string): Promise<boolean>;
   /** The server at an address outside of pods, such as the API server. `from`: the client's address. */
   host?(address: string, port: number, from: string): ((connection: Duplex & SocketPeer) => void) | undefined;
@@ -93,7 +99,8 @@ export interface WiresOptions {
 /** A port, or all ports without another listener. */
 type ListenPort = number | "others";
 
-export const isOwn = (address: string): boolean => address === "localhost" || address === "::1" || address.startsWith("127.");
+export const isOwn = (address: string): boolean =>
+  address === "localhost" || address === "::1" || address.startsWith("127.");
 
 export class Wires {
   private readonly hosts = new Map<string, Map<ListenPort, Accept>>();
@@ -105,7 +112,10 @@ export class Wires {
     this.datagrams = new DatagramWires(options);
   }
 
-  /** The network as a container sees it. `ask`: sends a DNS message to its name server; `others`: its ports when several pods have the address. */
+  /**
+   * The network as a container sees it. `ask`: sends a DNS message to its name server; `others`: its ports when several
+   * pods have the address.
+   */
   at(address: string, ask: NetworkStack["ask"], others?: readonly number[]): NetworkStack {
     return {
       address,
@@ -118,7 +128,8 @@ export class Wires {
           for (const one of stops) one();
         };
         try {
-          for (const one of port === "others" && others ? others : [port]) stops.push(this.listen(address, one, accept));
+          for (const one of port === "others" && others ? others : [port])
+            stops.push(this.listen(address, one, accept));
         } catch (error) {
           stop();
           throw error;
@@ -148,7 +159,10 @@ export class Wires {
     return this.datagrams.bind(address, 0, hear);
   }
 
-  /** Connects to the address of a pod or service, as `from` reaches it. Errors: SystemError ECONNREFUSED, EHOSTUNREACH, ETIMEDOUT. */
+  /**
+   * Connects to the address of a pod or service, as `from` reaches it. Errors: SystemError ECONNREFUSED, EHOSTUNREACH,
+   * ETIMEDOUT.
+   */
   async dial(to: string, port: number, from: string): Promise<Connected> {
     const place = { address: to, port };
     const led = this.options.route?.(place, from, "TCP");
@@ -169,19 +183,29 @@ export class Wires {
     };
   }
 
-  /** Connects to a pod. `from`: the client's address; by default it is within the pod. Errors: SystemError ECONNREFUSED, EHOSTUNREACH. */
+  /**
+   * Connects to a pod. `from`: the client's address; by default it is within the pod. Errors: SystemError ECONNREFUSED,
+   * EHOSTUNREACH.
+   */
   connect(address: string, port: number, from = LOOPBACK): Promise<Connected> {
     return this.reach({ places: [{ address, port }] }, from);
   }
 
-  private async reach({ places, as }: ServiceRoute, from: string, lets = (_: NetworkAddress): boolean => true): Promise<Connected> {
+  private async reach(
+    { places, as }: ServiceRoute,
+    from: string,
+    lets = (_: NetworkAddress): boolean => true,
+  ): Promise<Connected> {
     let isThere = true;
-    // in a service, the next endpoint answers for a pod without a listener: mockube's version of its program may have fewer ports than the real one
+    // in a service, the next endpoint answers for a pod without a listener: mockube's version of its program may have
+    // fewer ports than the real one
     for (const place of places) {
       if (!lets(place)) throw new SystemError("ETIMEDOUT");
-      const listens = (): Accept | undefined => this.hosts.get(place.address)?.get(place.port) ?? this.options.host?.(place.address, place.port, from);
+      const listens = (): Accept | undefined =>
+        this.hosts.get(place.address)?.get(place.port) ?? this.options.host?.(place.address, place.port, from);
       isThere = listens() !== undefined || ((await this.options.wake?.(place.address)) ?? true);
-      const own = listens() ?? (this.relays.has(place.address) ? await this.relayed(place, from === LOOPBACK) : undefined);
+      const own =
+        listens() ?? (this.relays.has(place.address) ? await this.relayed(place, from === LOOPBACK) : undefined);
       const accept = own ?? this.hosts.get(place.address)?.get("others");
       const beyond = accept ? undefined : await this.options.beyond?.(place.address, place.port);
       if (beyond) return beyond;

@@ -1,7 +1,10 @@
 import type { Duplex } from "node:stream";
 import type { NetworkStack } from "../program.js";
 
-/** The network for a user's own program: an error in one of its listeners goes to `fail`, and not to the other end of the connection. */
+/**
+ * The network for a user's own program: an error in one of its listeners goes to `fail`, and not to the other end of
+ * the connection.
+ */
 export function guarded(network: NetworkStack, fail: (error: unknown) => void): NetworkStack {
   const guard = (connection: Duplex): Duplex => {
     const emit = connection.emit.bind(connection) as (event: string | symbol, ...args: unknown[]) => boolean;

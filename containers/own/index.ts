@@ -3,7 +3,7 @@ import { debianSystem } from "../images/debian.js";
 import { endsOf, type Image } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";
 import { installed, layers } from "../images/system.js";
-import { wrapPodProgram, serving } from "./run.js";
+import { serving, wrapPodProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
 
 /** A web server only waits until it gets a request, so it is started only then. */
@@ -11,10 +11,18 @@ function image(name: string, program: PodProgram | WebProgram): Image {
   const [command = name] = /[^/:]+(?=(?::[^/]*)?$)/.exec(name) ?? [];
   const main = wrapPodProgram(typeof program === "function" ? program : serving(program));
   const layer = layers(debianSystem("", {}, ALL_PACKAGES), installed({ [command]: main }));
-  return { entrypoint: [command], layer, main, ...(typeof program === "function" ? {} : { servers: new Set([command]) }) };
+  return {
+    entrypoint: [command],
+    layer,
+    main,
+    ...(typeof program === "function" ? {} : { servers: new Set([command]) }),
+  };
 }
 
-/** Finds the image for a user's program: `docker.io/library/shop:1` matches `library/shop:1`, `shop:1`, `library/shop` and `shop`. */
+/**
+ * Finds the image for a user's program: `docker.io/library/shop:1` matches `library/shop:1`, `shop:1`, `library/shop`
+ * and `shop`.
+ */
 export function ownImages(programs: Programs): (full: string) => Image | undefined {
   const images = new Map(Object.entries(programs).map(([name, program]) => [name, image(name, program)]));
   return (full) => {

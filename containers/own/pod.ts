@@ -15,11 +15,17 @@ export const podOf = (process: Process, signal: AbortSignal): ProgramContext => 
     const request = new Request(url, { ...init, ...(init?.body ? { duplex: "half" } : {}) } as RequestInit);
     const target = new URL(request.url);
     const body = new Uint8Array(await process.until(request.arrayBuffer()));
-    const own = [["Host", target.host], ["Connection", "close"], ...(body.length > 0 ? [["Content-Length", String(body.length)]] : [])] as const;
+    const own = [
+      ["Host", target.host],
+      ["Connection", "close"],
+      ...(body.length > 0 ? [["Content-Length", String(body.length)]] : []),
+    ] as const;
     const headers = [...own, ...request.headers] as readonly (readonly [string, string])[];
     const reply = await ask(process, { method: request.method, url: target, headers, body });
     const given = reply.headers.map(([name, value]): [string, string] => [name, value]);
-    const content = EMPTY.has(reply.status) ? null : (Readable.toWeb(Readable.from(reply.body)) as unknown as ReadableStream);
+    const content = EMPTY.has(reply.status)
+      ? null
+      : (Readable.toWeb(Readable.from(reply.body)) as unknown as ReadableStream);
     return new Response(content, { status: reply.status, statusText: reply.reason, headers: given });
   },
 });

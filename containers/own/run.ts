@@ -25,7 +25,9 @@ export const serving =
   (program: WebProgram): PodProgram =>
   async (process, { signal }) => {
     const close = serveHttp(process, program.port ?? "others", async ({ method, target, headers, body }, child) => {
-      const given = Object.entries(headers).flatMap(([name, value = []]) => [value].flat().map((one): [string, string] => [name, one]));
+      const given = Object.entries(headers).flatMap(([name, value = []]) =>
+        [value].flat().map((one): [string, string] => [name, one]),
+      );
       const hasBody = method !== "GET" && method !== "HEAD";
       try {
         const request = new Request(new URL(target, `http://${headers.host ?? "localhost"}`), {

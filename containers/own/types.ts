@@ -5,7 +5,9 @@ import type { Process } from "../program.js";
 /** The cluster's network for a program, besides `process.machine.network`. */
 export interface ProgramContext {
   readonly process: Process;
-  /** Aborted when the container ends. The program must then stop all work outside of `process`, such as its own timers. */
+  /**
+   * Aborted when the container ends. The program must then stop all work outside of `process`, such as its own timers.
+   */
   readonly signal: AbortSignal;
   /** Connects to a port of a pod or service, by name or address. Throws when that fails. */
   connect(host: string, port: number): Promise<Duplex>;
@@ -14,8 +16,8 @@ export interface ProgramContext {
 }
 
 /**
- * The main program of a container. Returns the exit code, 0 by default. After an error, the exit code is 1 and the stack trace is in the log. TERM ends the
- * program, unless it has a handler from `process.on`.
+ * The main program of a container. Returns the exit code, 0 by default. After an error, the exit code is 1 and the
+ * stack trace is in the log. TERM ends the program, unless it has a handler from `process.on`.
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: a function that returns nothing is one of these
 export type PodProgram = (process: Process, pod: ProgramContext) => number | void | Promise<number | void>;

@@ -8,8 +8,15 @@ interface ProcessAccount {
   readonly home: string;
 }
 
-/** The container's user, with groups and home from its own files; `own`: the image's user. Source: containerd pkg/oci WithUser, WithAdditionalGIDs. */
-export function accountOf({ uid, gid, groups = [] }: Pick<ContainerConfig, "uid" | "gid" | "groups">, own: number, files: ProcessFiles): ProcessAccount {
+/**
+ * The container's user, with groups and home from its own files; `own`: the image's user. Source: containerd pkg/oci
+ * WithUser, WithAdditionalGIDs.
+ */
+export function accountOf(
+  { uid, gid, groups = [] }: Pick<ContainerConfig, "uid" | "gid" | "groups">,
+  own: number,
+  files: ProcessFiles,
+): ProcessAccount {
   const number = uid ?? own;
   const [name = "", , , main = "0", , home = "/"] = usersOf(files).find(({ id }) => id === number)?.fields ?? [];
   const first = gid ?? Number(main);

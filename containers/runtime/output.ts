@@ -3,7 +3,9 @@ import type { ByteSink } from "../kernel/descriptor.js";
 import type { Time } from "../kernel/kernel.js";
 import { sinkOf } from "../kernel/node-streams.js";
 
-/** How long a container waits for an attached client that does not read, in milliseconds. Then the client is cut off. */
+/**
+ * How long a container waits for an attached client that does not read, in milliseconds. Then the client is cut off.
+ */
 const PATIENCE = 10_000;
 
 /** How many bytes are kept for the first client that attaches. */
@@ -24,7 +26,9 @@ export class ContainerOutput implements ByteSink {
     if (isAwaited) this.unheard = Buffer.alloc(0);
   }
 
-  /** Sends all further output to a client; the first one also gets the output so far. The returned function stops this. */
+  /**
+   * Sends all further output to a client; the first one also gets the output so far. The returned function stops this.
+   */
   join(reader: Writable): () => void {
     this.readers.add(reader);
     if (this.unheard?.length) reader.write(this.unheard);
@@ -39,7 +43,9 @@ export class ContainerOutput implements ByteSink {
 
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
     // a client does not need the beginning of a long output
-    if (this.unheard) this.unheard = this.unheard.length + bytes.length > MOST_UNHEARD ? undefined : Buffer.concat([this.unheard, bytes]);
+    if (this.unheard)
+      this.unheard =
+        this.unheard.length + bytes.length > MOST_UNHEARD ? undefined : Buffer.concat([this.unheard, bytes]);
     const readers = [...this.readers];
     let left = 1 + readers.length;
     const next = (): void => {

@@ -7,7 +7,7 @@ import type { ProcessFiles } from "../files/files.js";
 import { executable, type FolderEntry, file, folder, merged, nested } from "../files/layer.js";
 import { memoryVolume } from "../files/memory.js";
 import { mountsOf } from "../files/mounts.js";
-import { DISK, type FolderNode, type ContainerVolume } from "../files/node.js";
+import { type ContainerVolume, DISK, type FolderNode } from "../files/node.js";
 import { procVolume, sysVolume } from "../files/proc.js";
 import type { FileQuota } from "../files/quota.js";
 import { FileTree } from "../files/tree.js";
@@ -27,7 +27,12 @@ export const kindAt = (layer: FolderEntry, path: string): ReturnType<ProcessFile
 
 /** The file for the container's termination message, on a volume of its own. */
 function lastWords(now: () => number): ContainerVolume {
-  const { root, ...volume } = memoryVolume({ layer: folder({ file: file("", { mode: 0o666 }) }), size: LAST_WORDS, ...DISK, now });
+  const { root, ...volume } = memoryVolume({
+    layer: folder({ file: file("", { mode: 0o666 }) }),
+    size: LAST_WORDS,
+    ...DISK,
+    now,
+  });
   return { ...volume, root: root.child("file") as ContainerVolume["root"] };
 }
 
@@ -42,13 +47,33 @@ export interface ContainerStorage {
 }
 
 /** The container's files for root. Errors: those of `mountsOf`. */
-export function rootOf(config: ContainerConfig, layerOf: (image: string) => FolderEntry, kernel: Kernel, { disks, quota }: ContainerStorage): ProcessFiles {
+export function rootOf(
+  config: ContainerConfig,
+  layerOf: (image: string) => FolderEntry,
+  kernel: Kernel,
+  { disks, quota }: ContainerStorage,
+): ProcessFiles {
   const now = (): number => kernel.now();
-  const root = memoryVolume({ layer: withTools(config, layerOf(config.image)), size: ROOM, quota, device: "overlay", type: "overlay", now });
+  const root = memoryVolume({
+    layer: withTools(config, layerOf(config.image)),
+    size: ROOM,
+    quota,
+    device: "overlay",
+    type: "overlay",
+    now,
+  });
   kernel.root = root.root as FolderNode;
   const { isPrivileged, isFiltered, isBound, limits, startedAt } = config;
   const rights = { isPrivileged, isFiltered, isBound };
-  const facts = { ...rights, machine: kernel, now, startedAt, limits, settings: new Map(config.sysctls), mounts: () => tree.infos() };
+  const facts = {
+    ...rights,
+    machine: kernel,
+    now,
+    startedAt,
+    limits,
+    settings: new Map(config.sysctls),
+    mounts: () => tree.infos(),
+  };
   const system = [
     { path: "/dev", volume: devVolume(now, quota) },
     { path: "/proc", volume: procVolume(facts) },
@@ -56,6 +81,10 @@ export function rootOf(config: ContainerConfig, layerOf: (image: string) => Fold
     { path: "/sys/fs/cgroup", volume: cgroupVolume(facts), readOnly: true },
     ...(config.terminationMessagePath ? [{ path: config.terminationMessagePath, volume: lastWords(now) }] : []),
   ];
-  const tree = new FileTree(root, mountsOf(config.mounts, { root, disks, now, system, layerOf }), config.isRootReadOnly);
+  const tree = new FileTree(
+    root,
+    mountsOf(config.mounts, { root, disks, now, system, layerOf }),
+    config.isRootReadOnly,
+  );
   return new FileTreeView(tree, ROOT);
 }

@@ -1,4 +1,11 @@
-import type { ContainerCommand, RunningContainer, Execution, Signal, WindowSize, ProcessStreams } from "../container.js";
+import type {
+  ContainerCommand,
+  Execution,
+  ProcessStreams,
+  RunningContainer,
+  Signal,
+  WindowSize,
+} from "../container.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { Boot, Kernel } from "../kernel/kernel.js";
@@ -68,7 +75,8 @@ export class KernelContainer implements RunningContainer {
       exited: task.exited,
       resize: (next) => wiring.terminal?.resize(next),
       end() {
-        // without a terminal, the command's input ends and its output is dropped: it gets no signal. Source: containerd, execInContainer
+        // without a terminal, the command's input ends and its output is dropped: it gets no signal. Source:
+        // containerd, execInContainer
         if (!wiring.terminal) return;
         wiring.terminal.hangUp();
         kernel.signal(-task.pid, "HUP");
@@ -83,13 +91,22 @@ export class KernelContainer implements RunningContainer {
     const detached = new Promise<number>((resolve) => {
       detach = () => resolve(0);
     });
-    // the end of a client's input also ends its output, once the programs rest; with `isOnce`, the container's own input has ended, and the output goes on
+    // the end of a client's input also ends its output, once the programs rest; with `isOnce`, the container's own
+    // input has ended, and the output goes on
     const over = (): void => void (isOnce || kernel.rest().then(detach));
-    const leave = [stdin && input?.join(stdin, over), stdout && parts.stdout.join(stdout), stderr && parts.stderr.join(stderr)];
+    const leave = [
+      stdin && input?.join(stdin, over),
+      stdout && parts.stdout.join(stdout),
+      stderr && parts.stderr.join(stderr),
+    ];
     const end = (): void => {
       for (const one of leave) one?.();
     };
-    return { exited: Promise.race([task.exited, detached.finally(end)]), resize: (size) => terminal?.resize(size), end };
+    return {
+      exited: Promise.race([task.exited, detached.finally(end)]),
+      resize: (size) => terminal?.resize(size),
+      end,
+    };
   }
 
   heard(): void {

@@ -1,9 +1,9 @@
-import type { RunningContainer, ContainerConfig } from "../container.js";
+import type { ContainerConfig, RunningContainer } from "../container.js";
 import { SystemError } from "../errors.js";
 import { capabilitiesOf } from "../files/capabilities.js";
 import { FileQuota } from "../files/quota.js";
-import { type Image, wordsOf } from "../images/image.js";
 import { readNature } from "../images/classify.js";
+import { type Image, wordsOf } from "../images/image.js";
 import { lacksProgram } from "../images/present.js";
 import { simulated } from "../images/simulated.js";
 import { makeFolders } from "../images/write.js";
@@ -15,8 +15,8 @@ import type { Program } from "../program.js";
 import { accountOf } from "./account.js";
 import { ContainerClock } from "./clock.js";
 import { ContainerInput } from "./input.js";
-import { ContainerOutput } from "./output.js";
 import { textIn } from "./mounted.js";
+import { ContainerOutput } from "./output.js";
 import { type ContainerStorage, rootOf } from "./root.js";
 import { KernelContainer } from "./running.js";
 import { joined, lead, onTerminal } from "./wiring.js";
@@ -28,7 +28,14 @@ const SIZE = { columns: 80, rows: 24 };
 
 /** The environment variables, in containerd's order. */
 const variablesOf = ({ env, hostname, tty }: ContainerConfig, image: Image, home: string): Map<string, string> =>
-  new Map([["PATH", PATH], ["HOSTNAME", hostname], ...(tty ? [["TERM", "xterm"] as const] : []), ...Object.entries(image.env ?? {}), ["HOME", home], ...env]);
+  new Map([
+    ["PATH", PATH],
+    ["HOSTNAME", hostname],
+    ...(tty ? [["TERM", "xterm"] as const] : []),
+    ...Object.entries(image.env ?? {}),
+    ["HOME", home],
+    ...env,
+  ]);
 
 /** Makes a container and starts its program. Error: SystemError when the program does not exist. */
 export function startContainer(
@@ -61,12 +68,17 @@ export function startContainer(
   files.enter(folder);
   const env = variablesOf(config, image, home);
   const isAwaited = config.stdin === true;
-  const [stdout, stderr] = [new ContainerOutput(config.stdout, outside.time, isAwaited), new ContainerOutput(config.stderr, outside.time, isAwaited)];
+  const [stdout, stderr] = [
+    new ContainerOutput(config.stdout, outside.time, isAwaited),
+    new ContainerOutput(config.stderr, outside.time, isAwaited),
+  ];
   // the input of a terminal stays open. Source: containerd, internal/cri/io/container_io.go Attach
   const isOnce = config.stdinOnce === true && !config.tty;
   const input = isAwaited ? new ContainerInput(isOnce) : undefined;
   const stdin = input?.reader ?? NULL;
-  const wiring = config.tty ? onTerminal(kernel, SIZE, input?.reader.source, stdout) : joined(stdin, writing(stdout), writing(stderr));
+  const wiring = config.tty
+    ? onTerminal(kernel, SIZE, input?.reader.source, stdout)
+    : joined(stdin, writing(stdout), writing(stderr));
   const boot = { env, files, descriptors: wiring.descriptors };
   const start = (program?: Program) => kernel.start({ args: words, ...(program ? { program } : {}) }, boot);
   const { main: stranger = simulated } = image;
@@ -78,9 +90,11 @@ export function startContainer(
   );
   let task: ReturnType<typeof start>;
   try {
-    // a script would fail at a command that mockube does not have; a program that mockube does not have reports that itself
+    // a script would fail at a command that mockube does not have; a program that mockube does not have reports that
+    // itself
     const isScript = !image.strangers?.has((words[0] ?? "").replace(/^.*\//s, ""));
-    const isUnknown = (): boolean => readNature(image, config.command, config.args, (path) => textIn(config.mounts, path), config.foreign) === "none";
+    const isUnknown = (): boolean =>
+      readNature(image, config.command, config.args, (path) => textIn(config.mounts, path), config.foreign) === "none";
     task = start(standIn ?? (isScript && !isMissing && isUnknown() ? stranger : undefined));
   } catch (error) {
     if (isMissing || image.isWhole || !(error instanceof SystemError) || error.code !== "ENOENT") throw error;
@@ -90,5 +104,16 @@ export function startContainer(
   void task.exited.then(() => quota.detach());
   lead(wiring, task.pid);
   void kernel.rest().then(() => clock.arrive());
-  return new KernelContainer({ kernel, task, boot, root, stdout, stderr, input, isOnce, terminal: wiring.terminal, stopSignal: image.stopSignal });
+  return new KernelContainer({
+    kernel,
+    task,
+    boot,
+    root,
+    stdout,
+    stderr,
+    input,
+    isOnce,
+    terminal: wiring.terminal,
+    stopSignal: image.stopSignal,
+  });
 }

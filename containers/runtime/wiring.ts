@@ -1,6 +1,6 @@
 /** The connections between a container's programs and clients outside. */
-import type { WindowSize, ProcessStreams } from "../container.js";
-import { type Descriptor, NULL, reading, type ByteSink, type ByteSource, writing } from "../kernel/descriptor.js";
+import type { ProcessStreams, WindowSize } from "../container.js";
+import { type ByteSink, type ByteSource, type Descriptor, NULL, reading, writing } from "../kernel/descriptor.js";
 import type { Kernel } from "../kernel/kernel.js";
 import { sinkOf, sourceOf } from "../kernel/node-streams.js";
 import { createTerminal, type OpenTerminal } from "../kernel/terminal.js";
@@ -19,13 +19,22 @@ export const joined = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor
 });
 
 /** The caller must pass the process that it starts next to `lead`. */
-export function onTerminal(kernel: Kernel, size: WindowSize, input: ByteSource = SILENCE, output: ByteSink = NOWHERE): Wiring {
+export function onTerminal(
+  kernel: Kernel,
+  size: WindowSize,
+  input: ByteSource = SILENCE,
+  output: ByteSink = NOWHERE,
+): Wiring {
   const terminal = createTerminal({ input, output, size, signal: (group, name) => void kernel.signal(-group, name) });
   return { ...joined(terminal.descriptor, terminal.descriptor, terminal.descriptor), terminal };
 }
 
 /** The streams of a command that a client runs in a container. */
-export function forCommand(kernel: Kernel, { stdin, stdout, stderr }: ProcessStreams, size: WindowSize | undefined): Wiring {
+export function forCommand(
+  kernel: Kernel,
+  { stdin, stdout, stderr }: ProcessStreams,
+  size: WindowSize | undefined,
+): Wiring {
   const [source, sink] = [stdin && sourceOf(stdin), stdout && sinkOf(stdout)];
   if (size) return onTerminal(kernel, size, source, sink);
   return joined(source ? reading(source) : NULL, sink ? writing(sink) : NULL, stderr ? writing(sinkOf(stderr)) : NULL);

@@ -9,12 +9,16 @@ export const busybox: Program = async (process) => {
   const [, name, ...args] = process.args;
   const { files, stdout, stderr } = process;
   if (name === undefined || name === "--help") {
-    await stdout.write("BusyBox v1.37.0 () multi-call binary.\n\nUsage: busybox [function [arguments]...]\n   or: busybox --list[-full]\n");
+    await stdout.write(
+      "BusyBox v1.37.0 () multi-call binary.\n\nUsage: busybox [function [arguments]...]\n   or: busybox --list[-full]\n",
+    );
     return 0;
   }
   const folders = FOLDERS.filter((folder) => files.kind(folder));
   if (name === "--list") {
-    const names = folders.flatMap((folder) => files.names(folder).filter((one) => files.stat(`${folder}/${one}`).program));
+    const names = folders.flatMap((folder) =>
+      files.names(folder).filter((one) => files.stat(`${folder}/${one}`).program),
+    );
     await stdout.write(
       [...new Set(names)]
         .sort()

@@ -8,7 +8,9 @@ import * as text from "./text/index.js";
 
 /** All commands of a system, by name. */
 export const COMMANDS: Readonly<Record<string, Program>> = {
-  ...Object.fromEntries(Object.entries<Program>({ ...files, ...text, ...system }).map(([name, program]) => [name, speaking(program)])),
+  ...Object.fromEntries(
+    Object.entries<Program>({ ...files, ...text, ...system }).map(([name, program]) => [name, speaking(program)]),
+  ),
   ...LANGUAGE,
   busybox,
 };

@@ -50,7 +50,11 @@ export const failingWith =
     try {
       return await program(process);
     } catch (error) {
-      if (error instanceof HelpWanted || !(error instanceof CommandError || (error instanceof SystemError && error.code !== "EPIPE"))) throw error;
+      if (
+        error instanceof HelpWanted ||
+        !(error instanceof CommandError || (error instanceof SystemError && error.code !== "EPIPE"))
+      )
+        throw error;
       await complain(process, error.message);
       return typeof code === "number" ? code : code[isGnu(process.files) ? 1 : 0];
     }

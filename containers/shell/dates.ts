@@ -1,7 +1,20 @@
 /** Dates in the format of C's strftime. Containers are in UTC, unless TZ has an offset (`CET-1`). */
 
 const DAYS = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
-export const MONTHS = ["January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November", "December"];
+export const MONTHS = [
+  "January",
+  "February",
+  "March",
+  "April",
+  "May",
+  "June",
+  "July",
+  "August",
+  "September",
+  "October",
+  "November",
+  "December",
+];
 const DAY = 86_400_000;
 
 export interface DateZone {
@@ -12,9 +25,13 @@ export interface DateZone {
 
 export const UTC: DateZone = { name: "UTC", offset: 0 };
 
-/** The time zone in TZ. Names of cities need files that small images do not have: as in real containers, they mean UTC then. */
+/**
+ * The time zone in TZ. Names of cities need files that small images do not have: as in real containers, they mean UTC
+ * then.
+ */
 export function zoneOf(text: string | undefined): DateZone {
-  const [, name, sign, hours, minutes = "0"] = /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?/.exec(text ?? "") ?? [];
+  const [, name, sign, hours, minutes = "0"] =
+    /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?/.exec(text ?? "") ?? [];
   if (name === undefined) return UTC;
   const west = Number(hours) * 60 + Number(minutes);
   return { name: name.replace(/[<>]/g, ""), offset: sign === "-" ? west : -west };
@@ -34,7 +51,8 @@ function isoWeek(date: Date): { readonly week: number; readonly year: number } {
 type DateFormatter = (date: Date, zone: DateZone) => string | number;
 const yearDay = (d: Date): number => Math.floor((d.getTime() - Date.UTC(d.getUTCFullYear(), 0, 1)) / DAY);
 const hour12 = (d: Date): number => d.getUTCHours() % 12 || 12;
-const offsetText = ({ offset }: DateZone): string => `${offset < 0 ? "-" : "+"}${two(Math.floor(Math.abs(offset) / 60))}${two(Math.abs(offset) % 60)}`;
+const offsetText = ({ offset }: DateZone): string =>
+  `${offset < 0 ? "-" : "+"}${two(Math.floor(Math.abs(offset) / 60))}${two(Math.abs(offset) % 60)}`;
 
 const PARTS: Readonly<Record<string, DateFormatter>> = {
   a: (d) => short(DAYS[d.getUTCDay()]),
@@ -85,7 +103,9 @@ const LONGER: Readonly<Record<string, string>> = {
 
 export function strftime(format: string, ms: number, zone = UTC): string {
   const date = new Date(ms + zone.offset * 60_000);
-  const full = format.replace(/%%|%[EO]?([cDFrRTxX])/g, (all, letter: string | undefined) => (letter ? LONGER[letter] : all));
+  const full = format.replace(/%%|%[EO]?([cDFrRTxX])/g, (all, letter: string | undefined) =>
+    letter ? LONGER[letter] : all,
+  );
   return full.replace(/%(:z|[-_0^]?[EO]?([a-zA-Z%]))/g, (all, spec: string, letter: string) => {
     if (spec === ":z") return offsetText(zone).replace(/(..)$/, ":$1");
     if (!Object.hasOwn(PARTS, letter)) return all;

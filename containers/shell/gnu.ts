@@ -1,4 +1,7 @@
-/** Translates messages from busybox's words to GNU's. Commands use busybox's words, and `complain` calls this in Debian and systems based on it. */
+/**
+ * Translates messages from busybox's words to GNU's. Commands use busybox's words, and `complain` calls this in Debian
+ * and systems based on it.
+ */
 
 type GnuWording = readonly [busybox: RegExp, gnu: string];
 
@@ -32,7 +35,10 @@ const OWNING = rules(
   [PLAIN, "cannot access '$1': $2"],
 );
 const STAT = rules(["can't stat '(.*)': (.*)$", "$1: $2"]);
-const GZIP = rules(["(.*): unknown suffix - ignored$", "$1: unknown suffix -- ignored"], ["(.*): Is a directory$", "$1 is a directory -- ignored"]);
+const GZIP = rules(
+  ["(.*): unknown suffix - ignored$", "$1: unknown suffix -- ignored"],
+  ["(.*): Is a directory$", "$1 is a directory -- ignored"],
+);
 const DURATION = rules([NUMBER, "invalid time interval '$1'"]);
 
 const OWN: Readonly<Record<string, readonly GnuWording[]>> = {
@@ -79,7 +85,10 @@ const OWN: Readonly<Record<string, readonly GnuWording[]>> = {
     ["short read$", "This does not look like a tar archive\ntar: Exiting with failure status due to previous errors"],
     ["empty archive$", "Cowardly refusing to create an empty archive"],
     ["must specify one of .*$", "You must specify one of the '-Acdtrux', '--delete' or '--test-label' options"],
-    ["(.*): not found in archive$", "$1: Not found in archive\ntar: Exiting with failure status due to previous errors"],
+    [
+      "(.*): not found in archive$",
+      "$1: Not found in archive\ntar: Exiting with failure status due to previous errors",
+    ],
     [PLAIN, "$1: Cannot stat: $2"],
   ),
   timeout: DURATION,
@@ -89,13 +98,16 @@ const OWN: Readonly<Record<string, readonly GnuWording[]>> = {
 
 /** The first rule that matches applies. */
 export function inGnuWords(command: string, text: string): string {
-  for (const [pattern, words] of [...(Object.hasOwn(OWN, command) ? OWN[command] : []), ...ANY]) if (pattern.test(text)) return text.replace(pattern, words);
+  for (const [pattern, words] of [...(Object.hasOwn(OWN, command) ? OWN[command] : []), ...ANY])
+    if (pattern.test(text)) return text.replace(pattern, words);
   return text;
 }
 
 /** The text after an error in the command line. */
 export const hint = (command: string, text: string): string =>
-  /^(?:missing|extra|invalid option|unrecognized option|option|you must|must specify|expected a list|empty archive)/.test(text)
+  /^(?:missing|extra|invalid option|unrecognized option|option|you must|must specify|expected a list|empty archive)/.test(
+    text,
+  )
     ? `Try '${command} --help'${command === "tar" ? " or 'tar --usage'" : ""} for more information.\n`
     : "";
 

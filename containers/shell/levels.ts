@@ -5,7 +5,10 @@ interface OperatorReader<T> {
   join(operator: string, left: T, right: T): T;
 }
 
-/** Parses operands with operators between them. `levels`: the operators, the weakest first; those of one level are joined from the left. */
+/**
+ * Parses operands with operators between them. `levels`: the operators, the weakest first; those of one level are
+ * joined from the left.
+ */
 export function parseLevels<T>(levels: readonly (readonly string[])[], reader: OperatorReader<T>, level = 0): T {
   if (level === levels.length) return reader.operand();
   let left = parseLevels(levels, reader, level + 1);

@@ -6,7 +6,10 @@ export const STRING_OVERHEAD = 40;
 /** The same for an entry of a Map, with its key and value. */
 export const ENTRY_OVERHEAD = 120;
 
-/** The size of a string in a variable. Measuring it also flattens it: until then, V8 keeps a node for every concatenation. */
+/**
+ * The size of a string in a variable. Measuring it also flattens it: until then, V8 keeps a node for every
+ * concatenation.
+ */
 export const textSize = (text: string): number => Buffer.byteLength(text);
 
 /** The memory of one buffer. What is not freed earlier is freed when the process ends. */
@@ -37,7 +40,10 @@ export class Allocation {
 /** Less data than this is not measured. */
 const NEGLIGIBLE = 64 * 1024;
 
-/** The memory of an interpreter's variables. It is measured again whenever it may have grown by a quarter, so deletions need not be reported. */
+/**
+ * The memory of an interpreter's variables. It is measured again whenever it may have grown by a quarter, so deletions
+ * need not be reported.
+ */
 export class VariableMemory {
   private readonly allocation: Allocation;
   private written = 0;

@@ -27,7 +27,10 @@ function copied(mode: number, from: string): number {
   return bits * 0o111;
 }
 
-/** The mode after `u+x,go-w` or `0644`; undefined when the text is invalid. Without `u`, `g`, `o` or `a`, the umask applies. */
+/**
+ * The mode after `u+x,go-w` or `0644`; undefined when the text is invalid. Without `u`, `g`, `o` or `a`, the umask
+ * applies.
+ */
 export function changedMode(text: string, mode: number, { umask = 0, isFolder = false } = {}): number | undefined {
   if (/^[0-7]{1,5}$/.test(text)) return Number.parseInt(text, 8) & 0o7777;
   let result = mode;
@@ -37,7 +40,12 @@ export function changedMode(text: string, mode: number, { umask = 0, isFolder = 
     const mask = who === "" ? 0o7777 & ~umask : [...who].reduce((bits, one) => bits | WHO[one], 0);
     for (const [, sign, what] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
       const from = /^[ugo]$/.test(what) ? copied(result, what) : 0;
-      const wanted = from || [...what].reduce((bits, one) => bits | (one === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (WHAT[one] ?? 0)), 0);
+      const wanted =
+        from ||
+        [...what].reduce(
+          (bits, one) => bits | (one === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (WHAT[one] ?? 0)),
+          0,
+        );
       if (sign === "+") result |= wanted & mask;
       else if (sign === "-") result &= ~(wanted & mask);
       else result = (result & ~(mask & (isFolder ? 0o1777 : 0o7777))) | (wanted & mask);

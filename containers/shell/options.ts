@@ -37,7 +37,9 @@ export const rulesOf = memoize((known): ReadonlyMap<string, CommandOptionRule> =
     if (/^--|,/.test(names)) {
       const all = names.replace("--", "").split(",");
       for (const name of all) rules.set(name, { name: all[0], takes });
-    } else for (const [i, letter] of [...names].entries()) rules.set(letter, { name: letter, takes: i === names.length - 1 ? takes : "" });
+    } else
+      for (const [i, letter] of [...names].entries())
+        rules.set(letter, { name: letter, takes: i === names.length - 1 ? takes : "" });
   }
   return rules;
 });
@@ -45,14 +47,18 @@ export const rulesOf = memoize((known): ReadonlyMap<string, CommandOptionRule> =
 /** A line for each option: `-n, --lines VALUE`. */
 function helpFor(rules: ReadonlyMap<string, CommandOptionRule>): readonly string[] {
   const names = new Map<string, string[]>();
-  for (const [name, rule] of rules) names.set(rule.name, [...(names.get(rule.name) ?? []), name.length > 1 ? `--${name}` : `-${name}`]);
+  for (const [name, rule] of rules)
+    names.set(rule.name, [...(names.get(rule.name) ?? []), name.length > 1 ? `--${name}` : `-${name}`]);
   const values: Readonly<Record<string, string>> = { ":": " VALUE", "::": " [VALUE]" };
-  return [...names].map(([first, all]) => all.join(", ") + (values[rules.get(first)?.takes ?? ""] ?? "")).sort((a, b) => a.localeCompare(b));
+  return [...names]
+    .map(([first, all]) => all.join(", ") + (values[rules.get(first)?.takes ?? ""] ?? ""))
+    .sort((a, b) => a.localeCompare(b));
 }
 
 /**
- * `known` has each option with its names, as in `n,lines: q,quiet,silent --color:: ab`: `-n` and `--lines` have a value, `--color` an optional one, and `-a` and
- * `-b` are letters without a long name. A leading `+` stops at the first argument that is no option. Error: UsageError.
+ * `known` has each option with its names, as in `n,lines: q,quiet,silent --color:: ab`: `-n` and `--lines` have a
+ * value, `--color` an optional one, and `-a` and `-b` are letters without a long name. A leading `+` stops at the first
+ * argument that is no option. Error: UsageError.
  */
 export function readOptions(args: readonly string[], known: string): CommandOptions {
   const rules = rulesOf(known);

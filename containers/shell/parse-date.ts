@@ -1,23 +1,35 @@
 /** The dates that `date -d` and `touch -d` accept. */
-import { MONTHS, type DateZone } from "./dates.js";
+import { type DateZone, MONTHS } from "./dates.js";
 
-const UNITS: Readonly<Record<string, number>> = { sec: 1, second: 1, min: 60, minute: 60, hour: 3600, day: 86_400, week: 604_800, fortnight: 1_209_600 };
+const UNITS: Readonly<Record<string, number>> = {
+  sec: 1,
+  second: 1,
+  min: 60,
+  minute: 60,
+  hour: 3600,
+  day: 86_400,
+  week: 604_800,
+  fortnight: 1_209_600,
+};
 
 /** Moves a time by a text such as `2 days ago` or `+1 hour`; undefined when the text contains anything else. */
 function moved(from: number, text: string): number | undefined {
   let ms = from;
-  const left = text.replace(/([-+]?\s*\d*)\s*([a-z]+?)s?\b(\s+ago\b)?/gi, (all, count: string, unit: string, ago: string | undefined) => {
-    const digits = count.replace(/\s/g, "");
-    const times = (digits === "" || digits === "+" ? 1 : digits === "-" ? -1 : Number(digits)) * (ago ? -1 : 1);
-    if (Object.hasOwn(UNITS, unit.toLowerCase())) ms += times * UNITS[unit.toLowerCase()] * 1000;
-    else if (/^(month|year)$/i.test(unit)) {
-      const date = new Date(ms);
-      if (/^month$/i.test(unit)) date.setUTCMonth(date.getUTCMonth() + times);
-      else date.setUTCFullYear(date.getUTCFullYear() + times);
-      ms = date.getTime();
-    } else return all;
-    return "";
-  });
+  const left = text.replace(
+    /([-+]?\s*\d*)\s*([a-z]+?)s?\b(\s+ago\b)?/gi,
+    (all, count: string, unit: string, ago: string | undefined) => {
+      const digits = count.replace(/\s/g, "");
+      const times = (digits === "" || digits === "+" ? 1 : digits === "-" ? -1 : Number(digits)) * (ago ? -1 : 1);
+      if (Object.hasOwn(UNITS, unit.toLowerCase())) ms += times * UNITS[unit.toLowerCase()] * 1000;
+      else if (/^(month|year)$/i.test(unit)) {
+        const date = new Date(ms);
+        if (/^month$/i.test(unit)) date.setUTCMonth(date.getUTCMonth() + times);
+        else date.setUTCFullYear(date.getUTCFullYear() + times);
+        ms = date.getTime();
+      } else return all;
+      return "";
+    },
+  );
   return left.trim() === "" ? ms : undefined;
 }
 
@@ -25,7 +37,8 @@ const WORDS: Readonly<Record<string, number>> = { now: 0, today: 0, yesterday: -
 
 /** `MMDDhhmm[[CC]YY][.ss]`, as `date` and busybox have it. */
 function digitsOnly(text: string, year: number): number | undefined {
-  const [, month, day, hour, minute, century = "", yy, seconds = "0"] = /^(\d\d)(\d\d)(\d\d)(\d\d)(?:(\d\d)?(\d\d))?(?:\.(\d\d))?$/.exec(text) ?? [];
+  const [, month, day, hour, minute, century = "", yy, seconds = "0"] =
+    /^(\d\d)(\d\d)(\d\d)(\d\d)(?:(\d\d)?(\d\d))?(?:\.(\d\d))?$/.exec(text) ?? [];
   if (month === undefined) return undefined;
   const full = yy === undefined ? year : Number(century ? century + yy : `${Number(yy) < 69 ? 20 : 19}${yy}`);
   return Date.UTC(full, Number(month) - 1, Number(day), Number(hour), Number(minute), Number(seconds));
@@ -42,7 +55,10 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
   if (digits !== undefined) return digits - shift;
   const [, first = "", others = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
   if (first) return moved(now + WORDS[first.toLowerCase()], others);
-  const iso = /^(\d{4})[-.](\d{1,2})[-.](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i.exec(trimmed);
+  const iso =
+    /^(\d{4})[-.](\d{1,2})[-.](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i.exec(
+      trimmed,
+    );
   if (iso) {
     const [, year, month, day, hour = "0", minute = "0", second = "0", own, rest = ""] = iso;
     const ms = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second));
@@ -68,7 +84,14 @@ function written(text: string, shift: number): number | undefined {
   const year = /\b(\d{4})\b/.exec(text.replace(/[-+]\d{4}/, ""));
   if (month < 0 || !day || !year) return undefined;
   const time = /(\d{1,2}):(\d\d)(?::(\d\d))?/.exec(text);
-  const ms = Date.UTC(Number(year[1]), month, Number(day[1]), Number(time?.[1] ?? 0), Number(time?.[2] ?? 0), Number(time?.[3] ?? 0));
+  const ms = Date.UTC(
+    Number(year[1]),
+    month,
+    Number(day[1]),
+    Number(time?.[1] ?? 0),
+    Number(time?.[2] ?? 0),
+    Number(time?.[3] ?? 0),
+  );
   const own = /([-+]\d{4}|\b(?:GMT|UTC|Z)\b)/.exec(text);
   return ms - (own ? offsetOf(own[1]) : shift);
 }

@@ -42,7 +42,11 @@ export const shellOf =
         const [input, errors] = [process.descriptors.get(0), process.descriptors.get(2)];
         const { terminal } = input ?? {};
         if (input && terminal && (errors?.terminal || found.includes("i"))) {
-          return converse(shell, { ...input, terminal }, { ...startup, isLogin: startup.isLogin || found.includes("l") });
+          return converse(
+            shell,
+            { ...input, terminal },
+            { ...startup, isLogin: startup.isLogin || found.includes("l") },
+          );
         }
         return runInput(shell);
       }
@@ -67,7 +71,10 @@ function startupOf(words: readonly string[]): { readonly args: readonly string[]
   const at = args.findIndex((arg, i) => i > 0 && /^--(?:rc|init-)file$/.test(arg));
   const rcFile = at > 0 && args.slice(1, at).every((arg) => arg.startsWith("-")) ? args.splice(at, 2)[1] : undefined;
   const [isLogin, hasNoProfile, hasNoRc] = ["--login", "--noprofile", "--norc"].map(take);
-  return { args, startup: { isLogin, hasNoProfile, ...(hasNoRc ? { rcFile: "" } : rcFile === undefined ? {} : { rcFile }) } };
+  return {
+    args,
+    startup: { isLogin, hasNoProfile, ...(hasNoRc ? { rcFile: "" } : rcFile === undefined ? {} : { rcFile }) },
+  };
 }
 
 function prepare(shell: Shell): void {

@@ -16,7 +16,9 @@ export function human(bytes: number): string {
 
 /** `512`, `4K`: busybox's format without a fraction. */
 export const humanWhole = (bytes: number): string =>
-  human(bytes).replace(/(\d+)\.(\d)/, (_, whole: string, tenths: string) => String(Number(whole) + (Number(tenths) >= 5 ? 1 : 0)));
+  human(bytes).replace(/(\d+)\.(\d)/, (_, whole: string, tenths: string) =>
+    String(Number(whole) + (Number(tenths) >= 5 ? 1 : 0)),
+  );
 
 /** `512`, `4.0K`, `12K`, with GNU's rounding: up, and without a fraction from ten on. */
 export function humanGnu(bytes: number): string {
@@ -27,7 +29,19 @@ export function humanGnu(bytes: number): string {
   return `${tenths < 10 ? tenths.toFixed(1) : Math.ceil(value)}${UNITS[unit]}`;
 }
 
-const FACTORS: Readonly<Record<string, number>> = { "": 1, c: 1, w: 2, b: 512, kb: 1000, mb: 1e6, gb: 1e9, k: 1024, m: 1024 ** 2, g: 1024 ** 3, t: 1024 ** 4 };
+const FACTORS: Readonly<Record<string, number>> = {
+  "": 1,
+  c: 1,
+  w: 2,
+  b: 512,
+  kb: 1000,
+  mb: 1e6,
+  gb: 1e9,
+  k: 1024,
+  m: 1024 ** 2,
+  g: 1024 ** 3,
+  t: 1024 ** 4,
+};
 
 /** Reads `10`, `4k`, `2M`, `1MB`; undefined when the text is no size. */
 export function sizeOf(text: string): number | undefined {

@@ -4,9 +4,9 @@ import type { ByteSink, ByteSource, Descriptor } from "../kernel/descriptor.js";
 import { open } from "../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../program.js";
 import { complain } from "./complain.js";
+import { Allocation } from "./memory.js";
 import { groupsOf, toWord } from "./text/bytes.js";
 import { isGnu } from "./users.js";
-import { Allocation } from "./memory.js";
 
 /** Closes a stream that no other process holds. Otherwise it stays open until its process ends. */
 function letGo(stream: Descriptor): void {
@@ -58,7 +58,9 @@ export function inputOf(process: Process, path: string): ProgramInput & { close(
   };
 }
 
-/** Opens a path for writing, and empties the file unless `append` is set; `-` is standard output. Errors: SystemError. */
+/**
+ * Opens a path for writing, and empties the file unless `append` is set; `-` is standard output. Errors: SystemError.
+ */
 export function outputOf(process: Process, path: string, append = false): ProgramOutput & { close(): void } {
   if (path === "-") return { ...process.stdout, close: () => {} };
   const stream = open(process, path, { write: true, create: true, append, truncate: !append });
@@ -78,8 +80,15 @@ export async function* chunksOf(input: ProgramInput): AsyncGenerator<Uint8Array,
   for (let bytes = await input.read(); bytes; bytes = await input.read()) yield bytes;
 }
 
-/** The next `length` bytes, in pieces as they arrive. The rest stays in the input. `early` is called when the input ends before. */
-export async function* take(input: ProgramInput, length: number, early = (): void => {}): AsyncGenerator<Uint8Array, void> {
+/**
+ * The next `length` bytes, in pieces as they arrive. The rest stays in the input. `early` is called when the input ends
+ * before.
+ */
+export async function* take(
+  input: ProgramInput,
+  length: number,
+  early = (): void => {},
+): AsyncGenerator<Uint8Array, void> {
   for (let left = length; left > 0; ) {
     const bytes = await input.read();
     if (!bytes) return early();
@@ -89,7 +98,10 @@ export async function* take(input: ProgramInput, length: number, early = (): voi
   }
 }
 
-/** The next line with its newline, or what comes before the end; undefined at the end. It is cut when it is longer than `longest`. */
+/**
+ * The next line with its newline, or what comes before the end; undefined at the end. It is cut when it is longer than
+ * `longest`.
+ */
 export async function takeLine(input: ProgramInput, longest: number): Promise<Buffer | undefined> {
   const chunks: Uint8Array[] = [];
   let size = 0;
@@ -111,7 +123,9 @@ export async function readLine(process: Process, input: ProgramInput): Promise<B
     memory.grow(bytes?.length ?? 0);
     return bytes;
   };
-  return takeLine({ read, unread: (bytes) => input.unread(bytes) }, Number.POSITIVE_INFINITY).finally(() => memory.free());
+  return takeLine({ read, unread: (bytes) => input.unread(bytes) }, Number.POSITIVE_INFINITY).finally(() =>
+    memory.free(),
+  );
 }
 
 /** The reverse: an input from pieces. */
@@ -147,7 +161,10 @@ export async function allOf(process: Process, input: ProgramInput): Promise<Buff
 export const readingError = ({ files }: Process, path: string, { code, message }: SystemError): string =>
   `${code === "EISDIR" && !isGnu(files) ? "read error" : `can't open '${path}'`}: ${message}`;
 
-/** Passes each named file, or standard input when there is none, to `use`. Files that cannot be read are reported, and the result is then 1. */
+/**
+ * Passes each named file, or standard input when there is none, to `use`. Files that cannot be read are reported, and
+ * the result is then 1.
+ */
 export async function eachInput(
   process: Process,
   paths: readonly string[],

@@ -23,7 +23,8 @@ export const groupsOf = (files: ProcessFiles): readonly AccountLine[] => account
 /** The groups that list a user as their member. The user's own group need not be one of them. */
 export const groupsWith = (files: ProcessFiles, name: string): readonly number[] =>
   groupsOf(files).flatMap(({ id, fields }) => (fields[3]?.split(",").includes(name) ? id : []));
-export const nameIn = (list: readonly AccountLine[], id: number): string | undefined => list.find((one) => one.id === id)?.name;
+export const nameIn = (list: readonly AccountLine[], id: number): string | undefined =>
+  list.find((one) => one.id === id)?.name;
 
 /** The number for a name; a number stays as it is. Undefined for an unknown name. */
 export function idIn(list: readonly AccountLine[], word: string): number | undefined {

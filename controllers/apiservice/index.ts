@@ -1,12 +1,12 @@
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
-import { exponentialBackoff } from "../../client/workqueue/backoff.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
-import { type APIServiceBackend, planAvailability, problem } from "./plan.js";
 import { API_SERVICES, ENDPOINT_SLICES, SERVICES } from "../../client/api.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { exponentialBackoff } from "../../client/workqueue/backoff.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { type APIServiceBackend, planAvailability, problem } from "./plan.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 
@@ -52,7 +52,9 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
         const fault = isAsked ? await servers.check(found.spec as APIServiceSpec) : undefined;
         if (fault === undefined) backoff.forget(name);
         // changes outside the cluster cause no event
-        const next = isAsked ? ({ requeueAfterMs: fault === undefined ? AGAIN_MS : backoff.next(name), periodic: "periodic" } as const) : undefined;
+        const next = isAsked
+          ? ({ requeueAfterMs: fault === undefined ? AGAIN_MS : backoff.next(name), periodic: "periodic" } as const)
+          : undefined;
         const change = (current: KubeObject): KubeObject | undefined => {
           const status = planAvailability(current, backend, ctx.clock.now(), fault);
           return status && { ...current, status: { ...current.status, ...status } };
@@ -86,9 +88,13 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       stops.push(slices.handle({ add: ofSlice, update: ofSlice, delete: ofSlice }));
       const slicesOf = (namespace: string, name: string): EndpointSlice[] =>
         slices.list(namespace).filter((s) => s.metadata.labels?.[SERVICE_NAME] === name) as unknown as EndpointSlice[];
-      return { of: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }) };
+      return {
+        of: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }),
+      };
     }
-    stops.push(apiServices.handle({ add: look, update: look, delete: (object) => remote.delete(object.metadata.name ?? "") }));
+    stops.push(
+      apiServices.handle({ add: look, update: look, delete: (object) => remote.delete(object.metadata.name ?? "") }),
+    );
     return stoppable(...stops, queue.stop);
   },
 });

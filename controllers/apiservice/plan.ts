@@ -26,8 +26,14 @@ const hasEndpoint = (slices: readonly EndpointSlice[], portName: string): boolea
       (slice.ports ?? []).some((p) => (p.name ?? "") === portName && typeof p.port === "number"),
   );
 
-/** What is wrong with the service of an aggregated API before the API server sends it a request. Source: kube-aggregator pkg/controllers/status/remote sync. */
-export function problem(object: KubeObject, { service, slices, isOutside }: APIServiceBackend): readonly [reason: string, message: string] | undefined {
+/**
+ * What is wrong with the service of an aggregated API before the API server sends it a request. Source: kube-aggregator
+ * pkg/controllers/status/remote sync.
+ */
+export function problem(
+  object: KubeObject,
+  { service, slices, isOutside }: APIServiceBackend,
+): readonly [reason: string, message: string] | undefined {
   const { service: ref } = object.spec ?? {};
   const port: number = ref.port ?? 443;
   const which = `service/${ref.name} in ${JSON.stringify(ref.namespace)}`;
@@ -39,14 +45,18 @@ export function problem(object: KubeObject, { service, slices, isOutside }: APIS
     if (isOutside) return undefined;
     if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${which}`];
     const name = found.name ?? "";
-    if (!hasEndpoint(slices, name)) return ["MissingEndpoints", `endpointslices for ${which} have no addresses with port name ${JSON.stringify(name)}`];
+    if (!hasEndpoint(slices, name))
+      return [
+        "MissingEndpoints",
+        `endpointslices for ${which} have no addresses with port name ${JSON.stringify(name)}`,
+      ];
   }
   return undefined;
 }
 
 /**
- * The status that an APIService should have; undefined when it has it. The condition's time changes only with its status. `fault`: why the service did not
- * answer.
+ * The status that an APIService should have; undefined when it has it. The condition's time changes only with its
+ * status. `fault`: why the service did not answer.
  */
 export function planAvailability(
   object: KubeObject,
@@ -58,8 +68,16 @@ export function planAvailability(
   const current = conditions.find((c) => c.type === "Available");
   let wanted = localCondition(now) as APIServiceCondition;
   if (object.spec?.service) {
-    const [reason, message] = problem(object, backend) ?? (fault === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", fault]);
-    wanted = { type: "Available", status: reason === "Passed" ? "True" : "False", lastTransitionTime: formatTime(now), reason, message };
+    const [reason, message] =
+      problem(object, backend) ??
+      (fault === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", fault]);
+    wanted = {
+      type: "Available",
+      status: reason === "Passed" ? "True" : "False",
+      lastTransitionTime: formatTime(now),
+      reason,
+      message,
+    };
   }
   if (current?.status === wanted.status) {
     if (current.reason === wanted.reason && current.message === wanted.message) return undefined;

@@ -1,10 +1,10 @@
-import type { ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { formatTime } from "../../api/kinds/time.js";
-import { isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import type { ResourceRef } from "../../client/client.js";
 import { explainKind } from "../../client/component/journal.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { isOverdue, planApproval, planSigning } from "./plan.js";
 import { aboutRequest } from "./words.js";
 
@@ -26,8 +26,8 @@ interface CertificateRequirements {
 export type Sign = (request: string, terms: CertificateRequirements) => Promise<string>;
 
 /**
- * Approves what nodes request for themselves, signs approved requests for the cluster's own signers, and deletes old requests. Sources:
- * pkg/controller/certificates approver, signer, cleaner.
+ * Approves what nodes request for themselves, signs approved requests for the cluster's own signers, and deletes old
+ * requests. Sources: pkg/controller/certificates approver, signer, cleaner.
  */
 export const createCertificatesController = ({ sign }: { readonly sign: Sign }): Controller => ({
   name: "certificate-controller",
@@ -39,7 +39,13 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
 
     /** Whether the user who made the request has a right on requests. */
     async function mayCreate({ spec }: KubeObject, subresource: string): Promise<boolean> {
-      const resourceAttributes = { group: REQUESTS.group, resource: REQUESTS.resource, verb: "create", subresource, version: "*" };
+      const resourceAttributes = {
+        group: REQUESTS.group,
+        resource: REQUESTS.resource,
+        verb: "create",
+        subresource,
+        version: "*",
+      };
       const { username: user, uid, groups, extra } = spec;
       const review = await reviews.create("", { metadata: {}, spec: { user, uid, groups, extra, resourceAttributes } });
       return review.status?.allowed === true;
@@ -59,18 +65,34 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       const plan = planSigning(request);
       if (!plan) return;
       if ("fault" in plan) {
-        const failed = { type: "Failed", status: "True", reason: "SignerValidationFailure", message: plan.fault, lastUpdateTime: formatTime(ctx.clock.now()) };
-        await write(request, "status", { ...request.status, conditions: [...(request.status?.conditions ?? []), failed] });
+        const failed = {
+          type: "Failed",
+          status: "True",
+          reason: "SignerValidationFailure",
+          message: plan.fault,
+          lastUpdateTime: formatTime(ctx.clock.now()),
+        };
+        await write(request, "status", {
+          ...request.status,
+          conditions: [...(request.status?.conditions ?? []), failed],
+        });
         return;
       }
-      const certificate = await sign(request.spec.request, { usages: request.spec.usages ?? [], seconds: plan.seconds, now: ctx.clock.now() });
+      const certificate = await sign(request.spec.request, {
+        usages: request.spec.usages ?? [],
+        seconds: plan.seconds,
+        now: ctx.clock.now(),
+      });
       await write(request, "status", { ...request.status, certificate });
     }
 
-    /** When the request has changed in between, the write fails, and the change brings the request back into the queue. */
+    /**
+     * When the request has changed in between, the write fails, and the change brings the request back into the queue.
+     */
     async function write(request: KubeObject, subresource: string, status: object): Promise<void> {
       const { resourceVersion, name = "" } = request.metadata;
-      const change = (now: KubeObject): KubeObject | undefined => (now.metadata.resourceVersion === resourceVersion ? { ...now, status } : undefined);
+      const change = (now: KubeObject): KubeObject | undefined =>
+        now.metadata.resourceVersion === resourceVersion ? { ...now, status } : undefined;
       await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound, isConflict));
     }
 
@@ -79,7 +101,8 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       reconcile: async (name) => {
         if (name === CLEAN) {
           for (const request of requests.list())
-            if (isOverdue(request, ctx.clock.now())) await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
+            if (isOverdue(request, ctx.clock.now()))
+              await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
           return { requeueAfterMs: CLEAN_MS, periodic: "periodic" };
         }
         const request = requests.get("", name);
@@ -90,7 +113,10 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     });
     const look = (request: KubeObject): void => queue.add(request.metadata.name ?? "");
     const stop = requests.handle({ add: look, update: look });
-    const mute = ctx.journal.source("certificate-controller", explainKind("CertificateSigningRequest", requests, aboutRequest));
+    const mute = ctx.journal.source(
+      "certificate-controller",
+      explainKind("CertificateSigningRequest", requests, aboutRequest),
+    );
     queue.add(CLEAN);
     return stoppable(mute, stop, queue.stop);
   },

@@ -13,7 +13,8 @@ const HOUR_MS = 3600_000;
 const YEAR_SECONDS = 365 * 24 * 3600;
 const MIN_SECONDS = 600;
 
-const conditionsOf = (request: KubeObject): readonly CertificateSigningRequestCondition[] => request.status?.conditions ?? [];
+const conditionsOf = (request: KubeObject): readonly CertificateSigningRequestCondition[] =>
+  request.status?.conditions ?? [];
 const has = (request: KubeObject, type: string): boolean => conditionsOf(request).some((c) => c.type === type);
 const usagesOf = (request: KubeObject): readonly string[] => request.spec?.usages ?? [];
 
@@ -23,14 +24,24 @@ interface SelfApproval {
   readonly message: string;
 }
 
-/** The reasons for which a request without a decision is approved, if the requester has the right. Source: approver/sarapprove.go. */
+/**
+ * The reasons for which a request without a decision is approved, if the requester has the right. Source:
+ * approver/sarapprove.go.
+ */
 export function planApproval(request: KubeObject): readonly SelfApproval[] {
   const { status, spec } = request;
-  if (status?.certificate || has(request, "Approved") || has(request, "Denied") || spec?.signerName !== KUBELET_CLIENT) return [];
+  if (status?.certificate || has(request, "Approved") || has(request, "Denied") || spec?.signerName !== KUBELET_CLIENT)
+    return [];
   const parsed = parseCertificateRequest(spec.request);
   if (validateKubeletClientCSR(parsed, usagesOf(request)) !== undefined) return [];
-  const node: SelfApproval = { subresource: "nodeclient", message: "Auto approving kubelet client certificate after SubjectAccessReview." };
-  const self: SelfApproval = { subresource: "selfnodeclient", message: "Auto approving self kubelet client certificate after SubjectAccessReview." };
+  const node: SelfApproval = {
+    subresource: "nodeclient",
+    message: "Auto approving kubelet client certificate after SubjectAccessReview.",
+  };
+  const self: SelfApproval = {
+    subresource: "selfnodeclient",
+    message: "Auto approving self kubelet client certificate after SubjectAccessReview.",
+  };
   return spec.username === parsed.subject.commonName ? [self, node] : [node];
 }
 

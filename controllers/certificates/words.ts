@@ -1,7 +1,7 @@
 /** What a certificate request waits for, as statements. Pure. */
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 
 interface CertificateCondition {
   readonly type: string;
@@ -26,7 +26,15 @@ export function aboutRequest({ metadata, spec, status }: KubeObject): DecisionSt
       },
     ];
   if (!conditions.some(({ type }) => type === "Approved"))
-    return [{ about, state, because: say`nobody has approved it yet`, rule: "approval", unblocks: say`somebody does: kubectl certificate approve ${name}` }];
+    return [
+      {
+        about,
+        state,
+        because: say`nobody has approved it yet`,
+        rule: "approval",
+        unblocks: say`somebody does: kubectl certificate approve ${name}`,
+      },
+    ];
   return [
     {
       about,

@@ -1,11 +1,14 @@
 import type { ResourceRef } from "../../client/client.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { planAggregation } from "./plan.js";
 
 const CLUSTER_ROLES: ResourceRef = { group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles" };
 const MANAGER = "clusterrole-aggregation-controller";
-/** One key stands for all aggregated roles: there are few, and the controller does not know beforehand which role selects which. */
+/**
+ * One key stands for all aggregated roles: there are few, and the controller does not know beforehand which role
+ * selects which.
+ */
 const ALL = "aggregated roles";
 
 /** Keeps the rules of aggregated cluster roles. Source: pkg/controller/clusterroleaggregation. */
@@ -18,10 +21,16 @@ export const clusterRoleAggregationController: Controller = {
       name: MANAGER,
       reconcile: async () => {
         for (const { name, rules } of planAggregation(roles.list())) {
-          // with its uid, or the apply would make a role again that a client has just deleted, and `helm uninstall --wait` would wait for ever
+          // with its uid, or the apply would make a role again that a client has just deleted, and
+          // `helm uninstall --wait` would wait for ever
           const uid = roles.get("", name)?.metadata.uid;
           if (uid === undefined) continue;
-          const patch = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name, uid }, ...(rules.length ? { rules } : {}) };
+          const patch = {
+            apiVersion: "rbac.authorization.k8s.io/v1",
+            kind: "ClusterRole",
+            metadata: { name, uid },
+            ...(rules.length ? { rules } : {}),
+          };
           await client.patch("", name, "application/apply-patch+yaml", patch, { force: true });
         }
       },

@@ -9,11 +9,18 @@ interface Correction {
   readonly rules: readonly PolicyRule[];
 }
 
-/** Aggregated roles that were right, with the roles that they were compared with. Forks have the same objects, and check them when they start. */
+/**
+ * Aggregated roles that were right, with the roles that they were compared with. Forks have the same objects, and check
+ * them when they start.
+ */
 const right = new WeakMap<KubeObject, readonly KubeObject[]>();
-const areSame = (a: readonly KubeObject[] | undefined, b: readonly KubeObject[]): boolean => a?.length === b.length && b.every((role, i) => role === a[i]);
+const areSame = (a: readonly KubeObject[] | undefined, b: readonly KubeObject[]): boolean =>
+  a?.length === b.length && b.every((role, i) => role === a[i]);
 
-/** What to correct among all cluster roles, in the order of their names. A role that aggregates another aggregated role is right one round later. */
+/**
+ * What to correct among all cluster roles, in the order of their names. A role that aggregates another aggregated role
+ * is right one round later.
+ */
 export function planAggregation(roles: readonly KubeObject[]): Correction[] {
   return roles.flatMap((role) => {
     if (!role.aggregationRule || role.metadata.deletionTimestamp || areSame(right.get(role), roles)) return [];

@@ -1,10 +1,10 @@
 import { ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
 import { CRON_JOBS, type CronJob, JOBS, type Job, keyOf, withGvk } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
-import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { explainKind } from "../../client/component/journal.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { Controller } from "../../client/component/types.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { CRON_JOB, untilNext } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
 import { scheduleOf } from "./schedule.js";
@@ -17,7 +17,12 @@ export const cronJobController: Controller = {
     const cronJobs = ctx.informers.informer<CronJob>(CRON_JOBS);
     const jobs = ctx.informers.informer<Job>(JOBS);
     const recorder = ctx.recorder("cronjob-controller");
-    const reconcile = createReconcile({ client: controllerClient(ctx.client, "cronjob-controller"), informers: ctx.informers, clock: ctx.clock, recorder });
+    const reconcile = createReconcile({
+      client: controllerClient(ctx.client, "cronjob-controller"),
+      informers: ctx.informers,
+      clock: ctx.clock,
+      recorder,
+    });
     const queue = createWorkQueue(ctx, { name: "cronjob", workers: 5, reconcile });
 
     const wakeOwner = (job: Job): void => {

@@ -1,8 +1,9 @@
 /** What the controller does to the Jobs of a CronJob. Source: pkg/controller/cronjob/injection.go. */
-import type { Informer, ResourceClient } from "../../client/client.js";
+
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { CronJob, Job } from "../../client/api.js";
-import { isAlreadyExists, isNamespaceTerminating, errorMessage } from "../../client/errors.js";
+import type { Informer, ResourceClient } from "../../client/client.js";
+import { errorMessage, isAlreadyExists, isNamespaceTerminating } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { endOf, jobName, jobOf } from "./plan.js";
@@ -21,7 +22,9 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
   /** Deletes a Job with its pods. Returns the status without it, or the old status when that fails. */
   const remove = async (job: Job, status: CronJobStatus, tell: TellCronJobEvent): Promise<[CronJobStatus, boolean]> => {
     try {
-      await jobClient.delete(job.metadata.namespace ?? "", job.metadata.name ?? "", { propagationPolicy: "Background" });
+      await jobClient.delete(job.metadata.namespace ?? "", job.metadata.name ?? "", {
+        propagationPolicy: "Background",
+      });
     } catch (error) {
       tell("Warning", "FailedDelete", `Deleted job: ${errorMessage(error)}`);
       return [status, false];
@@ -38,7 +41,8 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
       const listed = status.active?.some((ref) => ref.uid === uid) ?? false;
       const end = endOf(job);
       if (!end) {
-        if (!listed) tell("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
+        if (!listed)
+          tell("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
         continue;
       }
       if (listed) {
@@ -50,15 +54,24 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
         status = { ...status, lastSuccessfulTime: ended };
     }
     for (const ref of status.active ?? []) {
-      if (children.some((job) => job.metadata.uid === ref.uid) || jobs.get(ref.namespace ?? "", ref.name ?? "")) continue;
+      if (children.some((job) => job.metadata.uid === ref.uid) || jobs.get(ref.namespace ?? "", ref.name ?? ""))
+        continue;
       tell("Normal", "MissingJob", `Active job went missing: ${ref.name}`);
       status = withoutActive(status, ref.uid);
     }
     return status;
   };
 
-  /** Makes the Job of one start. Returns undefined where the name belongs to another owner's Job, or where the status has the Job already. */
-  const create = async (cronJob: CronJob, at: number, status: CronJobStatus, tell: TellCronJobEvent): Promise<Job | undefined> => {
+  /**
+   * Makes the Job of one start. Returns undefined where the name belongs to another owner's Job, or where the status
+   * has the Job already.
+   */
+  const create = async (
+    cronJob: CronJob,
+    at: number,
+    status: CronJobStatus,
+    tell: TellCronJobEvent,
+  ): Promise<Job | undefined> => {
     const { namespace = "" } = cronJob.metadata;
     try {
       const job = await jobClient.create(namespace, jobOf(cronJob, at, zoneOf(cronJob)));

@@ -1,9 +1,12 @@
-/** When a CronJob starts its next Job, and what that Job is. Pure. Source: pkg/controller/cronjob syncCronJob, utils.go. Times in milliseconds. */
+/**
+ * When a CronJob starts its next Job, and what that Job is. Pure. Source: pkg/controller/cronjob syncCronJob, utils.go.
+ * Times in milliseconds.
+ */
 import type { Schedule } from "../../api/kinds/batch/cronjob/schedule.js";
-import type { TimeZone } from "../../api/machinery/time-zone.js";
-import { milliseconds } from "../../api/machinery/int64.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { ObjectReference } from "../../api/kinds/schema/api/core.v1.js";
+import { milliseconds } from "../../api/machinery/int64.js";
+import type { TimeZone } from "../../api/machinery/time-zone.js";
 import type { CronJob, Gvk, Job } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -27,8 +30,16 @@ interface Missed {
   readonly count: number;
 }
 
-/** The starts that have become due since the last one. `withDeadline`: starts that are past their deadline do not count. */
-function missed(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number, withDeadline: boolean): Missed {
+/**
+ * The starts that have become due since the last one. `withDeadline`: starts that are past their deadline do not count.
+ */
+function missed(
+  cronJob: CronJob,
+  status: CronJobStatus,
+  schedule: Schedule,
+  now: number,
+  withDeadline: boolean,
+): Missed {
   const { startingDeadlineSeconds: deadline } = cronJob.spec;
   const last = parseTime(status.lastScheduleTime) ?? parseTime(cronJob.metadata.creationTimestamp) ?? 0;
   const since = withDeadline && deadline !== undefined ? Math.max(last, now - milliseconds(deadline)) : last;
@@ -37,11 +48,17 @@ function missed(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now
   if (first !== undefined && now < first) return { since, count: 0 };
   if (first !== undefined && second !== undefined && now < second) return { since, at: first, count: 0 };
   const between = first === undefined || second === undefined ? 0 : Math.round((second - first) / 1000);
-  if (first === undefined || between < 1) throw new UnschedulableError("time difference between two schedules is less than 1 second");
+  if (first === undefined || between < 1)
+    throw new UnschedulableError("time difference between two schedules is less than 1 second");
   const count = Math.trunc(Math.trunc((now - first) / 1000) / between) + 1;
   // Starts one step earlier than the first interval suggests, as intervals can differ.
   let at: number | undefined;
-  for (let next = schedule.next(first + (count - 2) * between * 1000); next !== undefined && next <= now; next = schedule.next(next)) at = next;
+  for (
+    let next = schedule.next(first + (count - 2) * between * 1000);
+    next !== undefined && next <= now;
+    next = schedule.next(next)
+  )
+    at = next;
   return { since, count, ...(at === undefined ? {} : { at }) };
 }
 
@@ -61,7 +78,10 @@ export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Sch
 interface CronJobDecision {
   /** The start that is due; undefined when there is none. */
   readonly at?: number;
-  /** What the controller does about it: nothing when the start was handled already, is too late, or has to wait for a running Job. */
+  /**
+   * What the controller does about it: nothing when the start was handled already, is too late, or has to wait for a
+   * running Job.
+   */
   readonly action: "none" | "late" | "blocked" | "start";
   /** So many starts were missed that the controller warns the user with an Event. */
   readonly tooMany: boolean;
@@ -77,7 +97,11 @@ export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedu
   const active = status.active ?? [];
   const done = active.some((ref) => ref.name === jobName(cronJob, at)) || parseTime(status.lastScheduleTime) === at;
   if (done) return { at, action: "none", tooMany };
-  return { at, action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start", tooMany };
+  return {
+    at,
+    action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start",
+    tooMany,
+  };
 }
 
 /** Each start has one name, so that no Job is made twice. */
@@ -119,7 +143,10 @@ export const referenceTo = ({ metadata }: Job): ObjectReference => ({
 
 /** How a Job has ended, if it has. */
 export const endOf = (job: Job): "Complete" | "Failed" | undefined =>
-  job.status?.conditions?.find((c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True")?.type as "Complete" | "Failed" | undefined;
+  job.status?.conditions?.find((c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True")?.type as
+    | "Complete"
+    | "Failed"
+    | undefined;
 
 /** The oldest finished Jobs beyond the history limits. */
 export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[] {
@@ -128,7 +155,8 @@ export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[]
     if (limit === undefined) return [];
     const ended = jobs.filter((job) => endOf(job) === end);
     const started = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
-    const byStart = (a: Job, b: Job): number => started(a) - started(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
+    const byStart = (a: Job, b: Job): number =>
+      started(a) - started(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
     return ended.sort(byStart).slice(0, Math.max(0, ended.length - limit));
   };
   return [...oldest("Complete", kept), ...oldest("Failed", keptFailed)];

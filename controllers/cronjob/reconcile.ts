@@ -1,14 +1,15 @@
 /** Reads, plans, acts: one CronJob at a time. Source: pkg/controller/cronjob/cronjob_controllerv2.go. */
-import type { Client, Informers } from "../../client/client.js";
+
 import { type Schedule, ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
-import { ZoneError } from "../../api/machinery/time-zone.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import { ZoneError } from "../../api/machinery/time-zone.js";
 import { CRON_JOBS, type CronJob, JOBS, type Job, splitKey, withGvk } from "../../client/api.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
-import { canonicalJson } from "../runtime/hash.js";
+import type { Client, Informers } from "../../client/client.js";
+import type { Clock, EventRecorder, Reconcile, ReconcileResult } from "../../client/component/types.js";
+import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { timestamp } from "../../client/helpers/time.js";
-import type { Clock, Reconcile, ReconcileResult, EventRecorder } from "../../client/component/types.js";
+import { canonicalJson } from "../runtime/hash.js";
 import { createJobControl, type TellCronJobEvent } from "./job-control.js";
 import { CRON_JOB, decide, findJobsOverLimit, referenceTo, UnschedulableError, untilNext } from "./plan.js";
 import { scheduleOf, zoneOf } from "./schedule.js";
@@ -33,7 +34,12 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   const control = createJobControl(jobClient, jobs);
 
   /** Starts what is due. `update` gets each intermediate status, so that none is lost when a later step fails. */
-  const run = async (cronJob: CronJob, given: CronJobStatus, tell: TellCronJobEvent, update: (status: CronJobStatus) => void): Promise<ReconcileResult> => {
+  const run = async (
+    cronJob: CronJob,
+    given: CronJobStatus,
+    tell: TellCronJobEvent,
+    update: (status: CronJobStatus) => void,
+  ): Promise<ReconcileResult> => {
     let status = given;
     const { spec } = cronJob;
     try {
@@ -55,7 +61,11 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       schedule = scheduleOf(cronJob);
     } catch (error) {
       if (!(error instanceof ScheduleError)) throw error;
-      tell("Warning", "UnparseableSchedule", `unparseable schedule: ${JSON.stringify(spec.schedule)} : ${error.message}`);
+      tell(
+        "Warning",
+        "UnparseableSchedule",
+        `unparseable schedule: ${JSON.stringify(spec.schedule)} : ${error.message}`,
+      );
       return undefined;
     }
     const now = clock.now();
@@ -72,9 +82,20 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       return Number.isFinite(wait) ? { requeueAfterMs: wait, periodic: "scheduled" } : undefined;
     };
     const { at, action, tooMany } = due;
-    if (tooMany) tell("Warning", "TooManyMissedTimes", "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew");
-    if (at !== undefined && action === "late") tell("Warning", "MissSchedule", `Missed scheduled time to start a job: ${rfc1123(at)}`);
-    if (action === "blocked") tell("Normal", "JobAlreadyActive", "Not starting job because prior execution is running and concurrency policy is Forbid");
+    if (tooMany)
+      tell(
+        "Warning",
+        "TooManyMissedTimes",
+        "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
+      );
+    if (at !== undefined && action === "late")
+      tell("Warning", "MissSchedule", `Missed scheduled time to start a job: ${rfc1123(at)}`);
+    if (action === "blocked")
+      tell(
+        "Normal",
+        "JobAlreadyActive",
+        "Not starting job because prior execution is running and concurrency policy is Forbid",
+      );
     if (at === undefined || action !== "start") return next();
     if (spec.concurrencyPolicy === "Replace") {
       for (const ref of status.active ?? []) {
@@ -102,7 +123,8 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     const { namespace, name } = splitKey(key);
     const cronJob = cronJobs.get(namespace, name);
     if (!cronJob) return undefined;
-    const tell: TellCronJobEvent = (type, reason, message) => deps.recorder.event(withGvk(cronJob, CRON_JOB), type, reason, message);
+    const tell: TellCronJobEvent = (type, reason, message) =>
+      deps.recorder.event(withGvk(cronJob, CRON_JOB), type, reason, message);
     const children = jobs.list(namespace).filter((job) => controllerOf(job)?.name === name);
     let status: CronJobStatus = cronJob.status ?? {};
     for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, tell);
@@ -119,7 +141,9 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       }
     }
     if (canonicalJson(status) !== canonicalJson(cronJob.status ?? {})) {
-      await cronJobClient.updateStatus(namespace, { ...withGvk(cronJob, CRON_JOB), status }).catch(ignoreErrors(isNotFound));
+      await cronJobClient
+        .updateStatus(namespace, { ...withGvk(cronJob, CRON_JOB), status })
+        .catch(ignoreErrors(isNotFound));
     }
     if (failure !== undefined) throw failure;
     return result;

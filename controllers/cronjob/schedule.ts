@@ -1,10 +1,11 @@
 /** The schedule of a CronJob, in its time zone. */
 import { parseSchedule, type Schedule } from "../../api/kinds/batch/cronjob/schedule.js";
-import { loadLocation, UTC, type TimeZone, ZoneError } from "../../api/machinery/time-zone.js";
+import { loadLocation, type TimeZone, UTC, ZoneError } from "../../api/machinery/time-zone.js";
 import type { CronJob } from "../../client/api.js";
 
 /** The time zone of a CronJob's schedule; one in the schedule itself takes precedence. Throws ZoneError. */
-export const zoneOf = (cronJob: CronJob): TimeZone => (cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone));
+export const zoneOf = (cronJob: CronJob): TimeZone =>
+  cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone);
 
 /** Throws ScheduleError. An unknown zone counts as none here: the controller has checked it before it starts Jobs. */
 export function scheduleOf(cronJob: CronJob): Schedule {

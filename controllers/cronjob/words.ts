@@ -1,17 +1,41 @@
 /** What a CronJob waits for, as statements. Pure. */
 import type { CronJob } from "../../client/api.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 
-/** `next` is when (milliseconds) its next Job starts; undefined when it never does; an error when its schedule cannot be read. */
-export function aboutCronJob({ metadata, spec, status }: CronJob, next: number | undefined | Error): DecisionStatement[] {
+/**
+ * `next` is when (milliseconds) its next Job starts; undefined when it never does; an error when its schedule cannot be
+ * read.
+ */
+export function aboutCronJob(
+  { metadata, spec, status }: CronJob,
+  next: number | undefined | Error,
+): DecisionStatement[] {
   if (metadata.deletionTimestamp) return [];
   const { namespace, name = "" } = metadata;
   const about: NamedObject = { kind: "CronJob", namespace, name };
   const now = `kubectl create job ${name}-now -n ${namespace} --from=cronjob/${name}`;
   const rule = `schedule ${spec.schedule}`;
-  if (spec.suspend) return [{ about, state: say`starts no jobs`, because: say`it is suspended`, rule: "spec.suspend", unblocks: say`spec.suspend is false` }];
-  if (next instanceof Error) return [{ about, state: say`starts no jobs`, because: verbatim(next.message), rule, unblocks: say`its schedule is corrected` }];
+  if (spec.suspend)
+    return [
+      {
+        about,
+        state: say`starts no jobs`,
+        because: say`it is suspended`,
+        rule: "spec.suspend",
+        unblocks: say`spec.suspend is false`,
+      },
+    ];
+  if (next instanceof Error)
+    return [
+      {
+        about,
+        state: say`starts no jobs`,
+        because: verbatim(next.message),
+        rule,
+        unblocks: say`its schedule is corrected`,
+      },
+    ];
   const active = (status?.active ?? []).map((job) => ({ kind: "Job", namespace, name: job.name ?? "" }));
   if (active.length > 0) {
     const because = say`${active.map((job) => job.name).join(", ")} ${active.length === 1 ? "has" : "have"} not ended`;
@@ -27,7 +51,15 @@ export function aboutCronJob({ metadata, spec, status }: CronJob, next: number |
     ];
   }
   if (next === undefined)
-    return [{ about, state: say`starts no jobs`, because: say`its schedule names no time to come`, rule, unblocks: say`somebody starts one: ${now}` }];
+    return [
+      {
+        about,
+        state: say`starts no jobs`,
+        because: say`its schedule names no time to come`,
+        rule,
+        unblocks: say`somebody starts one: ${now}`,
+      },
+    ];
   const because = say`it is not time for its next job yet`;
   return [
     {

@@ -1,13 +1,19 @@
-import type { Client, ResourceRef } from "../../client/client.js";
-import { markDeletionFinished, markDeletionInProgress, hasObjects } from "../../api/kinds/apiextensions/definition/deletion.js";
+import {
+  hasObjects,
+  markDeletionFinished,
+  markDeletionInProgress,
+} from "../../api/kinds/apiextensions/definition/deletion.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { CustomResourceDefinitionSpec } from "../../api/kinds/schema/api/apiextensions.v1.js";
-import { aggregate, isConflict, isNotFound, errorMessage } from "../../client/errors.js";
+import type { Client, ResourceRef } from "../../client/client.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
 import type { ControllerContext, ReconcileResult } from "../../client/component/types.js";
+import { aggregate, errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import { explainTerminatingDefinition } from "./words.js";
 
-/** How often a definition that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go. */
+/**
+ * How often a definition that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go.
+ */
 const AGAIN_MS = 5000;
 
 interface CleanupDeps {
@@ -30,7 +36,9 @@ interface Cleanup {
 function versionsOf({ spec }: KubeObject): ResourceRef[] {
   const { group, names, versions } = spec as CustomResourceDefinitionSpec;
   const served = (versions ?? []).filter((version) => version.served);
-  return served.sort((a, b) => Number(b.storage) - Number(a.storage)).map(({ name }) => ({ group, version: name, resource: names.plural }));
+  return served
+    .sort((a, b) => Number(b.storage) - Number(a.storage))
+    .map(({ name }) => ({ group, version: name, resource: names.plural }));
 }
 
 export function createCleanup(ctx: ControllerContext, { client, change, again, notes }: CleanupDeps): Cleanup {
@@ -42,7 +50,9 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
   };
 
   /** The objects, and the resource that deletes them; undefined when the kind is not served. */
-  const find = async (definition: KubeObject): Promise<{ ref: ResourceRef; items: readonly KubeObject[] } | undefined> => {
+  const find = async (
+    definition: KubeObject,
+  ): Promise<{ ref: ResourceRef; items: readonly KubeObject[] } | undefined> => {
     for (const ref of versionsOf(definition)) {
       try {
         return { ref, items: (await client.resource(ref).list("")).items };
@@ -86,7 +96,10 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
         notes.state(name, explainTerminatingDefinition(definition, left));
         if (left.length > 0) return { requeueAfterMs: AGAIN_MS };
       } catch (error) {
-        const failure = { reason: "InstanceDeletionFailed", message: `could not issue all deletes: ${errorMessage(error)}` };
+        const failure = {
+          reason: "InstanceDeletionFailed",
+          message: `could not issue all deletes: ${errorMessage(error)}`,
+        };
         await change(name, (current) => markDeletionInProgress(current, ctx.clock.now(), failure));
         throw error;
       }

@@ -1,22 +1,31 @@
-import type { ResourceRef } from "../../client/client.js";
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
 import { awaitsCleanup } from "../../api/kinds/apiextensions/definition/deletion.js";
 import { planStatus } from "../../api/kinds/apiextensions/definition/status.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { ResourceRef } from "../../client/client.js";
+import type {
+  Controller,
+  ControllerContext,
+  ReconcileResult,
+  RunningController,
+} from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
 import { createCleanup } from "./cleanup.js";
 import { explainUnservedDefinition } from "./words.js";
 
-const DEFINITIONS: ResourceRef = { group: "apiextensions.k8s.io", version: "v1", resource: "customresourcedefinitions" };
+const DEFINITIONS: ResourceRef = {
+  group: "apiextensions.k8s.io",
+  version: "v1",
+  resource: "customresourcedefinitions",
+};
 
 /** Charts install definitions by the hundred: with many workers, their status writes share commits. */
 const WORKERS = 32;
 
 /**
- * Sets names and conditions of definitions, and deletes their objects with them. Upstream has one controller for each condition. Source:
- * apiextensions-apiserver pkg/controller.
+ * Sets names and conditions of definitions, and deletes their objects with them. Upstream has one controller for each
+ * condition. Source: apiextensions-apiserver pkg/controller.
  */
 export const customResourceDefinitionController: Controller = {
   name: "customresourcedefinition-controller",
@@ -28,10 +37,15 @@ export const customResourceDefinitionController: Controller = {
     const change = (name: string, next: (current: KubeObject) => KubeObject | undefined): Promise<KubeObject> =>
       client.resource(DEFINITIONS).modify("", name, next, { subresource: "status" });
 
-    /** Definitions as they will be once their status is written: no other definition may take the names that one of them is about to get. */
+    /**
+     * Definitions as they will be once their status is written: no other definition may take the names that one of them
+     * is about to get.
+     */
     const planned = new Map<string, KubeObject>();
     const othersOf = (name: string): KubeObject[] =>
-      definitions.list().flatMap((other) => (other.metadata.name === name ? [] : [planned.get(other.metadata.name ?? "") ?? other]));
+      definitions
+        .list()
+        .flatMap((other) => (other.metadata.name === name ? [] : [planned.get(other.metadata.name ?? "") ?? other]));
 
     const reconcile = async (name: string): Promise<ReconcileResult> => {
       const found = definitions.get("", name);

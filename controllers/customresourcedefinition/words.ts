@@ -1,21 +1,37 @@
 /** What a definition waits for, as statements. Pure. */
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
 import type { KubeObject } from "../../api/kinds/object.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
-import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/explanations.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
+import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
-const aboutOf = ({ metadata }: KubeObject): NamedObject => ({ kind: "CustomResourceDefinition", name: metadata.name ?? "" });
+const aboutOf = ({ metadata }: KubeObject): NamedObject => ({
+  kind: "CustomResourceDefinition",
+  name: metadata.name ?? "",
+});
 
-const nameOf = ({ kind, name, namespace }: NamedObject): string => `${kind.toLowerCase()} ${name}${namespace ? ` in namespace ${namespace}` : ""}`;
+const nameOf = ({ kind, name, namespace }: NamedObject): string =>
+  `${kind.toLowerCase()} ${name}${namespace ? ` in namespace ${namespace}` : ""}`;
 
 /** Why a deleted definition still exists. `left`: its objects. */
 export function explainTerminatingDefinition(definition: KubeObject, left: readonly KubeObject[]): DecisionStatement[] {
   if (left.length === 0) return [];
   const { kind } = definition.spec.names;
   // one more than the statement names, to know whether there are others
-  const named = left.slice(0, MAX_NAMES_SHOWN + 1).map(({ metadata: { name = "", namespace } }): NamedObject => ({ kind, name, ...(namespace ? { namespace } : {}) }));
-  return [explainBlockedDeletion(aboutOf(definition), named, nameOf, [say`still exists`, say`still exist`], say`the objects of a definition are deleted first`)];
+  const named = left
+    .slice(0, MAX_NAMES_SHOWN + 1)
+    .map(
+      ({ metadata: { name = "", namespace } }): NamedObject => ({ kind, name, ...(namespace ? { namespace } : {}) }),
+    );
+  return [
+    explainBlockedDeletion(
+      aboutOf(definition),
+      named,
+      nameOf,
+      [say`still exists`, say`still exist`],
+      say`the objects of a definition are deleted first`,
+    ),
+  ];
 }
 
 /** Why the kind of a definition is not served, or not by all its names. */

@@ -1,11 +1,21 @@
-import { CHANGES_ONLY } from "../../client/client.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import { CONTROLLER_REVISIONS, type ControllerRevision, DAEMON_SETS, type DaemonSet, keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
-import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
+import {
+  CONTROLLER_REVISIONS,
+  type ControllerRevision,
+  DAEMON_SETS,
+  type DaemonSet,
+  keyOf,
+  NODES,
+  type Node,
+  PODS,
+  type Pod,
+} from "../../client/api.js";
+import { CHANGES_ONLY } from "../../client/client.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { shouldRun } from "./nodes.js";
 import { createReconcile } from "./reconcile.js";
 
@@ -27,11 +37,16 @@ function start(ctx: ControllerContext): RunningController {
     sizeOf: sizeBy(sets, (set) => set.status?.desiredNumberScheduled),
     reconcile: createReconcile(deps),
   });
-  pods.addIndex(BY_NODE, (pod) => (pod.spec.nodeName && controllerOf(pod)?.kind === "DaemonSet" ? [pod.spec.nodeName] : []));
+  pods.addIndex(BY_NODE, (pod) =>
+    pod.spec.nodeName && controllerOf(pod)?.kind === "DaemonSet" ? [pod.spec.nodeName] : [],
+  );
   const setsOn = (node: string): Set<string> =>
     new Set(pods.byIndex(BY_NODE, node).map((pod) => `${pod.metadata.namespace}/${controllerOf(pod)?.name}`));
 
-  /** A node's change concerns the sets that must add or remove a pod there, and those whose counts are out of date. Source: syncNodeUpdate. */
+  /**
+   * A node's change concerns the sets that must add or remove a pod there, and those whose counts are out of date.
+   * Source: syncNodeUpdate.
+   */
   const nodeQueue = createWorkQueue(ctx, {
     name: "daemonset-node-updates",
     workers: 2,
@@ -48,7 +63,12 @@ function start(ctx: ControllerContext): RunningController {
   });
 
   const look = (set: DaemonSet): void => queue.add(keyOf(set));
-  const dependents = enqueueOwnersHandler({ owners: sets, kind: "DaemonSet", selectorOf: (set) => set.spec.selector, wake: queue.add });
+  const dependents = enqueueOwnersHandler({
+    owners: sets,
+    kind: "DaemonSet",
+    selectorOf: (set) => set.spec.selector,
+    wake: queue.add,
+  });
   const remove = [
     sets.handle({ add: look, update: look, delete: (set) => deps.notes.state(keyOf(set)) }),
     pods.handle(dependents, CHANGES_ONLY),
@@ -62,7 +82,9 @@ function start(ctx: ControllerContext): RunningController {
         for (const key of setsOn(name)) queue.add(key);
       },
       update: (node, old) => {
-        const same = semanticEqual(node.metadata.labels, old.metadata.labels) && semanticEqual(node.spec?.taints, old.spec?.taints);
+        const same =
+          semanticEqual(node.metadata.labels, old.metadata.labels) &&
+          semanticEqual(node.spec?.taints, old.spec?.taints);
         if (!same) nodeQueue.add(node.metadata.name ?? "");
       },
     }),

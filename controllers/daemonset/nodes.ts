@@ -1,6 +1,10 @@
-/** Which nodes get a DaemonSet's pod, and what that pod is. Pure. Source: pkg/controller/daemon/util/daemonset_util.go, NodeShouldRunDaemonPod. */
-import { parseInt64 } from "../../api/machinery/int64.js";
+/**
+ * Which nodes get a DaemonSet's pod, and what that pod is. Pure. Source: pkg/controller/daemon/util/daemonset_util.go,
+ * NodeShouldRunDaemonPod.
+ */
+
 import type { PodSpec, Toleration } from "../../api/kinds/schema/api/core.v1.js";
+import { parseInt64 } from "../../api/machinery/int64.js";
 import type { DaemonSet, Node, Pod } from "../../client/api.js";
 import { fitsNodeAffinity, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { podFromTemplate } from "../../client/helpers/pod-template.js";
@@ -12,15 +16,24 @@ export const REVISION_HASH = "controller-revision-hash";
 const POD_GENERATION = "pod-template-generation";
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
-const toleration = (reason: string, effect: string): Toleration => ({ key: `node.kubernetes.io/${reason}`, operator: "Exists", effect });
+const toleration = (reason: string, effect: string): Toleration => ({
+  key: `node.kubernetes.io/${reason}`,
+  operator: "Exists",
+  effect,
+});
 /** A daemon pod stays on its node whatever is wrong with the node. */
 const TOLERATIONS: readonly Toleration[] = [
   ...["not-ready", "unreachable"].map((reason) => toleration(reason, "NoExecute")),
-  ...["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable"].map((reason) => toleration(reason, "NoSchedule")),
+  ...["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable"].map((reason) =>
+    toleration(reason, "NoSchedule"),
+  ),
 ];
 const OF_HOST_NETWORK = toleration("network-unavailable", "NoSchedule");
 
-/** The spec's tolerations with those of daemon pods. A toleration that differs only in its seconds is replaced. Source: AddOrUpdateDaemonPodTolerations. */
+/**
+ * The spec's tolerations with those of daemon pods. A toleration that differs only in its seconds is replaced. Source:
+ * AddOrUpdateDaemonPodTolerations.
+ */
 export function daemonTolerations(spec: PodSpec): Toleration[] {
   const matches = (a: Toleration, b: Toleration): boolean =>
     a.key === b.key && a.operator === b.operator && (a.value ?? "") === (b.value ?? "") && a.effect === b.effect;
@@ -43,13 +56,17 @@ export function shouldRun(set: DaemonSet, node: Node): { readonly run: boolean; 
   return { run: false, stay: !untoleratedTaint(tolerations, node.spec?.taints, ["NoExecute"]) };
 }
 
-const templateGeneration = (set: DaemonSet): string | undefined => parseInt64(set.metadata.annotations?.[TEMPLATE_GENERATION] ?? "")?.toString();
+const templateGeneration = (set: DaemonSet): string | undefined =>
+  parseInt64(set.metadata.annotations?.[TEMPLATE_GENERATION] ?? "")?.toString();
 
 /** The pod for a node. The scheduler binds it: its affinity allows only this node. */
 export function podFor(set: DaemonSet, node: string, hash: string): Pod {
   const pod = podFromTemplate(set.spec.template, set, DAEMON_SET);
   const generation = templateGeneration(set);
-  Object.assign(pod.metadata.labels as object, { ...(generation === undefined ? {} : { [POD_GENERATION]: generation }), [REVISION_HASH]: hash });
+  Object.assign(pod.metadata.labels as object, {
+    ...(generation === undefined ? {} : { [POD_GENERATION]: generation }),
+    [REVISION_HASH]: hash,
+  });
   const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }];
   const { affinity } = pod.spec;
   pod.spec.tolerations = daemonTolerations(pod.spec);
@@ -70,7 +87,10 @@ export function isUpdated(set: DaemonSet, pod: Pod, hash: string): boolean {
 /** The node that a pod runs on or was made for; undefined when the pod names none. */
 export function targetNode(pod: Pod): string | undefined {
   if (pod.spec.nodeName) return pod.spec.nodeName;
-  const terms = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
-  const named = terms.flatMap((term) => term.matchFields ?? []).find((field) => field.key === "metadata.name" && field.operator === "In");
+  const terms =
+    pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const named = terms
+    .flatMap((term) => term.matchFields ?? [])
+    .find((field) => field.key === "metadata.name" && field.operator === "In");
   return named?.values?.length === 1 ? named.values[0] : undefined;
 }

@@ -1,8 +1,11 @@
-/** Which pods of a DaemonSet are made and deleted next. Pure. Source: pkg/controller/daemon podsShouldBeOnNode, rollingUpdate. */
+/**
+ * Which pods of a DaemonSet are made and deleted next. Pure. Source: pkg/controller/daemon podsShouldBeOnNode,
+ * rollingUpdate.
+ */
 import type { DaemonSet, Node, Pod } from "../../client/api.js";
-import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
 import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
 import { isUpdated, REVISION_HASH, shouldRun } from "./nodes.js";
 
 export interface DaemonSetState {
@@ -49,10 +52,13 @@ function counts(set: DaemonSet, desired: number): { surge: number; unavailable: 
 }
 
 /**
- * One pod on each selected node, none on the others. `failedWait`: how many milliseconds a failed pod of the node must stay; an answer of 0 counts as a
- * replacement.
+ * One pod on each selected node, none on the others. `failedWait`: how many milliseconds a failed pod of the node must
+ * stay; an answer of 0 counts as a replacement.
  */
-export function planDaemonSetUpkeep({ set, nodes, pods, hash, now }: DaemonSetState, failedWait: (node: string) => number): DaemonSetUpkeep {
+export function planDaemonSetUpkeep(
+  { set, nodes, pods, hash, now }: DaemonSetState,
+  failedWait: (node: string) => number,
+): DaemonSetUpkeep {
   const create: string[] = [];
   const remove: string[] = [];
   const ended: { pod: Pod; node: string }[] = [];
@@ -80,16 +86,21 @@ export function planDaemonSetUpkeep({ set, nodes, pods, hash, now }: DaemonSetSt
       }
       const surging = counts(set, 1).surge > 0;
       if (surging && run && running.length === 0) create.push(name);
-      else if (running.length > 1) remove.push(...(surging ? surplus(running, set, hash, now) : running.sort(byPlaceAndAge).slice(1)).map(nameOf));
+      else if (running.length > 1)
+        remove.push(...(surging ? surplus(running, set, hash, now) : running.sort(byPlaceAndAge).slice(1)).map(nameOf));
     } else if (there) remove.push(...there.filter((pod) => !isTerminating(pod)).map(nameOf));
   }
   // A pod that was made for a removed node is never scheduled, and no other controller deletes it.
   const known = new Set(nodes.map(nameOf));
-  for (const [node, stranded] of pods) if (!known.has(node)) remove.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
+  for (const [node, stranded] of pods)
+    if (!known.has(node)) remove.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
   return { create, delete: remove, ended, retryMs };
 }
 
-/** Pods to delete where a node has several. During a surge update, the new pod may run beside the oldest old one until it is available. */
+/**
+ * Pods to delete where a node has several. During a surge update, the new pod may run beside the oldest old one until
+ * it is available.
+ */
 function surplus(running: Pod[], set: DaemonSet, hash: string, now: number): Pod[] {
   const out: Pod[] = [];
   let fresh: Pod | undefined;
@@ -101,7 +112,8 @@ function surplus(running: Pod[], set: DaemonSet, hash: string, now: number): Pod
     } else if (stale) out.push(pod);
     else stale = pod;
   }
-  if (fresh && stale && (!isPodReady(stale) || isPodAvailable(fresh, set.spec.minReadySeconds ?? 0, now))) out.push(stale);
+  if (fresh && stale && (!isPodReady(stale) || isPodAvailable(fresh, set.spec.minReadySeconds ?? 0, now)))
+    out.push(stale);
   return out;
 }
 
@@ -124,11 +136,17 @@ export function rollingUpdate(world: DaemonSetState): DaemonSetPlan {
   const { surge, unavailable } = counts(set, wanted.length);
   // Nodes without a pod count as unavailable.
   const places = [...new Set([...world.pods.keys(), ...wanted])].sort();
-  return surge === 0 ? replaceInPlace(world, places, unavailable) : replaceBySurge(world, places, surge, new Set(wanted));
+  return surge === 0
+    ? replaceInPlace(world, places, unavailable)
+    : replaceBySurge(world, places, surge, new Set(wanted));
 }
 
 /** Deletes old pods while at most `most` nodes are unavailable; `upkeep` makes the new pods. */
-function replaceInPlace({ set, pods, hash, now }: DaemonSetState, places: readonly string[], most: number): DaemonSetPlan {
+function replaceInPlace(
+  { set, pods, hash, now }: DaemonSetState,
+  places: readonly string[],
+  most: number,
+): DaemonSetPlan {
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const broken: string[] = [];
   const working: string[] = [];
@@ -145,8 +163,16 @@ function replaceInPlace({ set, pods, hash, now }: DaemonSetState, places: readon
   return { create: [], delete: [...broken, ...working.slice(0, Math.max(0, most - down))] };
 }
 
-/** Makes new pods beside old ones, at most `most` that are not available yet, and deletes each old pod when its new one is available. */
-function replaceBySurge({ set, pods, hash, now }: DaemonSetState, places: readonly string[], most: number, wanted: ReadonlySet<string>): DaemonSetPlan {
+/**
+ * Makes new pods beside old ones, at most `most` that are not available yet, and deletes each old pod when its new one
+ * is available.
+ */
+function replaceBySurge(
+  { set, pods, hash, now }: DaemonSetState,
+  places: readonly string[],
+  most: number,
+  wanted: ReadonlySet<string>,
+): DaemonSetPlan {
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const remove: string[] = [];
   const unwanted: string[] = [];

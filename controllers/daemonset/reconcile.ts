@@ -1,5 +1,4 @@
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import {
   CONTROLLER_REVISIONS,
   type ControllerRevision,
@@ -12,20 +11,27 @@ import {
   splitKey,
   withGvk,
 } from "../../client/api.js";
-import { aggregate, isNotFound, ignoreErrors } from "../../client/errors.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import { aggregate, ignoreErrors, isNotFound } from "../../client/errors.js";
+import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { createPodControl } from "../runtime/pod-control.js";
-import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { Failures } from "./failures.js";
 import { DAEMON_SET, podFor, targetNode } from "./nodes.js";
-import { type DaemonSetPlan, rollingUpdate, type DaemonSetUpkeep, planDaemonSetUpkeep, type DaemonSetState } from "./plan.js";
+import {
+  type DaemonSetPlan,
+  type DaemonSetState,
+  type DaemonSetUpkeep,
+  planDaemonSetUpkeep,
+  rollingUpdate,
+} from "./plan.js";
 import { DaemonRevisions } from "./revisions.js";
 import { calculateStatus } from "./status.js";
 import { statementsOf } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 /** Most pods made, and most deleted, in one sync. */
 const BURST = 250;
@@ -73,7 +79,9 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   /** Tries every step, then throws the errors. */
   const act = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
-    const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) => podControl.create(set, podFor(set, plan.create[i] as string, hash)));
+    const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) =>
+      podControl.create(set, podFor(set, plan.create[i] as string, hash)),
+    );
     const deletions = await Promise.allSettled(plan.delete.slice(0, BURST).map((name) => podControl.delete(set, name)));
     const failure = aggregate([...errors, ...deletions.flatMap((d) => (d.status === "rejected" ? [d.reason] : []))]);
     if (failure) throw failure;
@@ -83,13 +91,18 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const about = withGvk(set, DAEMON_SET);
     for (const { pod, node } of ended) {
       const which = `daemon pod ${pod.metadata.namespace}/${pod.metadata.name} on node ${node}`;
-      if (pod.status?.phase === "Failed") recorder.event(about, "Warning", "FailedDaemonPod", `Found failed ${which}, will try to kill it`);
+      if (pod.status?.phase === "Failed")
+        recorder.event(about, "Warning", "FailedDaemonPod", `Found failed ${which}, will try to kill it`);
       else recorder.event(about, "Normal", "SucceededDaemonPod", `Found succeeded ${which}, will try to delete it`);
     }
   };
 
   /** Returns when the failed pods have to be checked again. */
-  const manage = async (set: DaemonSet, hash: string, old: readonly ControllerRevision[]): Promise<number | undefined> => {
+  const manage = async (
+    set: DaemonSet,
+    hash: string,
+    old: readonly ControllerRevision[],
+  ): Promise<number | undefined> => {
     const world = await look(set, hash);
     const key = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
     const found = planDaemonSetUpkeep(world, (node) => failures.wait(key(node), world.now));
@@ -106,11 +119,18 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { set } = world;
     const { generation = 0 } = set.metadata;
     const status = calculateStatus(world);
-    if ((set.status?.observedGeneration ?? 0) >= generation && canonicalJson(set.status ?? {}) === canonicalJson(status)) return;
+    if (
+      (set.status?.observedGeneration ?? 0) >= generation &&
+      canonicalJson(set.status ?? {}) === canonicalJson(status)
+    )
+      return;
     // Of the fields that may have changed meanwhile, only the collision count is written by another function.
     const next = (now: DaemonSet): DaemonSet => ({
       ...now,
-      status: { ...status, ...(now.status?.collisionCount === undefined ? {} : { collisionCount: now.status.collisionCount }) },
+      status: {
+        ...status,
+        ...(now.status?.collisionCount === undefined ? {} : { collisionCount: now.status.collisionCount }),
+      },
     });
     await modifyIfSameUid(setClient, set, next, "status").catch(ignoreErrors(isNotFound));
   };

@@ -1,14 +1,18 @@
-/** The revisions of a DaemonSet's template, as ControllerRevisions. Source: pkg/controller/daemon/update.go constructHistory, snapshot, cleanupHistory. */
-import type { Informer, ResourceClient } from "../../client/client.js";
-import type { Int64 } from "../../api/machinery/int64.js";
+/**
+ * The revisions of a DaemonSet's template, as ControllerRevisions. Source: pkg/controller/daemon/update.go
+ * constructHistory, snapshot, cleanupHistory.
+ */
+
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import type { Int64 } from "../../api/machinery/int64.js";
+import type { ControllerRevision, DaemonSet, Pod } from "../../client/api.js";
+import type { Informer, ResourceClient } from "../../client/client.js";
+import { isAlreadyExists } from "../../client/errors.js";
+import { controllerRef } from "../../client/helpers/pod-template.js";
 import { nextRevision, sortRevisions } from "../history/history.js";
 import { dataText, patchText, templatePatch } from "../history/patch.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
-import type { ControllerRevision, DaemonSet, Pod } from "../../client/api.js";
-import { isAlreadyExists } from "../../client/errors.js";
 import { computeHash } from "../runtime/hash.js";
-import { controllerRef } from "../../client/helpers/pod-template.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { DAEMON_SET, REVISION_HASH } from "./nodes.js";
 
@@ -31,8 +35,8 @@ export class DaemonRevisions {
   }
 
   /**
-   * Finds or makes the present template's revision; an existing one gets the highest number. `pods` lists the set's pods, and is called only when some need a
-   * new label.
+   * Finds or makes the present template's revision; an existing one gets the highest number. `pods` lists the set's
+   * pods, and is called only when some need a new label.
    */
   async sync(set: DaemonSet, pods: () => Promise<readonly Pod[]>): Promise<DaemonSetHistory> {
     const { namespace = "", name = "", uid = "" } = set.metadata;
@@ -42,7 +46,10 @@ export class DaemonRevisions {
       gvk: DAEMON_SET,
       selector: labelSelectorAsSelector(set.spec.selector),
       kind: "ControllerRevision",
-      candidates: [...ownedBy(informer, uid).filter((r) => r.metadata.namespace === namespace), ...orphans(informer, namespace)],
+      candidates: [
+        ...ownedBy(informer, uid).filter((r) => r.metadata.namespace === namespace),
+        ...orphans(informer, namespace),
+      ],
       resource: revisions,
       fresh: () => this.deps.sets.get(namespace, name),
     });
@@ -55,7 +62,9 @@ export class DaemonRevisions {
     if (!current) return { hash: hashOf(await this.snapshot(set, number)), old };
     if (same.length > 1) await this.fold(current, same.slice(0, -1), await pods());
     if (current.revision < number)
-      await revisions.modify(namespace, current.metadata.name ?? "", (now) => (now.revision < number ? { ...now, revision: number as number } : undefined));
+      await revisions.modify(namespace, current.metadata.name ?? "", (now) =>
+        now.revision < number ? { ...now, revision: number as number } : undefined,
+      );
     return { hash: hashOf(current), old };
   }
 
@@ -73,12 +82,21 @@ export class DaemonRevisions {
     const { namespace = "", name: parent = "", annotations } = set.metadata;
     const hash = computeHash(set.spec.template, set.status?.collisionCount);
     const name = `${parent}-${hash}`;
-    const labels = { ...(set.spec.template.metadata?.labels as Record<string, string> | undefined), [REVISION_HASH]: hash };
+    const labels = {
+      ...(set.spec.template.metadata?.labels as Record<string, string> | undefined),
+      [REVISION_HASH]: hash,
+    };
     try {
       return await this.deps.revisions.create(namespace, {
         apiVersion: "apps/v1",
         kind: "ControllerRevision",
-        metadata: { name, namespace, labels, ...(annotations ? { annotations: { ...annotations } } : {}), ownerReferences: [controllerRef(set, DAEMON_SET)] },
+        metadata: {
+          name,
+          namespace,
+          labels,
+          ...(annotations ? { annotations: { ...annotations } } : {}),
+          ownerReferences: [controllerRef(set, DAEMON_SET)],
+        },
         data: templatePatch(set.spec.template),
         revision: number as number,
       });
@@ -90,7 +108,10 @@ export class DaemonRevisions {
       const count = set.status?.collisionCount;
       const raised = (now: DaemonSet): DaemonSet | undefined =>
         now.status?.collisionCount === count
-          ? { ...now, status: { ...(now.status as NonNullable<DaemonSet["status"]>), collisionCount: (count ?? 0) + 1 } }
+          ? {
+              ...now,
+              status: { ...(now.status as NonNullable<DaemonSet["status"]>), collisionCount: (count ?? 0) + 1 },
+            }
           : undefined;
       await modifyIfSameUid(this.deps.sets, set, raised, "status");
       throw error;
@@ -98,7 +119,11 @@ export class DaemonRevisions {
   }
 
   /** Merges several revisions of one template into one, and relabels the pods of the others. */
-  private async fold(kept: ControllerRevision, others: readonly ControllerRevision[], pods: readonly Pod[]): Promise<void> {
+  private async fold(
+    kept: ControllerRevision,
+    others: readonly ControllerRevision[],
+    pods: readonly Pod[],
+  ): Promise<void> {
     const hash = hashOf(kept);
     for (const { metadata } of pods) {
       if (metadata.labels?.[REVISION_HASH] === hash) continue;

@@ -1,28 +1,59 @@
 /** What a DaemonSet waits for, as statements. Pure. */
 import type { DaemonSet, Pod } from "../../client/api.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
-import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/explanations.js";
+import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
-/** `set` has its latest status, `pods` are its own that have not ended, `failure` is the error from making or deleting pods. */
-export function statementsOf({ metadata, spec, status }: DaemonSet, pods: readonly Pod[], failure: unknown, now: number): DecisionStatement[] {
+/**
+ * `set` has its latest status, `pods` are its own that have not ended, `failure` is the error from making or deleting
+ * pods.
+ */
+export function statementsOf(
+  { metadata, spec, status }: DaemonSet,
+  pods: readonly Pod[],
+  failure: unknown,
+  now: number,
+): DecisionStatement[] {
   const about: NamedObject = { kind: "DaemonSet", namespace: metadata.namespace, name: metadata.name ?? "" };
   const wanted = status?.desiredNumberScheduled ?? 0;
   if (failure !== undefined) {
-    return [{ about, state: say`has ${pods.length} of ${wanted} pods`, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
+    return [
+      {
+        about,
+        state: say`has ${pods.length} of ${wanted} pods`,
+        because: verbatim(errorMessage(failure)),
+        unblocks: adviceForRejectedWrite(failure),
+      },
+    ];
   }
   if (wanted === 0) {
     const unblocks = say`a node has the labels that its pods ask for, and no taint that they do not tolerate`;
-    return [{ about, state: say`has no pods`, because: say`its pods may run on none of the nodes`, rule: "nodeSelector, affinity, taints", unblocks }];
+    return [
+      {
+        about,
+        state: say`has no pods`,
+        because: say`its pods may run on none of the nodes`,
+        rule: "nodeSelector, affinity, taints",
+        unblocks,
+      },
+    ];
   }
   const minReadySeconds = spec.minReadySeconds ?? 0;
   const waiting = pods.filter((pod) => !isPodAvailable(pod, minReadySeconds, now));
   if (waiting.length > 0)
-    return [{ about, state: say`has ${pods.length - waiting.length} of ${wanted} pods available`, ...explainUnavailablePods(waiting, minReadySeconds) }];
+    return [
+      {
+        about,
+        state: say`has ${pods.length - waiting.length} of ${wanted} pods available`,
+        ...explainUnavailablePods(waiting, minReadySeconds),
+      },
+    ];
   const outdated = wanted - (status?.updatedNumberScheduled ?? 0);
   if (outdated <= 0 || spec.updateStrategy?.type !== "OnDelete") return [];
   const because = say`${outdated} of its ${wanted} pods ${outdated === 1 ? "is" : "are"} of an earlier revision`;
-  return [{ about, state: say`is not wholly updated`, because, rule: "OnDelete", unblocks: say`somebody deletes those pods` }];
+  return [
+    { about, state: say`is not wholly updated`, because, rule: "OnDelete", unblocks: say`somebody deletes those pods` },
+  ];
 }

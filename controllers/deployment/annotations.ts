@@ -14,7 +14,14 @@ const MAX_HISTORY = 2000;
 type DeploymentAnnotations = Readonly<Record<string, string>>;
 
 /** Annotations that belong to a single object, and are not copied. */
-const OWN = new Set(["kubectl.kubernetes.io/last-applied-configuration", REVISION, REVISION_HISTORY, DESIRED_REPLICAS, MAX_REPLICAS, ROLLBACK_TO]);
+const OWN = new Set([
+  "kubectl.kubernetes.io/last-applied-configuration",
+  REVISION,
+  REVISION_HISTORY,
+  DESIRED_REPLICAS,
+  MAX_REPLICAS,
+  ROLLBACK_TO,
+]);
 
 /** The revision in the object's annotation: 0 when it has none, undefined when it is no number. */
 export function revisionOf(object: KubeObject): Int64 | undefined {
@@ -23,7 +30,8 @@ export function revisionOf(object: KubeObject): Int64 | undefined {
 }
 
 /** Every revision that can be read, the highest first. */
-const revisionsOf = (sets: readonly ReplicaSet[]): Int64[] => sets.flatMap((set) => revisionOf(set) ?? []).sort((a, b) => compareInt64(b, a));
+const revisionsOf = (sets: readonly ReplicaSet[]): Int64[] =>
+  sets.flatMap((set) => revisionOf(set) ?? []).sort((a, b) => compareInt64(b, a));
 
 /** The revision of a new set: one above all old ones. */
 export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {
@@ -43,14 +51,25 @@ export function nonNegative(set: ReplicaSet, name: string): number | undefined {
 }
 
 /** The annotations with the counts that every scaled set has; undefined when they are there already. */
-export function withReplicas(annotations: DeploymentAnnotations | undefined, desired: number, max: number): DeploymentAnnotations | undefined {
+export function withReplicas(
+  annotations: DeploymentAnnotations | undefined,
+  desired: number,
+  max: number,
+): DeploymentAnnotations | undefined {
   const counts = { [DESIRED_REPLICAS]: String(desired), [MAX_REPLICAS]: String(max) };
   if (annotations && Object.entries(counts).every(([key, value]) => annotations[key] === value)) return undefined;
   return { ...annotations, ...counts };
 }
 
-/** The annotations of the Deployment's new set: the Deployment's own, and a revision above all old ones. Undefined when they are right already. */
-export function newSetAnnotations(d: Deployment, current: DeploymentAnnotations | undefined, newRevision: Int64): DeploymentAnnotations | undefined {
+/**
+ * The annotations of the Deployment's new set: the Deployment's own, and a revision above all old ones. Undefined when
+ * they are right already.
+ */
+export function newSetAnnotations(
+  d: Deployment,
+  current: DeploymentAnnotations | undefined,
+  newRevision: Int64,
+): DeploymentAnnotations | undefined {
   const next: Record<string, string> = { ...current };
   let changed = false;
   for (const [key, value] of Object.entries(d.metadata.annotations ?? {})) {
@@ -72,7 +91,10 @@ export function newSetAnnotations(d: Deployment, current: DeploymentAnnotations 
   return changed ? next : undefined;
 }
 
-/** Adds a revision to the list, and drops the oldest ones when the list gets too long; undefined when the revision alone is too long. */
+/**
+ * Adds a revision to the list, and drops the oldest ones when the list gets too long; undefined when the revision alone
+ * is too long.
+ */
 function appendRevision(history: string, revision: string): string | undefined {
   const revisions = history.split(",");
   if (revisions[0] === "") return revision;

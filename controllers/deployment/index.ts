@@ -1,8 +1,16 @@
-import { DEPLOYMENTS, type Deployment, keyOf, PODS, type Pod, REPLICA_SETS, type ReplicaSet } from "../../client/api.js";
-import { resolveControllerRef, enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import {
+  DEPLOYMENTS,
+  type Deployment,
+  keyOf,
+  PODS,
+  type Pod,
+  REPLICA_SETS,
+  type ReplicaSet,
+} from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { enqueueOwnersHandler, resolveControllerRef } from "../runtime/enqueue-owners.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { createReconcile } from "./reconcile.js";
 
 const NAME = "deployment-controller";
@@ -20,7 +28,15 @@ export const deploymentController: Controller = {
 
     const remove = [
       deployments.handle({ canWait: true, add: look, update: look }),
-      sets.handle({ canWait: true, ...enqueueOwnersHandler({ owners: deployments, kind: "Deployment", selectorOf: (d) => d.spec.selector, wake: queue.add }) }),
+      sets.handle({
+        canWait: true,
+        ...enqueueOwnersHandler({
+          owners: deployments,
+          kind: "Deployment",
+          selectorOf: (d) => d.spec.selector,
+          wake: queue.add,
+        }),
+      }),
       // Recreate waits until the last old pod is gone, and the counts of ReplicaSets do not show that.
       pods.handle({
         delete: (pod) => {

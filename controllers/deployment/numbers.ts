@@ -1,7 +1,10 @@
-/** How many pods a rollout may have, and how they are divided among the sets. Source: pkg/controller/deployment/util/deployment_util.go. */
+/**
+ * How many pods a rollout may have, and how they are divided among the sets. Source:
+ * pkg/controller/deployment/util/deployment_util.go.
+ */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
-import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
 import { DESIRED_REPLICAS, MAX_REPLICAS, nonNegative } from "./annotations.js";
 
 export const desiredReplicas = (d: Deployment): number => d.spec.replicas ?? 1;
@@ -24,7 +27,8 @@ export function maxUnavailable(d: Deployment): number {
 }
 
 export const totalSize = (sets: readonly ReplicaSet[]): number => sets.reduce((sum, set) => sum + sizeOf(set), 0);
-export const totalAvailable = (sets: readonly ReplicaSet[]): number => sets.reduce((sum, set) => sum + (set.status?.availableReplicas ?? 0), 0);
+export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
+  sets.reduce((sum, set) => sum + (set.status?.availableReplicas ?? 0), 0);
 
 /** How large the new set may be. `total`: the size of all sets, the new one included. */
 export function newSetSize(d: Deployment, total: number, current: number): number {
@@ -57,8 +61,8 @@ function fraction(d: Deployment, set: ReplicaSet): number {
 }
 
 /**
- * Divides `add` replicas (a negative number removes) among the active sets by their sizes; the largest set takes the rest. The result is in the order of
- * scaling.
+ * Divides `add` replicas (a negative number removes) among the active sets by their sizes; the largest set takes the
+ * rest. The result is in the order of scaling.
  */
 export function proportionalSizes(d: Deployment, active: readonly ReplicaSet[]): { set: ReplicaSet; size: number }[] {
   const allowed = desiredReplicas(d) > 0 ? desiredReplicas(d) + maxSurge(d) : 0;

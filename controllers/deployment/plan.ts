@@ -1,5 +1,6 @@
 /**
- * What a Deployment does with its ReplicaSets next. Pure: sets in, sizes out. Sources: pkg/controller/deployment rolling.go, recreate.go, sync.go.
+ * What a Deployment does with its ReplicaSets next. Pure: sets in, sizes out. Sources: pkg/controller/deployment
+ * rolling.go, recreate.go, sync.go.
  */
 import { compareInt64 } from "../../api/machinery/int64.js";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../client/api.js";
@@ -48,7 +49,8 @@ function templateText(template: PodTemplateSpec): string {
   }
   return text;
 }
-export const sameTemplate = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean => templateText(a ?? {}) === templateText(b ?? {});
+export const sameTemplate = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
+  templateText(a ?? {}) === templateText(b ?? {});
 
 /** When several sets have the Deployment's template, the oldest is the new set. */
 export function sortSets(d: Deployment, sets: readonly ReplicaSet[]): Sets {
@@ -64,7 +66,10 @@ export const isScalingEvent = (d: Deployment, sets: Sets): boolean =>
     return told !== undefined && told !== desiredReplicas(d);
   });
 
-/** Scaling outside a rollout: a single active set takes all replicas, a saturated new set replaces the old ones, and otherwise each set takes its share. */
+/**
+ * Scaling outside a rollout: a single active set takes all replicas, a saturated new set replaces the old ones, and
+ * otherwise each set takes its share.
+ */
 export function planScaling(d: Deployment, sets: Sets): Scale[] {
   const all = allOf(sets);
   if (all.length === 0) return [];
@@ -86,7 +91,10 @@ export function planNewSet(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale
   return to === size ? [] : [{ set: newSet, to }];
 }
 
-/** Rolling update, second half: unhealthy old pods go first, then as many others as the available pods allow. A set can appear twice, once for each half. */
+/**
+ * Rolling update, second half: unhealthy old pods go first, then as many others as the available pods allow. A set can
+ * appear twice, once for each half.
+ */
 export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
   const old = activeOf(sets.oldSets).sort(byAge);
   if (old.length === 0) return [];
@@ -109,7 +117,8 @@ export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scal
     if (cleaned >= most) break;
     const unhealthy = sizes.get(set)! - (set.status?.availableReplicas ?? 0);
     if (unhealthy === 0) continue;
-    // The set has more available pods than replicas: it was just scaled and its status is old. The plan waits for the new status.
+    // The set has more available pods than replicas: it was just scaled and its status is old. The plan waits for the
+    // new status.
     if (unhealthy < 0) return steps;
     const by = Math.min(most - cleaned, unhealthy);
     shrink(set, by);
@@ -143,5 +152,10 @@ export function planCleanup(d: Deployment, sets: Sets): ReplicaSet[] {
   return alive
     .sort(compare)
     .slice(0, surplus)
-    .filter((set) => !set.status?.replicas && sizeOf(set) === 0 && (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0));
+    .filter(
+      (set) =>
+        !set.status?.replicas &&
+        sizeOf(set) === 0 &&
+        (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0),
+    );
 }

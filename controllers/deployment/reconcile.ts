@@ -1,15 +1,35 @@
-/** Reads, plans, acts: one Deployment at a time. Source: pkg/controller/deployment/deployment_controller.go syncDeployment. */
-import type { Informer, ResourceClient } from "../../client/client.js";
-import { type Int64, parseInt64 } from "../../api/machinery/int64.js";
+/**
+ * Reads, plans, acts: one Deployment at a time. Source: pkg/controller/deployment/deployment_controller.go
+ * syncDeployment.
+ */
+
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/schema/api/apps.v1.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
-import { DEPLOYMENTS, type Deployment, PODS, type Pod, REPLICA_SETS, type ReplicaSet, splitKey, withGvk } from "../../client/api.js";
-import { isAlreadyExists, isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import { type Int64, parseInt64 } from "../../api/machinery/int64.js";
+import {
+  DEPLOYMENTS,
+  type Deployment,
+  PODS,
+  type Pod,
+  REPLICA_SETS,
+  type ReplicaSet,
+  splitKey,
+  withGvk,
+} from "../../client/api.js";
+import type { Informer, ResourceClient } from "../../client/client.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import {
+  errorMessage,
+  ignoreErrors,
+  isAlreadyExists,
+  isNamespaceTerminating,
+  isNotFound,
+} from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
 import { desiredReplicas, sizeOf } from "./numbers.js";
@@ -42,7 +62,6 @@ import {
   withCondition,
 } from "./status.js";
 import { failed, statementsOf } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 interface DeploymentContext extends ReconcilerDeps {
   readonly deployments: ResourceClient<Deployment>;
@@ -160,10 +179,17 @@ class Sync {
   /** Whether old pods run, or an old set still counts some; finished pods do not count, terminating ones do. */
   private hasOldPods({ newSet, oldSets }: Sets): boolean {
     if (oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return true;
-    return this.own.some((set) => set.metadata.uid !== newSet?.metadata.uid && ownedBy(this.r.pods, set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)));
+    return this.own.some(
+      (set) =>
+        set.metadata.uid !== newSet?.metadata.uid &&
+        ownedBy(this.r.pods, set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)),
+    );
   }
 
-  /** Scales the sets one after the other; returns how many changed size. A set with two steps takes the second from the result of the first. */
+  /**
+   * Scales the sets one after the other; returns how many changed size. A set with two steps takes the second from the
+   * result of the first.
+   */
   private async scaleAll(steps: readonly Scale[]): Promise<number> {
     let scaled = 0;
     for (const step of steps) {
@@ -184,7 +210,10 @@ class Sync {
     }
   }
 
-  /** Updates the new set's annotations and the Deployment's revision; makes the set when it is missing and `create` allows it. */
+  /**
+   * Updates the new set's annotations and the Deployment's revision; makes the set when it is missing and `create`
+   * allows it.
+   */
   private async syncNewSet(create: boolean): Promise<void> {
     const { newSet, oldSets } = this.sets();
     if (!newSet) {
@@ -199,7 +228,13 @@ class Sync {
     }
     const found =
       hasProgressDeadline(this.d) && !findCondition(this.d.status?.conditions, "Progressing")
-        ? condition("Progressing", "True", "FoundNewReplicaSet", `Found new replica set "${newSet.metadata.name}"`, this.r.clock.now())
+        ? condition(
+            "Progressing",
+            "True",
+            "FoundNewReplicaSet",
+            `Found new replica set "${newSet.metadata.name}"`,
+            this.r.clock.now(),
+          )
         : undefined;
     await this.writeRevision(newSet.metadata.annotations?.[REVISION], found);
   }
@@ -227,7 +262,9 @@ class Sync {
         if (!isNamespaceTerminating(error)) {
           const message = `Failed to create new replica set "${name}": ${errorMessage(error)}`;
           if (hasProgressDeadline(d)) {
-            await this.writeCondition(condition("Progressing", "False", "ReplicaSetCreateError", message, now)).catch(() => {});
+            await this.writeCondition(condition("Progressing", "False", "ReplicaSetCreateError", message, now)).catch(
+              () => {},
+            );
           }
           this.r.recorder.event(withGvk(d, DEPLOYMENT), "Warning", "ReplicaSetCreateError", message);
         }
@@ -242,7 +279,13 @@ class Sync {
     }
     const told =
       !existed && hasProgressDeadline(d)
-        ? condition("Progressing", "True", "NewReplicaSetCreated", `Created new replica set "${created.metadata.name}"`, now)
+        ? condition(
+            "Progressing",
+            "True",
+            "NewReplicaSetCreated",
+            `Created new replica set "${created.metadata.name}"`,
+            now,
+          )
         : undefined;
     await this.writeRevision(wanted.metadata.annotations?.[REVISION], told);
   }
@@ -252,13 +295,18 @@ class Sync {
     await this.syncNewSet(true);
     const all = allOf(this.sets());
     const revision = rollbackTo(this.d) || lastRevision(all);
-    const warn = (reason: string, message: string): void => this.r.recorder.event(withGvk(this.d, DEPLOYMENT), "Warning", reason, message);
+    const warn = (reason: string, message: string): void =>
+      this.r.recorder.event(withGvk(this.d, DEPLOYMENT), "Warning", reason, message);
     const target = revision === 0 ? undefined : all.find((set) => revisionOf(set) === revision);
     const { namespace = "", name = "" } = this.d.metadata;
     const unchanged = target !== undefined && sameTemplate(target.spec.template, this.d.spec.template);
     if (revision === 0) warn("DeploymentRollbackRevisionNotFound", "Unable to find last revision.");
     else if (!target) warn("DeploymentRollbackRevisionNotFound", "Unable to find the revision to rollback to.");
-    else if (unchanged) warn("DeploymentRollbackTemplateUnchanged", `The rollback revision contains the same template as current deployment "${name}"`);
+    else if (unchanged)
+      warn(
+        "DeploymentRollbackTemplateUnchanged",
+        `The rollback revision contains the same template as current deployment "${name}"`,
+      );
     await this.r.deployments.modify(namespace, name, (current) => {
       const { [ROLLBACK_TO]: _, ...annotations } = current.metadata.annotations ?? {};
       if (!target || unchanged) return { ...current, metadata: { ...current.metadata, annotations } };
@@ -271,7 +319,12 @@ class Sync {
       };
     });
     if (target && !unchanged) {
-      this.r.recorder.event(withGvk(this.d, DEPLOYMENT), "Normal", "DeploymentRollback", `Rolled back deployment "${name}" to revision ${revision}`);
+      this.r.recorder.event(
+        withGvk(this.d, DEPLOYMENT),
+        "Normal",
+        "DeploymentRollback",
+        `Rolled back deployment "${name}" to revision ${revision}`,
+      );
     }
   }
 
@@ -303,11 +356,17 @@ class Sync {
     await this.writeStatus({ ...this.d.status, ...conditions }, known ? undefined : revision);
   }
 
-  /** Writes the revision annotation with the status, as the status strategy accepts annotations and does not raise the generation. */
+  /**
+   * Writes the revision annotation with the status, as the status strategy accepts annotations and does not raise the
+   * generation.
+   */
   private async writeStatus(status: DeploymentStatus, revision?: string): Promise<void> {
     const change = (current: Deployment): Deployment => ({
       ...current,
-      metadata: revision === undefined ? current.metadata : { ...current.metadata, annotations: { ...current.metadata.annotations, [REVISION]: revision } },
+      metadata:
+        revision === undefined
+          ? current.metadata
+          : { ...current.metadata, annotations: { ...current.metadata.annotations, [REVISION]: revision } },
       status,
     });
     await modifyIfSameUid(this.r.deployments, this.d, change, "status");

@@ -1,10 +1,11 @@
 /** What a Deployment does to its ReplicaSets, with upstream's Events. Source: pkg/controller/deployment/sync.go. */
-import type { ResourceClient } from "../../client/client.js";
+
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { withGvk } from "../../client/api.js";
-import { computeHash } from "../runtime/hash.js";
-import { controllerRef } from "../../client/helpers/pod-template.js";
+import type { ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
+import { controllerRef } from "../../client/helpers/pod-template.js";
+import { computeHash } from "../runtime/hash.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { newSetAnnotations, nextRevision, withReplicas } from "./annotations.js";
 import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./numbers.js";
@@ -14,7 +15,8 @@ export const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment" } as const
 const MAX_NAME = 253;
 
 /** `name-hash`, with the name cut so that the result is a valid name. */
-const setName = (deployment: string, hash: string): string => `${deployment.slice(0, MAX_NAME - 1 - hash.length)}-${hash}`;
+const setName = (deployment: string, hash: string): string =>
+  `${deployment.slice(0, MAX_NAME - 1 - hash.length)}-${hash}`;
 
 /** The set to create for the Deployment's template. */
 export function newReplicaSet(d: Deployment, oldSets: readonly ReplicaSet[]): ReplicaSet {
@@ -44,7 +46,10 @@ export function newReplicaSet(d: Deployment, oldSets: readonly ReplicaSet[]): Re
   };
 }
 
-const annotated = (set: ReplicaSet, annotations: Readonly<Record<string, string>> | undefined): ReplicaSet["metadata"] =>
+const annotated = (
+  set: ReplicaSet,
+  annotations: Readonly<Record<string, string>> | undefined,
+): ReplicaSet["metadata"] =>
   annotations ? { ...set.metadata, annotations: { ...set.metadata.annotations, ...annotations } } : set.metadata;
 
 /** Updates the new set's annotations and minReadySeconds; undefined when they are right already. */
@@ -59,11 +64,18 @@ export function refreshNewSet(
   if (!annotations && (set.spec.minReadySeconds ?? 0) === minReadySeconds) return undefined;
   return modifyIfSameUid(client, set, (current) => {
     const { minReadySeconds: _, ...spec } = current.spec;
-    return { ...current, metadata: annotated(current, annotations), spec: minReadySeconds ? { ...spec, minReadySeconds } : spec };
+    return {
+      ...current,
+      metadata: annotated(current, annotations),
+      spec: minReadySeconds ? { ...spec, minReadySeconds } : spec,
+    };
   });
 }
 
-/** Sets size and count annotations of a set, and writes the Event. Returns the changed set, or undefined when there was nothing to change. */
+/**
+ * Sets size and count annotations of a set, and writes the Event. Returns the changed set, or undefined when there was
+ * nothing to change.
+ */
 export async function scaleSet(
   client: ResourceClient<ReplicaSet>,
   recorder: EventRecorder,
@@ -75,7 +87,11 @@ export async function scaleSet(
   const desired = desiredReplicas(d);
   const counts = withReplicas(set.metadata.annotations, desired, desired + maxSurge(d));
   if (from === to && !counts) return undefined;
-  const scaled = await modifyIfSameUid(client, set, (current) => ({ ...current, metadata: annotated(current, counts), spec: { ...current.spec, replicas: to } }));
+  const scaled = await modifyIfSameUid(client, set, (current) => ({
+    ...current,
+    metadata: annotated(current, counts),
+    spec: { ...current.spec, replicas: to },
+  }));
   if (from !== to) {
     const message = `Scaled ${from < to ? "up" : "down"} replica set ${scaled.metadata.name} from ${from} to ${to}`;
     recorder.event(withGvk(d, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);

@@ -1,17 +1,28 @@
-/** What a Deployment reports. Sources: pkg/controller/deployment sync.go, progress.go, util/deployment_util.go. Times in milliseconds since the epoch. */
+/**
+ * What a Deployment reports. Sources: pkg/controller/deployment sync.go, progress.go, util/deployment_util.go. Times in
+ * milliseconds since the epoch.
+ */
 import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Deployment, ReplicaSet } from "../../client/api.js";
-import { canonicalJson } from "../runtime/hash.js";
 import { parseTime, timestamp } from "../../client/helpers/time.js";
+import { canonicalJson } from "../runtime/hash.js";
 import { desiredReplicas, maxUnavailable, totalAvailable, totalSize } from "./numbers.js";
 
 const MAX_INT32 = 0x7fffffff;
 type DeploymentConditions = readonly DeploymentCondition[];
 
-export const hasProgressDeadline = (d: Deployment): boolean => d.spec.progressDeadlineSeconds !== undefined && d.spec.progressDeadlineSeconds !== MAX_INT32;
-export const hasHistoryLimit = (d: Deployment): boolean => d.spec.revisionHistoryLimit !== undefined && d.spec.revisionHistoryLimit !== MAX_INT32;
+export const hasProgressDeadline = (d: Deployment): boolean =>
+  d.spec.progressDeadlineSeconds !== undefined && d.spec.progressDeadlineSeconds !== MAX_INT32;
+export const hasHistoryLimit = (d: Deployment): boolean =>
+  d.spec.revisionHistoryLimit !== undefined && d.spec.revisionHistoryLimit !== MAX_INT32;
 
-export const condition = (type: string, status: string, reason: string, message: string, now: number): DeploymentCondition => ({
+export const condition = (
+  type: string,
+  status: string,
+  reason: string,
+  message: string,
+  now: number,
+): DeploymentCondition => ({
   type,
   status,
   lastUpdateTime: timestamp(now),
@@ -20,11 +31,17 @@ export const condition = (type: string, status: string, reason: string, message:
   message,
 });
 
-export const findCondition = (conditions: DeploymentConditions | undefined, type: string): DeploymentCondition | undefined =>
-  conditions?.find((c) => c.type === type);
-const withoutCondition = (conditions: DeploymentConditions, type: string): DeploymentConditions => conditions.filter((c) => c.type !== type);
+export const findCondition = (
+  conditions: DeploymentConditions | undefined,
+  type: string,
+): DeploymentCondition | undefined => conditions?.find((c) => c.type === type);
+const withoutCondition = (conditions: DeploymentConditions, type: string): DeploymentConditions =>
+  conditions.filter((c) => c.type !== type);
 
-/** Puts a condition last, unless one of its type says the same already. The transition time changes only with the status. */
+/**
+ * Puts a condition last, unless one of its type says the same already. The transition time changes only with the
+ * status.
+ */
 export function withCondition(conditions: DeploymentConditions, next: DeploymentCondition): DeploymentConditions {
   const current = findCondition(conditions, next.type);
   if (current?.status === next.status && current.reason === next.reason) return conditions;
@@ -32,7 +49,8 @@ export function withCondition(conditions: DeploymentConditions, next: Deployment
   return [...withoutCondition(conditions, next.type), { ...next, lastTransitionTime }];
 }
 
-const sum = (sets: readonly ReplicaSet[], count: (set: ReplicaSet) => number | undefined): number => sets.reduce((total, set) => total + (count(set) ?? 0), 0);
+const sum = (sets: readonly ReplicaSet[], count: (set: ReplicaSet) => number | undefined): number =>
+  sets.reduce((total, set) => total + (count(set) ?? 0), 0);
 
 /** The sum of terminating pods; undefined when the status of an observed set has no such count. */
 function terminating(sets: readonly ReplicaSet[]): number | undefined {
@@ -45,14 +63,28 @@ function terminating(sets: readonly ReplicaSet[]): number | undefined {
   return total;
 }
 
-/** Counts and the Available condition; `sets` are all sets, the new one included. In Go's field order, without the zeros that Go leaves out. */
-export function calculateStatus(d: Deployment, sets: readonly ReplicaSet[], newSet: ReplicaSet | undefined, now: number): DeploymentStatus {
+/**
+ * Counts and the Available condition; `sets` are all sets, the new one included. In Go's field order, without the zeros
+ * that Go leaves out.
+ */
+export function calculateStatus(
+  d: Deployment,
+  sets: readonly ReplicaSet[],
+  newSet: ReplicaSet | undefined,
+  now: number,
+): DeploymentStatus {
   const available = totalAvailable(sets);
   const conditions = withCondition(
     d.status?.conditions ?? [],
     available >= desiredReplicas(d) - maxUnavailable(d)
       ? condition("Available", "True", "MinimumReplicasAvailable", "Deployment has minimum availability.", now)
-      : condition("Available", "False", "MinimumReplicasUnavailable", "Deployment does not have minimum availability.", now),
+      : condition(
+          "Available",
+          "False",
+          "MinimumReplicasUnavailable",
+          "Deployment does not have minimum availability.",
+          now,
+        ),
   );
   return tidy({
     observedGeneration: d.metadata.generation,
@@ -72,12 +104,14 @@ function tidy(status: DeploymentStatus): DeploymentStatus {
   const pointers = new Set(["terminatingReplicas", "collisionCount"]);
   return Object.fromEntries(
     Object.entries(status).filter(
-      ([key, value]) => value !== undefined && (pointers.has(key) || (value !== 0 && !(Array.isArray(value) && value.length === 0))),
+      ([key, value]) =>
+        value !== undefined && (pointers.has(key) || (value !== 0 && !(Array.isArray(value) && value.length === 0))),
     ),
   );
 }
 
-export const sameStatus = (a: DeploymentStatus | undefined, b: DeploymentStatus): boolean => canonicalJson(a ?? {}) === canonicalJson(b);
+export const sameStatus = (a: DeploymentStatus | undefined, b: DeploymentStatus): boolean =>
+  canonicalJson(a ?? {}) === canonicalJson(b);
 
 /** All replicas are updated and available, no old ones run, and the status is of the present generation. */
 export function isComplete(d: Deployment, status: DeploymentStatus | undefined): boolean {
@@ -111,23 +145,35 @@ function isTimedOut(d: Deployment, conditions: DeploymentConditions, now: number
 }
 
 /** As calculateStatus, with the conditions Progressing and ReplicaFailure. */
-export function calculateRolloutStatus(d: Deployment, sets: readonly ReplicaSet[], newSet: ReplicaSet | undefined, now: number): DeploymentStatus {
+export function calculateRolloutStatus(
+  d: Deployment,
+  sets: readonly ReplicaSet[],
+  newSet: ReplicaSet | undefined,
+  now: number,
+): DeploymentStatus {
   const status = calculateStatus(d, sets, newSet, now);
   let conditions: DeploymentConditions = status.conditions ?? [];
   const current = findCondition(d.status?.conditions, "Progressing");
-  const finished = (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === "NewReplicaSetAvailable";
+  const finished =
+    (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === "NewReplicaSetAvailable";
   if (!hasProgressDeadline(d)) conditions = withoutCondition(conditions, "Progressing");
   else if (!finished) {
     const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${d.metadata.name}"`;
     if (isComplete(d, status)) {
-      conditions = withCondition(conditions, condition("Progressing", "True", "NewReplicaSetAvailable", `${subject} has successfully progressed.`, now));
+      conditions = withCondition(
+        conditions,
+        condition("Progressing", "True", "NewReplicaSetAvailable", `${subject} has successfully progressed.`, now),
+      );
     } else if (isProgressing(d, status)) {
       // Replaces the condition even when it says the same: the deadline counts from its time.
       const next = condition("Progressing", "True", "ReplicaSetUpdated", `${subject} is progressing.`, now);
       if (current?.status === "True") next.lastTransitionTime = current.lastTransitionTime;
       conditions = [...withoutCondition(conditions, "Progressing"), next];
     } else if (isTimedOut(d, conditions, now)) {
-      conditions = withCondition(conditions, condition("Progressing", "False", "ProgressDeadlineExceeded", `${subject} has timed out progressing.`, now));
+      conditions = withCondition(
+        conditions,
+        condition("Progressing", "False", "ProgressDeadlineExceeded", `${subject} has timed out progressing.`, now),
+      );
     }
   }
   const failure = replicaFailure(newSet) ?? sets.map(replicaFailure).find((c) => c !== undefined);
@@ -145,21 +191,28 @@ function replicaFailure(set: ReplicaSet | undefined): DeploymentCondition | unde
 /** Milliseconds until the deadline has to be checked again; undefined when there is no need. */
 export function nextProgressCheck(d: Deployment, status: DeploymentStatus, now: number): number | undefined {
   const current = findCondition(d.status?.conditions, "Progressing");
-  if (!hasProgressDeadline(d) || !current || isComplete(d, status) || current.reason === "ProgressDeadlineExceeded") return undefined;
-  // A rollout that was complete does not time out when it loses pods (DeploymentTimedOut). Upstream checks every 5 ms all the same.
+  if (!hasProgressDeadline(d) || !current || isComplete(d, status) || current.reason === "ProgressDeadlineExceeded")
+    return undefined;
+  // A rollout that was complete does not time out when it loses pods (DeploymentTimedOut). Upstream checks every 5 ms
+  // all the same.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
   const after = (parseTime(current.lastUpdateTime) ?? 0) + (d.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
   // One second more than the rest, as upstream; the deadline has passed only after its last millisecond.
   return after < 1000 ? Math.max(after, 0) + 1 : after + 1000;
 }
 
-/** The Progressing condition for a Deployment that was paused or resumed since the last sync; undefined when it has not changed. */
+/**
+ * The Progressing condition for a Deployment that was paused or resumed since the last sync; undefined when it has not
+ * changed.
+ */
 export function pauseCondition(d: Deployment, now: number): DeploymentCondition | undefined {
   if (!hasProgressDeadline(d)) return undefined;
   const current = findCondition(d.status?.conditions, "Progressing");
   if (current?.reason === "ProgressDeadlineExceeded") return undefined;
   const told = current?.reason === "DeploymentPaused";
-  if (d.spec.paused && !told) return condition("Progressing", "Unknown", "DeploymentPaused", "Deployment is paused", now);
-  if (!d.spec.paused && told) return condition("Progressing", "Unknown", "DeploymentResumed", "Deployment is resumed", now);
+  if (d.spec.paused && !told)
+    return condition("Progressing", "Unknown", "DeploymentPaused", "Deployment is paused", now);
+  if (!d.spec.paused && told)
+    return condition("Progressing", "Unknown", "DeploymentResumed", "Deployment is resumed", now);
   return undefined;
 }

@@ -1,14 +1,22 @@
 /** The progress of a rollout, and what it waits for, as statements. Pure. */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { adviceForRejectedWrite } from "../runtime/explanations.js";
 import { desiredReplicas, isRollingUpdate, maxSurge, maxUnavailable, sizeOf, totalAvailable } from "./numbers.js";
 import { allOf, type Sets } from "./plan.js";
 import { findCondition, isComplete } from "./status.js";
 
-const refOf = (set: ReplicaSet): NamedObject => ({ kind: "ReplicaSet", namespace: set.metadata.namespace, name: set.metadata.name ?? "" });
-const aboutOf = (d: Deployment): NamedObject => ({ kind: "Deployment", namespace: d.metadata.namespace, name: d.metadata.name ?? "" });
+const refOf = (set: ReplicaSet): NamedObject => ({
+  kind: "ReplicaSet",
+  namespace: set.metadata.namespace,
+  name: set.metadata.name ?? "",
+});
+const aboutOf = (d: Deployment): NamedObject => ({
+  kind: "Deployment",
+  namespace: d.metadata.namespace,
+  name: d.metadata.name ?? "",
+});
 const isShort = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 0) < sizeOf(set);
 
 /** A sync that ended with an error. */
@@ -29,7 +37,9 @@ export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): De
   const outdated = oldSets.filter((set) => sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
   const statements: DecisionStatement[] = [];
   const timedOut = findCondition(d.status?.conditions, "Progressing")?.reason === "ProgressDeadlineExceeded";
-  const deadline = timedOut ? say`, and has made no progress for progressDeadlineSeconds (${d.spec.progressDeadlineSeconds})` : "";
+  const deadline = timedOut
+    ? say`, and has made no progress for progressDeadlineSeconds (${d.spec.progressDeadlineSeconds})`
+    : "";
   if (d.spec.paused) {
     if (newSet && outdated.length === 0) return short(d, sets, deadline);
     return [

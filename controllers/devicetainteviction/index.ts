@@ -1,16 +1,24 @@
 import { keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim, type ResourceSlice } from "../../client/helpers/resource-claims.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { Controller } from "../../client/component/types.js";
+import {
+  RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
+  type ResourceClaim,
+  type ResourceSlice,
+} from "../../client/helpers/resource-claims.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { claimDeadline, isEvicting, type PoolLookup, podDeadline } from "./plan.js";
 
 const NAME = "device-taint-eviction-controller";
 const BY_POOL = "devicetainteviction/pool";
 
-/** Deletes pods whose devices have NoExecute taints that their claims do not tolerate. Source: pkg/controller/devicetainteviction. */
+/**
+ * Deletes pods whose devices have NoExecute taints that their claims do not tolerate. Source:
+ * pkg/controller/devicetainteviction.
+ */
 export const deviceTaintEvictionController: Controller = {
   name: NAME,
   start(ctx) {
@@ -20,12 +28,19 @@ export const deviceTaintEvictionController: Controller = {
     const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
     slices.addIndex(BY_POOL, ({ spec }) => [`${spec.driver}/${spec.pool.name}`]);
-    claims.addIndex(BY_POOL, ({ status }) => [...new Set(status?.allocation?.devices?.results?.map(({ driver, pool }) => `${driver}/${pool}`))]);
+    claims.addIndex(BY_POOL, ({ status }) => [
+      ...new Set(status?.allocation?.devices?.results?.map(({ driver, pool }) => `${driver}/${pool}`)),
+    ]);
     const slicesOf: PoolLookup = (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`);
     /** The uids of pods that will be deleted. */
     const planned = new Set<string>();
     const tell = ({ metadata: { namespace, name, uid } }: Pod, message: string): void =>
-      recorder.event({ apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } }, "Normal", "DeviceTaintManagerEviction", message);
+      recorder.event(
+        { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } },
+        "Normal",
+        "DeviceTaintManagerEviction",
+        message,
+      );
 
     const queue = createWorkQueue(ctx, {
       name: NAME,
@@ -43,17 +58,25 @@ export const deviceTaintEvictionController: Controller = {
         planned.add(uid);
         if (due > now) return { requeueAfterMs: due - now };
         tell(pod, "Marking for deletion");
-        await addConditionAndDeletePod(client, pod, "DeletionByDeviceTaintManager", "Device Taint manager: deleting due to NoExecute taint", timestamp(now));
+        await addConditionAndDeletePod(
+          client,
+          pod,
+          "DeletionByDeviceTaintManager",
+          "Device Taint manager: deleting due to NoExecute taint",
+          timestamp(now),
+        );
         return undefined;
       },
     });
     const consider = (claim: ResourceClaim): void => {
       const isTainted = claimDeadline(claim, slicesOf) !== Number.POSITIVE_INFINITY;
-      for (const { name, uid } of claim.status?.reservedFor ?? []) if (isTainted || planned.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
+      for (const { name, uid } of claim.status?.reservedFor ?? [])
+        if (isTainted || planned.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
     };
     const onSlice = (slice: ResourceSlice, old?: ResourceSlice): void => {
       const { driver, pool, devices = [] } = slice.spec;
-      if ([...devices, ...(old?.spec.devices ?? [])].some(isEvicting)) for (const claim of claims.byIndex(BY_POOL, `${driver}/${pool.name}`)) consider(claim);
+      if ([...devices, ...(old?.spec.devices ?? [])].some(isEvicting))
+        for (const claim of claims.byIndex(BY_POOL, `${driver}/${pool.name}`)) consider(claim);
     };
     return stoppable(
       slices.handle({ add: (slice) => onSlice(slice), update: onSlice, delete: (slice) => onSlice(slice) }),

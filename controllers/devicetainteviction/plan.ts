@@ -1,8 +1,20 @@
-/** When a pod has to go because of taints on its devices. Pure. Source: pkg/controller/devicetainteviction/device_taint_eviction.go. */
-import type { Device, DeviceRequestAllocationResult, DeviceToleration } from "../../api/kinds/schema/api/resource.v1.js";
+/**
+ * When a pod has to go because of taints on its devices. Pure. Source:
+ * pkg/controller/devicetainteviction/device_taint_eviction.go.
+ */
+import type {
+  Device,
+  DeviceRequestAllocationResult,
+  DeviceToleration,
+} from "../../api/kinds/schema/api/resource.v1.js";
 import type { Pod } from "../../client/api.js";
 import { tolerates } from "../../client/helpers/nodes.js";
-import { isClaimForPod, type ResourceClaim, type ResourceSlice, resolvePodClaim } from "../../client/helpers/resource-claims.js";
+import {
+  isClaimForPod,
+  type ResourceClaim,
+  type ResourceSlice,
+  resolvePodClaim,
+} from "../../client/helpers/resource-claims.js";
 import { parseTime } from "../../client/helpers/time.js";
 
 /** The slices of a pool. */
@@ -23,7 +35,9 @@ function deviceOf({ driver, pool, device }: DeviceRequestAllocationResult, slice
 /** For how many seconds the tolerations allow the taint; only those for NoExecute count. */
 function secondsFor(tolerations: readonly DeviceToleration[]): number {
   if (tolerations.some(({ tolerationSeconds }) => tolerationSeconds === undefined)) return Number.POSITIVE_INFINITY;
-  return tolerations.length === 0 ? 0 : Math.max(0, Math.min(...tolerations.map(({ tolerationSeconds }) => Number(tolerationSeconds))));
+  return tolerations.length === 0
+    ? 0
+    : Math.max(0, Math.min(...tolerations.map(({ tolerationSeconds }) => Number(tolerationSeconds))));
 }
 
 /** When the pods of a claim have to go, in milliseconds since the epoch; infinite when they may stay. */
@@ -32,7 +46,9 @@ export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): 
     (deviceOf(result, slicesOf)?.taints ?? [])
       .filter(({ effect }) => effect === "NoExecute")
       .map((taint) => {
-        const tolerations = (result.tolerations ?? []).filter((one) => one.effect === "NoExecute" && tolerates(one, taint));
+        const tolerations = (result.tolerations ?? []).filter(
+          (one) => one.effect === "NoExecute" && tolerates(one, taint),
+        );
         return (parseTime(taint.timeAdded) ?? 0) + secondsFor(tolerations) * 1000;
       }),
   );
@@ -40,7 +56,11 @@ export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): 
 }
 
 /** The same for a pod with a node: the earliest of the claims that are reserved for it. */
-export function podDeadline(pod: Pod, claimOf: (name: string) => ResourceClaim | undefined, slicesOf: PoolLookup): number {
+export function podDeadline(
+  pod: Pod,
+  claimOf: (name: string) => ResourceClaim | undefined,
+  slicesOf: PoolLookup,
+): number {
   const claims = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
     const reference = resolvePodClaim(pod, entry);
     const claim = typeof reference === "object" ? claimOf(reference.name) : undefined;

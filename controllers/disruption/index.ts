@@ -1,18 +1,34 @@
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
 import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
-import { keyOf, POD_DISRUPTION_BUDGETS, PODS, type Pod, type PodDisruptionBudget, splitKey, withGvk } from "../../client/api.js";
+import {
+  keyOf,
+  POD_DISRUPTION_BUDGETS,
+  PODS,
+  type Pod,
+  type PodDisruptionBudget,
+  splitKey,
+  withGvk,
+} from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
-import { isConflict, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
-import { canonicalJson } from "../runtime/hash.js";
 import { explainKind } from "../../client/component/journal.js";
-import { indexBySelector, listByLabels } from "../runtime/label-index.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
-import type { ServedResources } from "../runtime/served-resources.js";
-import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { Controller, ReconcileResult } from "../../client/component/types.js";
-import { asksControllers, disrupted, expectation, failedStatus, healthy, getDisruptionTimeout, statusOf } from "./plan.js";
+import { errorMessage, ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
+import { canonicalJson } from "../runtime/hash.js";
+import { indexBySelector, listByLabels } from "../runtime/label-index.js";
+import type { ServedResources } from "../runtime/served-resources.js";
+import {
+  asksControllers,
+  disrupted,
+  expectation,
+  failedStatus,
+  getDisruptionTimeout,
+  healthy,
+  statusOf,
+} from "./plan.js";
 import { createScaleFinder } from "./scale.js";
 import { aboutBudget } from "./words.js";
 
@@ -22,7 +38,10 @@ const POD = { apiVersion: "v1", kind: "Pod" };
 const selects = (budget: PodDisruptionBudget, pod: Pod): boolean =>
   matchesLabelSelector(budget.spec.selector as LabelSelector | undefined, pod.metadata.labels);
 
-/** Keeps the status of disruption budgets, from which the API server decides about evictions. plan.ts decides. Source: pkg/controller/disruption. */
+/**
+ * Keeps the status of disruption budgets, from which the API server decides about evictions. plan.ts decides. Source:
+ * pkg/controller/disruption.
+ */
 export const disruptionController = (served: ServedResources): Controller => ({
   name: "disruption-controller",
   start(ctx) {
@@ -38,14 +57,18 @@ export const disruptionController = (served: ServedResources): Controller => ({
     const tell = (budget: PodDisruptionBudget, type: "Normal" | "Warning", reason: string, message: string): void =>
       recorder.event(withGvk(budget, GVK), type, reason, message);
 
-    /** The write fails when a client has changed the budget in between, and the controller looks at the budget again. */
+    /**
+     * The write fails when a client has changed the budget in between, and the controller looks at the budget again.
+     */
     const write = async (budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> => {
       if (canonicalJson(status) === canonicalJson(budget.status ?? {})) return;
       await budgetClient.updateStatus(budget.metadata.namespace ?? "", { ...withGvk(budget, GVK), status });
     };
 
     const sync = async (budget: PodDisruptionBudget): Promise<ReconcileResult> => {
-      const own = listByLabels(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) => selects(budget, pod));
+      const own = listByLabels(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) =>
+        selects(budget, pod),
+      );
       if (own.length === 0) tell(budget, "Normal", "NoPods", "No matching pods found");
       let scale = 0;
       if (asksControllers(budget.spec)) {
@@ -61,7 +84,12 @@ export const disruptionController = (served: ServedResources): Controller => ({
               `Pods selected by this PodDisruptionBudget (selector: ${selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.`,
             );
         } catch (error) {
-          tell(budget, "Warning", "CalculateExpectedPodCountFailed", `Failed to calculate the number of expected pods: ${errorMessage(error)}`);
+          tell(
+            budget,
+            "Warning",
+            "CalculateExpectedPodCountFailed",
+            `Failed to calculate the number of expected pods: ${errorMessage(error)}`,
+          );
           throw error;
         }
       }
@@ -70,8 +98,16 @@ export const disruptionController = (served: ServedResources): Controller => ({
       const { namespace } = budget.metadata;
       // upstream's text has the namespace twice
       for (const pod of gone.overdue)
-        recorder.event(withGvk(pod, POD), "Warning", "NotDeleted", `Pod was expected by PDB ${namespace}/${namespace} to be deleted but it wasn't`);
-      await write(budget, statusOf(budget, expectation(budget.spec, own.length, scale), healthy(own, gone.pods, now), gone.pods, now));
+        recorder.event(
+          withGvk(pod, POD),
+          "Warning",
+          "NotDeleted",
+          `Pod was expected by PDB ${namespace}/${namespace} to be deleted but it wasn't`,
+        );
+      await write(
+        budget,
+        statusOf(budget, expectation(budget.spec, own.length, scale), healthy(own, gone.pods, now), gone.pods, now),
+      );
       // a pod that is due at this very millisecond is not overdue yet
       return gone.recheckAt === undefined ? undefined : { requeueAfterMs: gone.recheckAt - now + 1 };
     };
@@ -113,7 +149,13 @@ export const disruptionController = (served: ServedResources): Controller => ({
                   ...current.status,
                   conditions: current.status?.conditions?.map((c) =>
                     c.type === "DisruptionTarget"
-                      ? { type: c.type, observedGeneration, status: "False", lastProbeTime: null as never, lastTransitionTime: timestamp(clock.now()) }
+                      ? {
+                          type: c.type,
+                          observedGeneration,
+                          status: "False",
+                          lastProbeTime: null as never,
+                          lastTransitionTime: timestamp(clock.now()),
+                        }
                       : c,
                   ),
                 },

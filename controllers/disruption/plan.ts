@@ -1,4 +1,7 @@
-/** What a disruption budget reports about its pods. Pure. Source: pkg/controller/disruption trySync. Times in milliseconds. */
+/**
+ * What a disruption budget reports about its pods. Pure. Source: pkg/controller/disruption trySync. Times in
+ * milliseconds.
+ */
 import { disruptionNews, withDisruptionCondition } from "../../api/kinds/policy/poddisruptionbudget/condition.js";
 import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
 import type { Pod, PodDisruptionBudget } from "../../client/api.js";
@@ -17,7 +20,8 @@ export const asksControllers = ({ minAvailable, maxUnavailable }: PodDisruptionB
 /** A number, or a percentage of `total` rounded up. Source: intstr.GetScaledValueFromIntOrPercent. */
 function scaled(value: number | string, total: number): number {
   if (typeof value === "number") return value;
-  if (!/^[+-]?\d+%$/.test(value)) throw new Error("invalid value for IntOrString: invalid type: string is not a percentage");
+  if (!/^[+-]?\d+%$/.test(value))
+    throw new Error("invalid value for IntOrString: invalid type: string is not a percentage");
   return Math.ceil((Number.parseInt(value, 10) * total) / 100);
 }
 
@@ -27,8 +31,13 @@ interface Expectation {
 }
 
 /** How many pods are expected, and how many must be healthy. `scale`: how many the pods' controllers want together. */
-export function expectation({ minAvailable, maxUnavailable }: PodDisruptionBudget["spec"], pods: number, scale: number): Expectation {
-  if (maxUnavailable !== undefined) return { expected: scale, desired: Math.max(0, scale - scaled(maxUnavailable, scale)) };
+export function expectation(
+  { minAvailable, maxUnavailable }: PodDisruptionBudget["spec"],
+  pods: number,
+  scale: number,
+): Expectation {
+  if (maxUnavailable !== undefined)
+    return { expected: scale, desired: Math.max(0, scale - scaled(maxUnavailable, scale)) };
   if (typeof minAvailable === "number") return { expected: pods, desired: minAvailable };
   if (minAvailable !== undefined) return { expected: scale, desired: scaled(minAvailable, scale) };
   return { expected: 0, desired: 0 };
@@ -94,7 +103,11 @@ export function statusOf(
 export function failedStatus(budget: PodDisruptionBudget, message: string, now: number): PodDisruptionBudgetStatus {
   const { status = {} } = budget;
   const news = { status: "False", reason: "SyncFailed", message };
-  return { ...status, disruptionsAllowed: 0, conditions: withDisruptionCondition(status.conditions, news, status.observedGeneration, timestamp(now)) };
+  return {
+    ...status,
+    disruptionsAllowed: 0,
+    conditions: withDisruptionCondition(status.conditions, news, status.observedGeneration, timestamp(now)),
+  };
 }
 
 /** Milliseconds until the pod's DisruptionTarget condition is stale; undefined when it has none, or may keep it. */

@@ -1,8 +1,12 @@
-/** How many pods the controllers of a budget's pods want. Source: pkg/controller/disruption getExpectedScale and its finders. */
-import type { Client } from "../../client/client.js";
+/**
+ * How many pods the controllers of a budget's pods want. Source: pkg/controller/disruption getExpectedScale and its
+ * finders.
+ */
+
 import { groupOf } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { DEPLOYMENTS, type OwnerReference, type Pod, REPLICA_SETS } from "../../client/api.js";
+import type { Client } from "../../client/client.js";
 import { isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { ServedResources } from "../runtime/served-resources.js";
@@ -27,9 +31,19 @@ async function absent<T>(run: () => Promise<T>): Promise<T | undefined> {
   }
 }
 
-export function createScaleFinder(client: Client, served: ServedResources): (pods: readonly Pod[]) => Promise<ExpectedScale> {
-  const object = (ref: typeof DEPLOYMENTS, namespace: string, name: string, uid: string): Promise<KubeObject | undefined> =>
-    absent(() => client.resource(ref).get(namespace, name)).then((found) => (found?.metadata.uid === uid ? found : undefined));
+export function createScaleFinder(
+  client: Client,
+  served: ServedResources,
+): (pods: readonly Pod[]) => Promise<ExpectedScale> {
+  const object = (
+    ref: typeof DEPLOYMENTS,
+    namespace: string,
+    name: string,
+    uid: string,
+  ): Promise<KubeObject | undefined> =>
+    absent(() => client.resource(ref).get(namespace, name)).then((found) =>
+      found?.metadata.uid === uid ? found : undefined,
+    );
 
   /** The Deployment above a ReplicaSet, whose replicas count instead; undefined where there is none. */
   async function deploymentAbove(ref: OwnerReference, namespace: string): Promise<ControllerScale | undefined> {
@@ -45,12 +59,18 @@ export function createScaleFinder(client: Client, served: ServedResources): (pod
     const group = groupOf(ref.apiVersion);
     const version = ref.apiVersion.slice(group ? group.length + 1 : 0);
     const resource = served.list().find((r) => r.group === group && r.kind === ref.kind);
-    if (!resource) throw new Error(`no matches for kind ${JSON.stringify(ref.kind)} in version ${JSON.stringify(group ? `${group}/${version}` : version)}`);
+    if (!resource)
+      throw new Error(
+        `no matches for kind ${JSON.stringify(ref.kind)} in version ${JSON.stringify(group ? `${group}/${version}` : version)}`,
+      );
     const scale = await absent(() => client.resource(resource).getScale(namespace, ref.name));
-    if (scale) return scale.metadata.uid === ref.uid ? { uid: ref.uid, replicas: scale.spec?.replicas ?? 0 } : undefined;
+    if (scale)
+      return scale.metadata.uid === ref.uid ? { uid: ref.uid, replicas: scale.spec?.replicas ?? 0 } : undefined;
     // the object is missing, or its kind has no scale
     if (!(await absent(() => client.resource(resource).get(namespace, ref.name)))) return undefined;
-    throw new Error(`${group ? `${resource.resource}.${group}` : resource.resource} does not implement the scale subresource`);
+    throw new Error(
+      `${group ? `${resource.resource}.${group}` : resource.resource} does not implement the scale subresource`,
+    );
   }
 
   return async (pods) => {

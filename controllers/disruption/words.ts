@@ -1,7 +1,7 @@
 /** Why a budget allows no eviction, as statements. Pure: all facts are in its status. */
 import type { PodDisruptionBudget } from "../../client/api.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 
 export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): DecisionStatement[] {
   if (!status || (status.disruptionsAllowed ?? 0) > 0 || metadata.deletionTimestamp) return [];
@@ -20,9 +20,21 @@ export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): De
     ];
   const { currentHealthy = 0, desiredHealthy = 0, expectedPods = 0 } = status;
   if (expectedPods === 0)
-    return [{ about, state, because: say`no pod has its labels`, rule: "spec.selector", unblocks: say`a pod with its labels is created` }];
-  const rule = spec?.minAvailable === undefined ? `maxUnavailable ${spec?.maxUnavailable}` : `minAvailable ${spec.minAvailable}`;
+    return [
+      {
+        about,
+        state,
+        because: say`no pod has its labels`,
+        rule: "spec.selector",
+        unblocks: say`a pod with its labels is created`,
+      },
+    ];
+  const rule =
+    spec?.minAvailable === undefined ? `maxUnavailable ${spec?.maxUnavailable}` : `minAvailable ${spec.minAvailable}`;
   const because = say`${currentHealthy} of its ${expectedPods} pods ${currentHealthy === 1 ? "is" : "are"} healthy, and ${desiredHealthy} must be`;
-  const unblocks = currentHealthy < expectedPods ? say`more of its pods are Ready` : say`there are more pods, or the budget asks for fewer`;
+  const unblocks =
+    currentHealthy < expectedPods
+      ? say`more of its pods are Ready`
+      : say`there are more pods, or the budget asks for fewer`;
   return [{ about, state, because, rule, unblocks }];
 }

@@ -1,10 +1,17 @@
-import type { Informer } from "../../client/client.js";
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../../client/api.js";
-import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
-import { ENDPOINT_WEIGHT, ENDPOINTS_BATCH_PERIOD_MS, MIN_ENDPOINTS_TO_BATCH, hasManagedEndpoints, podsForService, TriggerTimeTracker } from "../runtime/endpoints/pods.js";
-import { isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Informer } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
+import { errorMessage, ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
+import {
+  ENDPOINT_WEIGHT,
+  ENDPOINTS_BATCH_PERIOD_MS,
+  hasManagedEndpoints,
+  MIN_ENDPOINTS_TO_BATCH,
+  podsForService,
+  TriggerTimeTracker,
+} from "../runtime/endpoints/pods.js";
 import { planEndpoints } from "./plan.js";
 
 const LEADER = "control-plane.alpha.kubernetes.io/leader";
@@ -13,7 +20,9 @@ const LEADER = "control-plane.alpha.kubernetes.io/leader";
 export const endpointsController: Controller = {
   name: "endpoints-controller",
   start(ctx) {
-    const client = ctx.client.as("system:serviceaccount:kube-system:endpoint-controller", "kube-controller-manager").resource(ENDPOINTS);
+    const client = ctx.client
+      .as("system:serviceaccount:kube-system:endpoint-controller", "kube-controller-manager")
+      .resource(ENDPOINTS);
     const recorder = ctx.recorder("endpoint-controller");
     const services: Informer = ctx.informers.informer(SERVICES);
     const pods: Informer = ctx.informers.informer(PODS);
@@ -61,8 +70,10 @@ export const endpointsController: Controller = {
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       endpoints.handle({
         canWait: true,
-        // Endpoints whose service was deleted before a restart. Records of old leader elections have no service and stay.
-        add: (o) => (isStarting || ctx.isOldWork?.()) && o.metadata.annotations?.[LEADER] === undefined && queue.add(keyOf(o)),
+        // Endpoints whose service was deleted before a restart. Records of old leader elections have no service and
+        // stay.
+        add: (o) =>
+          (isStarting || ctx.isOldWork?.()) && o.metadata.annotations?.[LEADER] === undefined && queue.add(keyOf(o)),
         delete: (o) => queue.add(keyOf(o)),
       }),
     ];

@@ -1,15 +1,15 @@
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Subset, SubsetAddress, SubsetPort } from "../runtime/endpoints/hash.js";
 import {
-  shouldPodBeInEndpoints,
-  findPort,
   endpointHostname,
+  findPort,
   HEADLESS_SERVICE_LABEL,
   isHeadless,
   isReady,
   LAST_CHANGE_TRIGGER_TIME,
   podIPs,
   type ServicePort,
+  shouldPodBeInEndpoints,
 } from "../runtime/endpoints/pods.js";
 import { repackSubsets } from "../runtime/endpoints/repack.js";
 
@@ -20,12 +20,18 @@ const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 export const MAX_ADDRESSES = 1000;
 
 function addressOf(service: KubeObject, pod: KubeObject): SubsetAddress | undefined {
-  const family: string = service.spec?.ipFamilies?.[0] ?? (String(service.spec?.clusterIP ?? "").includes(":") ? "IPv6" : "IPv4");
+  const family: string =
+    service.spec?.ipFamilies?.[0] ?? (String(service.spec?.clusterIP ?? "").includes(":") ? "IPv6" : "IPv4");
   const ip = podIPs(pod).find((a) => a.includes(":") === (family === "IPv6"));
   if (!ip) return undefined;
   const hostname = endpointHostname(pod, service);
   const { namespace, name, uid } = pod.metadata;
-  return { ip, ...(hostname ? { hostname } : {}), nodeName: pod.spec?.nodeName ?? "", targetRef: { kind: "Pod", namespace, name, uid } };
+  return {
+    ip,
+    ...(hostname ? { hostname } : {}),
+    nodeName: pod.spec?.nodeName ?? "",
+    targetRef: { kind: "Pod", namespace, name, uid },
+  };
 }
 
 /** The subsets that the service's pods make up. Source: pkg/controller/endpoint syncService. */
@@ -37,7 +43,9 @@ export function subsetsFor(service: KubeObject, pods: readonly KubeObject[]): Su
     const address = addressOf(service, pod);
     if (!address) continue;
     const add = (ports: SubsetPort[]): void => {
-      subsets.push(tolerant || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports });
+      subsets.push(
+        tolerant || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
+      );
     };
     const ports = (service.spec?.ports ?? []) as ServicePort[];
     if (ports.length === 0) {
@@ -49,16 +57,25 @@ export function subsetsFor(service: KubeObject, pods: readonly KubeObject[]): Su
       const port = findPort(pod, p);
       if (port === undefined) continue;
       add([
-        { ...(p.name ? { name: p.name } : {}), port, protocol: p.protocol ?? "TCP", ...(p.appProtocol !== undefined ? { appProtocol: p.appProtocol } : {}) },
+        {
+          ...(p.name ? { name: p.name } : {}),
+          port,
+          protocol: p.protocol ?? "TCP",
+          ...(p.appProtocol !== undefined ? { appProtocol: p.appProtocol } : {}),
+        },
       ]);
     }
   }
   return repackSubsets(subsets);
 }
 
-const count = (subsets: readonly Subset[], of: "addresses" | "notReadyAddresses"): number => subsets.reduce((n, s) => n + (s[of]?.length ?? 0), 0);
+const count = (subsets: readonly Subset[], of: "addresses" | "notReadyAddresses"): number =>
+  subsets.reduce((n, s) => n + (s[of]?.length ?? 0), 0);
 
-/** Cuts subsets to the capacity in proportion, ready addresses first (truncateEndpoints). Returns the same list when it fits. */
+/**
+ * Cuts subsets to the capacity in proportion, ready addresses first (truncateEndpoints). Returns the same list when it
+ * fits.
+ */
 export function truncate(subsets: readonly Subset[], max = MAX_ADDRESSES): readonly Subset[] {
   const ready = count(subsets, "addresses");
   const notReady = count(subsets, "notReadyAddresses");
@@ -74,11 +91,18 @@ export function truncate(subsets: readonly Subset[], max = MAX_ADDRESSES): reado
     const { addresses, notReadyAddresses: _, ...rest } = s;
     const first = cutReady ? kept : (addresses ?? []);
     const second = cutReady ? [] : kept;
-    return { ...(first.length > 0 ? { addresses: first } : {}), ...(second.length > 0 ? { notReadyAddresses: second } : {}), ...rest };
+    return {
+      ...(first.length > 0 ? { addresses: first } : {}),
+      ...(second.length > 0 ? { notReadyAddresses: second } : {}),
+      ...rest,
+    };
   });
 }
 
-function labelsAreCorrect(labels: Readonly<Record<string, string>>, service: Readonly<Record<string, string>>): boolean {
+function labelsAreCorrect(
+  labels: Readonly<Record<string, string>>,
+  service: Readonly<Record<string, string>>,
+): boolean {
   if (labels[MANAGED_BY] !== CONTROLLER_NAME) return false;
   const own = Object.keys(labels).filter((k) => k !== HEADLESS_SERVICE_LABEL && k !== MANAGED_BY);
   return own.length === Object.keys(service).length && own.every((k) => labels[k] === service[k]);
@@ -96,10 +120,19 @@ const said = (subsets: readonly Subset[]): string => {
     ];
   };
   const port = (p: SubsetPort): unknown => [p.name ?? "", p.port, p.protocol ?? "", p.appProtocol ?? null];
-  return JSON.stringify(subsets.map((s) => [(s.addresses ?? []).map(address), (s.notReadyAddresses ?? []).map(address), (s.ports ?? []).map(port)]));
+  return JSON.stringify(
+    subsets.map((s) => [
+      (s.addresses ?? []).map(address),
+      (s.notReadyAddresses ?? []).map(address),
+      (s.ports ?? []).map(port),
+    ]),
+  );
 };
 
-/** The Endpoints object as it should be; undefined when `current` is right. `time` is the trigger time, RFC 3339. Source: syncService. */
+/**
+ * The Endpoints object as it should be; undefined when `current` is right. `time` is the trigger time, RFC 3339.
+ * Source: syncService.
+ */
 export function planEndpoints(
   service: KubeObject,
   pods: readonly KubeObject[],
@@ -108,7 +141,9 @@ export function planEndpoints(
 ): KubeObject | undefined {
   const subsets = subsetsFor(service, pods);
   const own = service.metadata.labels ?? {};
-  const total = current ? count(current.subsets ?? [], "addresses") + count(current.subsets ?? [], "notReadyAddresses") : 0;
+  const total = current
+    ? count(current.subsets ?? [], "addresses") + count(current.subsets ?? [], "notReadyAddresses")
+    : 0;
   if (
     current &&
     (said(current.subsets ?? []) === said(subsets) || said(repackSubsets(current.subsets ?? [])) === said(subsets)) &&
@@ -120,15 +155,26 @@ export function planEndpoints(
   }
   const fitting = truncate(subsets);
   const { [LAST_CHANGE_TRIGGER_TIME]: _, [OVER_CAPACITY]: __, ...rest } = current?.metadata.annotations ?? {};
-  const annotations = { ...rest, ...(fitting === subsets ? {} : { [OVER_CAPACITY]: "truncated" }), ...(time ? { [LAST_CHANGE_TRIGGER_TIME]: time } : {}) };
+  const annotations = {
+    ...rest,
+    ...(fitting === subsets ? {} : { [OVER_CAPACITY]: "truncated" }),
+    ...(time ? { [LAST_CHANGE_TRIGGER_TIME]: time } : {}),
+  };
   const { [HEADLESS_SERVICE_LABEL]: ___, ...labels } = own;
-  const { annotations: ____, ...metadata } = current?.metadata ?? { name: service.metadata.name, namespace: service.metadata.namespace };
+  const { annotations: ____, ...metadata } = current?.metadata ?? {
+    name: service.metadata.name,
+    namespace: service.metadata.namespace,
+  };
   return {
     apiVersion: "v1",
     kind: "Endpoints",
     metadata: {
       ...metadata,
-      labels: { ...labels, ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}), [MANAGED_BY]: CONTROLLER_NAME },
+      labels: {
+        ...labels,
+        ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}),
+        [MANAGED_BY]: CONTROLLER_NAME,
+      },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
     },
     ...(fitting.length > 0 ? { subsets: fitting } : {}),

@@ -1,4 +1,7 @@
-/** Which hints the endpoints of a service get: by its annotation for topology, by its trafficDistribution, or none. Pure. Source: k8s.io/endpointslice. */
+/**
+ * Which hints the endpoints of a service get: by its annotation for topology, by its trafficDistribution, or none.
+ * Pure. Source: k8s.io/endpointslice.
+ */
 import type { KubeObject } from "../../api/kinds/object.js";
 import { type AddressType, type Endpoint, type EndpointSlice, endpointsOf, type SliceChanges } from "./slices.js";
 import { type HintEvent, type HintState, hintsByTopology, type ZoneShares } from "./topology.js";
@@ -39,9 +42,12 @@ const hintByDistribution =
   (endpoint: Endpoint): Endpoint => {
     if (!endpoint.conditions?.ready) return endpoint;
     const forZones = endpoint.zone === undefined ? undefined : [{ name: endpoint.zone }];
-    const forNodes = endpoint.nodeName !== undefined && distribution === "PreferSameNode" ? [{ name: endpoint.nodeName }] : undefined;
+    const forNodes =
+      endpoint.nodeName !== undefined && distribution === "PreferSameNode" ? [{ name: endpoint.nodeName }] : undefined;
     const rest = withoutHints(endpoint);
-    return forZones || forNodes ? { ...rest, hints: { ...(forZones && { forZones }), ...(forNodes && { forNodes }) } } : rest;
+    return forZones || forNodes
+      ? { ...rest, hints: { ...(forZones && { forZones }), ...(forNodes && { forNodes }) } }
+      : rest;
   };
 
 const sameHints = (a: EndpointSlice, b: EndpointSlice): boolean =>
@@ -50,27 +56,56 @@ const sameHints = (a: EndpointSlice, b: EndpointSlice): boolean =>
 function changeAll({ changes, unchanged }: HintInput, change: (endpoint: Endpoint) => Endpoint): SliceChanges {
   const hinted = (slice: EndpointSlice): EndpointSlice => mapEndpoints(slice, change);
   const stale = unchanged.filter((slice) => !sameHints(hinted(slice), slice));
-  return { create: changes.create.map(hinted), update: [...changes.update, ...stale].map(hinted), delete: changes.delete };
+  return {
+    create: changes.create.map(hinted),
+    update: [...changes.update, ...stale].map(hinted),
+    delete: changes.delete,
+  };
 }
 
 /** `state`: the hints by topology that the service had, for all its address types; it is updated. */
-export function withHints(input: HintInput, state: HintState): { readonly changes: SliceChanges; readonly event?: HintEvent } {
+export function withHints(
+  input: HintInput,
+  state: HintState,
+): { readonly changes: SliceChanges; readonly event?: HintEvent } {
   const { service, type, changes, unchanged } = input;
   if (!followsTopology(service)) {
     const distribution: string | undefined = service.spec?.trafficDistribution;
     const event = state.isTold
-      ? ({ type: "Warning", reason: "TopologyAwareHintsDisabled", message: "Topology Aware Hints has been disabled" } as const)
+      ? ({
+          type: "Warning",
+          reason: "TopologyAwareHintsDisabled",
+          message: "Topology Aware Hints has been disabled",
+        } as const)
       : undefined;
     state.drop(type);
-    return { event, changes: changeAll(input, distribution && SPREADS.includes(distribution) ? hintByDistribution(distribution) : withoutHints) };
+    return {
+      event,
+      changes: changeAll(
+        input,
+        distribution && SPREADS.includes(distribution) ? hintByDistribution(distribution) : withoutHints,
+      ),
+    };
   }
   const found = hintsByTopology([...changes.create, ...changes.update], unchanged, input.shares?.());
   if ("message" in found) {
     state.drop(type);
-    return { event: { type: "Warning", reason: "TopologyAwareHintsDisabled", message: found.message }, changes: changeAll(input, withoutHints) };
+    return {
+      event: { type: "Warning", reason: "TopologyAwareHintsDisabled", message: found.message },
+      changes: changeAll(input, withoutHints),
+    };
   }
-  const event = state.isTold ? undefined : ({ type: "Normal", reason: "TopologyAwareHintsEnabled", message: "Topology Aware Hints has been enabled" } as const);
+  const event = state.isTold
+    ? undefined
+    : ({
+        type: "Normal",
+        reason: "TopologyAwareHintsEnabled",
+        message: "Topology Aware Hints has been enabled",
+      } as const);
   state.put(type, found.perZone);
   const created = changes.create.length;
-  return { event, changes: { create: found.slices.slice(0, created), update: found.slices.slice(created), delete: changes.delete } };
+  return {
+    event,
+    changes: { create: found.slices.slice(0, created), update: found.slices.slice(created), delete: changes.delete },
+  };
 }

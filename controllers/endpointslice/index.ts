@@ -1,24 +1,24 @@
-import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { ENDPOINT_SLICES, keyOf, NODES, PODS, SERVICES, splitKey } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
+import type { Controller } from "../../client/component/types.js";
+import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
 import {
   ENDPOINT_WEIGHT,
   ENDPOINTS_BATCH_PERIOD_MS,
-  MIN_ENDPOINTS_TO_BATCH,
   hasManagedEndpoints,
+  MIN_ENDPOINTS_TO_BATCH,
   podsForService,
   TriggerTimeTracker,
 } from "../runtime/endpoints/pods.js";
-import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import type { Controller } from "../../client/component/types.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices } from "./plan.js";
 import { type EndpointSlice, MANAGED_BY, SERVICE_NAME, serviceOf, withTriggerTime } from "./slices.js";
 import { HintState } from "./topology.js";
 import { aboutService } from "./words.js";
 import { followZones } from "./zones.js";
-import { ENDPOINT_SLICES, keyOf, NODES, PODS, SERVICES, splitKey } from "../../client/api.js";
 
 export { endpointSliceMirroringController } from "./mirroring.js";
 
@@ -45,7 +45,10 @@ export const endpointSliceController: Controller = {
       for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
     });
     const times = new TriggerTimeTracker();
-    /** Slices that the controller is writing now: the next event of each comes from that write. Source: k8s.io/endpointslice/util EndpointSliceTracker. */
+    /**
+     * Slices that the controller is writing now: the next event of each comes from that write. Source:
+     * k8s.io/endpointslice/util EndpointSliceTracker.
+     */
     const writing = new Set<string>();
     const write = async (slice: EndpointSlice, act: () => Promise<unknown>): Promise<void> => {
       writing.add(keyOf(slice));
@@ -69,13 +72,22 @@ export const endpointSliceController: Controller = {
       const existing = slices.byIndex(SERVICE_INDEX, key).filter((s) => !s.metadata.deletionTimestamp);
       const time = times.next(key, service, selected);
       const hints = hinted.get(key) ?? new HintState(ctx.isResumed && hasHintsByTopology(service, existing));
-      const plan = planSlices({ service, pods: selected, node: (name) => nodes.get("", name), existing, shares: zones.shares, hints });
+      const plan = planSlices({
+        service,
+        pods: selected,
+        node: (name) => nodes.get("", name),
+        existing,
+        shares: zones.shares,
+        hints,
+      });
       const create = service.metadata.deletionTimestamp ? [] : plan.create;
       try {
         await Promise.all([
           ...create.map((s) => client.create(namespace, withTriggerTime(s, time))),
           ...plan.update.map((s) => write(s, () => client.update(namespace, withTriggerTime(s, time)))),
-          ...plan.delete.map((s) => write(s, () => client.delete(namespace, s.metadata.name ?? "")).catch(ignoreErrors(isNotFound))),
+          ...plan.delete.map((s) =>
+            write(s, () => client.delete(namespace, s.metadata.name ?? "")).catch(ignoreErrors(isNotFound)),
+          ),
         ]);
       } catch (error) {
         // No slices can be made in this namespace any more, and none are needed.
@@ -88,7 +100,12 @@ export const endpointSliceController: Controller = {
       for (const { type, reason, message } of plan.events) recorder.event(about, type, reason, message);
       if (plan.errors.length > 0) {
         const why = plan.errors.length === 1 ? plan.errors[0] : `[${plan.errors.join(", ")}]`;
-        recorder.event(about, "Warning", "FailedToUpdateEndpointSlices", `Error updating Endpoint Slices for Service ${key}: ${why}`);
+        recorder.event(
+          about,
+          "Warning",
+          "FailedToUpdateEndpointSlices",
+          `Error updating Endpoint Slices for Service ${key}: ${why}`,
+        );
         throw new Error(why);
       }
     };
@@ -97,7 +114,9 @@ export const endpointSliceController: Controller = {
       name: "endpointslice-controller",
       workers: 5,
       batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
-      canDelay: (key) => slices.byIndex(SERVICE_INDEX, key).reduce((n, s) => n + (s.endpoints?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH,
+      canDelay: (key) =>
+        slices.byIndex(SERVICE_INDEX, key).reduce((n, s) => n + (s.endpoints?.length ?? 0), 0) >=
+        MIN_ENDPOINTS_TO_BATCH,
       sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
     });
@@ -109,7 +128,9 @@ export const endpointSliceController: Controller = {
         const service = kind === "Service" ? services.get(namespace, name) : undefined;
         if (!service) return [];
         const selected = hasManagedEndpoints(service) ? podsForService(pods, service) : [];
-        const byHand = slices.list(namespace).some((s) => s.metadata.labels?.[SERVICE_NAME] === name && (s.endpoints?.length ?? 0) > 0);
+        const byHand = slices
+          .list(namespace)
+          .some((s) => s.metadata.labels?.[SERVICE_NAME] === name && (s.endpoints?.length ?? 0) > 0);
         return aboutService(service, selected, byHand);
       }),
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),

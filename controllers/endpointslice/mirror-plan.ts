@@ -52,7 +52,10 @@ interface EndpointGroup {
   readonly endpoints: Map<string, Endpoint>;
 }
 
-/** The changes that make the slices match the Endpoints. Without Endpoints to mirror, all slices go. Source: endpointslicemirroring/reconciler.go. */
+/**
+ * The changes that make the slices match the Endpoints. Without Endpoints to mirror, all slices go. Source:
+ * endpointslicemirroring/reconciler.go.
+ */
 export function planMirror(endpoints: KubeObject | undefined, existing: readonly EndpointSlice[]): MirrorPlan {
   if (!endpoints) return { create: [], update: [], delete: [...existing], warnings: [] };
   const { groups, warnings } = desired(endpoints);
@@ -93,7 +96,10 @@ function desired(endpoints: KubeObject): { groups: Map<string, EndpointGroup>; w
       const key = `${type}-${portsKey(ports)}`;
       if (!groups.has(key)) groups.set(key, { type, ports, endpoints: new Map() });
     }
-    const addresses = [...(subset.addresses ?? []).map((a) => [a, true] as const), ...(subset.notReadyAddresses ?? []).map((a) => [a, false] as const)];
+    const addresses = [
+      ...(subset.addresses ?? []).map((a) => [a, true] as const),
+      ...(subset.notReadyAddresses ?? []).map((a) => [a, false] as const),
+    ];
     let added = 0;
     for (const [address, ready] of addresses) {
       if (added >= MAX_PER_SUBSET) break;
@@ -109,7 +115,8 @@ function desired(endpoints: KubeObject): { groups: Map<string, EndpointGroup>; w
     skipped += addresses.length - added;
   }
   const warnings: [string, string][] = [];
-  if (invalid > 0) warnings.push(["InvalidIPAddress", `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`]);
+  if (invalid > 0)
+    warnings.push(["InvalidIPAddress", `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`]);
   if (skipped > invalid) {
     warnings.push([
       "TooManyAddressesToMirror",
@@ -121,7 +128,9 @@ function desired(endpoints: KubeObject): { groups: Map<string, EndpointGroup>; w
 
 function isCurrent(slice: EndpointSlice, endpoints: KubeObject, group: EndpointGroup): boolean {
   const now = endpointsOf(slice);
-  const owned = (slice.metadata.ownerReferences ?? []).some((o) => o.kind === "Endpoints" && o.uid === endpoints.metadata.uid);
+  const owned = (slice.metadata.ownerReferences ?? []).some(
+    (o) => o.kind === "Endpoints" && o.uid === endpoints.metadata.uid,
+  );
   return (
     owned &&
     now.length === group.endpoints.size &&
@@ -130,7 +139,10 @@ function isCurrent(slice: EndpointSlice, endpoints: KubeObject, group: EndpointG
       return wanted !== undefined && sameEndpoint(wanted, e);
     }) &&
     sameMap(endpoints.metadata.labels ?? {}, without(slice.metadata.labels, MANAGED_BY, SERVICE_NAME)) &&
-    sameMap(without(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED), slice.metadata.annotations ?? {})
+    sameMap(
+      without(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED),
+      slice.metadata.annotations ?? {},
+    )
   );
 }
 
@@ -145,7 +157,9 @@ function mirrorSlice(endpoints: KubeObject, group: EndpointGroup, old: EndpointS
       namespace,
       labels: { ...endpoints.metadata.labels, [SERVICE_NAME]: source, [MANAGED_BY]: MIRRORING_NAME },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
-      ownerReferences: [{ apiVersion: "v1", kind: "Endpoints", name: source, uid, controller: true, blockOwnerDeletion: true }],
+      ownerReferences: [
+        { apiVersion: "v1", kind: "Endpoints", name: source, uid, controller: true, blockOwnerDeletion: true },
+      ],
     },
     addressType: group.type,
     endpoints: orNull([...group.endpoints.values()].slice(0, MAX_PER_SUBSET)),

@@ -1,11 +1,11 @@
-import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
-import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { ENDPOINT_SLICES, ENDPOINTS, keyOf, SERVICES, splitKey } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
+import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { MIRRORING_NAME, planMirror } from "./mirror-plan.js";
 import { type EndpointSlice, MANAGED_BY, serviceOf } from "./slices.js";
-import { ENDPOINTS, ENDPOINT_SLICES, keyOf, SERVICES, splitKey } from "../../client/api.js";
 
 const INDEX = "endpointslicemirroring/service";
 
@@ -16,7 +16,10 @@ const mirrored = (endpoints: KubeObject): boolean =>
   endpoints.metadata.labels?.["endpointslice.kubernetes.io/skip-mirror"] !== "true" &&
   endpoints.metadata.annotations?.["control-plane.alpha.kubernetes.io/leader"] === undefined;
 
-/** EndpointSlices of hand-made Endpoints, for services without a selector. Source: pkg/controller/endpointslicemirroring. */
+/**
+ * EndpointSlices of hand-made Endpoints, for services without a selector. Source:
+ * pkg/controller/endpointslicemirroring.
+ */
 export const endpointSliceMirroringController: Controller = {
   name: "endpointslice-mirroring-controller",
   start(ctx) {
@@ -67,7 +70,12 @@ export const endpointSliceMirroringController: Controller = {
         },
         delete: serviceMoved,
       }),
-      endpoints.handle({ canWait: true, add: endpointsMoved, update: endpointsMoved, delete: (o) => queue.add(keyOf(o)) }),
+      endpoints.handle({
+        canWait: true,
+        add: endpointsMoved,
+        update: endpointsMoved,
+        delete: (o) => queue.add(keyOf(o)),
+      }),
       slices.handle({
         update: (slice, old) => {
           sliceMoved(old);

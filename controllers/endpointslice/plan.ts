@@ -1,6 +1,13 @@
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
-import { shouldPodBeInEndpoints, findPort, endpointHostname, isReady, podIPs, type ServicePort } from "../runtime/endpoints/pods.js";
+import {
+  endpointHostname,
+  findPort,
+  isReady,
+  podIPs,
+  type ServicePort,
+  shouldPodBeInEndpoints,
+} from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";
 import {
   type AddressType,
@@ -44,7 +51,12 @@ interface SlicePlan extends SliceChanges {
 }
 
 /** podToEndpoint; addresses are empty when the pod has none of the family. */
-export function podEndpoint(pod: KubeObject, node: KubeObject | undefined, service: KubeObject, addressType: AddressType): Endpoint {
+export function podEndpoint(
+  pod: KubeObject,
+  node: KubeObject | undefined,
+  service: KubeObject,
+  addressType: AddressType,
+): Endpoint {
   const serving = isReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const zone = node && zoneOf(node);
@@ -52,7 +64,11 @@ export function podEndpoint(pod: KubeObject, node: KubeObject | undefined, servi
   return {
     addresses: podIPs(pod).filter((ip) => ip.includes(":") === (addressType === "IPv6")),
     // A terminating pod is never ready, unless the service publishes unready pods.
-    conditions: { ready: service.spec?.publishNotReadyAddresses === true || (serving && !terminating), serving, terminating },
+    conditions: {
+      ready: service.spec?.publishNotReadyAddresses === true || (serving && !terminating),
+      serving,
+      terminating,
+    },
     ...(hostname ? { hostname } : {}),
     targetRef: { kind: "Pod", namespace: pod.metadata.namespace, name: pod.metadata.name, uid: pod.metadata.uid },
     ...(pod.spec?.nodeName ? { nodeName: pod.spec.nodeName } : {}),
@@ -66,20 +82,31 @@ export function podPorts(service: KubeObject, pod: KubeObject): SlicePort[] {
   for (const p of (service.spec?.ports ?? []) as ServicePort[]) {
     const port = findPort(pod, p);
     if (port === undefined) continue;
-    ports.push({ name: p.name ?? "", port, protocol: p.protocol ?? "TCP", ...(p.appProtocol !== undefined ? { appProtocol: p.appProtocol } : {}) });
+    ports.push({
+      name: p.name ?? "",
+      port,
+      protocol: p.protocol ?? "TCP",
+      ...(p.appProtocol !== undefined ? { appProtocol: p.appProtocol } : {}),
+    });
   }
   return sortPorts(ports);
 }
 
 /** getAddressTypesForService. */
 function addressTypes(service: KubeObject): AddressType[] {
-  const families = ((service.spec?.ipFamilies ?? []) as string[]).filter((f): f is AddressType => f === "IPv4" || f === "IPv6");
+  const families = ((service.spec?.ipFamilies ?? []) as string[]).filter(
+    (f): f is AddressType => f === "IPv4" || f === "IPv6",
+  );
   if (families.length > 0) return families;
-  if (service.spec?.clusterIP && service.spec.clusterIP !== "None") return [service.spec.clusterIP.includes(":") ? "IPv6" : "IPv4"];
+  if (service.spec?.clusterIP && service.spec.clusterIP !== "None")
+    return [service.spec.clusterIP.includes(":") ? "IPv6" : "IPv4"];
   return ["IPv4", "IPv6"];
 }
 
-/** The changes that make the slices match the service's pods, with as few writes as possible. Source: k8s.io/endpointslice Reconciler.Reconcile. */
+/**
+ * The changes that make the slices match the service's pods, with as few writes as possible. Source:
+ * k8s.io/endpointslice Reconciler.Reconcile.
+ */
 export function planSlices(input: SlicePlanInput): SlicePlan {
   const types = addressTypes(input.service);
   const errors: string[] = [];
@@ -99,7 +126,12 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
   return { ...all, errors, hints, events };
 }
 
-function planAddressType(input: SlicePlanInput, type: AddressType, errors: string[], hints: HintState): ReturnType<typeof withHints> {
+function planAddressType(
+  input: SlicePlanInput,
+  type: AddressType,
+  errors: string[],
+  hints: HintState,
+): ReturnType<typeof withHints> {
   const { service } = input;
   const max = input.maxEndpoints ?? MAX_ENDPOINTS;
   const existing = input.existing.filter((s) => s.addressType === type);
@@ -122,7 +154,9 @@ function planAddressType(input: SlicePlanInput, type: AddressType, errors: strin
     const node = pod.spec?.nodeName ? input.node(pod.spec.nodeName) : undefined;
     if (!node && !service.spec?.publishNotReadyAddresses) {
       const { namespace, name } = service.metadata;
-      errors.push(`skipping Pod ${pod.metadata.name} for Service ${namespace}/${name}: Node ${pod.spec?.nodeName ?? ""} Not Found`);
+      errors.push(
+        `skipping Pod ${pod.metadata.name} for Service ${namespace}/${name}: Node ${pod.spec?.nodeName ?? ""} Not Found`,
+      );
       continue;
     }
     const endpoint = podEndpoint(pod, node, service, type);
@@ -174,7 +208,9 @@ function placeGroup(
   const waiting = [...left.values()];
   const fill = (slice: EndpointSlice): EndpointSlice => {
     const room = max - endpointsOf(slice).length;
-    return room <= 0 || waiting.length === 0 ? slice : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, room)] };
+    return room <= 0 || waiting.length === 0
+      ? slice
+      : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, room)] };
   };
   // Fills the slices that are written anyway first, the fullest before the others.
   changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fill));

@@ -1,5 +1,5 @@
 import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
-import { sortByHash, dumpSlicePort, type SlicePort } from "../runtime/endpoints/hash.js";
+import { dumpSlicePort, type SlicePort, sortByHash } from "../runtime/endpoints/hash.js";
 import { HEADLESS_SERVICE_LABEL, isHeadless, LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
 
 /** discovery/v1 Endpoint. */
@@ -7,7 +7,14 @@ export interface Endpoint {
   addresses: string[];
   conditions?: { ready?: boolean; serving?: boolean; terminating?: boolean };
   hostname?: string;
-  targetRef?: { kind?: string; namespace?: string; name?: string; uid?: string; resourceVersion?: string; [field: string]: unknown };
+  targetRef?: {
+    kind?: string;
+    namespace?: string;
+    name?: string;
+    uid?: string;
+    resourceVersion?: string;
+    [field: string]: unknown;
+  };
   deprecatedTopology?: Record<string, string>;
   nodeName?: string;
   zone?: string;
@@ -36,7 +43,8 @@ export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 const RESERVED = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
 
 /** The key of the Service that a slice belongs to. */
-export const serviceOf = ({ metadata: { namespace, labels } }: KubeObject): string => `${namespace}/${labels?.[SERVICE_NAME] ?? ""}`;
+export const serviceOf = ({ metadata: { namespace, labels } }: KubeObject): string =>
+  `${namespace}/${labels?.[SERVICE_NAME] ?? ""}`;
 
 export const orNull = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? [...list] : null);
 export const endpointsOf = (slice: EndpointSlice): readonly Endpoint[] => slice.endpoints ?? [];
@@ -75,14 +83,28 @@ const unreserved = (labels: Readonly<Record<string, string>> | undefined): Recor
   Object.fromEntries(Object.entries(labels ?? {}).filter(([k]) => !RESERVED.has(k)));
 
 /** The labels of a service's slices, and whether `slice` lacks some of the service's own (setEndpointSliceLabels). */
-export function sliceLabels(slice: EndpointSlice | undefined, service: KubeObject, manager: string): { labels: Record<string, string>; moved: boolean } {
+export function sliceLabels(
+  slice: EndpointSlice | undefined,
+  service: KubeObject,
+  manager: string,
+): { labels: Record<string, string>; moved: boolean } {
   const own = unreserved(service.metadata.labels);
-  const labels = { ...own, ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}), [SERVICE_NAME]: service.metadata.name ?? "", [MANAGED_BY]: manager };
+  const labels = {
+    ...own,
+    ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}),
+    [SERVICE_NAME]: service.metadata.name ?? "",
+    [MANAGED_BY]: manager,
+  };
   return { labels, moved: slice === undefined || !sameMap(unreserved(slice.metadata.labels), own) };
 }
 
 /** A new slice of a service, without endpoints. */
-export function newSlice(service: KubeObject, ports: readonly SlicePort[], addressType: AddressType, manager: string): EndpointSlice {
+export function newSlice(
+  service: KubeObject,
+  ports: readonly SlicePort[],
+  addressType: AddressType,
+  manager: string,
+): EndpointSlice {
   const { name = "", namespace, uid = "" } = service.metadata;
   return {
     apiVersion: "discovery.k8s.io/v1",
@@ -100,7 +122,9 @@ export function newSlice(service: KubeObject, ports: readonly SlicePort[], addre
 }
 
 export const ownedBy = (slice: EndpointSlice, service: KubeObject): boolean =>
-  (slice.metadata.ownerReferences ?? []).some((o) => o.uid === service.metadata.uid && o.kind === "Service" && o.apiVersion === "v1");
+  (slice.metadata.ownerReferences ?? []).some(
+    (o) => o.uid === service.metadata.uid && o.kind === "Service" && o.apiVersion === "v1",
+  );
 
 /** The slice with the trigger time, or without one (addTriggerTimeAnnotation). */
 export function withTriggerTime(slice: EndpointSlice, time: string | undefined): EndpointSlice {
@@ -111,12 +135,17 @@ export function withTriggerTime(slice: EndpointSlice, time: string | undefined):
 }
 
 /** The metadata with which a write updates `slice` as it was read. */
-export const identity = ({ metadata: { name, resourceVersion } }: EndpointSlice): Pick<ObjectMeta, "name" | "resourceVersion"> => ({
+export const identity = ({
+  metadata: { name, resourceVersion },
+}: EndpointSlice): Pick<ObjectMeta, "name" | "resourceVersion"> => ({
   name,
   ...(resourceVersion ? { resourceVersion } : {}),
 });
 
-/** Updates the slices that would be deleted instead of creating new ones, where address type and owner allow it (Reconciler.finalize). */
+/**
+ * Updates the slices that would be deleted instead of creating new ones, where address type and owner allow it
+ * (Reconciler.finalize).
+ */
 export function recycle(changes: SliceChanges, may: (slice: EndpointSlice) => boolean): SliceChanges {
   const create = [...changes.create];
   const update = [...changes.update];

@@ -1,11 +1,12 @@
 /**
- * Divides the endpoints of a service among zones by the zones' processors, for `service.kubernetes.io/topology-mode: Auto`. Pure. Source: k8s.io/endpointslice
- * topologycache.
+ * Divides the endpoints of a service among zones by the zones' processors, for
+ * `service.kubernetes.io/topology-mode: Auto`. Pure. Source: k8s.io/endpointslice topologycache.
  */
-import { quantityMilliValue } from "../../api/machinery/quantity.js";
-import type { KubeObject } from "../../api/kinds/object.js";
-import { isNodeReady } from "../../client/helpers/nodes.js";
+
 import { ZONE } from "../../api/kinds/core/node/labels.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { quantityMilliValue } from "../../api/machinery/quantity.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type AddressType, type Endpoint, type EndpointSlice, endpointsOf } from "./slices.js";
 
 /** The part of all processors that each zone has; at least two zones. */
@@ -64,7 +65,10 @@ export class HintState {
   }
 }
 
-/** Undefined where a node does not say its zone or its processors, or where there are fewer than two zones. Source: SetNodes. */
+/**
+ * Undefined where a node does not say its zone or its processors, or where there are fewer than two zones. Source:
+ * SetNodes.
+ */
 export function zoneShares(nodes: readonly KubeObject[]): ZoneShares | undefined {
   const perZone: PerZone = new Map();
   for (const node of nodes) {
@@ -91,27 +95,40 @@ function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<st
   if (shares.size > count) return `Insufficient number of endpoints ${numbers}`;
   const least = new Map([...shares].map(([zone, share]) => [zone, leastOf(share * count)]));
   const spare = count - [...least.values()].reduce((a, b) => a + b);
-  if (spare < 0) return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${numbers}`;
+  if (spare < 0)
+    return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${numbers}`;
   return new Map(
-    [...shares].map(([zone, share]) => [zone, { desired: Math.max(share * count, least.get(zone) ?? 0), maximum: (least.get(zone) ?? 0) + spare }]),
+    [...shares].map(([zone, share]) => [
+      zone,
+      { desired: Math.max(share * count, least.get(zone) ?? 0), maximum: (least.get(zone) ?? 0) + spare },
+    ]),
   );
 }
 
-const readyOf = (slice: EndpointSlice): readonly Endpoint[] => endpointsOf(slice).filter(({ conditions }) => conditions?.ready);
+const readyOf = (slice: EndpointSlice): readonly Endpoint[] =>
+  endpointsOf(slice).filter(({ conditions }) => conditions?.ready);
 
 /** The hints of a slice by zone; undefined if they do not fit any more. Source: getHintsByZone. */
-function hintsOf(slice: EndpointSlice, given: ReadonlyMap<string, number>, allocations: ReadonlyMap<string, ZoneAllocation>): PerZone | undefined {
+function hintsOf(
+  slice: EndpointSlice,
+  given: ReadonlyMap<string, number>,
+  allocations: ReadonlyMap<string, ZoneAllocation>,
+): PerZone | undefined {
   const found: PerZone = new Map();
   for (const { hints } of readyOf(slice)) {
     if (!hints?.forZones?.length) return undefined;
     for (const { name } of hints.forZones) add(found, name, 1);
   }
-  const fits = ([zone, count]: [string, number]): boolean => count + (given.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
+  const fits = ([zone, count]: [string, number]): boolean =>
+    count + (given.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
   return [...found].every(fits) ? found : undefined;
 }
 
 /** How many endpoints zones give to others, and get. Source: getGivingAndReceivingZones. */
-function exchanges(allocations: ReadonlyMap<string, ZoneAllocation>, given: ReadonlyMap<string, number>): { readonly gives: PerZone; readonly gets: PerZone } {
+function exchanges(
+  allocations: ReadonlyMap<string, ZoneAllocation>,
+  given: ReadonlyMap<string, number>,
+): { readonly gives: PerZone; readonly gets: PerZone } {
   const surplus = new Map([...allocations].map(([zone, { desired }]) => [zone, (given.get(zone) ?? 0) - desired]));
   const [gives, gets]: [PerZone, PerZone] = [new Map(), new Map()];
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
@@ -174,5 +191,8 @@ export function hintsByTopology(
     }
     return { ...endpoint, hints: { forZones: [{ name: to ?? from }] } };
   };
-  return { slices: slices.map((slice) => (slice.endpoints ? { ...slice, endpoints: slice.endpoints.map(hint) } : slice)), perZone };
+  return {
+    slices: slices.map((slice) => (slice.endpoints ? { ...slice, endpoints: slice.endpoints.map(hint) } : slice)),
+    perZone,
+  };
 }

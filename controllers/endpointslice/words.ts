@@ -1,20 +1,30 @@
 /** Why a service has no endpoints, as statements. Pure. */
 import type { KubeObject } from "../../api/kinds/object.js";
-import { shouldPodBeInEndpoints, isReady } from "../runtime/endpoints/pods.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
+import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 
 /** Most pods that a statement names. */
 const FEW = 3;
 
 /** `selected`: the pods that the service selects; `byHand`: whether a client has made endpoints for it. */
-export function aboutService(service: KubeObject, selected: readonly KubeObject[], byHand: boolean): DecisionStatement[] {
+export function aboutService(
+  service: KubeObject,
+  selected: readonly KubeObject[],
+  byHand: boolean,
+): DecisionStatement[] {
   const { namespace, name = "" } = service.metadata;
   const about: NamedObject = { kind: "Service", namespace, name };
   const state = say`has no endpoints`;
   if (service.spec?.type === "ExternalName")
     return [
-      { about, state, because: say`it is another name of ${service.spec.externalName}`, rule: "type ExternalName", unblocks: say`it is of another type` },
+      {
+        about,
+        state,
+        because: say`it is another name of ${service.spec.externalName}`,
+        rule: "type ExternalName",
+        unblocks: say`it is of another type`,
+      },
     ];
   const selector: Record<string, string> = service.spec?.selector ?? {};
   const labels = Object.entries(selector).map(([key, value]) => `${key}=${value}`);
@@ -32,10 +42,20 @@ export function aboutService(service: KubeObject, selected: readonly KubeObject[
   }
   const told = labels.join(",");
   if (selected.length === 0)
-    return [{ about, state, because: say`no pod has its labels: ${told}`, rule: "spec.selector", unblocks: say`a pod with these labels is created` }];
+    return [
+      {
+        about,
+        state,
+        because: say`no pod has its labels: ${told}`,
+        rule: "spec.selector",
+        unblocks: say`a pod with these labels is created`,
+      },
+    ];
   if (
     selected.some(
-      (pod) => shouldPodBeInEndpoints(pod, true) && (service.spec?.publishNotReadyAddresses === true || (isReady(pod) && !pod.metadata.deletionTimestamp)),
+      (pod) =>
+        shouldPodBeInEndpoints(pod, true) &&
+        (service.spec?.publishNotReadyAddresses === true || (isReady(pod) && !pod.metadata.deletionTimestamp)),
     )
   )
     return [];

@@ -1,9 +1,12 @@
-import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { Informer } from "../../client/client.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
 
-/** Knows how the processors are divided among zones. `changed` is called when nodes come, go, or change their zone or readiness. */
+/**
+ * Knows how the processors are divided among zones. `changed` is called when nodes come, go, or change their zone or
+ * readiness.
+ */
 export function followZones(nodes: Informer, changed: () => void) {
   let known: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {

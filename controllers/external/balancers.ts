@@ -1,22 +1,33 @@
-import type { Informer } from "../../client/client.js";
+import { REGION } from "../../api/kinds/core/node/labels.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { keyOf, NODES, SERVICES, splitKey } from "../../client/api.js";
-import { exponentialBackoff } from "../../client/workqueue/backoff.js";
+import type { Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
-import type { ClusterEnvironment } from "../runtime/environment.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { Controller } from "../../client/component/types.js";
+import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
+import { exponentialBackoff } from "../../client/workqueue/backoff.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { ClusterEnvironment } from "../runtime/environment.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { REGION } from "../../api/kinds/core/node/labels.js";
-import { addressesOf, balancerAddresses, CLEANUP, concernsBalancer, hasCleanup, isBalanced, neededStep } from "./plan.js";
+import {
+  addressesOf,
+  balancerAddresses,
+  CLEANUP,
+  concernsBalancer,
+  hasCleanup,
+  isBalanced,
+  neededStep,
+} from "./plan.js";
 import { refusedBalancer } from "./words.js";
 
 const BY_ADDRESS = "external/address";
 /** How long the controller waits after a failure. */
 const [RETRY_MS, LONGEST_RETRY_MS] = [5_000, 300_000];
 
-/** Gives Services of type LoadBalancer the addresses that the environment's cloud would give them. Source: cloud-provider controllers/service. */
+/**
+ * Gives Services of type LoadBalancer the addresses that the environment's cloud would give them. Source:
+ * cloud-provider controllers/service.
+ */
 export const createBalancerController = (environment: ClusterEnvironment): Controller => ({
   name: "service-lb-controller",
   start(ctx) {
@@ -36,10 +47,15 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         .map(({ metadata }) => metadata.name)
         .join();
 
-    const ensure = async (service: KubeObject, tell: (reason: string, message: string, type?: "Warning") => void): Promise<void> => {
+    const ensure = async (
+      service: KubeObject,
+      tell: (reason: string, message: string, type?: "Warning") => void,
+    ): Promise<void> => {
       tell("EnsuringLoadBalancer", "Ensuring load balancer");
       await modifyIfSameUid(client, service, (now) =>
-        hasCleanup(now) ? undefined : { ...now, metadata: { ...now.metadata, finalizers: [...(now.metadata.finalizers ?? []), CLEANUP] } },
+        hasCleanup(now)
+          ? undefined
+          : { ...now, metadata: { ...now.metadata, finalizers: [...(now.metadata.finalizers ?? []), CLEANUP] } },
       );
       const behind = balanced();
       if (behind === "") tell("UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer", "Warning");
@@ -51,7 +67,12 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       if (typeof found === "string") throw new Error(`failed to ensure load balancer: ${found}`);
       tell("EnsuredLoadBalancer", "Ensured load balancer");
       if (present.length === 0)
-        await modifyIfSameUid(client, service, (now) => ({ ...now, status: { ...now.status, loadBalancer: { ingress: found } } }), "status");
+        await modifyIfSameUid(
+          client,
+          service,
+          (now) => ({ ...now, status: { ...now.status, loadBalancer: { ingress: found } } }),
+          "status",
+        );
     };
 
     const remove = async (service: KubeObject, tell: (reason: string, message: string) => void): Promise<void> => {
@@ -63,7 +84,12 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       }));
       tell("DeletedLoadBalancer", "Deleted load balancer");
       if (addressesOf(service).length > 0 && !service.metadata.deletionTimestamp)
-        await modifyIfSameUid(client, service, (now) => ({ ...now, status: { ...now.status, loadBalancer: {} } }), "status");
+        await modifyIfSameUid(
+          client,
+          service,
+          (now) => ({ ...now, status: { ...now.status, loadBalancer: {} } }),
+          "status",
+        );
     };
 
     const queue = createWorkQueue(ctx, {

@@ -1,10 +1,10 @@
 import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
-import type { WithObjectMeta, KubeObject } from "../../client/api.js";
-import type { ClusterEnvironment } from "../runtime/environment.js";
+import type { KubeObject, WithObjectMeta } from "../../client/api.js";
+import { SERVICES } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
+import type { ClusterEnvironment } from "../runtime/environment.js";
 import { hasBalancers } from "./plan.js";
 import { aboutIngress, aboutLoadBalancer } from "./words.js";
-import { SERVICES } from "../../client/api.js";
 
 const INGRESSES = { group: "networking.k8s.io", version: "v1", resource: "ingresses" };
 

@@ -1,4 +1,7 @@
-/** What the load balancers of cloud providers look like. Pure. Source: cloud-provider controllers/service/controller.go, and the providers. */
+/**
+ * What the load balancers of cloud providers look like. Pure. Source: cloud-provider controllers/service/controller.go,
+ * and the providers.
+ */
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { LoadBalancerIngress } from "../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
@@ -10,9 +13,11 @@ const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
 
 /** A service with a class is left to the controller of that class. */
-export const wantsBalancer = ({ spec }: KubeObject): boolean => spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
+export const wantsBalancer = ({ spec }: KubeObject): boolean =>
+  spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
 export const hasCleanup = ({ metadata }: KubeObject): boolean => metadata.finalizers?.includes(CLEANUP) === true;
-export const addressesOf = ({ status }: KubeObject): readonly LoadBalancerIngress[] => status?.loadBalancer?.ingress ?? [];
+export const addressesOf = ({ status }: KubeObject): readonly LoadBalancerIngress[] =>
+  status?.loadBalancer?.ingress ?? [];
 
 /** What a service needs: a load balancer, or the end of the one that it has. */
 export function neededStep(service: KubeObject): "ensure" | "delete" | undefined {
@@ -50,7 +55,8 @@ function awsHostname({ metadata: { uid = "", annotations = {} } }: KubeObject, r
   const id = uid.replaceAll("-", "");
   const name = `${annotations[`${AWS}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
   const place = region && REGION.test(region) ? region : "us-east-1";
-  if (annotations[`${AWS}type`] === "nlb") return `${name}-${[...id].reverse().join("").slice(0, 16)}.elb.${place}.amazonaws.com`;
+  if (annotations[`${AWS}type`] === "nlb")
+    return `${name}-${[...id].reverse().join("").slice(0, 16)}.elb.${place}.amazonaws.com`;
   return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${place}.elb.amazonaws.com`;
 }
 
@@ -63,16 +69,22 @@ interface BalancerFacts {
 }
 
 /** The addresses of a new load balancer, or why the provider makes none. */
-export function balancerAddresses(environment: ClusterEnvironment, service: KubeObject, { region, isTaken }: BalancerFacts): LoadBalancerIngress[] | string {
+export function balancerAddresses(
+  environment: ClusterEnvironment,
+  service: KubeObject,
+  { region, isTaken }: BalancerFacts,
+): LoadBalancerIngress[] | string {
   const { ports = [], loadBalancerIP } = service.spec ?? {};
   if (environment === "eks") {
     const isNetwork = service.metadata.annotations?.[`${AWS}type`] === "nlb";
-    if (!isNetwork && ports.some(({ protocol = "TCP" }: { protocol?: string }) => protocol !== "TCP")) return "Only TCP LoadBalancer is supported for AWS ELB";
+    if (!isNetwork && ports.some(({ protocol = "TCP" }: { protocol?: string }) => protocol !== "TCP"))
+      return "Only TCP LoadBalancer is supported for AWS ELB";
     if (loadBalancerIP) return "LoadBalancerIP cannot be specified for AWS ELB";
     return [{ hostname: awsHostname(service, region) }];
   }
   if (loadBalancerIP) return [{ ip: loadBalancerIP }];
-  for (const network of NETWORKS) for (let i = 1; i < 255; i++) if (!isTaken(`${network}.${i}`)) return [{ ip: `${network}.${i}` }];
+  for (const network of NETWORKS)
+    for (let i = 1; i < 255; i++) if (!isTaken(`${network}.${i}`)) return [{ ip: `${network}.${i}` }];
   return "no address is left";
 }
 

@@ -1,8 +1,8 @@
 /** What objects wait for that an external component provides in a real cluster, as statements. Pure. */
 import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/networking.v1.js";
-import type { WithObjectMeta, KubeObject } from "../../client/api.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import type { KubeObject, WithObjectMeta } from "../../client/api.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
 const STATE = say`has no external address`;
 
@@ -10,9 +10,14 @@ const STATE = say`has no external address`;
 const byHand = ({ kind, namespace, name }: NamedObject): Phrase =>
   say`somebody sets one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
 
-const hasAddress = (object: KubeObject | WithObjectMeta<Ingress>): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
+const hasAddress = (object: KubeObject | WithObjectMeta<Ingress>): boolean =>
+  (object.status?.loadBalancer?.ingress ?? []).length > 0;
 
-const aboutService = ({ metadata }: KubeObject): NamedObject => ({ kind: "Service", namespace: metadata.namespace, name: metadata.name ?? "" });
+const aboutService = ({ metadata }: KubeObject): NamedObject => ({
+  kind: "Service",
+  namespace: metadata.namespace,
+  name: metadata.name ?? "",
+});
 
 /** `isCloud`: the environment has a cloud that makes load balancers. */
 export function aboutLoadBalancer(service: KubeObject, isCloud: boolean): DecisionStatement[] {
@@ -42,10 +47,21 @@ const backendsOf = ({ spec }: WithObjectMeta<Ingress>): IngressBackend[] => [
 ];
 
 /** `hasService`: whether a service of that name is in its namespace. */
-export function aboutIngress(ingress: WithObjectMeta<Ingress>, hasService: (name: string) => boolean): DecisionStatement[] {
+export function aboutIngress(
+  ingress: WithObjectMeta<Ingress>,
+  hasService: (name: string) => boolean,
+): DecisionStatement[] {
   if (ingress.metadata.deletionTimestamp) return [];
-  const about: NamedObject = { kind: "Ingress", namespace: ingress.metadata.namespace, name: ingress.metadata.name ?? "" };
-  const missing = [...new Set(backendsOf(ingress).flatMap(({ service }) => (service && !hasService(service.name) ? [service.name] : [])))];
+  const about: NamedObject = {
+    kind: "Ingress",
+    namespace: ingress.metadata.namespace,
+    name: ingress.metadata.name ?? "",
+  };
+  const missing = [
+    ...new Set(
+      backendsOf(ingress).flatMap(({ service }) => (service && !hasService(service.name) ? [service.name] : [])),
+    ),
+  ];
   const statements = missing.map((name): DecisionStatement => {
     return {
       about,
@@ -59,5 +75,8 @@ export function aboutIngress(ingress: WithObjectMeta<Ingress>, hasService: (name
   const className = ingress.spec?.ingressClassName;
   const because = say`no ingress controller runs in this cluster`;
   const unblocks = say`mockube up runs with --publish-ingress PORT, or ${byHand(about)}`;
-  return [...statements, { about, state: STATE, because, ...(className ? { rule: `ingressClassName ${className}` } : {}), unblocks }];
+  return [
+    ...statements,
+    { about, state: STATE, because, ...(className ? { rule: `ingressClassName ${className}` } : {}), unblocks },
+  ];
 }

@@ -1,9 +1,9 @@
-import type { ResourceClient, ResourceRef } from "../../client/client.js";
 import { danglingCondition } from "../../api/kinds/flowcontrol/dangling.js";
 import type { KubeObject } from "../../api/kinds/object.js";
-import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { ResourceClient, ResourceRef } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import { ignoreErrors, isAlreadyExists, isConflict, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { planUpkeep } from "./plan.js";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";
@@ -16,8 +16,8 @@ const UPKEEP_MS = 60_000;
 const UPKEEP = "";
 
 /**
- * Sets the Dangling condition of flow schemas, and restores the server's own objects once a minute. Sources: apiserver pkg/util/flowcontrol/apf_controller.go,
- * pkg/registry/flowcontrol/rest.
+ * Sets the Dangling condition of flow schemas, and restores the server's own objects once a minute. Sources: apiserver
+ * pkg/util/flowcontrol/apf_controller.go, pkg/registry/flowcontrol/rest.
  */
 export const flowControlController: Controller = {
   name: "api-priority-and-fairness",
@@ -30,16 +30,32 @@ export const flowControlController: Controller = {
     async function judge(name: string): Promise<void> {
       const schema = schemas.get("", name);
       if (!schema) return;
-      const condition = danglingCondition(schema, levels.get("", schema.spec?.priorityLevelConfiguration?.name ?? "") !== undefined, ctx.clock.now());
+      const condition = danglingCondition(
+        schema,
+        levels.get("", schema.spec?.priorityLevelConfiguration?.name ?? "") !== undefined,
+        ctx.clock.now(),
+      );
       if (schema.status?.conditions?.includes(condition)) return;
-      const patch = { apiVersion: `${GROUP}/v1`, kind: "FlowSchema", metadata: { name }, status: { conditions: [condition] } };
-      await consumer.patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true }).catch(ignoreErrors(isNotFound));
+      const patch = {
+        apiVersion: `${GROUP}/v1`,
+        kind: "FlowSchema",
+        metadata: { name },
+        status: { conditions: [condition] },
+      };
+      await consumer
+        .patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true })
+        .catch(ignoreErrors(isNotFound));
     }
 
-    async function keepUp(client: ResourceClient, kind: "FlowSchema" | "PriorityLevelConfiguration", objects: readonly KubeObject[]): Promise<void> {
+    async function keepUp(
+      client: ResourceClient,
+      kind: "FlowSchema" | "PriorityLevelConfiguration",
+      objects: readonly KubeObject[],
+    ): Promise<void> {
       for (const step of planUpkeep(kind, objects)) {
         if (step.action === "create") await client.create("", step.object).catch(ignoreErrors(isAlreadyExists));
-        else if (step.action === "update") await client.update("", step.object).catch(ignoreErrors(isConflict, isNotFound));
+        else if (step.action === "update")
+          await client.update("", step.object).catch(ignoreErrors(isConflict, isNotFound));
         else await client.delete("", step.name).catch(ignoreErrors(isNotFound));
       }
     }
@@ -55,7 +71,8 @@ export const flowControlController: Controller = {
     });
     const look = ({ metadata }: KubeObject): void => queue.add(metadata.name ?? "");
     const ofLevel = ({ metadata }: KubeObject): void => {
-      for (const schema of schemas.list()) if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) look(schema);
+      for (const schema of schemas.list())
+        if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) look(schema);
     };
     const stops = [schemas.handle({ add: look, update: look }), levels.handle({ add: ofLevel, delete: ofLevel })];
     queue.add(UPKEEP);

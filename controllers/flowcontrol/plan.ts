@@ -1,5 +1,11 @@
 import { internalEqual } from "../../api/kinds/core/pod/internal.js";
-import { AUTOUPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS, SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
+import {
+  AUTOUPDATE,
+  MANDATORY_LEVELS,
+  MANDATORY_SCHEMAS,
+  SUGGESTED_LEVELS,
+  SUGGESTED_SCHEMAS,
+} from "../../api/kinds/flowcontrol/bootstrap.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 
 /** A write that restores one of the server's own objects. */
@@ -14,11 +20,15 @@ const parseBool = (text: string | undefined): boolean | undefined => {
 };
 
 /**
- * The writes for the server's own objects of one kind: mandatory objects are always restored, suggested ones unless a user has taken them over, and obsolete
- * ones are deleted. Source: pkg/registry/flowcontrol/ensurer.
+ * The writes for the server's own objects of one kind: mandatory objects are always restored, suggested ones unless a
+ * user has taken them over, and obsolete ones are deleted. Source: pkg/registry/flowcontrol/ensurer.
  */
-export function planUpkeep(kind: "FlowSchema" | "PriorityLevelConfiguration", existing: readonly KubeObject[]): FlowControlWrite[] {
-  const [mandatory, suggested] = kind === "FlowSchema" ? [MANDATORY_SCHEMAS, SUGGESTED_SCHEMAS] : [MANDATORY_LEVELS, SUGGESTED_LEVELS];
+export function planUpkeep(
+  kind: "FlowSchema" | "PriorityLevelConfiguration",
+  existing: readonly KubeObject[],
+): FlowControlWrite[] {
+  const [mandatory, suggested] =
+    kind === "FlowSchema" ? [MANDATORY_SCHEMAS, SUGGESTED_SCHEMAS] : [MANDATORY_LEVELS, SUGGESTED_LEVELS];
   const byName = new Map(existing.map((object) => [object.metadata.name ?? "", object]));
   const out: FlowControlWrite[] = [];
   for (const [name, spec] of Object.entries({ ...suggested, ...mandatory })) {
@@ -30,14 +40,22 @@ export function planUpkeep(kind: "FlowSchema" | "PriorityLevelConfiguration", ex
     const said = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
     const keep = Object.hasOwn(mandatory, name) || (said ?? current.metadata.generation === 1);
     // the administrator decides how much the exempt level lends
-    const wanted = name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
+    const wanted =
+      name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
     const stale = keep && !internalEqual(`${kind}Spec`, wanted, current.spec);
     if (!stale && said === keep) continue;
     const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(keep) };
-    out.push({ action: "update", object: { ...current, metadata: { ...current.metadata, annotations }, spec: stale ? wanted : current.spec } });
+    out.push({
+      action: "update",
+      object: { ...current, metadata: { ...current.metadata, annotations }, spec: stale ? wanted : current.spec },
+    });
   }
   for (const [name, object] of byName)
-    if (!Object.hasOwn(mandatory, name) && !Object.hasOwn(suggested, name) && parseBool(object.metadata.annotations?.[AUTOUPDATE]))
+    if (
+      !Object.hasOwn(mandatory, name) &&
+      !Object.hasOwn(suggested, name) &&
+      parseBool(object.metadata.annotations?.[AUTOUPDATE])
+    )
       out.push({ action: "delete", name });
   return out;
 }

@@ -1,18 +1,28 @@
-import type { Informer, ResourceRef } from "../../client/client.js";
 import { groupOf } from "../../api/kinds/kind.js";
 import type { KubeObject, OwnerReference } from "../../api/kinds/object.js";
-import { isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import type { Informer, ResourceRef } from "../../client/client.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import type {
+  Controller,
+  ControllerContext,
+  ReconcileResult,
+  RunningController,
+} from "../../client/component/types.js";
+import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served-resources.js";
-import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import {
+  groupResourceKey,
+  type ServedResources,
+  syncWatchedResources,
+  type WatchedResource,
+} from "../runtime/served-resources.js";
 import { Graph, type GraphKey, parsePlace, placeKey } from "./graph.js";
 import {
   blocks,
-  type GarbageDecision,
   decide,
   deletingDependents,
   FOREGROUND,
+  type GarbageDecision,
   invalidNamespaceMessage,
   ORPHAN,
   type OwnerState,
@@ -50,7 +60,11 @@ class GarbageCollector implements RunningController {
   ) {
     this.client = ctx.client.as(USER, "kube-controller-manager");
     this.recorder = ctx.recorder("garbage-collector-controller");
-    this.queue = createWorkQueue(ctx, { name: "garbage-collector", workers: 64, reconcile: (key) => this.reconcile(parsePlace(key)) });
+    this.queue = createWorkQueue(ctx, {
+      name: "garbage-collector",
+      workers: 64,
+      reconcile: (key) => this.reconcile(parsePlace(key)),
+    });
     this.unasked = ctx.journal.source("garbage-collector-controller", (object) => this.why(object));
     this.follow();
     this.unsubscribe = resources.onChange?.(() => {
@@ -58,7 +72,12 @@ class GarbageCollector implements RunningController {
       if (added.size === 0) return;
       // The collector can now judge owners whose kind was not known before.
       for (const place of this.graph.all())
-        if (this.object(place)?.metadata.ownerReferences?.some((ref) => added.has(`${groupOf(ref.apiVersion)}/${ref.kind}`))) this.enqueue(place);
+        if (
+          this.object(place)?.metadata.ownerReferences?.some((ref) =>
+            added.has(`${groupOf(ref.apiVersion)}/${ref.kind}`),
+          )
+        )
+          this.enqueue(place);
     });
   }
 
@@ -78,7 +97,8 @@ class GarbageCollector implements RunningController {
       this.byKind.set(`${resource.group}/${resource.kind}`, f);
       return f;
     });
-    // All informers must be known before the first object is judged: otherwise owners of kinds later in the list would seem absent.
+    // All informers must be known before the first object is judged: otherwise owners of kinds later in the list would
+    // seem absent.
     for (const f of added) {
       const id = groupResourceKey(f.resource);
       const unhandle = f.informer.handle(
@@ -87,7 +107,8 @@ class GarbageCollector implements RunningController {
           update: (o, old) => this.updated(id, o, old),
           delete: (o) => this.deleted(id, o),
         },
-        // Objects without either text need no collection. The search is faster because the texts do not begin with a quotation mark.
+        // Objects without either text need no collection. The search is faster because the texts do not begin with a
+        // quotation mark.
         ['ownerReferences"', 'deletionTimestamp"'],
       );
       f.stop = () => {
@@ -127,12 +148,16 @@ class GarbageCollector implements RunningController {
   private ownerOf(ref: OwnerReference, namespace: string): { owner: OwnerState; place?: GraphKey } {
     const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
     if (!f) return { owner: { is: "unknown" } };
-    // A cluster-scoped object cannot have a namespaced owner; upstream leaves the object alone (namespacedOwnerOfClusterScopedObjectErr).
+    // A cluster-scoped object cannot have a namespaced owner; upstream leaves the object alone
+    // (namespacedOwnerOfClusterScopedObjectErr).
     if (f.resource.namespaced && !namespace) return { owner: { is: "unknown" } };
     const at = f.resource.namespaced ? namespace : "";
     const object = f.informer.get(at, ref.name);
     if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
-    return { owner: { is: "there", object: object as KubeObject }, place: { resource: groupResourceKey(f.resource), namespace: at, name: ref.name } };
+    return {
+      owner: { is: "there", object: object as KubeObject },
+      place: { resource: groupResourceKey(f.resource), namespace: at, name: ref.name },
+    };
   }
 
   private added(resource: string, o: KubeObject): void {
@@ -188,7 +213,9 @@ class GarbageCollector implements RunningController {
   private async reconcile(place: GraphKey): Promise<ReconcileResult> {
     const object = this.object(place);
     if (!object) return;
-    const owners = (object.metadata.ownerReferences ?? []).map((ref) => [ref, this.ownerOf(ref, place.namespace).owner] as const);
+    const owners = (object.metadata.ownerReferences ?? []).map(
+      (ref) => [ref, this.ownerOf(ref, place.namespace).owner] as const,
+    );
     const places = this.graph.dependentsOf(object.metadata.uid);
     const dependents = places.map((p) => this.object(p)).filter((d): d is KubeObject => d !== undefined);
     const decision = decide(object, owners, dependents);
@@ -201,7 +228,12 @@ class GarbageCollector implements RunningController {
     await this.act(place, object, decision, places).catch(ignoreErrors(isNotFound));
   }
 
-  private async act(place: GraphKey, object: KubeObject, decision: GarbageDecision, dependents: readonly GraphKey[]): Promise<void> {
+  private async act(
+    place: GraphKey,
+    object: KubeObject,
+    decision: GarbageDecision,
+    dependents: readonly GraphKey[],
+  ): Promise<void> {
     switch (decision.do) {
       case "orphan dependents":
         await Promise.all(dependents.map((d) => this.dropReferences(d, [object.metadata.uid ?? ""])));
@@ -225,7 +257,11 @@ class GarbageCollector implements RunningController {
   }
 
   /** Changes metadata of the object, if it still has this uid. */
-  private async change(place: GraphKey, uid: string | undefined, change: (o: KubeObject) => KubeObject | undefined): Promise<void> {
+  private async change(
+    place: GraphKey,
+    uid: string | undefined,
+    change: (o: KubeObject) => KubeObject | undefined,
+  ): Promise<void> {
     await this.resource(place)
       .modify(place.namespace, place.name, (o) => (uid === undefined || o.metadata.uid === uid ? change(o) : undefined))
       .catch(ignoreErrors(isNotFound));
@@ -253,19 +289,32 @@ class GarbageCollector implements RunningController {
     return this.change(place, undefined, (o) => {
       const refs = o.metadata.ownerReferences ?? [];
       if (!refs.some((r) => r.blockOwnerDeletion)) return undefined;
-      return { ...o, metadata: { ...o.metadata, ownerReferences: refs.map((r) => (r.blockOwnerDeletion ? { ...r, blockOwnerDeletion: false } : r)) } };
+      return {
+        ...o,
+        metadata: {
+          ...o.metadata,
+          ownerReferences: refs.map((r) => (r.blockOwnerDeletion ? { ...r, blockOwnerDeletion: false } : r)),
+        },
+      };
     });
   }
 
   /**
-   * The resourceVersion guards the references that the decision depends on; when only other fields have changed, the deletion is tried again (operations.go
-   * deleteObject).
+   * The resourceVersion guards the references that the decision depends on; when only other fields have changed, the
+   * deletion is tried again (operations.go deleteObject).
    */
-  private async delete(place: GraphKey, object: KubeObject, propagationPolicy: "Background" | "Foreground" | "Orphan"): Promise<void> {
+  private async delete(
+    place: GraphKey,
+    object: KubeObject,
+    propagationPolicy: "Background" | "Foreground" | "Orphan",
+  ): Promise<void> {
     const { uid, resourceVersion } = object.metadata;
     const resource = this.resource(place);
     try {
-      await resource.delete(place.namespace, place.name, { propagationPolicy, preconditions: { uid, ...(resourceVersion ? { resourceVersion } : {}) } });
+      await resource.delete(place.namespace, place.name, {
+        propagationPolicy,
+        preconditions: { uid, ...(resourceVersion ? { resourceVersion } : {}) },
+      });
     } catch (error) {
       if (!isConflict(error)) throw error;
       const now = this.object(place);
@@ -275,11 +324,18 @@ class GarbageCollector implements RunningController {
     }
   }
 
-  /** Writes an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go reportInvalidNamespaceOwnerRef. */
+  /**
+   * Writes an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
+   * reportInvalidNamespaceOwnerRef.
+   */
   private reportForeignOwners(place: GraphKey, object: KubeObject, refs: readonly OwnerReference[] = []): void {
     for (const ref of refs) {
       const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
-      if (!f?.resource.namespaced || !f.informer.list().some((o) => o.metadata.uid === ref.uid && o.metadata.namespace !== place.namespace)) continue;
+      if (
+        !f?.resource.namespaced ||
+        !f.informer.list().some((o) => o.metadata.uid === ref.uid && o.metadata.namespace !== place.namespace)
+      )
+        continue;
       const { group, version, kind } = (this.followed.get(place.resource) as ResourceMonitor).resource;
       const about = object.kind ? object : { apiVersion: group ? `${group}/${version}` : version, kind, ...object };
       this.recorder.event(about, "Warning", "OwnerRefInvalidNamespace", invalidNamespaceMessage(ref, place.namespace));

@@ -22,20 +22,26 @@ export type GarbageDecision =
   | { readonly do: "drop references"; readonly uids: readonly string[] }
   | { readonly do: "delete"; readonly policy: Propagation; readonly unblock: boolean };
 
-const has = (object: KubeObject, finalizer: string): boolean => object.metadata.finalizers?.includes(finalizer) ?? false;
+const has = (object: KubeObject, finalizer: string): boolean =>
+  object.metadata.finalizers?.includes(finalizer) ?? false;
 
 /** Whether the object is being deleted, and waits for its dependents. */
-export const deletingDependents = (object: KubeObject): boolean => object.metadata.deletionTimestamp !== undefined && has(object, FOREGROUND);
+export const deletingDependents = (object: KubeObject): boolean =>
+  object.metadata.deletionTimestamp !== undefined && has(object, FOREGROUND);
 
 /** Whether the dependent blocks a foreground deletion of the owner. */
 export const blocks = (dependent: KubeObject, owner: KubeObject): boolean =>
   (dependent.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid && r.blockOwnerDeletion === true);
 
 /**
- * Decides about `object` from its present owners and dependents. Source: pkg/controller/garbagecollector attemptToDeleteItem, processDeletingDependentsItem,
- * processTransitions.
+ * Decides about `object` from its present owners and dependents. Source: pkg/controller/garbagecollector
+ * attemptToDeleteItem, processDeletingDependentsItem, processTransitions.
  */
-export function decide(object: KubeObject, owners: readonly (readonly [OwnerReference, OwnerState])[], dependents: readonly KubeObject[]): GarbageDecision {
+export function decide(
+  object: KubeObject,
+  owners: readonly (readonly [OwnerReference, OwnerState])[],
+  dependents: readonly KubeObject[],
+): GarbageDecision {
   if (object.metadata.deletionTimestamp) {
     if (has(object, ORPHAN)) return { do: "orphan dependents" };
     if (!has(object, FOREGROUND)) return { do: "nothing" };
@@ -48,9 +54,15 @@ export function decide(object: KubeObject, owners: readonly (readonly [OwnerRefe
     const rest = owners.filter((o) => !solid.includes(o));
     return rest.length === 0 ? { do: "nothing" } : { do: "drop references", uids: rest.map(([r]) => r.uid) };
   }
-  // A dependent that waits for its own dependents may form a circle with its owner, so references that block are changed.
-  if (waiting.length > 0 && dependents.length > 0) return { do: "delete", policy: "Foreground", unblock: dependents.some(deletingDependents) };
-  return { do: "delete", policy: has(object, ORPHAN) ? "Orphan" : has(object, FOREGROUND) ? "Foreground" : "Background", unblock: false };
+  // A dependent that waits for its own dependents may form a circle with its owner, so references that block are
+  // changed.
+  if (waiting.length > 0 && dependents.length > 0)
+    return { do: "delete", policy: "Foreground", unblock: dependents.some(deletingDependents) };
+  return {
+    do: "delete",
+    policy: has(object, ORPHAN) ? "Orphan" : has(object, FOREGROUND) ? "Foreground" : "Background",
+    unblock: false,
+  };
 }
 
 /** Source: objectReference.String in graph.go; the text of OwnerRefInvalidNamespace. */
@@ -64,7 +76,13 @@ export function sameReferences(a: readonly OwnerReference[] = [], b: readonly Ow
     (a.length === b.length &&
       a.every((r, i) => {
         const s = b[i];
-        return r.uid === s.uid && r.name === s.name && r.kind === s.kind && r.apiVersion === s.apiVersion && r.blockOwnerDeletion === s.blockOwnerDeletion;
+        return (
+          r.uid === s.uid &&
+          r.name === s.name &&
+          r.kind === s.kind &&
+          r.apiVersion === s.apiVersion &&
+          r.blockOwnerDeletion === s.blockOwnerDeletion
+        );
       }))
   );
 }

@@ -1,11 +1,15 @@
 /** Why a deleted object is still there, as statements. Pure. */
 import type { KubeObject } from "../../api/kinds/object.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { FOREGROUND, ORPHAN } from "./plan.js";
 
 /** Finalizers whose own controllers state what they wait for. */
-const TOLD = new Set(["customresourcecleanup.apiextensions.k8s.io", "kubernetes.io/pvc-protection", "kubernetes.io/pv-protection"]);
+const TOLD = new Set([
+  "customresourcecleanup.apiextensions.k8s.io",
+  "kubernetes.io/pvc-protection",
+  "kubernetes.io/pv-protection",
+]);
 const FEW = 3;
 
 /** The command that removes all finalizers of an object. */
@@ -13,7 +17,11 @@ const removal = ({ kind, namespace, name }: NamedObject): string =>
   `kubectl patch ${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ""} --type=merge -p '{"metadata":{"finalizers":null}}'`;
 
 /** `dependents` are those that block the deletion of their owner. */
-export function aboutDeleted(about: NamedObject, object: KubeObject, dependents: readonly NamedObject[]): DecisionStatement[] {
+export function aboutDeleted(
+  about: NamedObject,
+  object: KubeObject,
+  dependents: readonly NamedObject[],
+): DecisionStatement[] {
   if (!object.metadata.deletionTimestamp) return [];
   // the deletionTimestamp of a pod is the end of its grace period
   const since = about.kind === "Pod" ? undefined : Date.parse(object.metadata.deletionTimestamp);
@@ -36,7 +44,14 @@ export function aboutDeleted(about: NamedObject, object: KubeObject, dependents:
         };
       }
       if (finalizer === ORPHAN)
-        return { about, state, because: say`its dependents are being orphaned`, rule: ORPHAN, unblocks: say`they have no owner any more`, since };
+        return {
+          about,
+          state,
+          because: say`its dependents are being orphaned`,
+          rule: ORPHAN,
+          unblocks: say`they have no owner any more`,
+          since,
+        };
       return {
         about,
         state,

@@ -1,14 +1,15 @@
 /** Revisions of a controller's template, as ControllerRevisions. Source: pkg/controller/history. */
-import type { Informer, ResourceClient } from "../../client/client.js";
-import { compareInt64, type Int64, successor } from "../../api/machinery/int64.js";
+
 import type { Selector } from "../../api/kinds/labels.js";
-import { addControllerIndex, adoptionPatch, orphans, ownedBy } from "../runtime/adoption.js";
+import { compareInt64, type Int64, successor } from "../../api/machinery/int64.js";
 import type { ControllerRevision, Gvk, KubeObject, PodTemplateSpec } from "../../client/api.js";
+import type { Informer, ResourceClient } from "../../client/client.js";
 import { isAlreadyExists } from "../../client/errors.js";
-import { fnv1 } from "../runtime/hash.js";
-import { safeEncode } from "../runtime/safe-encode.js";
 import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { addControllerIndex, adoptionPatch, orphans, ownedBy } from "../runtime/adoption.js";
+import { fnv1 } from "../runtime/hash.js";
+import { safeEncode } from "../runtime/safe-encode.js";
 import { dataText, patchText, templatePatch } from "./patch.js";
 
 /** Label with the hash of a revision's data. */
@@ -22,7 +23,13 @@ const revisionHash = (text: string, collisionCount: number | undefined): string 
 const revisionName = (parent: string, hash: string): string => `${parent.slice(0, 223)}-${hash}`;
 
 /** A new revision of a template, not yet written, with the template's labels and the parent's annotations. */
-export function newRevision(parent: KubeObject, gvk: Gvk, template: PodTemplateSpec, revision: Int64, collisionCount: number | undefined): ControllerRevision {
+export function newRevision(
+  parent: KubeObject,
+  gvk: Gvk,
+  template: PodTemplateSpec,
+  revision: Int64,
+  collisionCount: number | undefined,
+): ControllerRevision {
   const hash = revisionHash(patchText(template), collisionCount);
   const labels = template.metadata?.labels as Record<string, string> | undefined;
   const { annotations, name = "", namespace } = parent.metadata;
@@ -74,15 +81,23 @@ export class RevisionHistory {
   }
 
   /**
-   * Writes a new revision. When other data has the name, it raises the collision count and tries the next name. Returns the written revision and the new count.
+   * Writes a new revision. When other data has the name, it raises the collision count and tries the next name. Returns
+   * the written revision and the new count.
    */
-  async create(parent: KubeObject, revision: ControllerRevision, collisionCount: number): Promise<{ revision: ControllerRevision; collisionCount: number }> {
+  async create(
+    parent: KubeObject,
+    revision: ControllerRevision,
+    collisionCount: number,
+  ): Promise<{ revision: ControllerRevision; collisionCount: number }> {
     const namespace = parent.metadata.namespace ?? "";
     const text = dataText(revision);
     for (let count = collisionCount; ; count++) {
       const name = revisionName(parent.metadata.name ?? "", revisionHash(text, count));
       try {
-        const created = await this.revisions.create(namespace, { ...revision, metadata: { ...revision.metadata, name } });
+        const created = await this.revisions.create(namespace, {
+          ...revision,
+          metadata: { ...revision.metadata, name },
+        });
         return { revision: created, collisionCount: count };
       } catch (error) {
         if (!isAlreadyExists(error)) throw error;
@@ -95,7 +110,9 @@ export class RevisionHistory {
   /** Gives a revision a new number. */
   async renumber(revision: ControllerRevision, number: Int64): Promise<ControllerRevision> {
     const { namespace = "", name = "" } = revision.metadata;
-    return this.revisions.modify(namespace, name, (current) => (current.revision === number ? undefined : { ...current, revision: number as number }));
+    return this.revisions.modify(namespace, name, (current) =>
+      current.revision === number ? undefined : { ...current, revision: number as number },
+    );
   }
 
   async delete(revision: ControllerRevision): Promise<void> {
@@ -107,12 +124,24 @@ export class RevisionHistory {
     const owner = controllerOf(revision);
     if (owner) throw new Error(`attempt to adopt revision owned by ${owner.kind} ${owner.name}`);
     const { namespace = "", name = "", uid } = revision.metadata;
-    return this.revisions.patch(namespace, name, "application/strategic-merge-patch+json", adoptionPatch(parent, this.gvk, uid));
+    return this.revisions.patch(
+      namespace,
+      name,
+      "application/strategic-merge-patch+json",
+      adoptionPatch(parent, this.gvk, uid),
+    );
   }
 }
 
-/** The revisions to delete, oldest first, so that at most `limit` stay besides those in use (`live` names). A negative limit keeps all. */
-export function expendableRevisions(sorted: readonly ControllerRevision[], live: ReadonlySet<string>, limit: number): ControllerRevision[] {
+/**
+ * The revisions to delete, oldest first, so that at most `limit` stay besides those in use (`live` names). A negative
+ * limit keeps all.
+ */
+export function expendableRevisions(
+  sorted: readonly ControllerRevision[],
+  live: ReadonlySet<string>,
+  limit: number,
+): ControllerRevision[] {
   const history = sorted.filter((revision) => !live.has(revision.metadata.name ?? ""));
   return limit < 0 || history.length <= limit ? [] : history.slice(0, history.length - limit);
 }

@@ -1,4 +1,7 @@
-/** What a ControllerRevision stores: a patch that restores a whole template. Source: getPatch in pkg/controller/statefulset and pkg/controller/daemon. */
+/**
+ * What a ControllerRevision stores: a patch that restores a whole template. Source: getPatch in
+ * pkg/controller/statefulset and pkg/controller/daemon.
+ */
 import { RawText } from "../../api/machinery/exact.js";
 import type { ControllerRevision, PodTemplateSpec } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
@@ -14,11 +17,15 @@ function throughMap(value: unknown): unknown {
 }
 
 /** The data of a template's revision. */
-export const templatePatch = (template: PodTemplateSpec): object => throughMap({ spec: { template: { ...template, $patch: "replace" } } }) as object;
+export const templatePatch = (template: PodTemplateSpec): object =>
+  throughMap({ spec: { template: { ...template, $patch: "replace" } } }) as object;
 
 const patchTexts = new WeakMap<PodTemplateSpec, string>();
 
-/** The text of `templatePatch`, made once for each template: informers return frozen objects, and a new status keeps the template object. */
+/**
+ * The text of `templatePatch`, made once for each template: informers return frozen objects, and a new status keeps the
+ * template object.
+ */
 export function patchText(template: PodTemplateSpec): string {
   let text = patchTexts.get(template);
   if (text === undefined) {
@@ -31,8 +38,8 @@ export function patchText(template: PodTemplateSpec): string {
 const dataTexts = new WeakMap<object, string>();
 
 /**
- * A revision's data as text for hashes and comparisons. The order of keys does not matter, so revisions from older versions of mockube or from backups still
- * match.
+ * A revision's data as text for hashes and comparisons. The order of keys does not matter, so revisions from older
+ * versions of mockube or from backups still match.
  */
 export function dataText(revision: ControllerRevision): string {
   const data = (revision.data ?? {}) as object;
@@ -47,7 +54,8 @@ export function dataText(revision: ControllerRevision): string {
 /** The template in a revision; undefined when its data have none. */
 export function templateIn(revision: ControllerRevision): PodTemplateSpec | undefined {
   const data = revision.data instanceof RawText ? JSON.parse(revision.data.text) : revision.data;
-  const template = (data as { spec?: { template?: PodTemplateSpec & { $patch?: string } } } | undefined)?.spec?.template;
+  const template = (data as { spec?: { template?: PodTemplateSpec & { $patch?: string } } } | undefined)?.spec
+    ?.template;
   if (!template) return undefined;
   const { $patch: _, ...rest } = template;
   return rest as PodTemplateSpec;

@@ -1,14 +1,14 @@
 /**
- * What metrics of type Pods, Object and External ask for. An adapter provides their values. Pure. Sources: pkg/controller/podautoscaler/horizontal.go
- * computeStatusFor…Metric, replica_calculator.go, metrics/client.go.
+ * What metrics of type Pods, Object and External ask for. An adapter provides their values. Pure. Sources:
+ * pkg/controller/podautoscaler/horizontal.go computeStatusFor…Metric, replica_calculator.go, metrics/client.go.
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
-import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 import type { MetricSpec } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 import { errorMessage } from "../../client/errors.js";
 import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
 import { byAverage, byShare, byValue } from "./calculator.js";
-import type { MetricsContext, MetricFailure, MetricProposal } from "./metrics.js";
+import type { MetricFailure, MetricProposal, MetricsContext } from "./metrics.js";
 import type { AutoscalerSample } from "./samples.js";
 
 /** One value of a metric, in thousandths. `name`: the object that it is about. */
@@ -24,7 +24,8 @@ export type AdapterResponses = ReadonlyMap<MetricSpec, AdapterResponse>;
 type MetricOutcome = MetricProposal | MetricFailure;
 
 /** client-go's answer for a path that is not served. */
-export const notServed = (resource: string): string => `the server could not find the requested resource (get ${resource})`;
+export const notServed = (resource: string): string =>
+  `the server could not find the requested resource (get ${resource})`;
 
 const milli = (value: number): string => formatQuantity({ unscaled: BigInt(value), scale: -3, format: "DecimalSI" });
 
@@ -62,9 +63,19 @@ export const ofPods = (
 ): MetricOutcome =>
   attempt("FailedGetPodsMetric", "failed to get pods metric value: ", () => {
     labelSelectorAsSelector(metric.selector);
-    const samples = within(`unable to get metric ${metric.name}: `, () => new Map(readingsOf(answer, "custom").map((one) => [one.name, one])));
-    const { replicas, average } = byAverage({ ...known, resource: "", samples }, quantityMilliValue(target.averageValue ?? "0"));
-    return { replicas, name: `pods metric ${metric.name}`, status: { type: "Pods", pods: { metric, current: { averageValue: milli(average) } } } };
+    const samples = within(
+      `unable to get metric ${metric.name}: `,
+      () => new Map(readingsOf(answer, "custom").map((one) => [one.name, one])),
+    );
+    const { replicas, average } = byAverage(
+      { ...known, resource: "", samples },
+      quantityMilliValue(target.averageValue ?? "0"),
+    );
+    return {
+      replicas,
+      name: `pods metric ${metric.name}`,
+      status: { type: "Pods", pods: { metric, current: { averageValue: milli(average) } } },
+    };
   });
 
 export function ofObject(
@@ -82,33 +93,72 @@ export function ofObject(
     // upstream has the parts in this order
     const place = `unable to get metric ${metric.name}: ${describedObject.kind} on ${known.namespace} ${describedObject.name}/`;
     const [reading] = within(place, () => readingsOf(answer, "custom"));
-    const statusOf = (current: object): MetricProposal["status"] => ({ type: "Object", object: { describedObject, metric, current } });
+    const statusOf = (current: object): MetricProposal["status"] => ({
+      type: "Object",
+      object: { describedObject, metric, current },
+    });
     if (!isShared) {
       const replicas = byValue(known, reading.value, quantityMilliValue(value ?? "0"));
-      return { replicas, name: `${describedObject.kind} metric ${metric.name}`, status: statusOf({ value: milli(reading.value) }) };
+      return {
+        replicas,
+        name: `${describedObject.kind} metric ${metric.name}`,
+        status: statusOf({ value: milli(reading.value) }),
+      };
     }
-    const { replicas, average } = byShare(known.running ?? known.replicas, known.tolerances, reading.value, quantityMilliValue(averageValue));
+    const { replicas, average } = byShare(
+      known.running ?? known.replicas,
+      known.tolerances,
+      reading.value,
+      quantityMilliValue(averageValue),
+    );
     // upstream uses this name too
-    return { replicas, name: `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`, status: statusOf({ averageValue: milli(average) }) };
+    return {
+      replicas,
+      name: `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`,
+      status: statusOf({ averageValue: milli(average) }),
+    };
   });
 }
 
-export function ofExternal({ metric, target }: NonNullable<MetricSpec["external"]>, answer: AdapterResponse | undefined, known: MetricsContext): MetricOutcome {
+export function ofExternal(
+  { metric, target }: NonNullable<MetricSpec["external"]>,
+  answer: AdapterResponse | undefined,
+  known: MetricsContext,
+): MetricOutcome {
   const { name, selector } = metric;
   const { value, averageValue } = target;
-  const what = averageValue !== undefined ? `failed to get ${name} external metric: ` : value !== undefined ? `failed to get external metric ${name}: ` : "";
+  const what =
+    averageValue !== undefined
+      ? `failed to get ${name} external metric: `
+      : value !== undefined
+        ? `failed to get external metric ${name}: `
+        : "";
   return attempt("FailedGetExternalMetric", `failed to get ${name} external metric value: ${what}`, () => {
-    if (what === "") throw new Error("invalid external metric source: neither a value target nor an average value target was set");
+    if (what === "")
+      throw new Error("invalid external metric source: neither a value target nor an average value target was set");
     labelSelectorAsSelector(selector);
-    const readings = within(`unable to get external metric ${known.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `, () =>
-      readingsOf(answer ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
+    const readings = within(
+      `unable to get external metric ${known.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
+      () => readingsOf(answer ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
     );
     const sum = readings.reduce((all, one) => all + one.value, 0);
     const called = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
-    const statusOf = (current: object): MetricProposal["status"] => ({ type: "External", external: { metric, current } });
+    const statusOf = (current: object): MetricProposal["status"] => ({
+      type: "External",
+      external: { metric, current },
+    });
     if (averageValue === undefined)
-      return { replicas: byValue(known, sum, quantityMilliValue(value ?? "0")), name: called, status: statusOf({ value: milli(sum) }) };
-    const { replicas, average } = byShare(known.running ?? known.replicas, known.tolerances, sum, quantityMilliValue(averageValue));
+      return {
+        replicas: byValue(known, sum, quantityMilliValue(value ?? "0")),
+        name: called,
+        status: statusOf({ value: milli(sum) }),
+      };
+    const { replicas, average } = byShare(
+      known.running ?? known.replicas,
+      known.tolerances,
+      sum,
+      quantityMilliValue(averageValue),
+    );
     return { replicas, name: called, status: statusOf({ averageValue: milli(average) }) };
   });
 }

@@ -1,14 +1,19 @@
 /**
- * Sends requests for metrics to the servers behind custom.metrics.k8s.io and external.metrics.k8s.io. Sources: k8s.io/metrics pkg/client,
- * pkg/controller/podautoscaler/metrics/client.go.
+ * Sends requests for metrics to the servers behind custom.metrics.k8s.io and external.metrics.k8s.io. Sources:
+ * k8s.io/metrics pkg/client, pkg/controller/podautoscaler/metrics/client.go.
  */
-import type { Client } from "../../client/client.js";
+
 import type { AggregatedQuestion } from "../../api/kinds/apiregistration/question.js";
 import { groupOf } from "../../api/kinds/kind.js";
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import type {
+  CrossVersionObjectReference,
+  MetricIdentifier,
+  MetricSpec,
+} from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { quantityMilliValue } from "../../api/machinery/quantity.js";
-import type { CrossVersionObjectReference, MetricIdentifier, MetricSpec } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { API_SERVICES } from "../../client/api.js";
+import type { Client } from "../../client/client.js";
 import { errorMessage } from "../../client/errors.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import type { AdapterResponse, AdapterResponses, MetricReading } from "./adapted.js";
@@ -41,15 +46,19 @@ const readingOf = ({ describedObject, timestamp = "", windowSeconds, window, val
 });
 
 /**
- * `isSaid`: whether the answer must name its kind. The client of custom metrics requires it, that of external metrics does not. Source: apimachinery
- * pkg/runtime/serializer/json Decode.
+ * `isSaid`: whether the answer must name its kind. The client of custom metrics requires it, that of external metrics
+ * does not. Source: apimachinery pkg/runtime/serializer/json Decode.
  */
 function valuesIn(text: string, isSaid: boolean): readonly MetricReading[] {
   const {
     kind,
     apiVersion,
     items = [],
-  } = JSON.parse(text) as { readonly kind?: string; readonly apiVersion?: string; readonly items?: readonly MetricValue[] };
+  } = JSON.parse(text) as {
+    readonly kind?: string;
+    readonly apiVersion?: string;
+    readonly items?: readonly MetricValue[];
+  };
   if (isSaid && !kind) throw new Error(`Object 'Kind' is missing in '${text}'`);
   if (isSaid && !apiVersion) throw new Error(`Object 'apiVersion' is missing in '${text}'`);
   return items.map(readingOf);
@@ -62,13 +71,19 @@ interface AdaptersOptions {
 }
 
 /** Reads the present values of an autoscaler's metrics. `selector`: of its pods. */
-export type Adapters = (metrics: readonly MetricSpec[], namespace: string, selector: string) => Promise<AdapterResponses>;
+export type Adapters = (
+  metrics: readonly MetricSpec[],
+  namespace: string,
+  selector: string,
+) => Promise<AdapterResponses>;
 
 export function createAdapters({ client, served, ask }: AdaptersOptions): Adapters {
   /** The versions of a group by their priority, as discovery lists them. */
   const versionsOf = async (group: string): Promise<readonly string[]> => {
     const { items } = await client.resource(API_SERVICES).list("");
-    const ours = items.filter(({ spec }) => spec?.group === group).sort((a, b) => (b.spec?.versionPriority ?? 0) - (a.spec?.versionPriority ?? 0));
+    const ours = items
+      .filter(({ spec }) => spec?.group === group)
+      .sort((a, b) => (b.spec?.versionPriority ?? 0) - (a.spec?.versionPriority ?? 0));
     return ours.map(({ spec }) => spec?.version as string);
   };
 
@@ -77,7 +92,10 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     const group = groupOf(apiVersion);
     const found = served.list().find((one) => one.group === group && one.kind === kind);
     const named = group === "" ? kind : `${kind}.${group}`;
-    if (!found) throw new Error(`unable to map kind ${named} to resource: no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
+    if (!found)
+      throw new Error(
+        `unable to map kind ${named} to resource: no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`,
+      );
     return group === "" ? found.resource : `${found.resource}.${group}`;
   };
 
@@ -100,7 +118,9 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     });
     const readings = valuesIn(text, true);
     if (labelSelector === undefined && readings.length !== 1)
-      throw new Error(`the custom metrics API server returned ${readings.length} results when we asked for exactly one`);
+      throw new Error(
+        `the custom metrics API server returned ${readings.length} results when we asked for exactly one`,
+      );
     return readings;
   }
 
@@ -108,7 +128,13 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     const labelSelector = String(labelSelectorAsSelector(selector));
     const about = `${name}.${EXTERNAL}`;
     return valuesIn(
-      await ask({ group: EXTERNAL, version: EXTERNAL_VERSION, path: `namespaces/${namespace}/${name}`, query: labelSelector ? { labelSelector } : {}, about }),
+      await ask({
+        group: EXTERNAL,
+        version: EXTERNAL_VERSION,
+        path: `namespaces/${namespace}/${name}`,
+        query: labelSelector ? { labelSelector } : {},
+        about,
+      }),
       false,
     );
   }

@@ -1,12 +1,15 @@
 /**
- * How many replicas a resource metric asks for. Missing and unready pods get the usage that makes the change smaller. Pure. Sources:
- * pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
+ * How many replicas a resource metric asks for. Missing and unready pods get the usage that makes the change smaller.
+ * Pure. Sources: pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
  */
 import type { Pod } from "../../client/api.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
-import type { PodAmounts, AutoscalerSample, Samples } from "./samples.js";
+import type { AutoscalerSample, PodAmounts, Samples } from "./samples.js";
 
-/** --horizontal-pod-autoscaler-cpu-initialization-period: for so long after its start, the cpu usage of an unready pod does not count. */
+/**
+ * --horizontal-pod-autoscaler-cpu-initialization-period: for so long after its start, the cpu usage of an unready pod
+ * does not count.
+ */
 const INITIALIZATION_MS = 5 * 60_000;
 /** --horizontal-pod-autoscaler-initial-readiness-delay. */
 const READINESS_DELAY_MS = 30_000;
@@ -54,7 +57,9 @@ function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
   if (!condition || Number.isNaN(started)) return true;
   const since = time(condition.lastTransitionTime);
   const isUnready = condition.status === "False";
-  return started + INITIALIZATION_MS > now ? isUnready || sample.at < since + sample.window : isUnready && started + READINESS_DELAY_MS > since;
+  return started + INITIALIZATION_MS > now
+    ? isUnready || sample.at < since + sample.window
+    : isUnready && started + READINESS_DELAY_MS > since;
 }
 
 function group({ pods, samples, resource, now }: CalculatorInput): GroupedPods {
@@ -88,12 +93,17 @@ interface UsageTarget {
   assumed(pod: string): number;
 }
 
-function propose(measured: CalculatorInput, { ready, unready, missing, samples }: GroupedPods, target: UsageTarget): ReplicaProposal {
+function propose(
+  measured: CalculatorInput,
+  { ready, unready, missing, samples }: GroupedPods,
+  target: UsageTarget,
+): ReplicaProposal {
   const { replicas, tolerances } = measured;
   const { usage, ...status } = target.ratio(samples);
   const stay: ReplicaProposal = { replicas, ...status };
   const withUnready = unready.length > 0 && usage > 1;
-  if (!withUnready && missing.length === 0) return isWithin(tolerances, usage) ? stay : { replicas: Math.ceil(usage * ready), ...status };
+  if (!withUnready && missing.length === 0)
+    return isWithin(tolerances, usage) ? stay : { replicas: Math.ceil(usage * ready), ...status };
   const all = new Map(samples);
   const assume = (pods: readonly string[], value: (pod: string) => number): void => {
     for (const pod of pods) all.set(pod, { value: value(pod), at: 0, window: 0 });
@@ -117,7 +127,11 @@ function groupsOf(measured: CalculatorInput): GroupedPods {
 }
 
 /** For a target in percent of the pods' requests. `requestsOf` throws where a pod has no request. */
-export function byUtilization(measured: CalculatorInput, percent: number, requestsOf: () => PodAmounts): ReplicaProposal {
+export function byUtilization(
+  measured: CalculatorInput,
+  percent: number,
+  requestsOf: () => PodAmounts,
+): ReplicaProposal {
   const groups = groupsOf(measured);
   const requests = requestsOf();
   return propose(measured, groups, {
@@ -151,8 +165,15 @@ export function byAverage(measured: CalculatorInput, amount: number): ReplicaPro
   });
 }
 
-/** For a value that all pods share, such as the length of a queue. Both are in thousandths. Source: getUsageRatioReplicaCount. */
-export function byValue({ replicas, pods, tolerances }: Pick<CalculatorInput, "replicas" | "pods" | "tolerances">, value: number, wanted: number): number {
+/**
+ * For a value that all pods share, such as the length of a queue. Both are in thousandths. Source:
+ * getUsageRatioReplicaCount.
+ */
+export function byValue(
+  { replicas, pods, tolerances }: Pick<CalculatorInput, "replicas" | "pods" | "tolerances">,
+  value: number,
+  wanted: number,
+): number {
   if (isWithin(tolerances, value / wanted)) return replicas;
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${NO_PODS}`);
   return Math.ceil((value / wanted) * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length);
@@ -168,4 +189,5 @@ export function byShare(running: number, tolerances: Tolerances, value: number, 
 const SETTLING_MS = 45_000;
 
 /** Whether the metrics of a pod may change with time alone. */
-export const isSettling = (pod: Pod, now: number): boolean => isPodReady(pod) && time(podCondition(pod, "Ready")?.lastTransitionTime) + SETTLING_MS > now;
+export const isSettling = (pod: Pod, now: number): boolean =>
+  isPodReady(pod) && time(podCondition(pod, "Ready")?.lastTransitionTime) + SETTLING_MS > now;

@@ -1,6 +1,6 @@
 /**
- * The recent recommendations and changes of an autoscaler, and the number of replicas that they allow now. Pure. Source:
- * pkg/controller/podautoscaler/horizontal.go normalizeDesiredReplicas, normalizeDesiredReplicasWithBehaviors.
+ * The recent recommendations and changes of an autoscaler, and the number of replicas that they allow now. Pure.
+ * Source: pkg/controller/podautoscaler/horizontal.go normalizeDesiredReplicas, normalizeDesiredReplicasWithBehaviors.
  */
 import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../api/kinds/schema/api/autoscaling.v2.js";
 
@@ -58,16 +58,38 @@ const HELD_DOWN: ScalingReason = {
   reason: "ScaleUpStabilized",
   message: "recent recommendations were lower than current one, applying the lowest recent recommendation",
 };
-const WITHIN: ScalingReason = { reason: "DesiredWithinRange", message: "the desired count is within the acceptable range" };
-const TOO_MANY: ScalingReason = { reason: "TooManyReplicas", message: "the desired replica count is more than the maximum replica count" };
-const TOO_FEW: ScalingReason = { reason: "TooFewReplicas", message: "the desired replica count is less than the minimum replica count" };
-const TOO_FAST_UP: ScalingReason = { reason: "ScaleUpLimit", message: "the desired replica count is increasing faster than the maximum scale rate" };
-const TOO_FAST_DOWN: ScalingReason = { reason: "ScaleDownLimit", message: "the desired replica count is decreasing faster than the maximum scale rate" };
+const WITHIN: ScalingReason = {
+  reason: "DesiredWithinRange",
+  message: "the desired count is within the acceptable range",
+};
+const TOO_MANY: ScalingReason = {
+  reason: "TooManyReplicas",
+  message: "the desired replica count is more than the maximum replica count",
+};
+const TOO_FEW: ScalingReason = {
+  reason: "TooFewReplicas",
+  message: "the desired replica count is less than the minimum replica count",
+};
+const TOO_FAST_UP: ScalingReason = {
+  reason: "ScaleUpLimit",
+  message: "the desired replica count is increasing faster than the maximum scale rate",
+};
+const TOO_FAST_DOWN: ScalingReason = {
+  reason: "ScaleDownLimit",
+  message: "the desired replica count is decreasing faster than the maximum scale rate",
+};
 
 /** The first recommendation of a new autoscaler is the present size. */
-export const beginHistory = (replicas: number, now: number): ScaleHistory => ({ recommendations: [{ replicas, at: now }], grown: [], shrunk: [] });
+export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
+  recommendations: [{ replicas, at: now }],
+  grown: [],
+  shrunk: [],
+});
 
-/** Adds an entry in the place of the last one that is older than `since`. As upstream, other old entries stay, and a longer period may still count them. */
+/**
+ * Adds an entry in the place of the last one that is older than `since`. As upstream, other old entries stay, and a
+ * longer period may still count them.
+ */
 function noted(all: readonly ScaleRecord[], since: number, one: ScaleRecord): readonly ScaleRecord[] {
   const old = all.findLastIndex(({ at }) => at < since);
   return old < 0 ? [...all, one] : all.with(old, one);
@@ -85,15 +107,28 @@ interface Steady {
 function steady({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): Steady {
   const since = now - STABILIZATION * 1000;
   const replicas = Math.max(desired, ...recommendations.filter(({ at }) => at >= since).map(replicasOf));
-  return { replicas, recommendations: noted(recommendations, since, { replicas: desired, at: now }), held: replicas === desired ? undefined : HELD_UP };
+  return {
+    replicas,
+    recommendations: noted(recommendations, since, { replicas: desired, at: now }),
+    held: replicas === desired ? undefined : HELD_UP,
+  };
 }
 
 /** The same with a window for each direction: the size changes only where all recommendations of the window agree. */
-function steadyBy({ recommendations }: ScaleHistory, { now, current, desired }: ScalingRequest, up: HPAScalingRules, down: HPAScalingRules): Steady {
-  const since = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number => now - stabilizationWindowSeconds * 1000;
+function steadyBy(
+  { recommendations }: ScaleHistory,
+  { now, current, desired }: ScalingRequest,
+  up: HPAScalingRules,
+  down: HPAScalingRules,
+): Steady {
+  const since = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number =>
+    now - stabilizationWindowSeconds * 1000;
   const within = (cutoff: number): number[] => recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
   const [upSince, downSince] = [since(up), since(down)];
-  const replicas = Math.min(Math.max(current, Math.min(desired, ...within(upSince))), Math.max(desired, ...within(downSince)));
+  const replicas = Math.min(
+    Math.max(current, Math.min(desired, ...within(upSince))),
+    Math.max(desired, ...within(downSince)),
+  );
   const held = desired >= current ? HELD_DOWN : HELD_UP;
   const recommended = noted(recommendations, Math.min(upSince, downSince), { replicas: desired, at: now });
   return { replicas, recommendations: recommended, held: replicas === desired ? undefined : held };
@@ -103,7 +138,12 @@ const changed = (changes: readonly ScaleRecord[], seconds: number, now: number):
   changes.filter(({ at }) => at > now - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
 
 /** How far the policies of one direction allow the target to scale; `sign` 1: up, -1: down. */
-function reach({ grown, shrunk }: ScaleHistory, { current, now }: ScalingRequest, { selectPolicy, policies = [] }: HPAScalingRules, sign: 1 | -1): number {
+function reach(
+  { grown, shrunk }: ScaleHistory,
+  { current, now }: ScalingRequest,
+  { selectPolicy, policies = [] }: HPAScalingRules,
+  sign: 1 | -1,
+): number {
   if (selectPolicy === "Disabled") return current;
   const ends = policies.map(({ type, value, periodSeconds }) => {
     const before = current - changed(grown, periodSeconds, now) + changed(shrunk, periodSeconds, now);
@@ -126,14 +166,21 @@ function bounded(desired: number, { current, min, max }: ScalingRequest) {
   return unlimited(desired);
 }
 
-function boundedBy(history: ScaleHistory, desired: number, wanted: ScalingRequest, up: HPAScalingRules, down: HPAScalingRules) {
+function boundedBy(
+  history: ScaleHistory,
+  desired: number,
+  wanted: ScalingRequest,
+  up: HPAScalingRules,
+  down: HPAScalingRules,
+) {
   const { current, min, max } = wanted;
   if (desired > current) {
     const fastest = reach(history, wanted, up, 1);
     if (desired > Math.min(max, fastest)) return max > fastest ? limited(fastest, TOO_FAST_UP) : limited(max, TOO_MANY);
   } else if (desired < current) {
     const fastest = reach(history, wanted, down, -1);
-    if (desired < Math.max(min, fastest)) return min < fastest ? limited(fastest, TOO_FAST_DOWN) : limited(min, TOO_FEW);
+    if (desired < Math.max(min, fastest))
+      return min < fastest ? limited(fastest, TOO_FAST_DOWN) : limited(min, TOO_FEW);
   }
   return unlimited(desired);
 }
@@ -143,19 +190,38 @@ export function allow(history: ScaleHistory, wanted: ScalingRequest): Allowed {
   const { behavior } = wanted;
   const up = behavior?.scaleUp ?? {};
   const down = { stabilizationWindowSeconds: STABILIZATION, ...behavior?.scaleDown };
-  const { replicas: settled, recommendations, held } = behavior ? steadyBy(history, wanted, up, down) : steady(history, wanted);
+  const {
+    replicas: settled,
+    recommendations,
+    held,
+  } = behavior ? steadyBy(history, wanted, up, down) : steady(history, wanted);
   const { replicas, limit } = behavior ? boundedBy(history, settled, wanted, up, down) : bounded(settled, wanted);
   const { selectPolicy } = settled > wanted.current ? up : down;
-  const isTooFast = (limit.reason === TOO_FAST_UP.reason || limit.reason === TOO_FAST_DOWN.reason) && selectPolicy !== "Disabled";
-  return { replicas, history: { ...history, recommendations }, able: held ?? READY, limit, waits: held !== undefined || isTooFast };
+  const isTooFast =
+    (limit.reason === TOO_FAST_UP.reason || limit.reason === TOO_FAST_DOWN.reason) && selectPolicy !== "Disabled";
+  return {
+    replicas,
+    history: { ...history, recommendations },
+    able: held ?? READY,
+    limit,
+    waits: held !== undefined || isTooFast,
+  };
 }
 
 /** The history after the target was resized. */
-export function remember(history: ScaleHistory, behavior: HorizontalPodAutoscalerBehavior | undefined, from: number, to: number, now: number): ScaleHistory {
+export function remember(
+  history: ScaleHistory,
+  behavior: HorizontalPodAutoscalerBehavior | undefined,
+  from: number,
+  to: number,
+  now: number,
+): ScaleHistory {
   if (!behavior) return history;
   const keep = (changes: readonly ScaleRecord[], rules: HPAScalingRules | undefined): readonly ScaleRecord[] => {
     const longest = Math.max(0, ...(rules?.policies ?? []).map(({ periodSeconds }) => periodSeconds));
     return noted(changes, now - longest * 1000, { replicas: Math.abs(to - from), at: now });
   };
-  return to > from ? { ...history, grown: keep(history.grown, behavior.scaleUp) } : { ...history, shrunk: keep(history.shrunk, behavior.scaleDown) };
+  return to > from
+    ? { ...history, grown: keep(history.grown, behavior.scaleUp) }
+    : { ...history, shrunk: keep(history.shrunk, behavior.scaleDown) };
 }

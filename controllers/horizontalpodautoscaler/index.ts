@@ -1,17 +1,17 @@
-import { keyOf, type Pod, PODS, SERVICES } from "../../client/api.js";
+import { keyOf, PODS, type Pod, SERVICES } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import { explainKind } from "../../client/component/journal.js";
+import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
-import type { Controller } from "../../client/component/types.js";
 import { type AskServer, createAdapters } from "./adapters.js";
 import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
 import { aboutAutoscaler } from "./words.js";
 
 /**
- * Scales the targets of HorizontalPodAutoscalers to what their metrics ask for, within their bounds. As upstream, the first sync comes one period after the
- * autoscaler. Without autoscalers there is no timer.
+ * Scales the targets of HorizontalPodAutoscalers to what their metrics ask for, within their bounds. As upstream, the
+ * first sync comes one period after the autoscaler. Without autoscalers there is no timer.
  */
 export const horizontalPodAutoscalerController = (served: ServedResources, askServer: AskServer): Controller => ({
   name: "horizontal-pod-autoscaler",
@@ -37,8 +37,13 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
       for (const key of keys) queue.addAfter(key, SYNC_MS, "scheduled");
     };
     const offPods = pods.handle({ update: (pod) => expect(ofPod(pod)) });
-    const offServices = ctx.informers.informer(SERVICES).handle({ update: ({ metadata }) => expect(ofNamespace(metadata.namespace)) });
-    const mute = ctx.journal.source("horizontal-pod-autoscaler", explainKind("HorizontalPodAutoscaler", autoscalers, aboutAutoscaler));
+    const offServices = ctx.informers
+      .informer(SERVICES)
+      .handle({ update: ({ metadata }) => expect(ofNamespace(metadata.namespace)) });
+    const mute = ctx.journal.source(
+      "horizontal-pod-autoscaler",
+      explainKind("HorizontalPodAutoscaler", autoscalers, aboutAutoscaler),
+    );
     return stoppable(mute, off, offPods, offServices, queue.stop);
   },
 });

@@ -1,11 +1,12 @@
 /**
- * What each metric of an autoscaler asks for, or why it is not available. Sources: pkg/controller/podautoscaler (computeReplicasForMetric,
- * replica_calculator.go, metrics/client.go).
+ * What each metric of an autoscaler asks for, or why it is not available. Sources: pkg/controller/podautoscaler
+ * (computeReplicasForMetric, replica_calculator.go, metrics/client.go).
  */
-import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
+
 import type { MetricSpec, MetricStatus } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
-import type { WithObjectMeta, Pod } from "../../client/api.js";
+import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
+import type { Pod, WithObjectMeta } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
 import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./adapted.js";
 import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, type Tolerances } from "./calculator.js";
@@ -44,8 +45,12 @@ export interface MetricsContext {
 type ResourceMetricSource = NonNullable<MetricSpec["resource"]>;
 
 function measured(resource: string, container: string, { metrics, ...known }: MetricsContext): CalculatorInput {
-  const fault = typeof metrics === "string" ? `unable to fetch metrics from resource metrics API: ${metrics}` : "no metrics returned from resource metrics API";
-  if (typeof metrics === "string" || metrics.length === 0) throw new Error(`unable to get metrics for resource ${resource}: ${fault}`);
+  const fault =
+    typeof metrics === "string"
+      ? `unable to fetch metrics from resource metrics API: ${metrics}`
+      : "no metrics returned from resource metrics API";
+  if (typeof metrics === "string" || metrics.length === 0)
+    throw new Error(`unable to get metrics for resource ${resource}: ${fault}`);
   return { ...known, resource, samples: samplesOf(metrics, resource, container) };
 }
 
@@ -68,20 +73,37 @@ function resourceProposal(
     }
   };
   if (averageValue !== undefined)
-    return { proposal: of("usage", () => byAverage(measured(name, container, known), quantityMilliValue(averageValue))), text: `${name} resource` };
+    return {
+      proposal: of("usage", () => byAverage(measured(name, container, known), quantityMilliValue(averageValue))),
+      text: `${name} resource`,
+    };
   if (averageUtilization === undefined)
-    throw new Error("invalid resource metric source: neither an average utilization target nor an average value (usage) target was set");
+    throw new Error(
+      "invalid resource metric source: neither an average utilization target nor an average value (usage) target was set",
+    );
   return {
-    proposal: of("utilization", () => byUtilization(measured(name, container, known), averageUtilization, () => requestsOf(known.pods, name, container))),
+    proposal: of("utilization", () =>
+      byUtilization(measured(name, container, known), averageUtilization, () =>
+        requestsOf(known.pods, name, container),
+      ),
+    ),
     text: `${name} ${container ? "container " : ""}resource utilization (percentage of request)`,
   };
 }
 
 /** How many replicas a resource metric asks for. */
-function ofResource(source: ResourceMetricSource, container: string, known: MetricsContext, statusOf: (current: object) => MetricStatus): MetricProposal {
+function ofResource(
+  source: ResourceMetricSource,
+  container: string,
+  known: MetricsContext,
+  statusOf: (current: object) => MetricStatus,
+): MetricProposal {
   const { proposal, text } = resourceProposal(source, container, known);
   const { replicas, average, utilization } = proposal;
-  const current = { averageValue: amount(source.name, average), ...(utilization === undefined ? {} : { averageUtilization: utilization }) };
+  const current = {
+    averageValue: amount(source.name, average),
+    ...(utilization === undefined ? {} : { averageUtilization: utilization }),
+  };
   return { replicas, name: text, status: statusOf(current) };
 }
 
@@ -97,7 +119,11 @@ export function metricProposal(spec: MetricSpec, known: MetricsContext): MetricP
       return ofResource(spec.resource, "", known, (current) => ({ type: "Resource", resource: { name, current } }));
     } catch (error) {
       const message = errorMessage(error);
-      return { reason: "FailedGetResourceMetric", message, error: `failed to get ${name} resource metric value: ${message}` };
+      return {
+        reason: "FailedGetResourceMetric",
+        message,
+        error: `failed to get ${name} resource metric value: ${message}`,
+      };
     }
   }
   if (spec.type === "ContainerResource" && spec.containerResource) {
@@ -109,7 +135,11 @@ export function metricProposal(spec: MetricSpec, known: MetricsContext): MetricP
       }));
     } catch (error) {
       const message = errorMessage(error);
-      return { reason: "FailedGetContainerResourceMetric", message, error: `failed to get ${container} container metric value: ${message}` };
+      return {
+        reason: "FailedGetContainerResourceMetric",
+        message,
+        error: `failed to get ${container} container metric value: ${message}`,
+      };
     }
   }
   const message = `unknown metric source type ${JSON.stringify(spec.type)}`;

@@ -1,12 +1,19 @@
-/** What an autoscaler does with its target's scale. Pure. Source: pkg/controller/podautoscaler/horizontal.go reconcileAutoscaler. */
+/**
+ * What an autoscaler does with its target's scale. Pure. Source: pkg/controller/podautoscaler/horizontal.go
+ * reconcileAutoscaler.
+ */
 
+import type {
+  HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerCondition,
+  HorizontalPodAutoscalerStatus,
+} from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { scaledValue } from "../../api/machinery/quantity.js";
-import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerStatus } from "../../api/kinds/schema/api/autoscaling.v2.js";
-import type { WithObjectMeta, Pod } from "../../client/api.js";
+import type { Pod, WithObjectMeta } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { isSettling, type Tolerances } from "./calculator.js";
-import { allow, beginHistory, type ScaleHistory, remember } from "./history.js";
-import { type MetricsContext, type MetricFailure, type MetricProposal, metricProposal } from "./metrics.js";
+import { allow, beginHistory, remember, type ScaleHistory } from "./history.js";
+import { type MetricFailure, type MetricProposal, type MetricsContext, metricProposal } from "./metrics.js";
 
 export type Autoscaler = WithObjectMeta<HorizontalPodAutoscaler>;
 export type AutoscalerStatus = HorizontalPodAutoscalerStatus;
@@ -21,7 +28,10 @@ interface AutoscalerEvent {
 export interface ScaleTarget {
   readonly replicas: number;
   readonly selector: string;
-  /** Why the selector cannot be used: it is invalid, or another autoscaler selects the same pods. Reason and text of an Event. */
+  /**
+   * Why the selector cannot be used: it is invalid, or another autoscaler selects the same pods. Reason and text of an
+   * Event.
+   */
   readonly selectorFault?: { readonly reason: "AmbiguousSelector" | "InvalidSelector"; readonly message: string };
   /** The pods that the selector matches. */
   readonly pods: readonly Pod[];
@@ -52,15 +62,26 @@ type Finding = readonly [type: string, status: "True" | "False", reason: string,
 const TOLERANCE = 0.1;
 
 /** The conditions with one set; its transition time changes only with its status. */
-function setCondition(conditions: AutoscalerConditions, [type, status, reason, message]: Finding, now: number): AutoscalerConditions {
+function setCondition(
+  conditions: AutoscalerConditions,
+  [type, status, reason, message]: Finding,
+  now: number,
+): AutoscalerConditions {
   const old = conditions.find((c) => c.type === type);
   const lastTransitionTime = old?.status === status ? old.lastTransitionTime : timestamp(now);
-  const next: HorizontalPodAutoscalerCondition = { type, status, ...(lastTransitionTime ? { lastTransitionTime } : {}), reason, message };
+  const next: HorizontalPodAutoscalerCondition = {
+    type,
+    status,
+    ...(lastTransitionTime ? { lastTransitionTime } : {}),
+    reason,
+    message,
+  };
   return old ? conditions.map((c) => (c === old ? next : c)) : [...conditions, next];
 }
 
 const warning = (reason: string, message: string): AutoscalerEvent => ({ type: "Warning", reason, message });
-const without = (conditions: AutoscalerConditions, type: string): AutoscalerConditions => conditions.filter((c) => c.type !== type);
+const without = (conditions: AutoscalerConditions, type: string): AutoscalerConditions =>
+  conditions.filter((c) => c.type !== type);
 
 /** The new status. As in upstream's setStatus, observedGeneration is not kept. */
 function statusOf(
@@ -83,20 +104,32 @@ function statusOf(
 /** The plan for a target whose scale is not available. */
 export function planWithoutScale(hpa: Autoscaler, error: string, now: number): AutoscalerPlan {
   const message = `the HPA controller was unable to get the target's current scale: ${error}`;
-  const conditions = setCondition(hpa.status?.conditions ?? [], ["AbleToScale", "False", "FailedGetScale", message], now);
-  return { status: { ...hpa.status, conditions: [...conditions] } as AutoscalerStatus, events: [warning("FailedGetScale", error)] };
+  const conditions = setCondition(
+    hpa.status?.conditions ?? [],
+    ["AbleToScale", "False", "FailedGetScale", message],
+    now,
+  );
+  return {
+    status: { ...hpa.status, conditions: [...conditions] } as AutoscalerStatus,
+    events: [warning("FailedGetScale", error)],
+  };
 }
 
 /** The size that the bounds require, whatever the metrics say. */
 function boundOf({ spec }: Autoscaler, current: number): AutoscalerPlan["rescale"] {
   const { maxReplicas, minReplicas = 1 } = spec;
-  if (current > maxReplicas) return { replicas: maxReplicas, reason: "Current number of replicas above Spec.MaxReplicas" };
-  return current < minReplicas ? { replicas: minReplicas, reason: "Current number of replicas below Spec.MinReplicas" } : undefined;
+  if (current > maxReplicas)
+    return { replicas: maxReplicas, reason: "Current number of replicas above Spec.MaxReplicas" };
+  return current < minReplicas
+    ? { replicas: minReplicas, reason: "Current number of replicas below Spec.MinReplicas" }
+    : undefined;
 }
 
 /** Whether the decision depends on metrics. */
-export const asksForMetrics = (hpa: Autoscaler, { replicas, selector, selectorFault }: Pick<ScaleTarget, "replicas" | "selector" | "selectorFault">): boolean =>
-  replicas !== 0 && !boundOf(hpa, replicas) && selector !== "" && !selectorFault;
+export const asksForMetrics = (
+  hpa: Autoscaler,
+  { replicas, selector, selectorFault }: Pick<ScaleTarget, "replicas" | "selector" | "selectorFault">,
+): boolean => replicas !== 0 && !boundOf(hpa, replicas) && selector !== "" && !selectorFault;
 
 /** The bounds come first, as they need no metrics. */
 export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?: ScaleHistory): AutoscalerPlan {
@@ -109,32 +142,62 @@ export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?:
   );
   if (current === 0) {
     const message = "scaling is disabled since the replica count of the target is zero";
-    const conditions = without(setCondition(able, ["ScalingActive", "False", "ScalingDisabled", message], now), "ScaledToZero");
+    const conditions = without(
+      setCondition(able, ["ScalingActive", "False", "ScalingDisabled", message], now),
+      "ScaledToZero",
+    );
     return { status: statusOf(hpa, 0, 0, conditions), events: [], history };
   }
   const bound = boundOf(hpa, current);
-  if (bound) return { status: statusOf(hpa, current, hpa.status?.desiredReplicas ?? 0, able), events: [], rescale: bound, history };
+  if (bound)
+    return {
+      status: statusOf(hpa, current, hpa.status?.desiredReplicas ?? 0, able),
+      events: [],
+      rescale: bound,
+      history,
+    };
   const selected = unselected(hpa, target, able, now);
   return { history, ...(selected ?? planMetrics(hpa, target, able, now, history)) };
 }
 
 /** Keeps the present number of replicas. `status`: what is known so far. */
-const failed = (hpa: Autoscaler, status: AutoscalerStatus, events: readonly AutoscalerEvent[], error: string): AutoscalerPlan => ({
+const failed = (
+  hpa: Autoscaler,
+  status: AutoscalerStatus,
+  events: readonly AutoscalerEvent[],
+  error: string,
+): AutoscalerPlan => ({
   status: { ...status, desiredReplicas: hpa.status?.desiredReplicas ?? 0 },
   events: [...events, warning("FailedComputeMetricsReplicas", error)],
 });
 
 /** The plan for a selector that cannot be used. */
-function unselected(hpa: Autoscaler, target: ScaleTarget, able: AutoscalerConditions, now: number): AutoscalerPlan | undefined {
-  const inactive = (reason: string, message: string): AutoscalerConditions => setCondition(able, ["ScalingActive", "False", reason, message], now);
+function unselected(
+  hpa: Autoscaler,
+  target: ScaleTarget,
+  able: AutoscalerConditions,
+  now: number,
+): AutoscalerPlan | undefined {
+  const inactive = (reason: string, message: string): AutoscalerConditions =>
+    setCondition(able, ["ScalingActive", "False", reason, message], now);
   const fault = target.selectorFault;
   if (target.selector === "") {
     const conditions = inactive("InvalidSelector", "the HPA target's scale is missing a selector");
-    return failed(hpa, statusOf(hpa, target.replicas, 0, conditions), [warning("SelectorRequired", "selector is required")], "selector is required");
+    return failed(
+      hpa,
+      statusOf(hpa, target.replicas, 0, conditions),
+      [warning("SelectorRequired", "selector is required")],
+      "selector is required",
+    );
   }
   if (!fault) return undefined;
   const conditions = inactive(fault.reason, fault.message);
-  return failed(hpa, statusOf(hpa, target.replicas, 0, conditions), [warning(fault.reason, fault.message)], fault.message);
+  return failed(
+    hpa,
+    statusOf(hpa, target.replicas, 0, conditions),
+    [warning(fault.reason, fault.message)],
+    fault.message,
+  );
 }
 
 function tolerancesOf({ spec }: Autoscaler): Tolerances {
@@ -142,8 +205,17 @@ function tolerancesOf({ spec }: Autoscaler): Tolerances {
   return { up: of(spec.behavior?.scaleUp?.tolerance), down: of(spec.behavior?.scaleDown?.tolerance) };
 }
 
-/** The metric that asks for most replicas wins. A metric that is not available counts only where the others ask for fewer than there are. */
-function planMetrics(hpa: Autoscaler, target: ScaleTarget, able: AutoscalerConditions, now: number, before: ScaleHistory): AutoscalerPlan {
+/**
+ * The metric that asks for most replicas wins. A metric that is not available counts only where the others ask for
+ * fewer than there are.
+ */
+function planMetrics(
+  hpa: Autoscaler,
+  target: ScaleTarget,
+  able: AutoscalerConditions,
+  now: number,
+  before: ScaleHistory,
+): AutoscalerPlan {
   const { replicas: current, pods, metrics, answers, running } = target;
   const known: MetricsContext = {
     namespace: hpa.metadata.namespace ?? "",
@@ -158,7 +230,10 @@ function planMetrics(hpa: Autoscaler, target: ScaleTarget, able: AutoscalerCondi
   const found = (hpa.spec.metrics ?? []).map((spec) => metricProposal(spec, known));
   const failures = found.filter((one): one is MetricFailure => "error" in one);
   const proposals = found.filter((one): one is MetricProposal => "status" in one);
-  const most = proposals.reduce<MetricProposal | undefined>((a, b) => (!a || a.replicas === 0 || b.replicas > a.replicas ? b : a), undefined);
+  const most = proposals.reduce<MetricProposal | undefined>(
+    (a, b) => (!a || a.replicas === 0 || b.replicas > a.replicas ? b : a),
+    undefined,
+  );
   const statuses = found.map((one) => ("status" in one ? one.status : { type: "" }));
   const events = failures.map(({ reason, message }) => warning(reason, message));
   const waits = pods.some((pod) => isSettling(pod, now));
@@ -181,8 +256,13 @@ function planMetrics(hpa: Autoscaler, target: ScaleTarget, able: AutoscalerCondi
   const { replicas, able: finding, limit } = allowed;
   let conditions = setCondition(able, ["ScalingActive", "True", "ValidMetricFound", active], now);
   conditions = setCondition(conditions, ["AbleToScale", "True", finding.reason, finding.message], now);
-  conditions = setCondition(conditions, ["ScalingLimited", limit.isLimited ? "True" : "False", limit.reason, limit.message], now);
-  const reason = most.replicas > current ? `${most.name} above target` : most.replicas < current ? "All metrics below target" : "";
+  conditions = setCondition(
+    conditions,
+    ["ScalingLimited", limit.isLimited ? "True" : "False", limit.reason, limit.message],
+    now,
+  );
+  const reason =
+    most.replicas > current ? `${most.name} above target` : most.replicas < current ? "All metrics below target" : "";
   return {
     status: statusOf(hpa, current, current, conditions, statuses),
     events,
@@ -193,7 +273,12 @@ function planMetrics(hpa: Autoscaler, target: ScaleTarget, able: AutoscalerCondi
 }
 
 /** The plan after the target was resized, or after that failed (`error`). */
-export function planAfterRescale(hpa: Autoscaler, before: AutoscalerPlan, error: string | undefined, now: number): AutoscalerPlan {
+export function planAfterRescale(
+  hpa: Autoscaler,
+  before: AutoscalerPlan,
+  error: string | undefined,
+  now: number,
+): AutoscalerPlan {
   const { replicas = 0, reason = "" } = before.rescale ?? {};
   const { conditions = [], currentReplicas = 0, currentMetrics } = before.status;
   const told = (type: AutoscalerEvent["type"], name: string, message: string): readonly AutoscalerEvent[] => [
@@ -210,7 +295,10 @@ export function planAfterRescale(hpa: Autoscaler, before: AutoscalerPlan, error:
     };
   }
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
-  const rescaled = without(setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now), "ScaledToZero");
+  const rescaled = without(
+    setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now),
+    "ScaledToZero",
+  );
   return {
     status: { ...statusOf(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
     events: told("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),

@@ -1,25 +1,37 @@
-/** Reconciles an autoscaler: reads its target's scale, plans, and resizes the target. Source: pkg/controller/podautoscaler/horizontal.go. */
-import type { Client, Informer } from "../../client/client.js";
+/**
+ * Reconciles an autoscaler: reads its target's scale, plans, and resizes the target. Source:
+ * pkg/controller/podautoscaler/horizontal.go.
+ */
+
 import { groupOf } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector } from "../../api/kinds/labels.js";
-import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { METRICS_API } from "../../api/kinds/metrics/index.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
-import { API_SERVICES, type WithObjectMeta, type KubeObject, keyOf, type Pod, splitKey, withGvk } from "../../client/api.js";
-import { isConflict, isNotFound, errorMessage } from "../../client/errors.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import {
+  API_SERVICES,
+  type KubeObject,
+  keyOf,
+  type Pod,
+  splitKey,
+  type WithObjectMeta,
+  withGvk,
+} from "../../client/api.js";
+import type { Client, Informer } from "../../client/client.js";
+import type { Clock, EventRecorder, ReconcileResult } from "../../client/component/types.js";
+import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import type { ServedResource, ServedResources } from "../runtime/served-resources.js";
-import type { Clock, ReconcileResult, EventRecorder } from "../../client/component/types.js";
-import type { ScaleHistory } from "./history.js";
 import { notServed } from "./adapted.js";
 import type { Adapters } from "./adapters.js";
+import type { ScaleHistory } from "./history.js";
 import {
   type Autoscaler,
-  asksForMetrics,
   type AutoscalerPlan,
+  type AutoscalerStatus,
+  asksForMetrics,
   plan,
   planAfterRescale,
   planWithoutScale,
-  type AutoscalerStatus,
   type ScaleTarget,
 } from "./plan.js";
 
@@ -67,7 +79,8 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
     const group = groupOf(apiVersion);
     const mappings = served.list().filter((r) => r.group === group && r.kind === kind);
-    if (mappings.length === 0) throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
+    if (mappings.length === 0)
+      throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
     let first: unknown;
     for (const resource of mappings) {
       try {
@@ -85,17 +98,25 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     try {
       selector = parseLabelSelector(text);
     } catch (error) {
-      return { reason: "InvalidSelector", message: `couldn't convert selector into a corresponding internal selector object: ${errorMessage(error)}` };
+      return {
+        reason: "InvalidSelector",
+        message: `couldn't convert selector into a corresponding internal selector object: ${errorMessage(error)}`,
+      };
     }
     const { namespace = "" } = hpa.metadata;
     selectors.set(keyOf(hpa), selector);
     const others = [...selectors].filter(([key]) => key.startsWith(`${namespace}/`));
     if (others.length < 2) return undefined;
     const taken = pods.list(namespace).filter((pod) => selector.matches(pod.metadata.labels ?? {}));
-    const rivals = others.filter(([, other]) => taken.some((pod) => other.matches(pod.metadata.labels ?? {}))).map(([key]) => key);
+    const rivals = others
+      .filter(([, other]) => taken.some((pod) => other.matches(pod.metadata.labels ?? {})))
+      .map(([key]) => key);
     if (rivals.length < 2) return undefined;
     const shown = rivals.map((key) => `{${splitKey(key).name} ${namespace}}`).join(" ");
-    return { reason: "AmbiguousSelector", message: `pods by selector ${text} are controlled by multiple HPAs: [${shown}]` };
+    return {
+      reason: "AmbiguousSelector",
+      message: `pods by selector ${text} are controlled by multiple HPAs: [${shown}]`,
+    };
   }
 
   async function resize({ resource, scale }: ResourceScale, replicas: number): Promise<string | undefined> {
@@ -117,13 +138,16 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     if (semanticEqual(status, hpa.status ?? {})) return;
     const { namespace = "", name = "" } = hpa.metadata;
     try {
-      await client.resource(AUTOSCALERS).modify(namespace, name, (current) => ({ ...current, status }), { subresource: "status" });
+      await client
+        .resource(AUTOSCALERS)
+        .modify(namespace, name, (current) => ({ ...current, status }), { subresource: "status" });
     } catch (error) {
       if (!isNotFound(error)) recorder.event(withGvk(hpa, GVK), "Warning", "FailedUpdateStatus", errorMessage(error));
     }
   }
 
-  const ofNamespace = (namespace?: string): readonly string[] => [...selectors.keys()].filter((key) => splitKey(key).namespace === namespace);
+  const ofNamespace = (namespace?: string): readonly string[] =>
+    [...selectors.keys()].filter((key) => splitKey(key).namespace === namespace);
 
   /** What the pods use, or client-go's error text. */
   async function metricsOf(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
@@ -138,7 +162,9 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
       .get("", METRICS_API)
       .then(({ spec }) => Boolean(spec?.service))
       .catch(() => false);
-    return isRegistered ? "the server is currently unable to handle the request (get pods.metrics.k8s.io)" : notServed("pods.metrics.k8s.io");
+    return isRegistered
+      ? "the server is currently unable to handle the request (get pods.metrics.k8s.io)"
+      : notServed("pods.metrics.k8s.io");
   }
 
   async function planFor(hpa: Autoscaler): Promise<AutoscalerPlan> {
@@ -151,9 +177,15 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     const selector: string = found.scale.status?.selector ?? "";
     const { namespace = "" } = hpa.metadata;
     const key = keyOf(hpa);
-    const scale = { replicas: found.scale.spec?.replicas ?? 0, selector, selectorFault: selector === "" ? undefined : validateSelector(hpa, selector) };
+    const scale = {
+      replicas: found.scale.spec?.replicas ?? 0,
+      selector,
+      selectorFault: selector === "" ? undefined : validateSelector(hpa, selector),
+    };
     const wanted = asksForMetrics(hpa, scale) ? (hpa.spec.metrics ?? []) : [];
-    const metrics = wanted.some(({ resource, containerResource }) => resource ?? containerResource) ? await metricsOf(namespace, selector) : [];
+    const metrics = wanted.some(({ resource, containerResource }) => resource ?? containerResource)
+      ? await metricsOf(namespace, selector)
+      : [];
     const answers = await adapters(wanted, namespace, selector);
     const running = found.scale.status?.replicas ?? 0;
     const parsed = selectors.get(key);
@@ -178,7 +210,8 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
       selectors.delete(key);
       histories.delete(key);
     },
-    ofPod: ({ metadata: { namespace, labels = {} } }) => ofNamespace(namespace).filter((key) => selectors.get(key)?.matches(labels)),
+    ofPod: ({ metadata: { namespace, labels = {} } }) =>
+      ofNamespace(namespace).filter((key) => selectors.get(key)?.matches(labels)),
     ofNamespace,
   };
 }

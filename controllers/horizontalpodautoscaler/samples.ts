@@ -1,13 +1,14 @@
 /**
- * What the pods of a target use and request, in thousandths. Sources: pkg/controller/podautoscaler/metrics/client.go, replica_calculator.go calculateRequests.
+ * What the pods of a target use and request, in thousandths. Sources: pkg/controller/podautoscaler/metrics/client.go,
+ * replica_calculator.go calculateRequests.
  */
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
-import { quantityMilliValue } from "../../api/machinery/quantity.js";
 import { amountOf } from "../../api/kinds/resource-list.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { parseDuration } from "../../api/kinds/time.js";
-import type { WithObjectMeta, Pod } from "../../client/api.js";
+import { quantityMilliValue } from "../../api/machinery/quantity.js";
+import type { Pod, WithObjectMeta } from "../../client/api.js";
 
 /** Amounts by the names of pods. */
 export type PodAmounts = ReadonlyMap<string, number>;
@@ -23,10 +24,16 @@ export interface AutoscalerSample {
 export type Samples = ReadonlyMap<string, AutoscalerSample>;
 
 /** `container`: "" for the whole pod. Leaves out a pod when one of its containers has no such metric. */
-export function samplesOf(metrics: readonly WithObjectMeta<PodMetrics>[], resource: string, container: string): Samples {
+export function samplesOf(
+  metrics: readonly WithObjectMeta<PodMetrics>[],
+  resource: string,
+  container: string,
+): Samples {
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {
-    const amounts = (container ? containers.filter(({ name }) => name === container) : containers).map(({ usage }) => amountOf(usage, resource));
+    const amounts = (container ? containers.filter(({ name }) => name === container) : containers).map(({ usage }) =>
+      amountOf(usage, resource),
+    );
     if (amounts.length === 0 || amounts.includes(undefined)) continue;
     const value = amounts.reduce((sum, amount) => sum + quantityMilliValue(amount as string), 0);
     samples.set(metadata.name ?? "", { value, at: Date.parse(timestamp), window: parseDuration(window) });
@@ -47,7 +54,8 @@ function requestOf(pod: Pod, resource: string, container: string): number {
   if (container && asked.length === 0) throw new Error(`container ${container} not found in Pod ${name}`);
   return asked.reduce((sum, one) => {
     const request = amountOf(one.resources?.requests, resource);
-    if (request === undefined) throw new Error(`missing request for ${resource} in container ${one.name} of Pod ${name}`);
+    if (request === undefined)
+      throw new Error(`missing request for ${resource} in container ${one.name} of Pod ${name}`);
     return sum + quantityMilliValue(request);
   }, 0);
 }

@@ -1,27 +1,58 @@
 /** Why an autoscaler does not scale, as statements. Pure: all facts are in its conditions. */
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 import type { Autoscaler } from "./plan.js";
 
 export function aboutAutoscaler({ metadata, spec, status }: Autoscaler): DecisionStatement[] {
   if (metadata.deletionTimestamp) return [];
-  const about: NamedObject = { kind: "HorizontalPodAutoscaler", namespace: metadata.namespace, name: metadata.name ?? "" };
+  const about: NamedObject = {
+    kind: "HorizontalPodAutoscaler",
+    namespace: metadata.namespace,
+    name: metadata.name ?? "",
+  };
   const state = say`does not scale`;
   const { kind, name } = spec.scaleTargetRef;
   const target = `${kind.toLowerCase()} ${name}`;
   const waitsFor = [{ kind, namespace: metadata.namespace, name }];
   if (!status?.conditions)
-    return [{ about, state, because: say`its controller has not looked at it yet`, rule: say`it does so every 15 s`, unblocks: say`it has` }];
-  const failed = (type: string) => status.conditions?.find((condition) => condition.type === type && condition.status === "False");
+    return [
+      {
+        about,
+        state,
+        because: say`its controller has not looked at it yet`,
+        rule: say`it does so every 15 s`,
+        unblocks: say`it has`,
+      },
+    ];
+  const failed = (type: string) =>
+    status.conditions?.find((condition) => condition.type === type && condition.status === "False");
   const unable = failed("AbleToScale");
   if (unable)
-    return [{ about, state, because: verbatim(unable.message ?? ""), rule: unable.reason, waitsFor, unblocks: say`${target} exists and can be scaled` }];
+    return [
+      {
+        about,
+        state,
+        because: verbatim(unable.message ?? ""),
+        rule: unable.reason,
+        waitsFor,
+        unblocks: say`${target} exists and can be scaled`,
+      },
+    ];
   const inactive = failed("ScalingActive");
   if (!inactive) return [];
   const { reason = "", message = "" } = inactive;
   if (reason === "ScalingDisabled")
-    return [{ about, state, because: say`${target} has 0 replicas`, rule: reason, unblocks: say`${target} is scaled to 1 or more` }];
-  if (!reason.startsWith("FailedGet")) return [{ about, state, because: verbatim(message), rule: reason, unblocks: say`its spec is corrected` }];
+    return [
+      {
+        about,
+        state,
+        because: say`${target} has 0 replicas`,
+        rule: reason,
+        unblocks: say`${target} is scaled to 1 or more`,
+      },
+    ];
+  if (!reason.startsWith("FailedGet"))
+    return [{ about, state, because: verbatim(message), rule: reason, unblocks: say`its spec is corrected` }];
   if (!/could not find the requested resource|no custom metrics API/.test(message)) {
     const unblocks = message.includes("missing request")
       ? say`the containers of ${target} say what they request`

@@ -2,10 +2,10 @@ import { addressObject } from "../../api/kinds/networking/ipaddress/allocation.j
 import { findServiceCIDRsOf } from "../../api/kinds/networking/servicecidr/networks.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { IP_ADDRESSES, keyOf, SERVICE_CIDRS, SERVICES, splitKey } from "../../client/api.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { createEventSeriesRecorder } from "../../client/events/series.js";
 import type { Controller, Timer } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { createEventSeriesRecorder } from "../../client/events/series.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { type AddressFacts, planAddress, planService } from "./plan.js";
 
 const NAME = "ipallocator-repair-controller";

@@ -1,5 +1,13 @@
-/** What is wrong between Services and the IPAddresses of their cluster IPs. Pure. Source: pkg/registry/core/service/ipallocator/controller/repairip.go. */
-import { addressName, familyOf, hasAllocatorLabels, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
+/**
+ * What is wrong between Services and the IPAddresses of their cluster IPs. Pure. Source:
+ * pkg/registry/core/service/ipallocator/controller/repairip.go.
+ */
+import {
+  addressName,
+  familyOf,
+  hasAllocatorLabels,
+  isAllocated,
+} from "../../api/kinds/networking/ipaddress/allocation.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { parseIPSloppy } from "../../api/machinery/ip.js";
 
@@ -25,7 +33,8 @@ export interface AddressFacts {
   inRange(address: string): boolean;
 }
 
-const holds = (service: KubeObject | undefined, address: string): boolean => ((service?.spec?.clusterIPs ?? []) as string[]).includes(address);
+const holds = (service: KubeObject | undefined, address: string): boolean =>
+  ((service?.spec?.clusterIPs ?? []) as string[]).includes(address);
 
 function fixOne(service: KubeObject, address: string, facts: AddressFacts): AddressFix | undefined {
   const { namespace = "", name = "" } = service.metadata;
@@ -33,15 +42,26 @@ function fixOne(service: KubeObject, address: string, facts: AddressFacts): Addr
   if (!facts.inRange(address))
     return {
       address,
-      finding: { reason: "ClusterIPOutOfRange", note: `Cluster IP ${shown} is not within any configured Service CIDR; please recreate service` },
+      finding: {
+        reason: "ClusterIPOutOfRange",
+        note: `Cluster IP ${shown} is not within any configured Service CIDR; please recreate service`,
+      },
     };
   const object = facts.address(address);
-  if (!object) return { address, write: "create", finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${shown} is not allocated; repairing` } };
+  if (!object)
+    return {
+      address,
+      write: "create",
+      finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${shown} is not allocated; repairing` },
+    };
   const parent = object.spec?.parentRef ?? {};
   const wrong: AddressFix = {
     address,
     write: "recreate",
-    finding: { reason: "ClusterIPNotAllocated", note: `the ClusterIP ${shown} for Service ${namespace}/${name} has a wrong reference; repairing` },
+    finding: {
+      reason: "ClusterIPNotAllocated",
+      note: `the ClusterIP ${shown} for Service ${namespace}/${name} has a wrong reference; repairing`,
+    },
   };
   if (parent.group || parent.resource !== "services") return wrong;
   const labelled = hasAllocatorLabels(object, address);
@@ -74,15 +94,24 @@ export function planAddress(object: KubeObject, facts: Pick<AddressFacts, "servi
   const remove = (reason: string, note: string): AddressPlan => ({ remove: { reason, note } });
   if (group !== "" || resource !== "services") {
     const shown = `&ParentReference{Group:${group},Resource:${resource},Namespace:${namespace},Name:${name},}`;
-    return remove("IPAddressNotAllocated", `IPAddress ${address} appears to have been modified, not referencing a Service ${shown}: cleaning up`);
+    return remove(
+      "IPAddressNotAllocated",
+      `IPAddress ${address} appears to have been modified, not referencing a Service ${shown}: cleaning up`,
+    );
   }
   const service = facts.service(namespace, name);
   const age = now - Date.parse(object.metadata.creationTimestamp ?? "");
   if (!service) {
     if (age <= GRACE_MS) return { againMs: GRACE_MS - age + 1 };
-    return remove("IPAddressNotAllocated", `IPAddress: ${address} for Service ${namespace}/${name} appears to have leaked: cleaning up`);
+    return remove(
+      "IPAddressNotAllocated",
+      `IPAddress: ${address} for Service ${namespace}/${name} appears to have leaked: cleaning up`,
+    );
   }
   if (holds(service, address)) return undefined;
   if (service.spec?.type === "ExternalName" && age < GRACE_MS) return { againMs: GRACE_MS - age };
-  return remove("IPAddressWrongReference", `IPAddress: ${address} for Service ${namespace}/${name} has a wrong reference; cleaning up`);
+  return remove(
+    "IPAddressWrongReference",
+    `IPAddress: ${address} for Service ${namespace}/${name} has a wrong reference; cleaning up`,
+  );
 }

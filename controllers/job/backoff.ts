@@ -1,4 +1,6 @@
-/** How long failures delay the replacement of pods. Source: pkg/controller/job/backoff_utils.go. Times in milliseconds. */
+/**
+ * How long failures delay the replacement of pods. Source: pkg/controller/job/backoff_utils.go. Times in milliseconds.
+ */
 import type { Pod } from "../../client/api.js";
 import { allIndexFailures, finishTime } from "./pods.js";
 
@@ -16,7 +18,10 @@ export const NO_FAILURES: BackoffRecord = { failures: 0 };
 /** The record with the pods that have finished since; a success resets the failures. */
 export function nextRecord(record: BackoffRecord, succeeded: readonly Pod[], failed: readonly Pod[]): BackoffRecord {
   const failures = failed.map(finishTime).sort((a, b) => a - b);
-  if (succeeded.length === 0) return failures.length === 0 ? record : { failures: record.failures + failures.length, lastFailure: failures.at(-1) as number };
+  if (succeeded.length === 0)
+    return failures.length === 0
+      ? record
+      : { failures: record.failures + failures.length, lastFailure: failures.at(-1) as number };
   const lastSuccess = Math.max(...succeeded.map(finishTime));
   const after = failures.filter((at) => at > lastSuccess);
   return after.length === 0 ? NO_FAILURES : { failures: after.length, lastFailure: after.at(-1) as number };

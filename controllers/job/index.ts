@@ -2,16 +2,17 @@ import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
 import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
-import { resolveControllerRef } from "../runtime/enqueue-owners.js";
+import type { Controller } from "../../client/component/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
-import type { Controller } from "../../client/component/types.js";
-import { isTracked } from "./pods.js";
 import { untrack } from "./manage-pods.js";
+import { isTracked } from "./pods.js";
 import { createReconcile, isManagedElsewhere } from "./reconcile.js";
 
-const selects = (job: Job, labels: Record<string, string> | undefined): boolean => matchesLabelSelector(job.spec.selector as LabelSelector, labels);
+const selects = (job: Job, labels: Record<string, string> | undefined): boolean =>
+  matchesLabelSelector(job.spec.selector as LabelSelector, labels);
 
 const NAME = "job-controller";
 
@@ -47,7 +48,8 @@ export const jobController: Controller = {
       },
     });
     const releaseAll = (job: Job): void => {
-      for (const pod of pods.list(job.metadata.namespace)) if (isTracked(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
+      for (const pod of pods.list(job.metadata.namespace))
+        if (isTracked(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
     };
 
     const deleted = (pod: Pod): void => {

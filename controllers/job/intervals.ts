@@ -1,5 +1,8 @@
 import type { IndexInterval } from "../../api/kinds/batch/job/indexes.js";
-/** Sets of completion indexes as ordered intervals, and their text: `0,2-5`. Source: pkg/controller/job/indexed_job_utils.go orderedIntervals. */
+/**
+ * Sets of completion indexes as ordered intervals, and their text: `0,2-5`. Source:
+ * pkg/controller/job/indexed_job_utils.go orderedIntervals.
+ */
 
 export class Indexes {
   private constructor(private readonly intervals: readonly IndexInterval[]) {}
@@ -78,6 +81,8 @@ export class Indexes {
 
   /** Two neighbours are listed singly, three or more as a range. */
   toString(): string {
-    return this.intervals.map(([first, last]) => (last === first ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`)).join(",");
+    return this.intervals
+      .map(([first, last]) => (last === first ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`))
+      .join(",");
   }
 }

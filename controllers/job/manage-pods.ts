@@ -1,14 +1,18 @@
-/** What the controller does to the pods of a Job. Source: pkg/controller/job/job_controller.go manageJob, deleteActivePods. */
-import type { Client, Informer, ResourceClient } from "../../client/client.js";
+/**
+ * What the controller does to the pods of a Job. Source: pkg/controller/job/job_controller.go manageJob,
+ * deleteActivePods.
+ */
+
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { JOBS, type Job, PODS, type Pod } from "../../client/api.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createPodControl } from "../runtime/pod-control.js";
+import type { Client, Informer, ResourceClient } from "../../client/client.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { createPodControl } from "../runtime/pod-control.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
-import type { EventRecorder } from "../../client/component/types.js";
 import type { JobPlan } from "./plan.js";
 import { JOB, podOf } from "./pod-of.js";
 import { FINALIZER, isTracked } from "./pods.js";
@@ -18,10 +22,13 @@ import type { Survey } from "./survey.js";
 export async function untrack(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
   if (!isTracked(pod)) return;
   const patch = { metadata: { "$deleteFromPrimitiveList/finalizers": [FINALIZER] } };
-  await pods.patch(pod.metadata.namespace ?? "", pod.metadata.name ?? "", "application/strategic-merge-patch+json", patch).catch(ignoreErrors(isNotFound));
+  await pods
+    .patch(pod.metadata.namespace ?? "", pod.metadata.name ?? "", "application/strategic-merge-patch+json", patch)
+    .catch(ignoreErrors(isNotFound));
 }
 
-export const firstFailure = (results: readonly PromiseSettledResult<unknown>[]): unknown => results.find((r) => r.status === "rejected")?.reason;
+export const firstFailure = (results: readonly PromiseSettledResult<unknown>[]): unknown =>
+  results.find((r) => r.status === "rejected")?.reason;
 
 /** What was changed by acting on a plan. */
 export interface ManagedPods {
@@ -61,12 +68,19 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     };
   };
 
-  const manage = async (job: Job, seen: Survey, { delete: condemned, create, indexes }: JobPlan): Promise<ManagedPods> => {
+  const manage = async (
+    job: Job,
+    seen: Survey,
+    { delete: condemned, create, indexes }: JobPlan,
+  ): Promise<ManagedPods> => {
     if (condemned.length > 0) return remove(job, seen, condemned, true);
     const { ready, terminating } = seen;
     const { successes, errors } = await slowStartBatch(create, (i) => {
       const index = indexes?.[i];
-      return podControl.create(job, podOf(job, index, index === undefined ? undefined : seen.indexes?.awaited.get(index)));
+      return podControl.create(
+        job,
+        podOf(job, index, index === undefined ? undefined : seen.indexes?.awaited.get(index)),
+      );
     });
     return { active: seen.active.length + successes, ready, terminating, failure: errors[0] };
   };
@@ -78,7 +92,10 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
       gvk: JOB,
       selector: labelSelectorAsSelector(job.spec.selector as Parameters<typeof labelSelectorAsSelector>[0]),
       kind: "Pod",
-      candidates: [...ownedBy(pods, uid).filter((pod) => controllerOf(pod)?.kind === "Job"), ...orphans(pods, namespace)],
+      candidates: [
+        ...ownedBy(pods, uid).filter((pod) => controllerOf(pod)?.kind === "Job"),
+        ...orphans(pods, namespace),
+      ],
       resource: podClient,
       finalizer: FINALIZER,
       fresh: () => jobClient.get(namespace, name),

@@ -1,10 +1,14 @@
-/** Whether a Job is finished, and which pods it makes or deletes next. Source: pkg/controller/job syncJob, manageJob. Times in milliseconds. */
-import { milliseconds } from "../../api/machinery/int64.js";
+/**
+ * Whether a Job is finished, and which pods it makes or deletes next. Source: pkg/controller/job syncJob, manageJob.
+ * Times in milliseconds.
+ */
+
 import type { JobCondition } from "../../api/kinds/schema/api/batch.v1.js";
-import { sortPodsForDeletion } from "../runtime/active-pods.js";
+import { milliseconds } from "../../api/machinery/int64.js";
 import type { Job, Pod } from "../../client/api.js";
 import { isPodTerminating } from "../../client/helpers/pod-util.js";
 import { parseTime, timestamp } from "../../client/helpers/time.js";
+import { sortPodsForDeletion } from "../runtime/active-pods.js";
 import { remainingTime, remainingTimeOfIndex } from "./backoff.js";
 import { Indexes } from "./intervals.js";
 import { completionIndex, isPodFailed, isValidIndex, replacesOnlyFailed } from "./pods.js";
@@ -14,7 +18,13 @@ import { isIndexed, type Survey } from "./survey.js";
 /** Most pods made or deleted in one sync. */
 export const BURST = 500;
 
-export const condition = (type: string, status: "True" | "False", reason: string, message: string, now: number): JobCondition => ({
+export const condition = (
+  type: string,
+  status: "True" | "False",
+  reason: string,
+  message: string,
+  now: number,
+): JobCondition => ({
   type,
   status,
   lastProbeTime: timestamp(now),
@@ -23,7 +33,8 @@ export const condition = (type: string, status: "True" | "False", reason: string
   message,
 });
 
-export const findCondition = (job: Job, type: string): JobCondition | undefined => job.status?.conditions?.find((c) => c.type === type);
+export const findCondition = (job: Job, type: string): JobCondition | undefined =>
+  job.status?.conditions?.find((c) => c.type === type);
 const holds = (c: JobCondition | undefined): c is JobCondition => c?.status === "True";
 
 /** With restartPolicy OnFailure, containers restart in place, and the back-off limit counts their restarts. */
@@ -32,7 +43,8 @@ function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
   let restarts = 0;
   for (const pod of pods) {
     if (pod.status?.phase !== "Running" && pod.status?.phase !== "Pending") continue;
-    for (const c of [...(pod.status.initContainerStatuses ?? []), ...(pod.status.containerStatuses ?? [])]) restarts += c.restartCount ?? 0;
+    for (const c of [...(pod.status.initContainerStatuses ?? []), ...(pod.status.containerStatuses ?? [])])
+      restarts += c.restartCount ?? 0;
   }
   const limit = job.spec.backoffLimit ?? 0;
   return limit === 0 ? restarts > 0 : restarts >= limit;
@@ -55,9 +67,13 @@ export function deadline(job: Job): number | undefined {
     : started + milliseconds(job.spec.activeDeadlineSeconds);
 }
 
-/** The condition that ends the Job, unless that is its number of completions. In upstream's order: an earlier decision, failures, then success. */
+/**
+ * The condition that ends the Job, unless that is its number of completions. In upstream's order: an earlier decision,
+ * failures, then success.
+ */
 export function verdict(job: Job, { pods, failed, indexes }: Survey, now: number): JobCondition | undefined {
-  const failure = (reason: string, message: string): JobCondition => condition("FailureTarget", "True", reason, message, now);
+  const failure = (reason: string, message: string): JobCondition =>
+    condition("FailureTarget", "True", reason, message, now);
   const met = findCondition(job, "SuccessCriteriaMet");
   if (holds(met)) return met;
   const target = findCondition(job, "FailureTarget");
@@ -67,20 +83,26 @@ export function verdict(job: Job, { pods, failed, indexes }: Survey, now: number
   if (failed > (job.spec.backoffLimit ?? 0) || restartsExceedLimit(job, pods))
     return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
   const until = deadline(job);
-  if (until !== undefined && now >= until) return failure("DeadlineExceeded", "Job was active longer than specified deadline");
+  if (until !== undefined && now >= until)
+    return failure("DeadlineExceeded", "Job was active longer than specified deadline");
   if (!indexes) return undefined;
   const completions = job.spec.completions ?? 0;
   if (indexes.failed) {
     const { maxFailedIndexes: max } = job.spec;
     const count = indexes.failed.total;
-    if (max !== undefined && count > max) return failure("MaxFailedIndexesExceeded", "Job has exceeded the specified maximal number of failed indexes");
-    if (count > 0 && count + indexes.succeeded.total >= completions) return failure("FailedIndexes", "Job has failed indexes");
+    if (max !== undefined && count > max)
+      return failure("MaxFailedIndexesExceeded", "Job has exceeded the specified maximal number of failed indexes");
+    if (count > 0 && count + indexes.succeeded.total >= completions)
+      return failure("FailedIndexes", "Job has failed indexes");
   }
   const success = successOf(job.spec.successPolicy, completions, indexes.succeeded);
   return success === undefined ? undefined : condition("SuccessCriteriaMet", "True", "SuccessPolicy", success, now);
 }
 
-/** A Job with `completions` needs that many successes; one without ends with its first success, once its other pods have ended. */
+/**
+ * A Job with `completions` needs that many successes; one without ends with its first success, once its other pods have
+ * ended.
+ */
 export function isComplete(job: Job, succeeded: number, active: number): boolean {
   const { completions } = job.spec;
   return active === 0 && (completions === undefined ? succeeded > 0 : succeeded >= completions);
@@ -151,5 +173,7 @@ export function plan(job: Job, seen: Survey, now: number): JobPlan {
   if (!perIndex) return { delete: [], create: indexes.length, indexes };
   const waits = indexes.map((index) => remainingTimeOfIndex(seen.indexes?.awaited.get(index), now));
   const due = indexes.filter((_, i) => waits[i] === 0);
-  return due.length === 0 && waits.length > 0 ? { ...NOTHING, waitMs: Math.min(...waits) } : { delete: [], create: due.length, indexes: due };
+  return due.length === 0 && waits.length > 0
+    ? { ...NOTHING, waitMs: Math.min(...waits) }
+    : { delete: [], create: due.length, indexes: due };
 }

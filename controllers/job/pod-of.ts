@@ -2,7 +2,14 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Gvk, Job, Pod } from "../../client/api.js";
 import { podFromTemplate } from "../../client/helpers/pod-template.js";
-import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER, IGNORED_FAILURE_COUNT, ignoredIndexFailures, indexFailures } from "./pods.js";
+import {
+  COMPLETION_INDEX,
+  FAILURE_COUNT,
+  FINALIZER,
+  IGNORED_FAILURE_COUNT,
+  ignoredIndexFailures,
+  indexFailures,
+} from "./pods.js";
 import { judgeFailure } from "./policies.js";
 
 export const JOB: Gvk = { apiVersion: "batch/v1", kind: "Job" };
@@ -19,7 +26,10 @@ function generateName(job: Job, index: number): string {
 
 function withIndexVariable<T extends Container>(container: T): T {
   if (container.env?.some((v) => v.name === INDEX_VARIABLE)) return container;
-  const variable = { name: INDEX_VARIABLE, valueFrom: { fieldRef: { fieldPath: `metadata.labels['${COMPLETION_INDEX}']` } } };
+  const variable = {
+    name: INDEX_VARIABLE,
+    valueFrom: { fieldRef: { fieldPath: `metadata.labels['${COMPLETION_INDEX}']` } },
+  };
   return { ...container, env: [...(container.env ?? []), variable] };
 }
 
@@ -31,7 +41,10 @@ function failureCounts(job: Job, replaced: Pod | undefined): Record<string, stri
   return { [FAILURE_COUNT]: String(failures), ...(ignored > 0 ? { [IGNORED_FAILURE_COUNT]: String(ignored) } : {}) };
 }
 
-/** A new pod from the Job's template. For an Indexed Job: the pod of `index`, which replaces `replaced` if there was one. */
+/**
+ * A new pod from the Job's template. For an Indexed Job: the pod of `index`, which replaces `replaced` if there was
+ * one.
+ */
 export function podOf(job: Job, index?: number, replaced?: Pod): Pod {
   const pod = podFromTemplate(job.spec.template, job, JOB);
   const { metadata } = pod;

@@ -1,6 +1,10 @@
-/** Functions over the pods of a Job. Source: pkg/controller/job/{job_controller,indexed_job_utils,backoff_utils,tracking_utils}.go. */
-import { milliseconds } from "../../api/machinery/int64.js";
+/**
+ * Functions over the pods of a Job. Source:
+ * pkg/controller/job/{job_controller,indexed_job_utils,backoff_utils,tracking_utils}.go.
+ */
+
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import { milliseconds } from "../../api/machinery/int64.js";
 import type { Job, Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -39,7 +43,8 @@ export const ignoredIndexFailures = (pod: Pod): number => count(pod, IGNORED_FAI
 export const allIndexFailures = (pod: Pod): number => indexFailures(pod) + ignoredIndexFailures(pod);
 
 /** Whether pods are replaced only once they have failed, and not while they are being deleted. */
-export const replacesOnlyFailed = (job: Job): boolean => job.spec.podReplacementPolicy === "Failed" || job.spec.podFailurePolicy !== undefined;
+export const replacesOnlyFailed = (job: Job): boolean =>
+  job.spec.podReplacementPolicy === "Failed" || job.spec.podFailurePolicy !== undefined;
 
 /** Deleted pods count as failed: pods of a lost node never reach that phase. */
 export function isPodFailed(pod: Pod, job: Job): boolean {
@@ -61,9 +66,14 @@ function latestEnd(before: number | undefined, statuses: readonly ContainerStatu
   return latest;
 }
 
-/** When a pod finished, in milliseconds: from its containers, else from its Ready condition, its deletion or its creation. */
+/**
+ * When a pod finished, in milliseconds: from its containers, else from its Ready condition, its deletion or its
+ * creation.
+ */
 export function finishTime(pod: Pod): number {
-  const sidecars = new Set((pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always").map((c) => c.name));
+  const sidecars = new Set(
+    (pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always").map((c) => c.name),
+  );
   const ended = latestEnd(undefined, pod.status?.containerStatuses ?? []);
   const all = latestEnd(
     ended,

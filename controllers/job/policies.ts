@@ -1,5 +1,13 @@
-/** How a Job's policies judge failed pods and succeeded indexes. Source: pkg/controller/job/{pod_failure_policy,success_policy}.go. */
-import type { PodFailurePolicy, PodFailurePolicyOnExitCodesRequirement, PodFailurePolicyRule, SuccessPolicy } from "../../api/kinds/schema/api/batch.v1.js";
+/**
+ * How a Job's policies judge failed pods and succeeded indexes. Source:
+ * pkg/controller/job/{pod_failure_policy,success_policy}.go.
+ */
+import type {
+  PodFailurePolicy,
+  PodFailurePolicyOnExitCodesRequirement,
+  PodFailurePolicyRule,
+  SuccessPolicy,
+} from "../../api/kinds/schema/api/batch.v1.js";
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { Indexes } from "./intervals.js";
@@ -30,9 +38,14 @@ function matched(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
   const name = `${pod.metadata.namespace}/${pod.metadata.name}`;
   if (rule.onExitCodes) {
     const container = matchExitCodes(pod, rule.onExitCodes);
-    return container && `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`;
+    return (
+      container &&
+      `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`
+    );
   }
-  const condition = pod.status?.conditions?.find((c) => rule.onPodConditions?.some((p) => p.type === c.type && p.status === c.status));
+  const condition = pod.status?.conditions?.find((c) =>
+    rule.onPodConditions?.some((p) => p.type === c.type && p.status === c.status),
+  );
   return condition && `Pod ${name} has condition ${condition.type}`;
 }
 
@@ -50,7 +63,11 @@ export function judgeFailure(policy: PodFailurePolicy | undefined, pod: Pod): Fa
 }
 
 /** The message of the first success rule that is met. */
-export function successOf(policy: SuccessPolicy | undefined, completions: number, succeeded: Indexes): string | undefined {
+export function successOf(
+  policy: SuccessPolicy | undefined,
+  completions: number,
+  succeeded: Indexes,
+): string | undefined {
   if (succeeded.total === 0) return undefined;
   for (const [i, rule] of (policy?.rules ?? []).entries()) {
     const { succeededCount: count } = rule;

@@ -1,21 +1,22 @@
 import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import type { JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { JOBS, type Job, PODS, type Pod, splitKey, withGvk } from "../../client/api.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
-import { condition, deadline, isComplete, plan, verdict } from "./plan.js";
 import { createJobPods, type ManagedPods } from "./manage-pods.js";
+import { condition, deadline, isComplete, plan, verdict } from "./plan.js";
 import { JOB } from "./pod-of.js";
 import { survey } from "./survey.js";
 import { track, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
 import { explainFinishedJob, explainRunningJob } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 /** Whether another controller manages the Job. */
-export const isManagedElsewhere = (job: Job): boolean => (job.spec.managedBy ?? "kubernetes.io/job-controller") !== "kubernetes.io/job-controller";
+export const isManagedElsewhere = (job: Job): boolean =>
+  (job.spec.managedBy ?? "kubernetes.io/job-controller") !== "kubernetes.io/job-controller";
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const jobs = deps.informers.informer<Job>(JOBS);
@@ -25,7 +26,8 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   /** The back-off records. As upstream, a restart forgets them. */
   const records = new Map<string, BackoffRecord>();
 
-  const record = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void => deps.recorder.event(withGvk(job, JOB), type, reason, message);
+  const record = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void =>
+    deps.recorder.event(withGvk(job, JOB), type, reason, message);
   const trackStatus = createStatusTracker(jobClient, deps.client.resource<Pod>(PODS), record);
 
   /** Writes the Events Suspended and Resumed once each. Resuming restarts the active deadline, suspending stops it. */
@@ -56,7 +58,12 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const started: Job = { ...job, status };
 
     let finished = verdict(started, seen, now);
-    let acted: ManagedPods = { active: seen.active.length, ready: seen.ready, terminating: seen.terminating, failure: undefined };
+    let acted: ManagedPods = {
+      active: seen.active.length,
+      ready: seen.ready,
+      terminating: seen.terminating,
+      failure: undefined,
+    };
     let waitMs: number | undefined;
     if (finished) {
       acted = await jobPods.remove(job, seen, seen.active, false);
@@ -70,12 +77,20 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
         waitMs = next.waitMs;
       }
       if (isComplete(job, seen.succeeded, acted.active))
-        finished = condition("SuccessCriteriaMet", "True", "CompletionsReached", "Reached expected number of succeeded pods", now);
+        finished = condition(
+          "SuccessCriteriaMet",
+          "True",
+          "CompletionsReached",
+          "Reached expected number of succeeded pods",
+          now,
+        );
       else if (managed) status = suspension(job, status, now);
     }
     deps.notes.state(key, finished ? undefined : explainRunningJob(job, seen, now, waitMs, acted.failure));
     status = { ...status, active: acted.active, ready: acted.ready, terminating: acted.terminating };
-    await trackStatus(job, seen, track({ ...job, status }, status, seen, finished, now), () => records.set(key, seen.record)).catch(ignoreErrors(isNotFound));
+    await trackStatus(job, seen, track({ ...job, status }, status, seen, finished, now), () =>
+      records.set(key, seen.record),
+    ).catch(ignoreErrors(isNotFound));
     if (acted.failure !== undefined) throw acted.failure;
     const until = deadline({ ...job, status });
     const waits = [waitMs, until === undefined || finished ? undefined : until - now].filter((ms) => ms !== undefined);

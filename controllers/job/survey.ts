@@ -1,9 +1,21 @@
-/** What a Job's pods and status add up to before the controller acts. Source: pkg/controller/job syncJob and the functions that it calls. */
+/**
+ * What a Job's pods and status add up to before the controller acts. Source: pkg/controller/job syncJob and the
+ * functions that it calls.
+ */
 import type { Job, Pod } from "../../client/api.js";
 import { isPodActive, isPodReady, isPodTerminating } from "../../client/helpers/pod-util.js";
 import { type BackoffRecord, nextRecord } from "./backoff.js";
 import { Indexes } from "./intervals.js";
-import { allIndexFailures, completionIndex, finishTime, indexFailures, isPodFailed, isPodSucceeded, isTracked, isValidIndex } from "./pods.js";
+import {
+  allIndexFailures,
+  completionIndex,
+  finishTime,
+  indexFailures,
+  isPodFailed,
+  isPodSucceeded,
+  isTracked,
+  isValidIndex,
+} from "./pods.js";
 import { judgeFailure } from "./policies.js";
 
 export interface Survey {
@@ -24,7 +36,10 @@ export interface Survey {
     readonly succeeded: Indexes;
     /** Only with a back-off limit for each index. */
     readonly failed?: Indexes;
-    /** The last failed pod of each index that has no replacement yet. It keeps its finalizer, as the replacement reads the failure count from it. */
+    /**
+     * The last failed pod of each index that has no replacement yet. It keeps its finalizer, as the replacement reads
+     * the failure count from it.
+     */
     readonly awaited: ReadonlyMap<number, Pod>;
   };
 }
@@ -32,10 +47,19 @@ export interface Survey {
 export const isIndexed = (job: Job): boolean => job.spec.completionMode === "Indexed";
 
 /** Pods that have finished and are not counted yet. */
-function uncounted(job: Job, pods: readonly Pod[], counted: readonly string[] | undefined, finished: (pod: Pod) => boolean): Pod[] {
+function uncounted(
+  job: Job,
+  pods: readonly Pod[],
+  counted: readonly string[] | undefined,
+  finished: (pod: Pod) => boolean,
+): Pod[] {
   const known = new Set(counted ?? []);
   return pods.filter(
-    (pod) => isTracked(pod) && !known.has(pod.metadata.uid ?? "") && (!isIndexed(job) || isValidIndex(completionIndex(pod), job)) && finished(pod),
+    (pod) =>
+      isTracked(pod) &&
+      !known.has(pod.metadata.uid ?? "") &&
+      (!isIndexed(job) || isValidIndex(completionIndex(pod), job)) &&
+      finished(pod),
   );
 }
 
@@ -60,7 +84,8 @@ function awaitedPods(job: Job, pods: readonly Pod[], active: readonly Pod[], set
     // A running pod has the number of failures in its own annotations.
     if (settled.has(index) || running.has(index)) continue;
     const other = out.get(index);
-    if (!other || (allIndexFailures(other) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(other))) out.set(index, pod);
+    if (!other || (allIndexFailures(other) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(other)))
+      out.set(index, pod);
   }
   return out;
 }
@@ -88,8 +113,14 @@ export function survey(job: Job, pods: readonly Pod[], record: BackoffRecord): S
   const succeeded = before.union(Indexes.of(validIndexes(job, pods, isPodSucceeded)));
   const perIndex = job.spec.backoffLimitPerIndex !== undefined;
   const failed = perIndex
-    ? Indexes.parse(status.failedIndexes, completions).union(Indexes.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))))
+    ? Indexes.parse(status.failedIndexes, completions).union(
+        Indexes.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))),
+      )
     : undefined;
   const awaited = failed ? awaitedPods(job, pods, active, succeeded.union(failed)) : new Map<number, Pod>();
-  return { ...base, succeeded: succeeded.total, indexes: { before, succeeded, ...(failed ? { failed } : {}), awaited } };
+  return {
+    ...base,
+    succeeded: succeeded.total,
+    indexes: { before, succeeded, ...(failed ? { failed } : {}), awaited },
+  };
 }

@@ -1,7 +1,11 @@
-/** Counts the pods of a Job that have ended, each once. Source: pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers. */
-import type { ResourceClient } from "../../client/client.js";
+/**
+ * Counts the pods of a Job that have ended, each once. Source: pkg/controller/job/job_controller.go
+ * trackJobStatusAndRemoveFinalizers.
+ */
+
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";
+import type { ResourceClient } from "../../client/client.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { firstFailure, untrack } from "./manage-pods.js";
 import type { Survey } from "./survey.js";
@@ -15,18 +19,28 @@ function tidy(status: JobStatus): JobStatus {
 
 type TellJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string) => void;
 
-/** Writes the status, removes finalizers, and writes the status again, so that each pod is counted once. `onSaved`: called when the first status is stored. */
+/**
+ * Writes the status, removes finalizers, and writes the status again, so that each pod is counted once. `onSaved`:
+ * called when the first status is stored.
+ */
 type TrackStatus = (job: Job, seen: Survey, tracking: Tracking, onSaved: () => void) => Promise<void>;
 
-export function createStatusTracker(jobClient: ResourceClient<Job>, podClient: ResourceClient<Pod>, tell: TellJobEvent): TrackStatus {
-  /** Writes the status of a Job. Where a client wrote in between, this fails, and the controller looks at the Job again. */
+export function createStatusTracker(
+  jobClient: ResourceClient<Job>,
+  podClient: ResourceClient<Pod>,
+  tell: TellJobEvent,
+): TrackStatus {
+  /**
+   * Writes the status of a Job. Where a client wrote in between, this fails, and the controller looks at the Job again.
+   */
   const write = async (job: Job, status: JobStatus): Promise<Job> => {
     const { namespace = "", name = "", uid, resourceVersion } = job.metadata;
     return jobClient.modify(
       namespace,
       name,
       (current) => {
-        if (current.metadata.uid !== uid || current.metadata.resourceVersion !== resourceVersion) throw new Error("the job has been modified");
+        if (current.metadata.uid !== uid || current.metadata.resourceVersion !== resourceVersion)
+          throw new Error("the job has been modified");
         return { ...current, status: tidy(status) };
       },
       { subresource: "status" },
@@ -56,7 +70,8 @@ export function createStatusTracker(jobClient: ResourceClient<Job>, podClient: R
     if (current !== before) onSaved();
     const results = await Promise.allSettled(release.map((pod) => untrack(podClient, pod)));
     const tracked = trackedUids(seen.pods);
-    for (const [i, pod] of release.entries()) if (results[i]?.status === "fulfilled") tracked.delete(pod.metadata.uid ?? "");
+    for (const [i, pod] of release.entries())
+      if (results[i]?.status === "fulfilled") tracked.delete(pod.metadata.uid ?? "");
     const counted = count(status, tracked);
     const failure = firstFailure(results);
     if (failure !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Counts each pod exactly once, even after a crash: first its uid goes into status.uncountedTerminatedPods, then the finalizer is removed, then the counter is
- * raised. Pure. Source: pkg/controller/job trackJobStatusAndRemoveFinalizers.
+ * Counts each pod exactly once, even after a crash: first its uid goes into status.uncountedTerminatedPods, then the
+ * finalizer is removed, then the counter is raised. Pure. Source: pkg/controller/job trackJobStatusAndRemoveFinalizers.
  */
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";
@@ -15,10 +15,15 @@ const MAX_UNCOUNTED = 500;
 
 const uidOf = (pod: Pod): string => pod.metadata.uid ?? "";
 
-/** Moves pods without the finalizer from the lists of uids to the counters. Returns the same status when there are none. */
+/**
+ * Moves pods without the finalizer from the lists of uids to the counters. Returns the same status when there are none.
+ */
 export function count(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
-  const left = { succeeded: succeeded.filter((uid) => tracked.has(uid)), failed: failed.filter((uid) => tracked.has(uid)) };
+  const left = {
+    succeeded: succeeded.filter((uid) => tracked.has(uid)),
+    failed: failed.filter((uid) => tracked.has(uid)),
+  };
   const [gained, lost] = [succeeded.length - left.succeeded.length, failed.length - left.failed.length];
   if (gained === 0 && lost === 0) return status;
   return {
@@ -54,13 +59,24 @@ function mayBeReleased(job: Job, pod: Pod, seen: Survey, finished: JobCondition 
 }
 
 /** `finished`: the condition that ends the Job, if there is one. */
-export function track(job: Job, before: JobStatus, seen: Survey, finished: JobCondition | undefined, now: number): Tracking {
+export function track(
+  job: Job,
+  before: JobStatus,
+  seen: Survey,
+  finished: JobCondition | undefined,
+  now: number,
+): Tracking {
   const indexed = isIndexed(job);
-  const pods = indexed ? [...seen.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1)) : seen.pods;
+  const pods = indexed
+    ? [...seen.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1))
+    : seen.pods;
   let status = count(before, trackedUids(pods));
   const succeeded = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(status.uncountedTerminatedPods?.failed ?? [])];
-  const known = { succeeded: new Set(before.uncountedTerminatedPods?.succeeded), failed: new Set(before.uncountedTerminatedPods?.failed) };
+  const known = {
+    succeeded: new Set(before.uncountedTerminatedPods?.succeeded),
+    failed: new Set(before.uncountedTerminatedPods?.failed),
+  };
   const doneIndexes: number[] = [];
   const release: Pod[] = [];
   let [changed, more] = [false, false];
@@ -96,18 +112,30 @@ export function track(job: Job, before: JobStatus, seen: Survey, finished: JobCo
   if (changed)
     status = {
       ...status,
-      uncountedTerminatedPods: { ...(succeeded.length > 0 ? { succeeded } : {}), ...(failed.length > 0 ? { failed } : {}) },
+      uncountedTerminatedPods: {
+        ...(succeeded.length > 0 ? { succeeded } : {}),
+        ...(failed.length > 0 ? { failed } : {}),
+      },
     };
   if (indexed && seen.indexes) status = withIndexes(status, seen.indexes, doneIndexes);
   const [withCondition, final] = conclude(status, finished, now);
   return { status: withCondition, release, ...(final ? { final } : {}), more };
 }
 
-function withIndexes(status: JobStatus, { succeeded, failed }: NonNullable<Survey["indexes"]>, done: readonly number[]): JobStatus {
+function withIndexes(
+  status: JobStatus,
+  { succeeded, failed }: NonNullable<Survey["indexes"]>,
+  done: readonly number[],
+): JobStatus {
   const all = succeeded.union(Indexes.of(done));
   const { completedIndexes, failedIndexes, ...rest } = status;
   const next = { completed: all.toString(), failed: failed?.toString() };
-  if (next.completed === (completedIndexes ?? "") && next.failed === failedIndexes && (status.succeeded ?? 0) === all.total) return status;
+  if (
+    next.completed === (completedIndexes ?? "") &&
+    next.failed === failedIndexes &&
+    (status.succeeded ?? 0) === all.total
+  )
+    return status;
   return {
     ...rest,
     succeeded: all.total,
@@ -117,7 +145,11 @@ function withIndexes(status: JobStatus, { succeeded, failed }: NonNullable<Surve
 }
 
 /** FailureTarget and SuccessCriteriaMet are written at once; Failed and Complete, which they announce, come last. */
-function conclude(status: JobStatus, finished: JobCondition | undefined, now: number): [JobStatus, JobCondition | undefined] {
+function conclude(
+  status: JobStatus,
+  finished: JobCondition | undefined,
+  now: number,
+): [JobStatus, JobCondition | undefined] {
   if (!finished) return [status, undefined];
   const { type, reason = "", message = "" } = finished;
   if (type === "Failed") return [status, finished];
@@ -126,7 +158,10 @@ function conclude(status: JobStatus, finished: JobCondition | undefined, now: nu
   return [next, condition(type === "FailureTarget" ? "Failed" : "Complete", "True", reason, message, now)];
 }
 
-/** The status of a finished Job: the last condition, and the completion time for a success. Undefined while pods are still terminating. */
+/**
+ * The status of a finished Job: the last condition, and the completion time for a success. Undefined while pods are
+ * still terminating.
+ */
 export function finish(status: JobStatus, final: JobCondition, terminating: number): JobStatus | undefined {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   if (succeeded.length + failed.length > 0 || terminating > 0) return undefined;
@@ -137,7 +172,10 @@ export function finish(status: JobStatus, final: JobCondition, terminating: numb
   };
 }
 
-/** Adds or replaces a condition; a condition that was never True is not added as False. Returns the same list when nothing changes. */
+/**
+ * Adds or replaces a condition; a condition that was never True is not added as False. Returns the same list when
+ * nothing changes.
+ */
 export function withCondition(conditions: JobCondition[] | undefined, next: JobCondition): JobCondition[] {
   const list = conditions ?? [];
   const old = list.find((c) => c.type === next.type);

@@ -1,30 +1,56 @@
 /** What a Job waits for, as statements. Pure. */
 import type { Job } from "../../client/api.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
-import { formatNameList, podRef, adviceForRejectedWrite } from "../runtime/explanations.js";
+import { adviceForRejectedWrite, formatNameList, podRef } from "../runtime/explanations.js";
 import { findCondition } from "./plan.js";
 import type { Survey } from "./survey.js";
 
-const refOf = (job: Job): NamedObject => ({ kind: "Job", namespace: job.metadata.namespace, name: job.metadata.name ?? "" });
+const refOf = (job: Job): NamedObject => ({
+  kind: "Job",
+  namespace: job.metadata.namespace,
+  name: job.metadata.name ?? "",
+});
 
 /** A finished Job; a successful one needs no statement. */
 export function explainFinishedJob(job: Job): DecisionStatement[] {
   const failure = findCondition(job, "Failed");
   if (failure?.status !== "True") return [];
   return [
-    { about: refOf(job), state: say`has failed`, because: verbatim(failure.message ?? ""), rule: failure.reason, unblocks: say`it is deleted and created again` },
+    {
+      about: refOf(job),
+      state: say`has failed`,
+      because: verbatim(failure.message ?? ""),
+      rule: failure.reason,
+      unblocks: say`it is deleted and created again`,
+    },
   ];
 }
 
-/** A Job that is not finished. `waitMs`: how long failures delay new pods; `failure`: the error from making or deleting pods. */
-export function explainRunningJob(job: Job, seen: Survey, now: number, waitMs: number | undefined, failure: unknown): DecisionStatement[] {
+/**
+ * A Job that is not finished. `waitMs`: how long failures delay new pods; `failure`: the error from making or deleting
+ * pods.
+ */
+export function explainRunningJob(
+  job: Job,
+  seen: Survey,
+  now: number,
+  waitMs: number | undefined,
+  failure: unknown,
+): DecisionStatement[] {
   const { spec } = job;
   const about = refOf(job);
-  const state = spec.completions === undefined ? say`is not complete` : say`has ${seen.succeeded} of ${spec.completions} completions`;
-  if (failure !== undefined) return [{ about, state, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
-  if (spec.suspend) return [{ about, state, because: say`it is suspended`, rule: "spec.suspend", unblocks: say`spec.suspend is false` }];
+  const state =
+    spec.completions === undefined
+      ? say`is not complete`
+      : say`has ${seen.succeeded} of ${spec.completions} completions`;
+  if (failure !== undefined)
+    return [{ about, state, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
+  if (spec.suspend)
+    return [
+      { about, state, because: say`it is suspended`, rule: "spec.suspend", unblocks: say`spec.suspend is false` },
+    ];
   if (waitMs !== undefined) {
     const because = say`${seen.failed} of its pods ${seen.failed === 1 ? "has" : "have"} failed`;
     return [

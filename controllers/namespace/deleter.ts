@@ -1,14 +1,18 @@
-/** Empties a namespace, and reports the progress. Source: pkg/controller/namespace/deletion/namespaced_resources_deleter.go. */
-import type { Client, Informer } from "../../client/client.js";
+/**
+ * Empties a namespace, and reports the progress. Source:
+ * pkg/controller/namespace/deletion/namespaced_resources_deleter.go.
+ */
+
 import type { KubeObject } from "../../api/kinds/object.js";
 import { NAMESPACES } from "../../client/api.js";
-import { isConflict, isNotFound, errorMessage } from "../../client/errors.js";
+import type { Client, Informer } from "../../client/client.js";
 import type { NamedObject } from "../../client/component/journal.js";
-import type { ServedResource } from "../runtime/served-resources.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { ControllerContext } from "../../client/component/types.js";
-import { modifyIfSameUid } from "../runtime/writes.js";
+import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
+import { timestamp } from "../../client/helpers/time.js";
 import { MAX_NAMES_SHOWN } from "../runtime/explanations.js";
+import type { ServedResource } from "../runtime/served-resources.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { type Content, conditionsAfter } from "./plan.js";
 import { explainTerminatingNamespace } from "./words.js";
 
@@ -46,7 +50,10 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
   };
 
   /** Deletes the objects of one resource, and returns what is left. */
-  const emptyOne = async (r: ServedResource, namespace: string): Promise<{ left: readonly KubeObject[]; errors: string[] }> => {
+  const emptyOne = async (
+    r: ServedResource,
+    namespace: string,
+  ): Promise<{ left: readonly KubeObject[]; errors: string[] }> => {
     const informer: Informer = ctx.informers.informer(r);
     const errors: string[] = [];
     await Promise.all(
@@ -74,8 +81,10 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
         const { left, errors: failed } = await emptyOne(r, namespace);
         errors.push(...failed);
         if (left.length > 0) remaining.set(`${r.resource}.${r.group}`, left.length);
-        for (const o of left.slice(0, MAX_NAMES_SHOWN)) named.push({ kind: r.kind, namespace, name: o.metadata.name ?? "" });
-        for (const o of left) for (const f of o.metadata.finalizers ?? []) finalizers.set(f, (finalizers.get(f) ?? 0) + 1);
+        for (const o of left.slice(0, MAX_NAMES_SHOWN))
+          named.push({ kind: r.kind, namespace, name: o.metadata.name ?? "" });
+        for (const o of left)
+          for (const f of o.metadata.finalizers ?? []) finalizers.set(f, (finalizers.get(f) ?? 0) + 1);
       }),
     );
     notes.state(namespace, explainTerminatingNamespace(namespace, named, errors));

@@ -1,11 +1,21 @@
-import type { Client, Informer, ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { NAMESPACES } from "../../client/api.js";
+import type { Client, Informer, ResourceRef } from "../../client/client.js";
+import type {
+  Controller,
+  ControllerContext,
+  ReconcileResult,
+  RunningController,
+} from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served-resources.js";
 import { parseTime } from "../../client/helpers/time.js";
-import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import {
+  groupResourceKey,
+  type ServedResources,
+  syncWatchedResources,
+  type WatchedResource,
+} from "../runtime/served-resources.js";
 import { createResourcesDeleter } from "./deleter.js";
 import { type Content, FINALIZER_ESTIMATE, NOTHING, podEstimate } from "./plan.js";
 
@@ -15,8 +25,8 @@ const isPods = (r: ResourceRef): boolean => r.group === "" && r.resource === "po
 
 export interface NamespaceOptions {
   /**
-   * Milliseconds before a namespace is emptied, so that the client which deletes it still finds its content for a moment. Upstream waits 5 s
-   * (namespaceDeletionGracePeriod).
+   * Milliseconds before a namespace is emptied, so that the client which deletes it still finds its content for a
+   * moment. Upstream waits 5 s (namespaceDeletionGracePeriod).
    */
   readonly delayMs?: number;
   /** Deletes what aggregated API servers have in a namespace, and returns what is left. */
@@ -24,21 +34,29 @@ export interface NamespaceOptions {
 }
 
 /**
- * Empties deleted namespaces, pods first, and then removes the "kubernetes" finalizer. Each object that goes wakes the controller; upstream's estimated delay
- * is only the fallback.
+ * Empties deleted namespaces, pods first, and then removes the "kubernetes" finalizer. Each object that goes wakes the
+ * controller; upstream's estimated delay is only the fallback.
  */
 export function createNamespaceController(resources: ServedResources, options: NamespaceOptions = {}): Controller {
   return { name: "namespace-controller", start: (ctx) => start(ctx, resources, options) };
 }
 
-function start(ctx: ControllerContext, resources: ServedResources, { delayMs = 500, others }: NamespaceOptions): RunningController {
+function start(
+  ctx: ControllerContext,
+  resources: ServedResources,
+  { delayMs = 500, others }: NamespaceOptions,
+): RunningController {
   const client: Client = ctx.client.as(USER, "kube-controller-manager");
   const namespaces: Informer = ctx.informers.informer(NAMESPACES);
   const terminating = new Set<string>();
   const followed = new Map<string, WatchedResource>();
   const deleter = createResourcesDeleter(ctx, client);
 
-  const queue = createWorkQueue(ctx, { name: "namespace-controller", workers: 10, reconcile: (name) => reconcile(name) });
+  const queue = createWorkQueue(ctx, {
+    name: "namespace-controller",
+    workers: 10,
+    reconcile: (name) => reconcile(name),
+  });
 
   const follow = (): void => {
     const wanted = resources.list().filter((r) => r.namespaced);
@@ -50,7 +68,10 @@ function start(ctx: ControllerContext, resources: ServedResources, { delayMs = 5
         if (terminating.has(namespace)) queue.add(namespace);
       };
       // existing objects matter only while a namespace is being deleted
-      followed.set(groupResourceKey(resource), { resource, stop: informer.handle({ add: look, delete: look }, terminating.size > 0 ? undefined : []) });
+      followed.set(groupResourceKey(resource), {
+        resource,
+        stop: informer.handle({ add: look, delete: look }, terminating.size > 0 ? undefined : []),
+      });
     }
   };
 
@@ -62,18 +83,28 @@ function start(ctx: ControllerContext, resources: ServedResources, { delayMs = 5
       if (namespace.status?.phase !== "Terminating") {
         await client
           .resource(NAMESPACES)
-          .modify("", name, (o) => (o.metadata.deletionTimestamp ? { ...o, status: { ...o.status, phase: "Terminating" } } : undefined), {
-            subresource: "status",
-          });
+          .modify(
+            "",
+            name,
+            (o) => (o.metadata.deletionTimestamp ? { ...o, status: { ...o.status, phase: "Terminating" } } : undefined),
+            {
+              subresource: "status",
+            },
+          );
       }
       if (!((namespace.spec?.finalizers ?? []) as string[]).length) return undefined;
       const all = resources.list().filter((r) => r.namespaced);
       const pods = all.find(isPods);
       if (pods) {
         const informer: Informer = ctx.informers.informer(pods);
-        const estimate = podEstimate(informer.list(name), parseTime(namespace.metadata.deletionTimestamp) ?? 0, ctx.clock.now());
+        const estimate = podEstimate(
+          informer.list(name),
+          parseTime(namespace.metadata.deletionTimestamp) ?? 0,
+          ctx.clock.now(),
+        );
         const content = await deleter.empty([pods], name);
-        // OrderedNamespaceDeletion: other objects stay while a pod may still need them, and the conditions do not count them yet.
+        // OrderedNamespaceDeletion: other objects stay while a pod may still need them, and the conditions do not count
+        // them yet.
         if (content.remaining.size > 0) {
           await deleter.report(namespace, { ...NOTHING, errors: content.errors });
           return { requeueAfterMs: (Math.floor((estimate || FINALIZER_ESTIMATE) / 2) + 1) * 1000 };
@@ -84,7 +115,13 @@ function start(ctx: ControllerContext, resources: ServedResources, { delayMs = 5
         name,
       );
       const beside = await others?.(name);
-      const content = beside ? { ...own, remaining: new Map([...own.remaining, ...beside.remaining]), errors: [...own.errors, ...beside.errors] } : own;
+      const content = beside
+        ? {
+            ...own,
+            remaining: new Map([...own.remaining, ...beside.remaining]),
+            errors: [...own.errors, ...beside.errors],
+          }
+        : own;
       await deleter.report(namespace, content);
       if (content.errors.length > 0) throw new Error(content.errors.join(", "));
       if (content.remaining.size > 0) return { requeueAfterMs: (Math.floor(FINALIZER_ESTIMATE / 2) + 1) * 1000 };
@@ -106,7 +143,11 @@ function start(ctx: ControllerContext, resources: ServedResources, { delayMs = 5
       add: seen,
       update: (namespace, old) => {
         // The controller's own writes of conditions cause no further sync.
-        if (namespace.metadata.deletionTimestamp !== old.metadata.deletionTimestamp || namespace.metadata.uid !== old.metadata.uid) seen(namespace);
+        if (
+          namespace.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
+          namespace.metadata.uid !== old.metadata.uid
+        )
+          seen(namespace);
       },
       delete: (namespace) => {
         terminating.delete(namespace.metadata.name ?? "");

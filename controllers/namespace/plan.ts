@@ -9,7 +9,9 @@ export interface NamespaceCondition {
   message: string;
 }
 
-/** What was found in a namespace that is being deleted. Resources are written as `configmaps.` or `statefulsets.apps`. */
+/**
+ * What was found in a namespace that is being deleted. Resources are written as `configmaps.` or `statefulsets.apps`.
+ */
 export interface Content {
   readonly errors: readonly string[];
   readonly remaining: ReadonlyMap<string, number>;
@@ -18,11 +20,18 @@ export interface Content {
 
 export const NOTHING: Content = { errors: [], remaining: new Map(), finalizers: new Map() };
 
-/** The conditions when nothing is wrong, in upstream's order. Source: pkg/controller/namespace/deletion/status_condition_utils.go. */
+/**
+ * The conditions when nothing is wrong, in upstream's order. Source:
+ * pkg/controller/namespace/deletion/status_condition_utils.go.
+ */
 const FINE: readonly (readonly [type: string, reason: string, message: string])[] = [
   ["NamespaceDeletionDiscoveryFailure", "ResourcesDiscovered", "All resources successfully discovered"],
   ["NamespaceDeletionGroupVersionParsingFailure", "ParsedGroupVersions", "All legacy kube types successfully parsed"],
-  ["NamespaceDeletionContentFailure", "ContentDeleted", "All content successfully deleted, may be waiting on finalization"],
+  [
+    "NamespaceDeletionContentFailure",
+    "ContentDeleted",
+    "All content successfully deleted, may be waiting on finalization",
+  ],
   ["NamespaceContentRemaining", "ContentRemoved", "All content successfully removed"],
   ["NamespaceFinalizersRemaining", "ContentHasNoFinalizers", "All content-preserving finalizers finished"],
 ];
@@ -58,23 +67,38 @@ function troubles(content: Content): Map<string, { reason: string; message: stri
 }
 
 /** The namespace's conditions after a round of deletions; undefined when they are right already. `now` is RFC 3339. */
-export function conditionsAfter(old: readonly NamespaceCondition[], content: Content, now: string): NamespaceCondition[] | undefined {
+export function conditionsAfter(
+  old: readonly NamespaceCondition[],
+  content: Content,
+  now: string,
+): NamespaceCondition[] | undefined {
   const found = troubles(content);
   const next = [...old];
   let changed = false;
   for (const [type, reason, message] of FINE) {
     const trouble = found.get(type);
-    const wanted: NamespaceCondition = { type, status: trouble ? "True" : "False", lastTransitionTime: now, ...(trouble ?? { reason, message }) };
+    const wanted: NamespaceCondition = {
+      type,
+      status: trouble ? "True" : "False",
+      lastTransitionTime: now,
+      ...(trouble ?? { reason, message }),
+    };
     const i = next.findIndex((c) => c.type === type);
     if (i < 0) next.push(wanted);
-    else if (next[i].status === wanted.status && next[i].reason === wanted.reason && next[i].message === wanted.message) continue;
-    else next[i] = next[i].status === wanted.status ? { ...wanted, lastTransitionTime: next[i].lastTransitionTime } : wanted;
+    else if (next[i].status === wanted.status && next[i].reason === wanted.reason && next[i].message === wanted.message)
+      continue;
+    else
+      next[i] =
+        next[i].status === wanted.status ? { ...wanted, lastTransitionTime: next[i].lastTransitionTime } : wanted;
     changed = true;
   }
   return changed ? next : undefined;
 }
 
-/** How many seconds the pods may still take to end; 0 after that. Times in milliseconds. Source: estimateGracefulTermination. */
+/**
+ * How many seconds the pods may still take to end; 0 after that. Times in milliseconds. Source:
+ * estimateGracefulTermination.
+ */
 export function podEstimate(pods: readonly KubeObject[], deletedAt: number, now: number): number {
   const graces = pods
     .filter((p) => p.status?.phase !== "Succeeded" && p.status?.phase !== "Failed")

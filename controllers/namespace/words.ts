@@ -1,11 +1,15 @@
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
-import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/explanations.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
+import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
 const nameOf = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()} ${name}`;
 
 /** Why a deleted namespace still exists: its remaining objects, and errors from their deletion. */
-export function explainTerminatingNamespace(namespace: string, left: readonly NamedObject[], errors: readonly string[]): DecisionStatement[] {
+export function explainTerminatingNamespace(
+  namespace: string,
+  left: readonly NamedObject[],
+  errors: readonly string[],
+): DecisionStatement[] {
   const about: NamedObject = { kind: "Namespace", name: namespace };
   if (errors.length > 0)
     return [
@@ -17,5 +21,13 @@ export function explainTerminatingNamespace(namespace: string, left: readonly Na
       },
     ];
   if (left.length === 0) return [];
-  return [explainBlockedDeletion(about, left, nameOf, [say`is still in it`, say`are still in it`], say`what is in a namespace is deleted first`)];
+  return [
+    explainBlockedDeletion(
+      about,
+      left,
+      nameOf,
+      [say`is still in it`, say`are still in it`],
+      say`what is in a namespace is deleted first`,
+    ),
+  ];
 }

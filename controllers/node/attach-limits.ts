@@ -1,6 +1,7 @@
 /**
- * How many volumes drivers attach to a machine, by the machine's type. Pure. Sources: aws-ebs-csi-driver pkg/cloud/limits,
- * gcp-compute-persistent-disk-csi-driver getVolumeLimits, azuredisk-csi-driver azure_dd_max_disk_count.go.
+ * How many volumes drivers attach to a machine, by the machine's type. Pure. Sources: aws-ebs-csi-driver
+ * pkg/cloud/limits, gcp-compute-persistent-disk-csi-driver getVolumeLimits, azuredisk-csi-driver
+ * azure_dd_max_disk_count.go.
  */
 
 /** Whether a node names no machine of a cloud, as those that mockube makes. Such nodes have no limit. */
@@ -9,12 +10,16 @@ export const isUnlimited = (machine: string): boolean => /^(mockube\..*)?$/.test
 /** Attachments by families of machines: of most sizes, then of the others. */
 const AWS: Readonly<Record<string, string>> = {
   "c1 c3 c4 d2 h1 i2 i3 m1 m2 m3 m4 r3 r4 t1 t2 x1 x1e": "39 metal=27",
-  "a1 c5 c5n c6a c6g c6i c6in c7g c7gn m5 m5n m5zn m6a m6g m6i m6in m7g mac-m4 mac-m4pro r5 r5b r5n r6a r6g r6i r6in r7g x2iezn": "27 metal=31",
-  "c7i c8g c8gd i7i i8g m7i m8g m8gd r7i r8g r8gd x8g": "32 16xlarge=48 24xlarge=64 48xlarge=128 metal-24xl=39 metal-48xl=79",
-  "c8ib c8in m8ib m8idb m8idn m8in r8ib r8idb r8idn r8in": "32 16xlarge=48 24xlarge=64 32xlarge=88 48xlarge=128 96xlarge=128 metal-48xl=64 metal-96xl=78",
+  "a1 c5 c5n c6a c6g c6i c6in c7g c7gn m5 m5n m5zn m6a m6g m6i m6in m7g mac-m4 mac-m4pro r5 r5b r5n r6a r6g r6i r6in r7g x2iezn":
+    "27 metal=31",
+  "c7i c8g c8gd i7i i8g m7i m8g m8gd r7i r8g r8gd x8g":
+    "32 16xlarge=48 24xlarge=64 48xlarge=128 metal-24xl=39 metal-48xl=79",
+  "c8ib c8in m8ib m8idb m8idn m8in r8ib r8idb r8idn r8in":
+    "32 16xlarge=48 24xlarge=64 32xlarge=88 48xlarge=128 96xlarge=128 metal-48xl=64 metal-96xl=78",
   "c6gd c7gd m6gd m7gd r6gd r7gd x2gd": "26 12xlarge=25 16xlarge=25 metal=31",
   "c8gb c8gn m8gb m8gn r8gb r8gn": "32 16xlarge=48 24xlarge=64 48xlarge=128 metal-24xl=39 metal-48xl=78",
-  "c8i c8id m8i m8id r8i r8id": "32 16xlarge=48 24xlarge=64 32xlarge=88 48xlarge=128 96xlarge=128 metal-48xl=64 metal-96xl=79",
+  "c8i c8id m8i m8id r8i r8id":
+    "32 16xlarge=48 24xlarge=64 32xlarge=88 48xlarge=128 96xlarge=128 metal-48xl=64 metal-96xl=79",
   "mac-m3ultra mac-m4max mac2 mac2-m1ultra mac2-m2 mac2-m2pro": "27 metal=10",
   "u7i-12tb u7i-6tb u7i-8tb u7in-16tb u7in-24tb u7in-32tb": "128",
   "c6id m6id m6idn r6id r6idn": "26 12xlarge=25 16xlarge=25 24xlarge=23 32xlarge=23 metal=31",
@@ -117,12 +122,24 @@ export function persistentDiskLimit(machine: string): number {
 }
 
 /** Where the number in the name of a machine counts its sizes, and not its processors. */
-const AZURE_SIZES: Readonly<Record<string, number>> = { 1: 4, 2: 8, 3: 16, 4: 32, 5: 64, 11: 8, 12: 16, 13: 32, 14: 64, 15: 64 };
+const AZURE_SIZES: Readonly<Record<string, number>> = {
+  1: 4,
+  2: 8,
+  3: 16,
+  4: 32,
+  5: 64,
+  11: 8,
+  12: 16,
+  13: 32,
+  14: 64,
+  15: 64,
+};
 const AZURE_NEW: Readonly<Record<string, number>> = { 1: 4, 2: 8, 4: 12, 8: 24, 16: 48, 20: 48 };
 
 /** Follows the table of the driver for the usual series (B, D, E, F, L). */
 export function azureDiskLimit(machine: string): number {
-  const [, series = "", count = "", letters = "", version = ""] = /^standard_([bdefl]s?)(\d+)(?:-\d+)?([a-z]*)(?:_v(\d))?$/.exec(machine.toLowerCase()) ?? [];
+  const [, series = "", count = "", letters = "", version = ""] =
+    /^standard_([bdefl]s?)(\d+)(?:-\d+)?([a-z]*)(?:_v(\d))?$/.exec(machine.toLowerCase()) ?? [];
   if (!series) return 16;
   if (series[0] === "d" && letters === "" && (version === "" || version === "2")) return AZURE_SIZES[count] ?? 16;
   if (series[0] === "f" && version === "") return Math.min(64, Number(count) * 4);

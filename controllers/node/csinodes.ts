@@ -1,15 +1,21 @@
-/** Which CSI drivers run on a node, as its kubelet reports them. Sources: pkg/volume/csi/nodeinfomanager, and NodeGetInfo of the drivers. */
-import type { Informer } from "../../client/client.js";
-import type { CSINode as CSINodeFields, CSINodeDriver } from "../../api/kinds/schema/api/storage.v1.js";
-import { type WithObjectMeta, CSI_NODES, NODES, type Node } from "../../client/api.js";
-import type { ClusterEnvironment } from "../runtime/environment.js";
-import { isAlreadyExists, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+/**
+ * Which CSI drivers run on a node, as its kubelet reports them. Sources: pkg/volume/csi/nodeinfomanager, and
+ * NodeGetInfo of the drivers.
+ */
+
 import { ZONE } from "../../api/kinds/core/node/labels.js";
+import type { CSINodeDriver, CSINode as CSINodeFields } from "../../api/kinds/schema/api/storage.v1.js";
+import { CSI_NODES, NODES, type Node, type WithObjectMeta } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { ClusterEnvironment } from "../runtime/environment.js";
 import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attach-limits.js";
 
-const MIGRATED = ["aws-ebs", "azure-disk", "azure-file", "cinder", "gce-pd", "portworx-volume", "vsphere-volume"].map((name) => `kubernetes.io/${name}`);
+const MIGRATED = ["aws-ebs", "azure-disk", "azure-file", "cinder", "gce-pd", "portworx-volume", "vsphere-volume"].map(
+  (name) => `kubernetes.io/${name}`,
+);
 
 interface Machine {
   readonly name: string;
@@ -19,7 +25,13 @@ interface Machine {
   readonly id: string;
 }
 
-const attaching = (name: string, nodeID: string, topologyKeys: string[], machine: string, limitOf: (machine: string) => number): CSINodeDriver => ({
+const attaching = (
+  name: string,
+  nodeID: string,
+  topologyKeys: string[],
+  machine: string,
+  limitOf: (machine: string) => number,
+): CSINodeDriver => ({
   name,
   nodeID,
   topologyKeys,
@@ -32,7 +44,13 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
     { name: "efs.csi.aws.com", nodeID: id },
   ],
   gke: ({ name, type, zone }) => [
-    attaching("pd.csi.storage.gke.io", `projects/mockube/zones/${zone}/instances/${name}`, ["topology.gke.io/zone"], type, persistentDiskLimit),
+    attaching(
+      "pd.csi.storage.gke.io",
+      `projects/mockube/zones/${zone}/instances/${name}`,
+      ["topology.gke.io/zone"],
+      type,
+      persistentDiskLimit,
+    ),
   ],
   aks: ({ name, type }) => [
     attaching("disk.csi.azure.com", name, ["topology.disk.csi.azure.com/zone", ZONE], type, azureDiskLimit),

@@ -1,12 +1,12 @@
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { Toleration } from "../../api/kinds/schema/api/core.v1.js";
 import { type Int64, milliseconds } from "../../api/machinery/int64.js";
 import { tolerates } from "../../client/helpers/nodes.js";
 import type { Taint } from "./plan.js";
-import type { Toleration } from "../../api/kinds/schema/api/core.v1.js";
 
 /**
- * Milliseconds for which a pod may stay on a node with these taints: 0 not at all, undefined for ever. Only NoExecute counts. Source:
- * pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.
+ * Milliseconds for which a pod may stay on a node with these taints: 0 not at all, undefined for ever. Only NoExecute
+ * counts. Source: pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.
  */
 export function getTolerationTime(pod: KubeObject, taints: readonly Taint[]): number | undefined {
   let least: Int64 | undefined;

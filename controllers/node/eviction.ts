@@ -1,19 +1,20 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
-import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { keyOf, NODES, PODS, type Pod, splitKey } from "../../client/api.js";
+import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
-import { indexByNode } from "../../client/helpers/pod-util.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { Controller } from "../../client/component/types.js";
+import { indexByNode } from "../../client/helpers/pod-util.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { getTolerationTime } from "./eviction-plan.js";
 import type { Taint } from "./plan.js";
 
 const NAME = "taint-eviction-controller";
 
-const noExecute = (node: KubeObject | undefined): Taint[] => ((node?.spec?.taints ?? []) as Taint[]).filter((t) => t.effect === "NoExecute");
+const noExecute = (node: KubeObject | undefined): Taint[] =>
+  ((node?.spec?.taints ?? []) as Taint[]).filter((t) => t.effect === "NoExecute");
 const changed = (a: unknown, b: unknown): boolean => !sameJson(a, b);
 
 /** A pod that will be evicted. */
@@ -24,7 +25,10 @@ interface TimedEviction {
   told?: boolean;
 }
 
-/** Deletes pods from nodes whose NoExecute taints they do not tolerate, or only for a limited time. Source: pkg/controller/tainteviction. */
+/**
+ * Deletes pods from nodes whose NoExecute taints they do not tolerate, or only for a limited time. Source:
+ * pkg/controller/tainteviction.
+ */
 export const taintEvictionController: Controller = {
   name: NAME,
   start(ctx) {
@@ -39,7 +43,12 @@ export const taintEvictionController: Controller = {
     /** The pod is named without its uid: emitPodDeletionEvent. */
     const tell = (key: string, what: string): void => {
       const { namespace, name } = splitKey(key);
-      recorder.event({ apiVersion: "v1", kind: "Pod", metadata: { namespace, name } }, "Normal", "TaintManagerEviction", `${what} Pod ${key}`);
+      recorder.event(
+        { apiVersion: "v1", kind: "Pod", metadata: { namespace, name } },
+        "Normal",
+        "TaintManagerEviction",
+        `${what} Pod ${key}`,
+      );
     };
     const cancel = (key: string): void => {
       if (work.delete(key)) tell(key, "Cancelling deletion of");
@@ -67,13 +76,20 @@ export const taintEvictionController: Controller = {
         if (mine.due > now) return { requeueAfterMs: mine.due - now };
         if (!mine.told) tell(key, "Marking for deletion");
         mine.told = true;
-        await addConditionAndDeletePod(client, pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", timestamp(now));
+        await addConditionAndDeletePod(
+          client,
+          pod,
+          "DeletionByTaintManager",
+          "Taint manager: deleting due to NoExecute taint",
+          timestamp(now),
+        );
         work.delete(key);
         return undefined;
       },
     });
     const consider = (pod: KubeObject): void => {
-      if (pod.spec?.nodeName && (work.has(keyOf(pod)) || noExecute(nodes.get("", pod.spec.nodeName)).length > 0)) queue.add(keyOf(pod));
+      if (pod.spec?.nodeName && (work.has(keyOf(pod)) || noExecute(nodes.get("", pod.spec.nodeName)).length > 0))
+        queue.add(keyOf(pod));
     };
     const considerAll = (node: KubeObject): void => {
       for (const pod of podsOn(node.metadata.name ?? "")) queue.add(keyOf(pod));
@@ -93,7 +109,11 @@ export const taintEvictionController: Controller = {
           update: (pod, old) => {
             const { uid, generation } = old.metadata;
             const moved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
-            if (moved || (pod.metadata.generation !== generation && changed(pod.spec.tolerations, old.spec.tolerations))) consider(pod);
+            if (
+              moved ||
+              (pod.metadata.generation !== generation && changed(pod.spec.tolerations, old.spec.tolerations))
+            )
+              consider(pod);
           },
           delete: (pod) => {
             if (work.has(keyOf(pod))) queue.add(keyOf(pod));

@@ -1,4 +1,7 @@
-/** Whether a node still reports. Pure. Source: pkg/controller/nodelifecycle tryUpdateNodeHealth. Times are milliseconds since the epoch. */
+/**
+ * Whether a node still reports. Pure. Source: pkg/controller/nodelifecycle tryUpdateNodeHealth. Times are milliseconds
+ * since the epoch.
+ */
 
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { NodeCondition } from "../../api/kinds/schema/api/core.v1.js";
@@ -11,7 +14,9 @@ export const GRACE_MS = 50_000;
 /** --node-startup-grace-period: the same for a node that has not reported yet. */
 export const STARTUP_GRACE_MS = 60_000;
 
-/** The last seen state of a node, and when it last changed by the controller's clock: the node's own clock may be wrong. */
+/**
+ * The last seen state of a node, and when it last changed by the controller's clock: the node's own clock may be wrong.
+ */
 export interface NodeHealth {
   readonly probe: number;
   /** Whether the node had a Ready condition, and the heartbeat in it. */
@@ -20,12 +25,24 @@ export interface NodeHealth {
   readonly renewTime?: string;
 }
 
-/** The new health of a node. `lease`: true instead of a Lease that need not be written (client/component/heartbeats.ts). `saved`: its health at the last check. */
-export function observe(node: Node, lease: KubeObject | boolean | undefined, saved: NodeHealth | undefined, now: number): NodeHealth {
+/**
+ * The new health of a node. `lease`: true instead of a Lease that need not be written (client/component/heartbeats.ts).
+ * `saved`: its health at the last check.
+ */
+export function observe(
+  node: Node,
+  lease: KubeObject | boolean | undefined,
+  saved: NodeHealth | undefined,
+  now: number,
+): NodeHealth {
   const ready = readyCondition(node);
-  const renewTime: string | undefined = lease === true ? new Date(now).toISOString() : lease ? lease.spec?.renewTime : undefined;
-  const renewed = renewTime !== undefined && (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));
-  const news = lease === true || renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
+  const renewTime: string | undefined =
+    lease === true ? new Date(now).toISOString() : lease ? lease.spec?.renewTime : undefined;
+  const renewed =
+    renewTime !== undefined &&
+    (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));
+  const news =
+    lease === true || renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
   const before = saved?.probe ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
   return {
     probe: news ? now : before,
@@ -36,18 +53,27 @@ export function observe(node: Node, lease: KubeObject | boolean | undefined, sav
 }
 
 /** Whether the node has not reported for too long. */
-export const isSilent = ({ probe, reported }: NodeHealth, now: number): boolean => now > probe + (reported ? GRACE_MS : STARTUP_GRACE_MS);
+export const isSilent = ({ probe, reported }: NodeHealth, now: number): boolean =>
+  now > probe + (reported ? GRACE_MS : STARTUP_GRACE_MS);
 
 /** The control plane sets NetworkUnavailable, not the node. */
 const SAID_BY_NODES = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
-/** The conditions of a node that does not report; undefined when its Ready condition is Unknown already. `now` is RFC 3339. */
+/**
+ * The conditions of a node that does not report; undefined when its Ready condition is Unknown already. `now` is RFC 3339.
+ */
 export function silentConditions(node: Node, now: string): NodeCondition[] | undefined {
   if (readyCondition(node)?.status === "Unknown") return undefined;
   const conditions = node.status?.conditions ?? [];
   const unknown = (c: NodeCondition): NodeCondition =>
     SAID_BY_NODES.includes(c.type) && c.status !== "Unknown"
-      ? { ...c, status: "Unknown", lastTransitionTime: now, reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." }
+      ? {
+          ...c,
+          status: "Unknown",
+          lastTransitionTime: now,
+          reason: "NodeStatusUnknown",
+          message: "Kubelet stopped posting node status.",
+        }
       : c;
   const never = (type: string): NodeCondition => ({
     type,
@@ -57,5 +83,8 @@ export function silentConditions(node: Node, now: string): NodeCondition[] | und
     reason: "NodeStatusNeverUpdated",
     message: "Kubelet never posted node status.",
   });
-  return [...conditions.map(unknown), ...SAID_BY_NODES.filter((type) => !conditions.some((c) => c.type === type)).map(never)];
+  return [
+    ...conditions.map(unknown),
+    ...SAID_BY_NODES.filter((type) => !conditions.some((c) => c.type === type)).map(never),
+  ];
 }

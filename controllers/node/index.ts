@@ -1,18 +1,21 @@
-import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { NODES, type Node } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { Controller } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { runMonitor } from "./monitor.js";
 import { missingEviction, taintsFor } from "./plan.js";
 
 export { startCSINodes } from "./csinodes.js";
 export { taintEvictionController } from "./eviction.js";
 
-/** Turns nodes' conditions into taints, finds nodes that do not report, and writes Events when nodes join and leave. Source: pkg/controller/nodelifecycle. */
+/**
+ * Turns nodes' conditions into taints, finds nodes that do not report, and writes Events when nodes join and leave.
+ * Source: pkg/controller/nodelifecycle.
+ */
 export const nodeLifecycleController: Controller = {
   name: "node-lifecycle-controller",
   start(ctx) {
@@ -22,7 +25,12 @@ export const nodeLifecycleController: Controller = {
     const known = new Set<string>();
     const tell = (node: KubeObject, reason: string, text: string): void => {
       const { name, uid } = node.metadata;
-      recorder.event({ apiVersion: "v1", kind: "Node", metadata: { name, uid } }, "Normal", reason, `Node ${name} event: ${text}`);
+      recorder.event(
+        { apiVersion: "v1", kind: "Node", metadata: { name, uid } },
+        "Normal",
+        reason,
+        `Node ${name} event: ${text}`,
+      );
     };
     const queue = createWorkQueue(ctx, {
       name: "node-lifecycle-controller",
@@ -31,7 +39,8 @@ export const nodeLifecycleController: Controller = {
         const now = timestamp(ctx.clock.now());
         const node = nodes.get("", name);
         if (!node) return undefined;
-        const wait = missingEviction(node) && taintsFor(node, now, false) === undefined ? monitor.leave(node as Node) : undefined;
+        const wait =
+          missingEviction(node) && taintsFor(node, now, false) === undefined ? monitor.leave(node as Node) : undefined;
         const evict = wait === 0;
         if (evict || taintsFor(node, now, false)) {
           await client

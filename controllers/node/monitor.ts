@@ -1,15 +1,15 @@
-import type { Informer, ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { NODES, type Node, PODS, type Pod } from "../../client/api.js";
+import type { Informer, ResourceRef } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { readyCondition } from "../../client/helpers/nodes.js";
 import { indexByNode, podCondition, withPodCondition } from "../../client/helpers/pod-util.js";
-import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { timestamp } from "../../client/helpers/time.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { type NodeHealth, isSilent, observe, silentConditions } from "./health.js";
+import { isSilent, type NodeHealth, observe, silentConditions } from "./health.js";
 import { evicts, missingEviction } from "./plan.js";
 import { Zones } from "./zones.js";
 
@@ -25,8 +25,8 @@ interface Monitor extends RunningController {
 }
 
 /**
- * Finds nodes that do not report any more, marks them and their pods, and limits how fast nodes are emptied. `look` gets the nodes whose taints are not right.
- * Source: pkg/controller/nodelifecycle monitorNodeHealth.
+ * Finds nodes that do not report any more, marks them and their pods, and limits how fast nodes are emptied. `look`
+ * gets the nodes whose taints are not right. Source: pkg/controller/nodelifecycle monitorNodeHealth.
  */
 export function runMonitor(ctx: ControllerContext, look: (node: string) => void): Monitor {
   const client = controllerClient(ctx.client, "node-controller");
@@ -46,7 +46,8 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     const mark = async (pod: Pod): Promise<void> => {
       const unready = (current: Pod): Pod | undefined => {
         const ready = podCondition(current, "Ready");
-        const conditions = ready && withPodCondition(current, { ...ready, status: "False" }, timestamp(ctx.clock.now()));
+        const conditions =
+          ready && withPodCondition(current, { ...ready, status: "False" }, timestamp(ctx.clock.now()));
         return conditions && { ...current, status: { ...current.status, conditions } };
       };
       if (!unready(pod)) return;
@@ -57,7 +58,12 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
         throw error;
       }
       const { namespace, name, uid } = pod.metadata;
-      recorder.event({ apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } }, "Warning", "NodeNotReady", "Node is not ready");
+      recorder.event(
+        { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } },
+        "Warning",
+        "NodeNotReady",
+        "Node is not ready",
+      );
     };
     unmarked.add(name);
     await Promise.all(podsOn(name).map(mark));
@@ -77,7 +83,12 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     await modifyIfSameUid(client.resource<Node>(NODES), node, silenced, "status");
     if (!wasReady) return;
     // the Event is written once, when the status changes
-    recorder.event({ apiVersion: "v1", kind: "Node", metadata: { name, uid } }, "Normal", "NodeNotReady", `Node ${name} status is now: NodeNotReady`);
+    recorder.event(
+      { apiVersion: "v1", kind: "Node", metadata: { name, uid } },
+      "Normal",
+      "NodeNotReady",
+      `Node ${name} status is now: NodeNotReady`,
+    );
     await markPods(name);
   };
 
@@ -98,7 +109,9 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     const now = ctx.clock.now();
     const all = nodes.list();
     const change = zones.look(all, now);
-    if (change === "stop") for (const node of all) if (((node.spec?.taints ?? []) as { key: string; effect: string }[]).some(evicts)) void spare(node);
+    if (change === "stop")
+      for (const node of all)
+        if (((node.spec?.taints ?? []) as { key: string; effect: string }[]).some(evicts)) void spare(node);
     if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, probe: now });
   };
 
@@ -106,10 +119,14 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
   const spare = async (node: Node): Promise<void> => {
     ctx.activity.begin();
     try {
-      await client.resource<Node>(NODES).modify("", node.metadata.name ?? "", ({ spec: { taints = [], ...spec } = {}, ...current }) => {
-        const kept = taints.filter((t) => !evicts(t));
-        return kept.length === taints.length ? undefined : { ...current, spec: kept.length > 0 ? { ...spec, taints: kept } : spec };
-      });
+      await client
+        .resource<Node>(NODES)
+        .modify("", node.metadata.name ?? "", ({ spec: { taints = [], ...spec } = {}, ...current }) => {
+          const kept = taints.filter((t) => !evicts(t));
+          return kept.length === taints.length
+            ? undefined
+            : { ...current, spec: kept.length > 0 ? { ...spec, taints: kept } : spec };
+        });
     } catch (error) {
       ctx.log.debug({ node: node.metadata.name, error: String(error) }, "a node keeps its taints");
     } finally {
@@ -121,13 +138,16 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     name: "node-monitor",
     reconcile: async () => {
       const now = ctx.clock.now();
-      // When the clock has jumped (after the machine slept, for example), no node could report meanwhile. Go's monotonic clock does not count that time either.
+      // When the clock has jumped (after the machine slept, for example), no node could report meanwhile. Go's
+      // monotonic clock does not count that time either.
       const unseen = last === undefined || now - last < 2 * PERIOD_MS ? 0 : now - last - PERIOD_MS;
-      if (unseen > 0) for (const [name, health] of healths) healths.set(name, { ...health, probe: health.probe + unseen });
+      if (unseen > 0)
+        for (const [name, health] of healths) healths.set(name, { ...health, probe: health.probe + unseen });
       last = now;
       const results = await Promise.allSettled(nodes.list().map((node) => check(node, now)));
       for (const r of results) {
-        if (r.status === "rejected" && !isNotFound(r.reason)) ctx.log.debug({ error: String(r.reason) }, "a node's health could not be told");
+        if (r.status === "rejected" && !isNotFound(r.reason))
+          ctx.log.debug({ error: String(r.reason) }, "a node's health could not be told");
       }
       takeStock();
       return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };

@@ -13,7 +13,9 @@ const NOT_READY = "node.kubernetes.io/not-ready";
 const UNREACHABLE = "node.kubernetes.io/unreachable";
 const UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
 
-/** Which condition in which status taints a node. Source: node_lifecycle_controller.go nodeConditionToTaintKeyStatusMap. */
+/**
+ * Which condition in which status taints a node. Source: node_lifecycle_controller.go nodeConditionToTaintKeyStatusMap.
+ */
 const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Ready: { False: NOT_READY, Unknown: UNREACHABLE },
   MemoryPressure: { True: "node.kubernetes.io/memory-pressure" },
@@ -36,12 +38,15 @@ export const evicts = (t: Taint): boolean => t.effect === "NoExecute" && OWN_NO_
 export function missingEviction(node: KubeObject): Taint | undefined {
   const ready = readyCondition(node);
   const key = ready && BY_CONDITION.Ready[ready.status];
-  return key && !taintsOf(node).some((t) => t.effect === "NoExecute" && t.key === key) ? { key, effect: "NoExecute" } : undefined;
+  return key && !taintsOf(node).some((t) => t.effect === "NoExecute" && t.key === key)
+    ? { key, effect: "NoExecute" }
+    : undefined;
 }
 
 /**
- * The node's taints for its conditions and `spec.unschedulable`; undefined when they are right already. Other taints stay. `evict` allows a new NoExecute
- * taint. `now` is RFC 3339. Sources: doNoScheduleTaintingPass, processTaintBaseEviction.
+ * The node's taints for its conditions and `spec.unschedulable`; undefined when they are right already. Other taints
+ * stay. `evict` allows a new NoExecute taint. `now` is RFC 3339. Sources: doNoScheduleTaintingPass,
+ * processTaintBaseEviction.
  */
 export function taintsFor(node: KubeObject, now: string, evict: boolean): Taint[] | undefined {
   const taints = taintsOf(node);

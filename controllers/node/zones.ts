@@ -1,7 +1,11 @@
-/** How fast nodes may be emptied, by zone. Times in milliseconds. Source: pkg/controller/nodelifecycle handleDisruption, scheduler/rate_limited_queue.go. */
+/**
+ * How fast nodes may be emptied, by zone. Times in milliseconds. Source: pkg/controller/nodelifecycle handleDisruption,
+ * scheduler/rate_limited_queue.go.
+ */
+
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
 import type { Node } from "../../client/api.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
-import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
 
 /** Nodes a second: --node-eviction-rate, --secondary-node-eviction-rate. */
 const RATE = 0.1;
@@ -39,7 +43,8 @@ interface NodeZone {
   bucket: Bucket;
 }
 
-const rateOf = (state: ZoneState, size: number): number => (state === "part" ? (size > LARGE_ZONE ? SECONDARY_RATE : 0) : RATE);
+const rateOf = (state: ZoneState, size: number): number =>
+  state === "part" ? (size > LARGE_ZONE ? SECONDARY_RATE : 0) : RATE;
 
 /** Takes a token and returns 0, or returns the milliseconds until there is one. */
 function take(bucket: Bucket, now: number): number {
@@ -57,8 +62,8 @@ export class Zones {
   private readonly zones = new Map<string, NodeZone>();
 
   /**
-   * Reads the state of the nodes. `stop`: no node is ready, so the control plane is probably at fault, and no node may be emptied; `resume`: a node is ready
-   * again.
+   * Reads the state of the nodes. `stop`: no node is ready, so the control plane is probably at fault, and no node may
+   * be emptied; `resume`: a node is ready again.
    */
   look(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
     const counts = new Map<string, { ready: number; unready: number }>();

@@ -1,14 +1,14 @@
 /**
- * Deletes pods that no kubelet will end: on nodes that are gone or out of service, or terminating without a node. Also deletes ended pods when there are too
- * many.
+ * Deletes pods that no kubelet will end: on nodes that are gone or out of service, or terminating without a node. Also
+ * deletes ended pods when there are too many.
  */
 import { keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
-import { isConflict, isNotFound, errorMessage } from "../../client/errors.js";
-import { indexByNode, isPodTerminal, withPodCondition } from "../../client/helpers/pod-util.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { Controller } from "../../client/component/types.js";
+import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
+import { indexByNode, isPodTerminal, withPodCondition } from "../../client/helpers/pod-util.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { type Collected, isOnItsWayOut, planCollection } from "./plan.js";
 
@@ -32,7 +32,11 @@ export const podGCController: Controller = {
       if (nodeName && !nodes.get("", nodeName)) missed.add(nodeName);
     };
     const stops = [
-      pods.handle({ canWait: true, add: check, update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && check(pod) }),
+      pods.handle({
+        canWait: true,
+        add: check,
+        update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && check(pod),
+      }),
       nodes.handle({ delete: ({ metadata: { name = "" } }) => missed.add(name) }),
     ];
 
@@ -44,16 +48,27 @@ export const podGCController: Controller = {
     };
 
     /**
-     * Sets the phase to Failed first: otherwise clients that watch the pod would see it go while it is Running. Source: markFailedAndDeletePodWithCondition.
+     * Sets the phase to Failed first: otherwise clients that watch the pod would see it go while it is Running. Source:
+     * markFailedAndDeletePodWithCondition.
      */
     const end = async ({ pod, orphan }: Collected): Promise<void> => {
       const { namespace = "", name = "", uid } = pod.metadata;
-      const why = { type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC", message: "PodGC: node no longer exists" };
+      const why = {
+        type: "DisruptionTarget",
+        status: "True",
+        reason: "DeletionByPodGC",
+        message: "PodGC: node no longer exists",
+      };
       const failed = (current: Pod): Pod => {
         const conditions = orphan ? withPodCondition(current, why, timestamp(ctx.clock.now())) : undefined;
         return {
           ...current,
-          status: { ...current.status, observedGeneration: current.metadata.generation, phase: "Failed", ...(conditions && { conditions }) },
+          status: {
+            ...current.status,
+            observedGeneration: current.metadata.generation,
+            phase: "Failed",
+            ...(conditions && { conditions }),
+          },
         };
       };
       try {
@@ -61,14 +76,21 @@ export const podGCController: Controller = {
         await client.delete(namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } });
       } catch (error) {
         // the pod is gone, or another one has its name
-        if (!isNotFound(error) && !isConflict(error)) ctx.log.warn({ pod: `${namespace}/${name}`, error: errorMessage(error) }, "a pod could not be collected");
+        if (!isNotFound(error) && !isConflict(error))
+          ctx.log.warn({ pod: `${namespace}/${name}`, error: errorMessage(error) }, "a pod could not be collected");
       }
     };
     const queue = createWorkQueue(ctx, {
       name: "pod-garbage-collector",
       reconcile: async () => {
         const nodeOf = (name: string): Node | undefined => nodes.get("", name);
-        const found = planCollection({ pods: candidates(), nodeOf, quarantine, threshold: THRESHOLD, now: ctx.clock.now() });
+        const found = planCollection({
+          pods: candidates(),
+          nodeOf,
+          quarantine,
+          threshold: THRESHOLD,
+          now: ctx.clock.now(),
+        });
         await Promise.all(found.map(end));
         return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
       },

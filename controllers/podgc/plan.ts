@@ -1,4 +1,7 @@
-/** Which pods no kubelet will end. Pure. Source: pkg/controller/podgc gc_controller.go. Times are milliseconds since the epoch. */
+/**
+ * Which pods no kubelet will end. Pure. Source: pkg/controller/podgc gc_controller.go. Times are milliseconds since the
+ * epoch.
+ */
 import type { Node, Pod } from "../../client/api.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { isTerminating } from "../../client/helpers/pod-util.js";
@@ -23,7 +26,10 @@ function firstToGo(a: Pod, b: Pod): number {
   return (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
 }
 
-/** Whether an administrator has marked the node as out of service: its kubelet will not report the end of terminating pods. */
+/**
+ * Whether an administrator has marked the node as out of service: its kubelet will not report the end of terminating
+ * pods.
+ */
 const isOutOfService = (node: Node | undefined): boolean =>
   node !== undefined && !isNodeReady(node) && (node.spec?.taints ?? []).some((t) => t.key === OUT_OF_SERVICE);
 

@@ -1,7 +1,11 @@
-/** ReplicaSet and ReplicationController, which share one controller. Source: pkg/controller/replication, which wraps pkg/controller/replicaset. */
-import type { ResourceRef } from "../../client/client.js";
+/**
+ * ReplicaSet and ReplicationController, which share one controller. Source: pkg/controller/replication, which wraps
+ * pkg/controller/replicaset.
+ */
+
 import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
 import { type Gvk, REPLICA_SETS, REPLICATION_CONTROLLERS, type ReplicaSet } from "../../client/api.js";
+import type { ResourceRef } from "../../client/client.js";
 
 export interface Flavour {
   readonly gvk: Gvk;

@@ -1,9 +1,9 @@
-import { CHANGES_ONLY } from "../../client/client.js";
 import { keyOf, PODS, type Pod, type ReplicaSet } from "../../client/api.js";
-import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
-import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import { CHANGES_ONLY } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js";
 import { createReconcile } from "./reconcile.js";
 
@@ -22,7 +22,12 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const sets = ctx.informers.informer<ReplicaSet>(resource);
   const pods = ctx.informers.informer<Pod>(PODS);
   const reconcile = createReconcile({ ...createReconcilerDeps(ctx, component, gvk.kind), flavour });
-  const queue = createWorkQueue(ctx, { name: resource.resource, workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
+  const queue = createWorkQueue(ctx, {
+    name: resource.resource,
+    workers: 5,
+    sizeOf: sizeBy(sets, (set) => set.status?.replicas),
+    reconcile,
+  });
   const look = (set: ReplicaSet): void => queue.add(keyOf(set));
   return stoppable(
     sets.handle({ canWait: true, add: look, update: look }),

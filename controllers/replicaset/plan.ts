@@ -10,11 +10,22 @@ export interface ReplicaSetPlan {
   readonly delete: readonly Pod[];
 }
 
-/** `active`: the set's pods that neither finished nor are being deleted; `related` is called only when some of them must go. Times in milliseconds. */
-export function plan(set: ReplicaSet, active: readonly Pod[], related: () => readonly Pod[], now: number): ReplicaSetPlan {
+/**
+ * `active`: the set's pods that neither finished nor are being deleted; `related` is called only when some of them must
+ * go. Times in milliseconds.
+ */
+export function plan(
+  set: ReplicaSet,
+  active: readonly Pod[],
+  related: () => readonly Pod[],
+  now: number,
+): ReplicaSetPlan {
   if (set.metadata.deletionTimestamp) return { create: 0, delete: [] };
   const missing = (set.spec.replicas ?? 1) - active.length;
   if (missing >= 0) return { create: Math.min(missing, BURST), delete: [] };
   const count = Math.min(-missing, BURST);
-  return { create: 0, delete: (count < active.length ? rankForDeletion(active, related(), now) : active).slice(0, count) };
+  return {
+    create: 0,
+    delete: (count < active.length ? rankForDeletion(active, related(), now) : active).slice(0, count),
+  };
 }

@@ -1,8 +1,9 @@
 /** Which pods are deleted first. Source: pkg/controller/controller_utils.go ActivePodsWithRanks. */
-import { byProgress, byRestarts } from "../runtime/active-pods.js";
+
 import type { Pod } from "../../client/api.js";
 import { isPodActive, isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { byProgress, byRestarts } from "../runtime/active-pods.js";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
@@ -27,8 +28,8 @@ function byAge(a: Pod, b: Pod, sinceA: number | undefined, sinceB: number | unde
 }
 
 /**
- * The pods in the order of deletion: unassigned, pending, not ready, cheap to delete, several on one node, newly ready, often restarted, young. `related`: the
- * pods of all ReplicaSets of one Deployment.
+ * The pods in the order of deletion: unassigned, pending, not ready, cheap to delete, several on one node, newly ready,
+ * often restarted, young. `related`: the pods of all ReplicaSets of one Deployment.
  */
 export function rankForDeletion(pods: readonly Pod[], related: readonly Pod[], now: number): Pod[] {
   const onNode = new Map<string, number>();

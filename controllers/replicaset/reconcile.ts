@@ -1,17 +1,17 @@
 import { labelSelectorAsSelector, matchesLabelSelector } from "../../api/kinds/labels.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { PODS, type Pod, type ReplicaSet, splitKey } from "../../client/api.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createPodControl } from "../runtime/pod-control.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf, podFromTemplate } from "../../client/helpers/pod-template.js";
 import { isPodActive, isPodTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { listByLabels } from "../runtime/label-index.js";
-import { slowStartBatch } from "../runtime/slow-start.js";
+import { createPodControl } from "../runtime/pod-control.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import type { Flavour } from "./flavours.js";
-import { type ReplicaSetPlan, plan } from "./plan.js";
+import { plan, type ReplicaSetPlan } from "./plan.js";
 import { calculateStatus, isStatusStale } from "./status.js";
 import { statementsOf } from "./words.js";
 
@@ -38,7 +38,8 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     for (const sibling of ownedBy(sets, owner.uid)) {
       const selector = selectorOf(sibling);
       const matches = (pod: Pod): boolean => matchesLabelSelector(selector, pod.metadata.labels);
-      for (const pod of listByLabels(pods, sibling.metadata.namespace ?? "", selector?.matchLabels, matches)) related.set(pod.metadata.uid ?? "", pod);
+      for (const pod of listByLabels(pods, sibling.metadata.namespace ?? "", selector?.matchLabels, matches))
+        related.set(pod.metadata.uid ?? "", pod);
     }
     return [...related.values()];
   };
@@ -46,7 +47,11 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   /** Returns the first error. */
   const act = async (set: ReplicaSet, { create, delete: condemned }: ReplicaSetPlan): Promise<unknown> => {
     if (create > 0)
-      return (await slowStartBatch(create, () => podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)))).errors[0];
+      return (
+        await slowStartBatch(create, () =>
+          podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)),
+        )
+      ).errors[0];
     const results = await Promise.allSettled(condemned.map((pod) => podControl.delete(set, pod.metadata.name ?? "")));
     return results.find((result) => result.status === "rejected")?.reason;
   };
@@ -67,7 +72,9 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
       resource: podClient,
       fresh: () => setClient.get(namespace, name),
     });
-    const terminating = deps.flavour.tellsTerminating ? own.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length : undefined;
+    const terminating = deps.flavour.tellsTerminating
+      ? own.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length
+      : undefined;
     const failure = await act(
       set,
       plan(set, active, () => relatedPods(set), deps.clock.now()),
@@ -76,7 +83,10 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const now = deps.clock.now();
     deps.notes.state(key, statementsOf(gvk.kind, set, active, failure, now));
     const status = calculateStatus(set, active, terminating, failure, now);
-    if (isStatusStale(set, status)) await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status").catch(ignoreErrors(isNotFound));
+    if (isStatusStale(set, status))
+      await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status").catch(
+        ignoreErrors(isNotFound),
+      );
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
     if (minReadySeconds > 0 && (status.readyReplicas ?? 0) !== (status.availableReplicas ?? 0)) {

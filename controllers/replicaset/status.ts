@@ -2,14 +2,23 @@
 import type { ReplicaSetCondition, ReplicaSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
-import { canonicalJson } from "../runtime/hash.js";
 import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
+import { canonicalJson } from "../runtime/hash.js";
 
 const REPLICA_FAILURE = "ReplicaFailure";
 
-/** The status for the present pods, in Go's field order, without the zeros that Go leaves out. `failure`: the error from making or deleting pods. */
-export function calculateStatus(set: ReplicaSet, active: readonly Pod[], terminating: number | undefined, failure: unknown, now: number): ReplicaSetStatus {
+/**
+ * The status for the present pods, in Go's field order, without the zeros that Go leaves out. `failure`: the error from
+ * making or deleting pods.
+ */
+export function calculateStatus(
+  set: ReplicaSet,
+  active: readonly Pod[],
+  terminating: number | undefined,
+  failure: unknown,
+  now: number,
+): ReplicaSetStatus {
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
   const labels = Object.entries(set.spec.template?.metadata?.labels ?? {});
   let fullyLabeled = 0;
@@ -52,4 +61,5 @@ function nextConditions(set: ReplicaSet, active: number, failure: unknown, now: 
   ];
 }
 
-export const isStatusStale = (set: ReplicaSet, next: ReplicaSetStatus): boolean => canonicalJson(set.status ?? {}) !== canonicalJson(next);
+export const isStatusStale = (set: ReplicaSet, next: ReplicaSetStatus): boolean =>
+  canonicalJson(set.status ?? {}) !== canonicalJson(next);

@@ -1,13 +1,21 @@
 /** What a set of pods waits for, as statements. Pure. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
-import { errorMessage } from "../../client/errors.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
+import { say, verbatim } from "../../client/component/phrase.js";
+import { errorMessage } from "../../client/errors.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
-import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/explanations.js";
+import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
-/** `active`: the pods that the sync has seen; `failure`: the error from making or deleting pods; `kind`: the set's kind. */
-export function statementsOf(kind: string, set: ReplicaSet, active: readonly Pod[], failure: unknown, now: number): DecisionStatement[] {
+/**
+ * `active`: the pods that the sync has seen; `failure`: the error from making or deleting pods; `kind`: the set's kind.
+ */
+export function statementsOf(
+  kind: string,
+  set: ReplicaSet,
+  active: readonly Pod[],
+  failure: unknown,
+  now: number,
+): DecisionStatement[] {
   const { namespace, name = "" } = set.metadata;
   const about = { kind, namespace, name };
   const wanted = set.spec.replicas ?? 1;
@@ -23,5 +31,11 @@ export function statementsOf(kind: string, set: ReplicaSet, active: readonly Pod
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
   const waiting = active.filter((pod) => !isPodAvailable(pod, minReadySeconds, now));
   if (waiting.length === 0 || set.metadata.deletionTimestamp) return [];
-  return [{ about, state: say`has ${active.length - waiting.length} of ${wanted} pods available`, ...explainUnavailablePods(waiting, minReadySeconds) }];
+  return [
+    {
+      about,
+      state: say`has ${active.length - waiting.length} of ${wanted} pods available`,
+      ...explainUnavailablePods(waiting, minReadySeconds),
+    },
+  ];
 }

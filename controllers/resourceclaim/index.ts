@@ -1,8 +1,8 @@
 import { keyOf, PODS, type Pod } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
+import type { Controller } from "../../client/component/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import {
   addClaimIndex,
   podClaimNames,
@@ -13,11 +13,14 @@ import {
   type ResourceClaimTemplate,
   usesClaims,
 } from "../../client/helpers/resource-claims.js";
-import type { Controller } from "../../client/component/types.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { isDone } from "./plan.js";
 import { BY_POD, ResourceClaims } from "./reconcile.js";
 
-/** Makes claims from templates, reserves them for running pods, and frees them afterwards. The scheduler allocates them. plan.ts decides. */
+/**
+ * Makes claims from templates, reserves them for running pods, and frees them afterwards. The scheduler allocates them.
+ * plan.ts decides.
+ */
 export const resourceClaimController: Controller = {
   name: "resource-claim-controller",
   start(ctx) {
@@ -29,9 +32,23 @@ export const resourceClaimController: Controller = {
       const owner = controllerOf(claim);
       return owner ? [owner.uid] : [];
     });
-    const work = new ResourceClaims(controllerClient(ctx.client, "resource-claim-controller"), pods, claims, templates, ctx.recorder("resource_claim"));
-    const podQueue = createWorkQueue(ctx, { name: "resourceclaim-pods", workers: 5, reconcile: (key) => work.syncPod(key) });
-    const claimQueue = createWorkQueue(ctx, { name: "resourceclaims", workers: 5, reconcile: (key) => work.syncClaim(key) });
+    const work = new ResourceClaims(
+      controllerClient(ctx.client, "resource-claim-controller"),
+      pods,
+      claims,
+      templates,
+      ctx.recorder("resource_claim"),
+    );
+    const podQueue = createWorkQueue(ctx, {
+      name: "resourceclaim-pods",
+      workers: 5,
+      reconcile: (key) => work.syncPod(key),
+    });
+    const claimQueue = createWorkQueue(ctx, {
+      name: "resourceclaims",
+      workers: 5,
+      reconcile: (key) => work.syncClaim(key),
+    });
 
     // Claims of an ended pod are deleted, and not made again.
     const wake = (pod: Pod): void => {
@@ -39,7 +56,8 @@ export const resourceClaimController: Controller = {
     };
     const onPod = (pod: Pod, deleted: boolean): void => {
       if (!usesClaims(pod)) return;
-      if (deleted || isDone(pod)) for (const name of podClaimNames(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
+      if (deleted || isDone(pod))
+        for (const name of podClaimNames(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
       if (!deleted) wake(pod);
     };
     const onClaim = (claim: ResourceClaim, deleted: boolean): void => {
@@ -48,8 +66,17 @@ export const resourceClaimController: Controller = {
       for (const pod of podsUsingClaim(pods, key)) wake(pod);
     };
     const remove = [
-      pods.handle({ canWait: true, add: (pod) => onPod(pod, false), update: (pod) => onPod(pod, false), delete: (pod) => onPod(pod, true) }),
-      claims.handle({ add: (claim) => onClaim(claim, false), update: (claim) => onClaim(claim, false), delete: (claim) => onClaim(claim, true) }),
+      pods.handle({
+        canWait: true,
+        add: (pod) => onPod(pod, false),
+        update: (pod) => onPod(pod, false),
+        delete: (pod) => onPod(pod, true),
+      }),
+      claims.handle({
+        add: (claim) => onClaim(claim, false),
+        update: (claim) => onClaim(claim, false),
+        delete: (claim) => onClaim(claim, true),
+      }),
       // Fills the informer, so that a pod finds a template that was made before it.
       templates.handle({}),
     ];

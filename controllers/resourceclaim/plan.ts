@@ -1,4 +1,7 @@
-/** The decisions about claims and the pods that use them. Pure. Sources: pkg/controller/resourceclaim, k8s.io/dynamic-resource-allocation/resourceclaim. */
+/**
+ * The decisions about claims and the pods that use them. Pure. Sources: pkg/controller/resourceclaim,
+ * k8s.io/dynamic-resource-allocation/resourceclaim.
+ */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as v1 from "../../api/kinds/schema/api/resource.v1.js";
 import type { Pod } from "../../client/api.js";
@@ -16,7 +19,8 @@ const MAX_BASE = 57;
 const MAX_CONSUMERS = 256;
 
 /** The pod will not run, or has ended. */
-export const isDone = (pod: Pod): boolean => isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec.nodeName);
+export const isDone = (pod: Pod): boolean =>
+  isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec.nodeName);
 
 /** Cuts two long names in proportion, so that a part of each stays. */
 function baseName(pod: string, entry: string): string {
@@ -46,7 +50,10 @@ export function claimFrom(template: ResourceClaimTemplate, pod: Pod, entry: core
 
 const isPod = (consumer: Consumer): boolean => !consumer.apiGroup && consumer.resource === "pods";
 
-/** The reservation that a pod with a node needs in an allocated claim; undefined when the claim has it already, or cannot take it. */
+/**
+ * The reservation that a pod with a node needs in an allocated claim; undefined when the claim has it already, or
+ * cannot take it.
+ */
 export function reservation(pod: Pod, claim: ResourceClaim): Consumer | undefined {
   const { allocation, reservedFor = [] } = claim.status ?? {};
   if (!allocation || !pod.spec.nodeName || reservedFor.length >= MAX_CONSUMERS) return undefined;
@@ -54,7 +61,10 @@ export function reservation(pod: Pod, claim: ResourceClaim): Consumer | undefine
   return { resource: "pods", name: pod.metadata.name ?? "", uid: pod.metadata.uid ?? "" };
 }
 
-/** The reservations that are still valid. Those of consumers that are no pods stay, as the controller does not know them. */
+/**
+ * The reservations that are still valid. Those of consumers that are no pods stay, as the controller does not know
+ * them.
+ */
 const filterReservations = (claim: ResourceClaim, podOf: (name: string) => Pod | undefined): Consumer[] =>
   (claim.status?.reservedFor ?? []).filter((consumer) => {
     if (!isPod(consumer)) return true;

@@ -1,11 +1,21 @@
-/** Makes the claims of pods from templates, and keeps reservations up to date. Source: pkg/controller/resourceclaim/controller.go. */
-import type { Client, Informer, ResourceClient } from "../../client/client.js";
+/**
+ * Makes the claims of pods from templates, and keeps reservations up to date. Source:
+ * pkg/controller/resourceclaim/controller.go.
+ */
+
 import type { PodResourceClaim } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod, splitKey, withGvk } from "../../client/api.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
-import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import { isClaimForPod, RESOURCE_CLAIMS, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../../client/helpers/resource-claims.js";
+import type { Client, Informer, ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
+import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import {
+  isClaimForPod,
+  RESOURCE_CLAIMS,
+  type ResourceClaim,
+  type ResourceClaimTemplate,
+  resolvePodClaim,
+} from "../../client/helpers/resource-claims.js";
 import { claimFrom, FINALIZER, POD_CLAIM_ANNOTATION, planClaim, reservation } from "./plan.js";
 
 /** The index of claims by the uid of the pod that they were made for. */
@@ -39,16 +49,23 @@ export class ResourceClaims {
         if (claim) made.push({ name: entry.name, resourceClaimName: claim });
       } catch (error) {
         const text = `PodResourceClaim ${entry.name}: ${errorMessage(error)}`;
-        this.events.event(withGvk(pod, { apiVersion: "v1", kind: "Pod" }), "Warning", "FailedResourceClaimCreation", text);
+        this.events.event(
+          withGvk(pod, { apiVersion: "v1", kind: "Pod" }),
+          "Warning",
+          "FailedResourceClaimCreation",
+          text,
+        );
         throw error;
       }
     }
-    if (made.some(({ name: entry, resourceClaimName }) => !this.isTold(pod, entry, resourceClaimName))) await this.tell(namespace, name, made);
+    if (made.some(({ name: entry, resourceClaimName }) => !this.isTold(pod, entry, resourceClaimName)))
+      await this.tell(namespace, name, made);
     if (pod.spec.nodeName) await this.reserve(namespace, pod);
   }
 
   private isTold = (pod: Pod, entry: string, claim: string): boolean =>
-    pod.status?.resourceClaimStatuses?.some((status) => status.name === entry && status.resourceClaimName === claim) ?? false;
+    pod.status?.resourceClaimStatuses?.some((status) => status.name === entry && status.resourceClaimName === claim) ??
+    false;
 
   /** The name of the claim for an entry; undefined where none is needed. */
   private async ensure(namespace: string, pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
@@ -60,10 +77,15 @@ export class ResourceClaims {
       if (claim && isClaimForPod(pod, claim)) return reference.name;
     }
     // The claim may exist although the pod's status does not name it yet.
-    const orphan = this.claims.byIndex(BY_POD, pod.metadata.uid ?? "").find((c) => c.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
+    const orphan = this.claims
+      .byIndex(BY_POD, pod.metadata.uid ?? "")
+      .find((c) => c.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
     if (orphan) return orphan.metadata.name;
     const found = this.templates.get(namespace, template);
-    if (!found) throw new Error(`resource claim template "${template}": resourceclaimtemplate.resource.k8s.io "${template}" not found`);
+    if (!found)
+      throw new Error(
+        `resource claim template "${template}": resourceclaimtemplate.resource.k8s.io "${template}" not found`,
+      );
     try {
       return (await this.claimClient.create(namespace, claimFrom(found, pod, entry))).metadata.name;
     } catch (error) {
@@ -74,7 +96,11 @@ export class ResourceClaims {
 
   private async tell(namespace: string, name: string, resourceClaimStatuses: readonly object[]): Promise<void> {
     const patch = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, status: { resourceClaimStatuses } };
-    await this.podClient.patch(namespace, name, "application/apply-patch+yaml", patch, { subresource: "status", fieldManager: FIELD_MANAGER, force: true });
+    await this.podClient.patch(namespace, name, "application/apply-patch+yaml", patch, {
+      subresource: "status",
+      fieldManager: FIELD_MANAGER,
+      force: true,
+    });
   }
 
   private async reserve(namespace: string, pod: Pod): Promise<void> {
@@ -88,12 +114,16 @@ export class ResourceClaims {
       if (!reservation(current, claim)) continue;
       await this.change(namespace, reference.name, "status", (now) => {
         const consumer = reservation(current, now);
-        return consumer && { ...now, status: { ...now.status, reservedFor: [...(now.status?.reservedFor ?? []), consumer] } };
+        return (
+          consumer && { ...now, status: { ...now.status, reservedFor: [...(now.status?.reservedFor ?? []), consumer] } }
+        );
       });
     }
   }
 
-  /** Removes reservations of pods that are gone or have ended, and deletes the claim where it was made for one of them. */
+  /**
+   * Removes reservations of pods that are gone or have ended, and deletes the claim where it was made for one of them.
+   */
   async syncClaim(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const claim = this.claims.get(namespace, name);
@@ -108,13 +138,20 @@ export class ResourceClaims {
     if (plan.unprotect)
       await this.change(namespace, name, "", (now) => {
         const { finalizers } = now.metadata;
-        return now.status?.allocation ? undefined : { ...now, metadata: { ...now.metadata, finalizers: finalizers?.filter((f) => f !== FINALIZER) } };
+        return now.status?.allocation
+          ? undefined
+          : { ...now, metadata: { ...now.metadata, finalizers: finalizers?.filter((f) => f !== FINALIZER) } };
       });
     if (plan.remove) await this.claimClient.delete(namespace, name).catch(ignoreErrors(isNotFound));
   }
 
   /** A claim that is gone needs no write. */
-  private async change(namespace: string, name: string, subresource: string, change: (claim: ResourceClaim) => ResourceClaim | undefined): Promise<void> {
+  private async change(
+    namespace: string,
+    name: string,
+    subresource: string,
+    change: (claim: ResourceClaim) => ResourceClaim | undefined,
+  ): Promise<void> {
     await this.claimClient.modify(namespace, name, change, { subresource }).catch(ignoreErrors(isNotFound));
   }
 }

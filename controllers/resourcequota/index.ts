@@ -1,15 +1,32 @@
 /**
- * Corrects the usage in the status of quotas. Admission adds what clients create; this controller subtracts what is deleted, and counts what existed before the
- * quota. Source: pkg/controller/resourcequota.
+ * Corrects the usage in the status of quotas. Admission adds what clients create; this controller subtracts what is
+ * deleted, and counts what existed before the quota. Source: pkg/controller/resourcequota.
  */
-import { calculateUsage, changesCharge, type Evaluator, evaluatorOf, type QuotaFacts } from "../../api/kinds/core/resourcequota/usage/index.js";
+import {
+  calculateUsage,
+  changesCharge,
+  type Evaluator,
+  evaluatorOf,
+  type QuotaFacts,
+} from "../../api/kinds/core/resourcequota/usage/index.js";
 import { equalLists } from "../../api/kinds/resource-list.js";
 import { type KubeObject, keyOf, PODS, RESOURCE_QUOTAS, type ResourceQuota, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
+import type {
+  Controller,
+  ControllerContext,
+  Reconcile,
+  RunningController,
+  Timer,
+} from "../../client/component/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { type WatchedResource, type ServedResource, type ServedResources, syncWatchedResources } from "../runtime/served-resources.js";
-import type { Controller, ControllerContext, Reconcile, RunningController, Timer } from "../../client/component/types.js";
+import {
+  type ServedResource,
+  type ServedResources,
+  syncWatchedResources,
+  type WatchedResource,
+} from "../runtime/served-resources.js";
 import { isComplete, plan } from "./plan.js";
 
 /** --resource-quota-sync-period: pods that are stuck while terminating stop counting without an event. */
@@ -97,7 +114,8 @@ class Quotas implements RunningController {
     const seen = new Set<string>();
     return this.served.list().flatMap((resource) => {
       const id = `${resource.group}/${resource.resource}`;
-      const evaluator = resource.namespaced && !seen.has(id) ? evaluatorOf(resource.group, resource.resource) : undefined;
+      const evaluator =
+        resource.namespaced && !seen.has(id) ? evaluatorOf(resource.group, resource.resource) : undefined;
       seen.add(id);
       return evaluator ? [{ resource, evaluator }] : [];
     });
@@ -134,7 +152,8 @@ class Quotas implements RunningController {
     try {
       // The resourceVersion guards the write: usage that admission has added meanwhile must not be lost.
       await this.client.updateStatus(namespace, { ...quota, status });
-      // Before this write, admission did not count objects for limits without a usage, so the controller counts once more.
+      // Before this write, admission did not count objects for limits without a usage, so the controller counts once
+      // more.
       if (!isComplete(quota)) return { requeueAfterMs: 0 };
     } catch (error) {
       if (isConflict(error)) return { requeueAfterMs: 0 };

@@ -2,13 +2,22 @@
 import { equalLists, listOf, maskList, type ResourceList } from "../../api/kinds/resource-list.js";
 import type { ResourceQuota } from "../../client/api.js";
 
-/** The new status from the measured usage; undefined when nothing differs. Usage that could not be measured stays as it was. */
-export function plan(quota: ResourceQuota, measured: ResourceList): { hard: Record<string, string>; used: Record<string, string> } | undefined {
+/**
+ * The new status from the measured usage; undefined when nothing differs. Usage that could not be measured stays as it
+ * was.
+ */
+export function plan(
+  quota: ResourceQuota,
+  measured: ResourceList,
+): { hard: Record<string, string>; used: Record<string, string> } | undefined {
   const hard = listOf(quota.spec?.hard);
   const used = maskList({ ...listOf(quota.status?.used), ...measured }, Object.keys(hard));
-  return equalLists(hard, quota.status?.hard) && equalLists(used, quota.status?.used) ? undefined : { hard: { ...hard }, used: { ...used } };
+  return equalLists(hard, quota.status?.hard) && equalLists(used, quota.status?.used)
+    ? undefined
+    : { hard: { ...hard }, used: { ...used } };
 }
 
 /** Whether the status has a usage for every limit, so that a new count is not urgent. */
 export const isComplete = ({ spec, status }: ResourceQuota): boolean =>
-  equalLists(spec?.hard, status?.hard) && Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);
+  equalLists(spec?.hard, status?.hard) &&
+  Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);

@@ -7,11 +7,14 @@ const PHASES: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Runni
 const phaseRank = (pod: Pod): number => PHASES[pod.status?.phase ?? ""] ?? 0;
 
 /** Later first; an unknown time is later than any. */
-const laterFirst = (a: number | undefined, b: number | undefined): number => (b ?? Number.POSITIVE_INFINITY) - (a ?? Number.POSITIVE_INFINITY) || 0;
+const laterFirst = (a: number | undefined, b: number | undefined): number =>
+  (b ?? Number.POSITIVE_INFINITY) - (a ?? Number.POSITIVE_INFINITY) || 0;
 
 /** Unassigned before assigned, pending before running, not ready before ready. */
 export const byProgress = (a: Pod, b: Pod): number =>
-  Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) || phaseRank(a) - phaseRank(b) || Number(isPodReady(a)) - Number(isPodReady(b));
+  Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) ||
+  phaseRank(a) - phaseRank(b) ||
+  Number(isPodReady(a)) - Number(isPodReady(b));
 
 /** Often restarted first. */
 export function byRestarts(a: Pod, b: Pod): number {

@@ -2,25 +2,31 @@
  * Which dependents belong to a controller: it adopts objects that match, and releases those that no longer do. Source:
  * pkg/controller/controller_ref_manager.go.
  */
-import type { Informer, ResourceClient } from "../../client/client.js";
+
 import type { Selector } from "../../api/kinds/labels.js";
 import type { Gvk, KubeObject } from "../../client/api.js";
-import { aggregate, isInvalid, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import type { Informer, ResourceClient } from "../../client/client.js";
+import { aggregate, errorMessage, ignoreErrors, isInvalid, isNotFound } from "../../client/errors.js";
 import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
 
 const INDEX = "controller";
 const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;
 
-/** Adds the index for `ownedBy` and `orphans`: by the uid of the managing controller, or by namespace for objects without one. */
+/**
+ * Adds the index for `ownedBy` and `orphans`: by the uid of the managing controller, or by namespace for objects
+ * without one.
+ */
 export function addControllerIndex<T extends KubeObject>(informer: Informer<T>): void {
   informer.addIndex(INDEX, (object) => [controllerOf(object)?.uid ?? orphanIndexKey(object.metadata.namespace ?? "")]);
 }
 
 /** Objects whose managing controller has this uid. */
-export const ownedBy = <T extends KubeObject>(informer: Informer<T>, uid: string): readonly T[] => informer.byIndex(INDEX, uid);
+export const ownedBy = <T extends KubeObject>(informer: Informer<T>, uid: string): readonly T[] =>
+  informer.byIndex(INDEX, uid);
 
 /** Objects of a namespace that no controller manages. */
-export const orphans = <T extends KubeObject>(informer: Informer<T>, namespace: string): readonly T[] => informer.byIndex(INDEX, orphanIndexKey(namespace));
+export const orphans = <T extends KubeObject>(informer: Informer<T>, namespace: string): readonly T[] =>
+  informer.byIndex(INDEX, orphanIndexKey(namespace));
 
 interface ClaimObjectsOptions<T extends KubeObject> {
   readonly owner: KubeObject;
@@ -40,8 +46,8 @@ interface ClaimObjectsOptions<T extends KubeObject> {
 }
 
 /**
- * Returns the objects that the owner manages. Unless the owner is being deleted, adopts orphans that match and releases own objects that do not. Throws when a
- * patch fails, unless its object is gone.
+ * Returns the objects that the owner manages. Unless the owner is being deleted, adopts orphans that match and releases
+ * own objects that do not. Throws when a patch fails, unless its object is gone.
  */
 export async function claimObjects<T extends KubeObject>(request: ClaimObjectsOptions<T>): Promise<T[]> {
   const { owner, selector, filter } = request;
@@ -71,7 +77,9 @@ export async function claimObjects<T extends KubeObject>(request: ClaimObjectsOp
 }
 
 /** Prevents adoptions by an owner that is being deleted or has been replaced (kubernetes #42639). */
-async function recheckDeletionTimestamp(request: Pick<ClaimObjectsOptions<KubeObject>, "owner" | "gvk" | "fresh">): Promise<void> {
+async function recheckDeletionTimestamp(
+  request: Pick<ClaimObjectsOptions<KubeObject>, "owner" | "gvk" | "fresh">,
+): Promise<void> {
   let fresh: KubeObject;
   const { namespace, name, uid } = request.owner.metadata;
   try {
@@ -83,28 +91,46 @@ async function recheckDeletionTimestamp(request: Pick<ClaimObjectsOptions<KubeOb
     const gone = `original ${request.gvk.kind} ${namespace}/${name} is gone: got uid ${fresh.metadata.uid}, wanted ${uid}`;
     throw new Error(`can't recheck DeletionTimestamp: ${gone}`);
   }
-  if (fresh.metadata.deletionTimestamp) throw new Error(`${namespace}/${name} has just been deleted at ${fresh.metadata.deletionTimestamp}`);
+  if (fresh.metadata.deletionTimestamp)
+    throw new Error(`${namespace}/${name} has just been deleted at ${fresh.metadata.deletionTimestamp}`);
 }
 
-async function adopt<T extends KubeObject>(request: ClaimObjectsOptions<T>, object: T, mayAdopt: Promise<void>): Promise<T> {
+async function adopt<T extends KubeObject>(
+  request: ClaimObjectsOptions<T>,
+  object: T,
+  mayAdopt: Promise<void>,
+): Promise<T> {
   const { namespace = "", name = "", uid } = object.metadata;
   try {
     await mayAdopt;
   } catch (error) {
     throw new Error(`can't adopt ${request.kind} ${namespace}/${name} (${uid}): ${errorMessage(error)}`);
   }
-  return request.resource.patch(namespace, name, "application/strategic-merge-patch+json", adoptionPatch(request.owner, request.gvk, uid, request.finalizer));
+  return request.resource.patch(
+    namespace,
+    name,
+    "application/strategic-merge-patch+json",
+    adoptionPatch(request.owner, request.gvk, uid, request.finalizer),
+  );
 }
 
-/** The patch that makes `owner` the managing controller; with the uid, the API server refuses it for another object of the same name. */
+/**
+ * The patch that makes `owner` the managing controller; with the uid, the API server refuses it for another object of
+ * the same name.
+ */
 export const adoptionPatch = (owner: KubeObject, gvk: Gvk, uid: string | undefined, finalizer?: string): object => ({
   metadata: { ownerReferences: [controllerRef(owner, gvk)], uid, ...(finalizer ? { finalizers: [finalizer] } : {}) },
 });
 
-async function release<T extends KubeObject>({ resource, owner, finalizer }: ClaimObjectsOptions<T>, object: T): Promise<void> {
+async function release<T extends KubeObject>(
+  { resource, owner, finalizer }: ClaimObjectsOptions<T>,
+  object: T,
+): Promise<void> {
   const { namespace = "", name = "", uid } = object.metadata;
   const finalizers = finalizer ? { "$deleteFromPrimitiveList/finalizers": [finalizer] } : {};
   const patch = { metadata: { uid, ownerReferences: [{ $patch: "delete", uid: owner.metadata.uid }], ...finalizers } };
   // The object is gone, was replaced, or was released already.
-  await resource.patch(namespace, name, "application/strategic-merge-patch+json", patch).catch(ignoreErrors(isNotFound, isInvalid));
+  await resource
+    .patch(namespace, name, "application/strategic-merge-patch+json", patch)
+    .catch(ignoreErrors(isNotFound, isInvalid));
 }

@@ -1,12 +1,20 @@
-/** Which owners a change of their dependents concerns. Source: addPod, updatePod, deletePod and resolveControllerRef of the workload controllers. */
-import type { Informer, InformerHandler } from "../../client/client.js";
+/**
+ * Which owners a change of their dependents concerns. Source: addPod, updatePod, deletePod and resolveControllerRef of
+ * the workload controllers.
+ */
+
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
 import { type KubeObject, keyOf } from "../../client/api.js";
+import type { Informer, InformerHandler } from "../../client/client.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 
 /** The object that manages `dependent`, if it is of this kind and no other object has its name now. */
-export function resolveControllerRef<T extends KubeObject>(owners: Informer<T>, kind: string, dependent: KubeObject): T | undefined {
+export function resolveControllerRef<T extends KubeObject>(
+  owners: Informer<T>,
+  kind: string,
+  dependent: KubeObject,
+): T | undefined {
   const ref = controllerOf(dependent);
   const owner = ref?.kind === kind ? owners.get(dependent.metadata.namespace ?? "", ref.name) : undefined;
   return owner?.metadata.uid === ref?.uid ? owner : undefined;
@@ -35,7 +43,8 @@ export function enqueueOwnersHandler<T extends KubeObject>({
     const { namespace, labels = {} } = dependent.metadata;
     if (controllerOf(dependent)) wakeController(dependent);
     else if (Object.keys(labels).length > 0)
-      for (const owner of owners.list(namespace)) if (matchesLabelSelector(selectorOf(owner), labels)) wake(keyOf(owner));
+      for (const owner of owners.list(namespace))
+        if (matchesLabelSelector(selectorOf(owner), labels)) wake(keyOf(owner));
   };
   return {
     add: look,

@@ -1,8 +1,8 @@
 /** Common texts of controllers about pods that they wait for. */
 import type { Pod } from "../../client/api.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
 import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 
 /** Most objects that one statement names. */
@@ -12,18 +12,31 @@ export const MAX_NAMES_SHOWN = 3;
 export function adviceForRejectedWrite(error: unknown): Phrase {
   const message = errorMessage(error);
   const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
-  const way = quota ? say`quota ${quota} has room for it` : / not found$/.test(message) ? say`what is missing is created` : say`the API accepts it`;
+  const way = quota
+    ? say`quota ${quota} has room for it`
+    : / not found$/.test(message)
+      ? say`what is missing is created`
+      : say`the API accepts it`;
   return say`${way}; it is tried again, at growing intervals`;
 }
 
-export const podRef = (pod: Pod): NamedObject => ({ kind: "Pod", namespace: pod.metadata.namespace, name: pod.metadata.name ?? "" });
+export const podRef = (pod: Pod): NamedObject => ({
+  kind: "Pod",
+  namespace: pod.metadata.namespace,
+  name: pod.metadata.name ?? "",
+});
 
 /** The first names, and the number of the others. */
 export const formatNameList = (names: readonly (string | undefined)[]): Phrase =>
-  names.length <= MAX_NAMES_SHOWN ? verbatim(names.join(", ")) : say`${names.slice(0, MAX_NAMES_SHOWN).join(", ")} and ${names.length - MAX_NAMES_SHOWN} more`;
+  names.length <= MAX_NAMES_SHOWN
+    ? verbatim(names.join(", "))
+    : say`${names.slice(0, MAX_NAMES_SHOWN).join(", ")} and ${names.length - MAX_NAMES_SHOWN} more`;
 
 /** The text about an owner's pods of which none is available. At least one pod is given. */
-export function explainUnavailablePods(pods: readonly Pod[], minReadySeconds: number): Pick<DecisionStatement, "because" | "waitsFor" | "unblocks" | "next"> {
+export function explainUnavailablePods(
+  pods: readonly Pod[],
+  minReadySeconds: number,
+): Pick<DecisionStatement, "because" | "waitsFor" | "unblocks" | "next"> {
   const unready = pods.filter((pod) => !isPodReady(pod));
   const which = unready.length > 0 ? unready : pods;
   const are = which.length === 1 ? "is" : "are";
@@ -43,7 +56,10 @@ export function explainUnavailablePods(pods: readonly Pod[], minReadySeconds: nu
   };
 }
 
-/** The text about an object that is deleted only after its dependents. `left`: the dependents, at least one; `name` and `verb`: the words for them. */
+/**
+ * The text about an object that is deleted only after its dependents. `left`: the dependents, at least one; `name` and
+ * `verb`: the words for them.
+ */
 export function explainBlockedDeletion(
   about: NamedObject,
   left: readonly NamedObject[],

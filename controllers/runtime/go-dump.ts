@@ -1,6 +1,6 @@
 /**
- * A value as Go's spew prints its struct: `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes in the names of ReplicaSets and
- * revisions are made of this text. Source: k8s.io/utils/dump ForHash.
+ * A value as Go's spew prints its struct: `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes
+ * in the names of ReplicaSets and revisions are made of this text. Source: k8s.io/utils/dump ForHash.
  */
 import { bareName, goType, mustStruct } from "../../api/kinds/schema/index.js";
 import type { FieldFact, TypeRef } from "../../api/kinds/schema/types.js";
@@ -11,7 +11,8 @@ type StructFields = Readonly<Record<string, unknown>>;
 const NIL = "<nil>";
 
 /** Prints the struct of a definition name (`io.k8s.api.core.v1.PodTemplateSpec`), with its type first. */
-export const goDump = (struct: string, value: object): string => `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields)}`;
+export const goDump = (struct: string, value: object): string =>
+  `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields)}`;
 
 function dumpStruct(name: string, value: StructFields): string {
   const { fields } = mustStruct(name);
@@ -74,7 +75,9 @@ function dumpSpecialType(name: string, value: unknown): string {
         ? `{Type:(intstr.Type)1 IntVal:(int32)0 StrVal:(string)${value}}`
         : `{Type:(intstr.Type)0 IntVal:(int32)${value ?? 0} StrVal:(string)}`;
     case "Quantity":
-      return value === undefined || value === null ? dumpQuantity({ unscaled: 0n, scale: 0, format: "" }) : dumpQuantity(parseQuantity(String(value)));
+      return value === undefined || value === null
+        ? dumpQuantity({ unscaled: 0n, scale: 0, format: "" })
+        : dumpQuantity(parseQuantity(String(value)));
     case "Time": {
       const seconds = typeof value === "string" ? Date.parse(value) / 1000 + UNIX_EPOCH : 0;
       return `{Time:(time.Time){wall:(uint64)0 ext:(int64)${seconds} loc:(*time.Location)${NIL}}}`;
@@ -87,9 +90,20 @@ function dumpSpecialType(name: string, value: unknown): string {
 
 const WORD = 1n << 64n;
 
-/** The fields of a quantity in Go: an int64 and a scale where they can hold it, else a number of any size, in billionths. */
-function dumpQuantity({ unscaled, scale, format, text = "", big }: Omit<Quantity, "format"> & { readonly format: string }): string {
-  const small = big ? "{value:(int64)0 scale:(resource.Scale)0}" : `{value:(int64)${unscaled} scale:(resource.Scale)${scale}}`;
+/**
+ * The fields of a quantity in Go: an int64 and a scale where they can hold it, else a number of any size, in
+ * billionths.
+ */
+function dumpQuantity({
+  unscaled,
+  scale,
+  format,
+  text = "",
+  big,
+}: Omit<Quantity, "format"> & { readonly format: string }): string {
+  const small = big
+    ? "{value:(int64)0 scale:(resource.Scale)0}"
+    : `{value:(int64)${unscaled} scale:(resource.Scale)${scale}}`;
   return `{i:(resource.int64Amount)${small} d:(resource.infDecAmount){Dec:(*inf.Dec)${big ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL}} s:(string)${text} Format:(resource.Format)${format}}`;
 }
 

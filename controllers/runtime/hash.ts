@@ -17,10 +17,19 @@ export function fnv1a(text: string | Buffer): number {
   return h >>> 0;
 }
 
-const ESCAPES: Readonly<Record<string, string>> = { "<": "\\u003c", ">": "\\u003e", "&": "\\u0026", "\u2028": "\\u2028", "\u2029": "\\u2029" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  "<": "\\u003c",
+  ">": "\\u003e",
+  "&": "\\u0026",
+  "\u2028": "\\u2028",
+  "\u2029": "\\u2029",
+};
 const goString = (text: string): string => JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (c) => ESCAPES[c]);
 
-/** JSON with sorted keys and Go's escapes, as encoding/json prints a map: equal values give equal text. Undefined members are left out. */
+/**
+ * JSON with sorted keys and Go's escapes, as encoding/json prints a map: equal values give equal text. Undefined
+ * members are left out.
+ */
 export function canonicalJson(value: unknown): string {
   if (typeof value === "string") return goString(value);
   if (typeof value === "bigint") return String(value);
@@ -28,7 +37,8 @@ export function canonicalJson(value: unknown): string {
   if (value !== null && typeof value === "object") {
     const record = value as Record<string, unknown>;
     const members: string[] = [];
-    for (const key of Object.keys(record).sort()) if (record[key] !== undefined) members.push(`${goString(key)}:${canonicalJson(record[key])}`);
+    for (const key of Object.keys(record).sort())
+      if (record[key] !== undefined) members.push(`${goString(key)}:${canonicalJson(record[key])}`);
     return `{${members.join(",")}}`;
   }
   return JSON.stringify(value) ?? "null";

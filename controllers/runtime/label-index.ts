@@ -1,6 +1,10 @@
-/** Finds objects by their labels without a look at all objects of their namespace, which can have thousands of workloads. */
-import type { Informer } from "../../client/client.js";
+/**
+ * Finds objects by their labels without a look at all objects of their namespace, which can have thousands of
+ * workloads.
+ */
+
 import type { KubeObject } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
 
 /** Each index costs a little for each change of an object. Clusters select by a few keys, such as `app`. */
 const MAX_LABEL_INDEXES = 16;
@@ -8,14 +12,17 @@ const MAX_LABEL_INDEXES = 16;
 /** The keys of labels for which an informer has an index. */
 const indexed = new WeakMap<object, Set<string>>();
 
-export const byName = (a: KubeObject, b: KubeObject): number => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
+export const byName = (a: KubeObject, b: KubeObject): number =>
+  (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
 
 function hasIndex<T extends KubeObject>(informer: Informer<T>, key: string): boolean {
   const keys = indexed.get(informer) ?? new Set<string>();
   indexed.set(informer, keys);
   if (keys.has(key) || keys.size === MAX_LABEL_INDEXES) return keys.has(key);
   keys.add(key);
-  informer.addIndex(`label/${key}`, ({ metadata: { namespace, labels } }) => (labels?.[key] === undefined ? [] : [`${namespace}/${labels[key]}`]));
+  informer.addIndex(`label/${key}`, ({ metadata: { namespace, labels } }) =>
+    labels?.[key] === undefined ? [] : [`${namespace}/${labels[key]}`],
+  );
   return true;
 }
 
@@ -39,17 +46,20 @@ const BY_SELECTOR = "selector";
 const selectorIndexKey = (namespace = "", label: readonly string[] = []): string => `${namespace}/${label.join("=")}`;
 
 /**
- * The other way round: returns a function that finds the objects whose selector may match some labels, sorted by name. `wantedBy`: labels that an object's
- * selector asks for, if any.
+ * The other way round: returns a function that finds the objects whose selector may match some labels, sorted by name.
+ * `wantedBy`: labels that an object's selector asks for, if any.
  */
 export function indexBySelector<T extends KubeObject>(
   informer: Informer<T>,
   wantedBy: (object: T) => Readonly<Record<string, string>> | undefined,
 ): (labelled: KubeObject) => T[] {
-  informer.addIndex(BY_SELECTOR, (object) => [selectorIndexKey(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0])]);
+  informer.addIndex(BY_SELECTOR, (object) => [
+    selectorIndexKey(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0]),
+  ]);
   return ({ metadata: { namespace, labels = {} } }) => {
     const found = [...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace))];
-    for (const key in labels) found.push(...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace, [key, labels[key]])));
+    for (const key in labels)
+      found.push(...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace, [key, labels[key]])));
     return found.sort(byName);
   };
 }

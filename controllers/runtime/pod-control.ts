@@ -1,8 +1,12 @@
-/** Makes and deletes pods for a controller, with upstream's Events. Source: pkg/controller/controller_utils.go RealPodControl. */
-import type { ResourceClient } from "../../client/client.js";
+/**
+ * Makes and deletes pods for a controller, with upstream's Events. Source: pkg/controller/controller_utils.go
+ * RealPodControl.
+ */
+
 import { type Gvk, type KubeObject, type Pod, withGvk } from "../../client/api.js";
-import { isNamespaceTerminating, isNotFound, errorMessage } from "../../client/errors.js";
+import type { ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
+import { errorMessage, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 
 interface PodControl {
   /** Throws errors, but not when the namespace is being deleted and takes no pods. */

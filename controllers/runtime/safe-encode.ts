@@ -2,4 +2,5 @@
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 
 /** Encodes a text, usually a hash, in the alphabet of suffixes. */
-export const safeEncode = (text: string): string => Array.from(text, (c) => ALPHABET[c.charCodeAt(0) % ALPHABET.length]).join("");
+export const safeEncode = (text: string): string =>
+  Array.from(text, (c) => ALPHABET[c.charCodeAt(0) % ALPHABET.length]).join("");

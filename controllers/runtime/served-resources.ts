@@ -11,7 +11,12 @@ export const groupResourceKey = ({ group, resource }: ResourceRef): string => `$
 
 /** Whether a watch of one resource also serves for the other. */
 const isSameResource = (a: ServedResource, b: ServedResource | undefined): boolean =>
-  b !== undefined && a.group === b.group && a.resource === b.resource && a.version === b.version && a.kind === b.kind && a.namespaced === b.namespaced;
+  b !== undefined &&
+  a.group === b.group &&
+  a.resource === b.resource &&
+  a.version === b.version &&
+  a.kind === b.kind &&
+  a.namespaced === b.namespaced;
 
 /** The served resources. The list changes with custom resource definitions. */
 export interface ServedResources {
@@ -27,7 +32,10 @@ export interface WatchedResource {
 }
 
 /** Stops what follows resources that are no longer wanted, and returns the wanted ones that nothing follows yet. */
-export function syncWatchedResources(followed: Map<string, WatchedResource>, wanted: readonly ServedResource[]): ServedResource[] {
+export function syncWatchedResources(
+  followed: Map<string, WatchedResource>,
+  wanted: readonly ServedResource[],
+): ServedResource[] {
   const byId = new Map(wanted.map((resource) => [groupResourceKey(resource), resource]));
   for (const [id, { resource, stop }] of followed) {
     if (isSameResource(resource, byId.get(id))) continue;

@@ -1,10 +1,18 @@
-/** How well a node suits what pods prefer about each other. Pure. Source: pkg/scheduler/framework/plugins/interpodaffinity scoring.go. */
+/**
+ * How well a node suits what pods prefer about each other. Pure. Source:
+ * pkg/scheduler/framework/plugins/interpodaffinity scoring.go.
+ */
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
 import { preferredTerms } from "./preferences.js";
 
 /** 0 to 100 for each node that fits. */
-export function scoreAffinity({ pod }: PodInfo, nodes: readonly NodeInfo[], cluster: ClusterInfo, namespaceLabels: NamespaceLabels): number[] {
+export function scoreAffinity(
+  { pod }: PodInfo,
+  nodes: readonly NodeInfo[],
+  cluster: ClusterInfo,
+  namespaceLabels: NamespaceLabels,
+): number[] {
   /** By topology key and value. */
   const sums = new Map<string, Map<string, number>>();
   const add = (node: NodeInfo, key: string, weight: number): void => {
@@ -13,15 +21,23 @@ export function scoreAffinity({ pod }: PodInfo, nodes: readonly NodeInfo[], clus
     const byValue = sums.get(key) ?? new Map<string, number>();
     sums.set(key, byValue.set(value, (byValue.get(value) ?? 0) + weight));
   };
-  const wanted = preferredTerms(pod).map(({ weight, term }) => ({ weight, term: affinityTerm(term, pod, namespaceLabels) }));
+  const wanted = preferredTerms(pod).map(({ weight, term }) => ({
+    weight,
+    term: affinityTerm(term, pod, namespaceLabels),
+  }));
   if (wanted.length > 0)
     for (const node of cluster.nodes)
-      for (const other of node.pods.values()) for (const { weight, term } of wanted) if (term.matches(other.pod)) add(node, term.topologyKey, weight);
+      for (const other of node.pods.values())
+        for (const { weight, term } of wanted) if (term.matches(other.pod)) add(node, term.topologyKey, weight);
   for (const { weight, term, owner, byNode } of cluster.preferences.all())
-    if (affinityTerm(term, owner, namespaceLabels).matches(pod)) for (const [node, pods] of byNode) add(node, term.topologyKey, weight * pods);
+    if (affinityTerm(term, owner, namespaceLabels).matches(pod))
+      for (const [node, pods] of byNode) add(node, term.topologyKey, weight * pods);
   if (sums.size === 0) return nodes.map(() => 0);
   const scoreOf = ({ labels }: NodeInfo): number =>
-    [...sums].reduce((sum, [key, byValue]) => sum + (labels[key] === undefined ? 0 : (byValue.get(labels[key]) ?? 0)), 0);
+    [...sums].reduce(
+      (sum, [key, byValue]) => sum + (labels[key] === undefined ? 0 : (byValue.get(labels[key]) ?? 0)),
+      0,
+    );
   const raw = nodes.map(scoreOf);
   const [least, most] = [Math.min(...raw), Math.max(...raw)];
   return raw.map((score) => (most === least ? 0 : Math.floor((100 * (score - least)) / (most - least))));

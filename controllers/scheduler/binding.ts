@@ -1,9 +1,12 @@
-/** Binds a pod to its chosen node: volumes first, then the pod. Source: pkg/scheduler bindingCycle, volumebinding BindPodVolumes. */
+/**
+ * Binds a pod to its chosen node: volumes first, then the pod. Source: pkg/scheduler bindingCycle, volumebinding
+ * BindPodVolumes.
+ */
 import type { Client } from "../../client/client.js";
-import { errorMessage } from "../../client/errors.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
-import type { EventSeriesRecorder } from "../../client/events/series.js";
 import type { ControllerContext, Timer } from "../../client/component/types.js";
+import { errorMessage } from "../../client/errors.js";
+import type { EventSeriesRecorder } from "../../client/events/series.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import {
   annotation,
   BIND_COMPLETED,
@@ -59,7 +62,10 @@ export class BindingCycle {
     this.cancels.clear();
   }
 
-  /** The caller reports every change of a claim on a volume or on devices, of a volume that points at it, or of a pod that uses it. */
+  /**
+   * The caller reports every change of a claim on a volume or on devices, of a volume that points at it, or of a pod
+   * that uses it.
+   */
   claimMoved(key: string): void {
     for (const waiter of this.waiters.get(key) ?? []) waiter.check();
   }
@@ -71,7 +77,10 @@ export class BindingCycle {
     return cancel !== undefined;
   }
 
-  /** Resolves when the pod is bound; throws with the text for the pod's condition. Holds one count of activity, except while it waits for volumes. */
+  /**
+   * Resolves when the pod is bound; throws with the text for the pod's condition. Holds one count of activity, except
+   * while it waits for volumes.
+   */
   async run(pod: Pod, node: string, choice: SchedulingChoice): Promise<void> {
     if (choice.bindings.length || choice.provisions.length) {
       await this.nominate(pod, node);
@@ -97,7 +106,9 @@ export class BindingCycle {
         target: { kind: "Node", name: node },
       });
     } catch (error) {
-      throw new Error(`binding rejected: running Bind plugin "DefaultBinder": ${errorMessage(error)}`, { cause: error });
+      throw new Error(`binding rejected: running Bind plugin "DefaultBinder": ${errorMessage(error)}`, {
+        cause: error,
+      });
     }
   }
 
@@ -108,7 +119,10 @@ export class BindingCycle {
       .modify(
         pod.metadata.namespace ?? "",
         pod.metadata.name ?? "",
-        (now) => (now.spec.nodeName || now.status?.nominatedNodeName === node ? undefined : { ...now, status: { ...now.status, nominatedNodeName: node } }),
+        (now) =>
+          now.spec.nodeName || now.status?.nominatedNodeName === node
+            ? undefined
+            : { ...now, status: { ...now.status, nominatedNodeName: node } },
         { subresource: "status" },
       );
   }
@@ -120,9 +134,16 @@ export class BindingCycle {
     const claimOf = (name: string) => informers.informer<ResourceClaim>(RESOURCE_CLAIMS).get(namespace, name);
     const waiting = names.filter((name) => hasBindingConditions(claimOf(name) ?? { metadata: {}, spec: {} }));
     if (waiting.length === 0) return;
-    this.events(pod, "Normal", "BindingConditionsPending", "Scheduling", `waiting for binding conditions for device on node ${node}`);
+    this.events(
+      pod,
+      "Normal",
+      "BindingConditionsPending",
+      "Scheduling",
+      `waiting for binding conditions for device on node ${node}`,
+    );
     const areReady = (): boolean => {
-      if (informers.informer<Pod>(PODS).get(namespace, podName)?.metadata.uid !== uid) throw new Error(`pod "${podName}" not found`);
+      if (informers.informer<Pod>(PODS).get(namespace, podName)?.metadata.uid !== uid)
+        throw new Error(`pod "${podName}" not found`);
       return waiting.every((name) => {
         const claim = claimOf(name);
         if (!claim) throw new Error(`resourceclaim "${name}" not found`);
@@ -132,7 +153,10 @@ export class BindingCycle {
       });
     };
     const keys = waiting.map((name) => `${namespace}/${name}`);
-    await this.until(uid, keys, areReady, { ms: READY_WITHIN_MS, message: "device binding timeout: context deadline exceeded" });
+    await this.until(uid, keys, areReady, {
+      ms: READY_WITHIN_MS,
+      message: "device binding timeout: context deadline exceeded",
+    });
   }
 
   private async bindVolumes(pod: Pod, node: string, choice: VolumeChoice): Promise<void> {
@@ -141,7 +165,10 @@ export class BindingCycle {
       await this.write.claim(claim, (now) =>
         annotation(now, SELECTED_NODE) === node
           ? undefined
-          : { ...now, metadata: { ...now.metadata, annotations: { ...now.metadata.annotations, [SELECTED_NODE]: node } } },
+          : {
+              ...now,
+              metadata: { ...now.metadata, annotations: { ...now.metadata.annotations, [SELECTED_NODE]: node } },
+            },
       );
     const keys = [...choice.bindings.map((b) => keyOf(b.claim)), ...choice.provisions.map(keyOf)];
     await this.until(pod.metadata.uid ?? "", keys, () => this.allBound(pod, node, choice));
@@ -155,25 +182,40 @@ export class BindingCycle {
     const { namespace = "", name = "", uid } = pod.metadata;
     if (informers.informer<Pod>(PODS).get(namespace, name)?.metadata.uid !== uid)
       throw new Error(`binding volumes: pod does not exist any more: pod "${name}" not found`);
-    const isBound = (claim: PersistentVolumeClaim): boolean => !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
+    const isBound = (claim: PersistentVolumeClaim): boolean =>
+      !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
     let all = true;
     for (const { claim, volume } of choice.bindings) {
       const now = volumes.get("", volume.metadata.name ?? "");
-      if (!now) throw new Error(`binding volumes: failed to check binding: could not find v1.PersistentVolume "${volume.metadata.name}"`);
-      if (!now.spec.claimRef?.uid) throw new Error(`binding volumes: ClaimRef got reset for pv "${volume.metadata.name}"`);
+      if (!now)
+        throw new Error(
+          `binding volumes: failed to check binding: could not find v1.PersistentVolume "${volume.metadata.name}"`,
+        );
+      if (!now.spec.claimRef?.uid)
+        throw new Error(`binding volumes: ClaimRef got reset for pv "${volume.metadata.name}"`);
       const current = claims.get(namespace, claim.metadata.name ?? "");
-      if (!current) throw new Error(`binding volumes: failed to check binding: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`);
+      if (!current)
+        throw new Error(
+          `binding volumes: failed to check binding: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
+        );
       if (!isBound(current)) all = false;
     }
     for (const claim of choice.provisions) {
       const current = claims.get(namespace, claim.metadata.name ?? "");
-      if (!current) throw new Error(`binding volumes: failed to check provisioning pvc: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`);
-      if (!current.metadata.annotations) throw new Error(`binding volumes: selectedNode annotation reset for PVC "${claim.metadata.name}"`);
-      if (annotation(current, SELECTED_NODE) !== node) throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
+      if (!current)
+        throw new Error(
+          `binding volumes: failed to check provisioning pvc: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
+        );
+      if (!current.metadata.annotations)
+        throw new Error(`binding volumes: selectedNode annotation reset for PVC "${claim.metadata.name}"`);
+      if (annotation(current, SELECTED_NODE) !== node)
+        throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
       // a copy lies where its source does
       const made = current.spec.volumeName ? volumes.get("", current.spec.volumeName) : undefined;
       if (made && !volumeFitsNode(made, informers.informer<Node>(NODES).get("", node)?.metadata.labels ?? {}))
-        throw new Error(`binding volumes: pv "${made.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`);
+        throw new Error(
+          `binding volumes: pv "${made.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
+        );
       if (!isBound(current)) all = false;
     }
     return all;
@@ -215,7 +257,8 @@ export class BindingCycle {
       this.cancels.set(uid, (error) => settle(() => reject(error)));
       timer = clock.setTimeout(() => settle(() => reject(new Error(limit.message))), limit.ms);
       this.timers.add(timer);
-      // Waiting does not count as work: a caller that waits for the control plane to rest must not wait for a missing provisioner.
+      // Waiting does not count as work: a caller that waits for the control plane to rest must not wait for a missing
+      // provisioner.
       activity.end();
       waiter.check();
     });

@@ -1,7 +1,7 @@
 /** Whether a driver has room for a new volume. Pure. Source: plugins/volumebinding/binder.go hasEnoughCapacity. */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
-import type { WithObjectMeta, CSIDriver } from "../../client/api.js";
+import type { CSIDriver, WithObjectMeta } from "../../client/api.js";
 import { amount } from "../volume/amount.js";
 import type { PersistentVolumeClaim, StorageClass } from "../volume/api.js";
 
@@ -14,7 +14,10 @@ export interface CapacityFacts {
   capacities(className: string): readonly CSIStorageCapacity[];
 }
 
-/** The largest volume that a capacity object allows, in bytes; undefined where it has no limit. The maximum volume size is more precise than the capacity. */
+/**
+ * The largest volume that a capacity object allows, in bytes; undefined where it has no limit. The maximum volume size
+ * is more precise than the capacity.
+ */
 export function volumeLimit(capacity: CSIStorageCapacity): number | undefined {
   const limit = capacity.maximumVolumeSize ?? capacity.capacity;
   return limit === undefined || limit === null ? undefined : Math.ceil(amount(limit));
@@ -24,7 +27,10 @@ export function volumeLimit(capacity: CSIStorageCapacity): number | undefined {
 const reaches = (capacity: CSIStorageCapacity, labels: Readonly<Record<string, string>>): boolean =>
   !!capacity.nodeTopology && labelSelectorAsSelector(capacity.nodeTopology).matches(labels);
 
-/** Checks drivers with `storageCapacity` only. As upstream, each claim is checked alone, so two claims may pass that do not fit together. */
+/**
+ * Checks drivers with `storageCapacity` only. As upstream, each claim is checked alone, so two claims may pass that do
+ * not fit together.
+ */
 export function hasEnoughCapacity(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
@@ -34,5 +40,7 @@ export function hasEnoughCapacity(
   const requested = claim.spec.resources?.requests?.storage;
   if (requested === undefined || !facts.driver(storageClass.provisioner)?.spec.storageCapacity) return true;
   const size = Math.ceil(amount(requested));
-  return facts.capacities(storageClass.metadata.name ?? "").some((capacity) => (volumeLimit(capacity) ?? -1) >= size && reaches(capacity, labels));
+  return facts
+    .capacities(storageClass.metadata.name ?? "")
+    .some((capacity) => (volumeLimit(capacity) ?? -1) >= size && reaches(capacity, labels));
 }

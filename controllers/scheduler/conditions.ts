@@ -2,20 +2,34 @@
 import { timestamp } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
 
-/** The pod with PodScheduled False; undefined when nothing would change. `nominated`: the nominated node, "" for none, undefined to keep the present one. */
-export function withPodScheduled(pod: Pod, reason: string, message: string, now: number, nominated?: string): Pod | undefined {
+/**
+ * The pod with PodScheduled False; undefined when nothing would change. `nominated`: the nominated node, "" for none,
+ * undefined to keep the present one.
+ */
+export function withPodScheduled(
+  pod: Pod,
+  reason: string,
+  message: string,
+  now: number,
+  nominated?: string,
+): Pod | undefined {
   const conditions = pod.status?.conditions ?? [];
   const before = conditions.find((c) => c.type === "PodScheduled");
   const observedGeneration = pod.metadata.generation;
   const { nominatedNodeName, ...status } = pod.status ?? {};
   const node = nominated ?? nominatedNodeName;
-  const unchanged = before?.status === "False" && before.reason === reason && before.message === message && before.observedGeneration === observedGeneration;
+  const unchanged =
+    before?.status === "False" &&
+    before.reason === reason &&
+    before.message === message &&
+    before.observedGeneration === observedGeneration;
   if (unchanged && (node ?? "") === (nominatedNodeName ?? "")) return undefined;
   const condition = {
     type: "PodScheduled",
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
     status: "False",
-    lastTransitionTime: before?.status === "False" && before.lastTransitionTime ? before.lastTransitionTime : timestamp(now),
+    lastTransitionTime:
+      before?.status === "False" && before.lastTransitionTime ? before.lastTransitionTime : timestamp(now),
     reason,
     message,
   };

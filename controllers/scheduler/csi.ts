@@ -1,9 +1,13 @@
-/** What the scheduler knows of CSI drivers: their objects, their reported capacity, the nodes they run on, and attached volumes. */
+/**
+ * What the scheduler knows of CSI drivers: their objects, their reported capacity, the nodes they run on, and attached
+ * volumes.
+ */
+
+import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/api.js";
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import type { CapacityFacts, CSIStorageCapacity } from "./capacity.js";
 import { type Changed, tellOf } from "./hints.js";
 import type { CSINode, LimitFacts } from "./limits.js";
-import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/api.js";
 
 const ref = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
 const CAPACITIES = ref("csistoragecapacities");
@@ -26,7 +30,10 @@ export function csiFacts(informers: Informers): CapacityFacts & LimitFacts {
   };
 }
 
-/** Watches what CSI drivers report. As upstream, changes of CSIDriver objects do not wake pods with claims (isSchedulableAfterCSIDriverChange). */
+/**
+ * Watches what CSI drivers report. As upstream, changes of CSIDriver objects do not wake pods with claims
+ * (isSchedulableAfterCSIDriverChange).
+ */
 export const watchCsi = (informers: Informers, changed: Changed): (() => void)[] => [
   informers.informer<CSIStorageCapacity>(CAPACITIES).handle(tellOf("Capacity", changed), CHANGES_ONLY),
   informers.informer<CSINode>(CSI_NODES).handle(tellOf("CSINode", changed), CHANGES_ONLY),

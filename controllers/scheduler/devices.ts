@@ -5,10 +5,10 @@ import { nodeSelectorMatches, type SelectableNode } from "../../client/helpers/n
 import { isClaimForPod, type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
 import type { Pod } from "../volume/api.js";
 import { type AllocatorFacts, allocateDevices } from "./allocator/index.js";
-import { type ExtendedFacts, type ExtendedState, extendedClaim } from "./extended.js";
-import type { NodeInfo, PodInfo } from "./node-info.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { SearchBudget } from "./allocator/search.js";
+import { type ExtendedFacts, type ExtendedState, extendedClaim } from "./extended.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 import { hasFailed } from "./readiness.js";
 
 export interface DeviceFacts extends AllocatorFacts, ExtendedFacts {
@@ -37,27 +37,40 @@ export interface DeviceDemand {
   readonly budget: SearchBudget;
 }
 
-/** The claims that a pod uses; undefined while one is missing, being deleted or another pod's: then the pod is not scheduled. */
+/**
+ * The claims that a pod uses; undefined while one is missing, being deleted or another pod's: then the pod is not
+ * scheduled.
+ */
 export function deviceClaims(pod: Pod, facts: Pick<DeviceFacts, "claim">): DeviceClaims | undefined {
   const claims: ResourceClaim[] = [];
   for (const entry of pod.spec.resourceClaims ?? []) {
     const reference = resolvePodClaim(pod, entry);
     if (reference === "unneeded") continue;
     const claim = reference === "missing" ? undefined : facts.claim(pod.metadata.namespace ?? "", reference.name);
-    if (!claim || claim.metadata.deletionTimestamp || (reference !== "missing" && reference.own && !isClaimForPod(pod, claim))) return undefined;
+    if (
+      !claim ||
+      claim.metadata.deletionTimestamp ||
+      (reference !== "missing" && reference.own && !isClaimForPod(pod, claim))
+    )
+      return undefined;
     if (!claims.includes(claim)) claims.push(claim);
   }
   return claims;
 }
 
-/** Why the claims cannot be allocated on any node: the scheduler allocates one for another pod, or a class is missing. */
+/**
+ * Why the claims cannot be allocated on any node: the scheduler allocates one for another pod, or a class is missing.
+ */
 export function blockedClaims(claims: DeviceClaims, facts: DeviceFacts): string | undefined {
   for (const claim of claims) {
     if (claim.status?.allocation) continue;
     if (facts.isPending(claim)) return `resource claim ${nameOfClaim(claim)} is in the process of being allocated`;
     for (const { name, exactly, firstAvailable = [] } of claim.spec.devices?.requests ?? []) {
-      const wanted = exactly ? [[name, exactly.deviceClassName]] : firstAvailable.map((a) => [`${name}/${a.name}`, a.deviceClassName]);
-      for (const [request, className] of wanted) if (!facts.classes(className)) return `request ${request}: device class ${className} does not exist`;
+      const wanted = exactly
+        ? [[name, exactly.deviceClassName]]
+        : firstAvailable.map((a) => [`${name}/${a.name}`, a.deviceClassName]);
+      for (const [request, className] of wanted)
+        if (!facts.classes(className)) return `request ${request}: device class ${className} does not exist`;
     }
   }
   return undefined;
@@ -70,7 +83,11 @@ function isUnavailable(claim: ResourceClaim, node: SelectableNode, now: number):
 }
 
 /** The allocations for the claims when the node fits, or why it does not. */
-export function chooseDevices({ info, devices, extended, budget }: DeviceDemand, node: NodeInfo, facts: DeviceFacts): readonly ClaimChoice[] | string {
+export function chooseDevices(
+  { info, devices, extended, budget }: DeviceDemand,
+  node: NodeInfo,
+  facts: DeviceFacts,
+): readonly ClaimChoice[] | string {
   if (extended?.stale) return "cannot schedule extended resource claim";
   const made = extended && extendedClaim(info.pod, extended, node);
   const claims = made ? [...devices, made.claim] : devices;
@@ -85,10 +102,21 @@ export function chooseDevices({ info, devices, extended, budget }: DeviceDemand,
   }));
 }
 
-/** An allocated claim that keeps the pod from these nodes, and that no other pod uses: it can be allocated again. Source: PostFilter. */
-export function claimToFree(claims: DeviceClaims, pod: Pod, nodes: Iterable<SelectableNode>, now: number): ResourceClaim | undefined {
-  const free = claims.filter(({ status }) => status?.allocation && (status.reservedFor ?? []).every(({ uid }) => uid === pod.metadata.uid));
-  if (free.length > 0) for (const node of nodes) for (const claim of free) if (isUnavailable(claim, node, now)) return claim;
+/**
+ * An allocated claim that keeps the pod from these nodes, and that no other pod uses: it can be allocated again.
+ * Source: PostFilter.
+ */
+export function claimToFree(
+  claims: DeviceClaims,
+  pod: Pod,
+  nodes: Iterable<SelectableNode>,
+  now: number,
+): ResourceClaim | undefined {
+  const free = claims.filter(
+    ({ status }) => status?.allocation && (status.reservedFor ?? []).every(({ uid }) => uid === pod.metadata.uid),
+  );
+  if (free.length > 0)
+    for (const node of nodes) for (const claim of free) if (isUnavailable(claim, node, now)) return claim;
   return undefined;
 }
 
@@ -100,7 +128,8 @@ export function scoreDevices(choices: readonly ClaimChoice[]): number {
   for (const { claim, allocation = claim.status?.allocation } of choices) {
     const chosen = new Set(allocation?.devices?.results?.map(({ request }) => request));
     for (const { name, firstAvailable = [] } of claim.spec.devices?.requests ?? [])
-      for (const [i, alternative] of firstAvailable.entries()) if (chosen.has(`${name}/${alternative.name}`)) score += MOST_ALTERNATIVES - i;
+      for (const [i, alternative] of firstAvailable.entries())
+        if (chosen.has(`${name}/${alternative.name}`)) score += MOST_ALTERNATIVES - i;
   }
   return score;
 }

@@ -1,8 +1,8 @@
 /** Deletes the victims of a preemption. Source: pkg/scheduler/framework/preemption/executor.go. */
 import type { Client } from "../../client/client.js";
+import type { Clock } from "../../client/component/types.js";
 import type { EventSeriesRecorder } from "../../client/events/series.js";
 import { timestamp } from "../../client/helpers/time.js";
-import type { Clock } from "../../client/component/types.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { PODS, type Pod } from "../volume/api.js";
 import type { BindingCycle } from "./binding.js";
@@ -33,7 +33,9 @@ export class Evictions {
     const { key } = preemptor;
     this.running.set(key, false);
     try {
-      await Promise.all(victims.map(({ pod }) => (pod.metadata.deletionTimestamp ? undefined : this.end(pod, preemptor.pod, node))));
+      await Promise.all(
+        victims.map(({ pod }) => (pod.metadata.deletionTimestamp ? undefined : this.end(pod, preemptor.pod, node))),
+      );
     } catch (error) {
       // the scheduler chooses the remaining victims again
       this.running.set(key, true);
@@ -50,11 +52,23 @@ export class Evictions {
     // a victim that waits for its volumes goes back into the queue
     const kept = this.binding.cancel(victim, "preempted by DefaultPreemption");
     if (!kept) await this.delete(victim, preemptor);
-    this.events({ regarding: victim, related: preemptor }, "Normal", "Preempted", "Preempting", kept ? `${note} (in kube-scheduler memory).` : note);
+    this.events(
+      { regarding: victim, related: preemptor },
+      "Normal",
+      "Preempted",
+      "Preempting",
+      kept ? `${note} (in kube-scheduler memory).` : note,
+    );
   }
 
   private delete(victim: Pod, preemptor: Pod): Promise<void> {
     const message = `${preemptor.spec.schedulerName ?? "default-scheduler"}: preempting to accommodate a higher priority pod`;
-    return addConditionAndDeletePod(this.client.resource<Pod>(PODS), victim, PREEMPTED, message, timestamp(this.clock.now()));
+    return addConditionAndDeletePod(
+      this.client.resource<Pod>(PODS),
+      victim,
+      PREEMPTED,
+      message,
+      timestamp(this.clock.now()),
+    );
   }
 }

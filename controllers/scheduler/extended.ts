@@ -1,6 +1,6 @@
 /**
- * Extended resources that devices provide: a pod asks for `example.com/gpu`, a class has that name, and the scheduler makes a claim for the pod. Pure. Source:
- * dynamicresources/extendeddynamicresources.go.
+ * Extended resources that devices provide: a pod asks for `example.com/gpu`, a class has that name, and the scheduler
+ * makes a claim for the pod. Pure. Source: dynamicresources/extendeddynamicresources.go.
  */
 import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
@@ -55,21 +55,33 @@ export function extendedState({ pod, requests }: PodInfo, facts: ExtendedFacts):
 }
 
 /** Whether the node has the resource only as devices. */
-export const comesFromDevices = (state: ExtendedState | undefined, resource: string, { allocatable }: NodeInfo): boolean =>
-  state?.resources.has(resource) === true && !allocatable.scalars.get(resource);
+export const comesFromDevices = (
+  state: ExtendedState | undefined,
+  resource: string,
+  { allocatable }: NodeInfo,
+): boolean => state?.resources.has(resource) === true && !allocatable.scalars.get(resource);
 
 interface ContainerPlace {
   readonly container: Container;
   readonly index: number;
 }
 
-const countOf = ({ container }: ContainerPlace, resource: string): number => amount(container.resources?.requests?.[resource] ?? 0);
+const countOf = ({ container }: ContainerPlace, resource: string): number =>
+  amount(container.resources?.requests?.[resource] ?? 0);
 
-function requestFor({ container, index }: ContainerPlace, resource: string, deviceClassName: string, count: number): DeviceRequest {
+function requestFor(
+  { container, index }: ContainerPlace,
+  resource: string,
+  deviceClassName: string,
+  count: number,
+): DeviceRequest {
   const position = Object.keys(container.resources?.requests ?? {})
     .sort()
     .indexOf(resource);
-  return { name: `container-${index}-request-${position}`, exactly: { deviceClassName, allocationMode: "ExactCount", count } };
+  return {
+    name: `container-${index}-request-${position}`,
+    exactly: { deviceClassName, allocationMode: "ExactCount", count },
+  };
 }
 
 interface ExtendedRequests {
@@ -78,10 +90,23 @@ interface ExtendedRequests {
   readonly mappings: readonly ContainerExtendedResourceRequest[];
 }
 
-/** The requests for one resource. Init containers use the devices of later containers, and share what they need beyond those. */
-function requestsFor(places: readonly ContainerPlace[], first: number, resource: string, className: string): ExtendedRequests {
-  const mapping = ({ container }: ContainerPlace, requestName: string) => ({ containerName: container.name, resourceName: resource, requestName });
-  const isShort = ({ container, index }: ContainerPlace): boolean => index < first && container.restartPolicy !== "Always";
+/**
+ * The requests for one resource. Init containers use the devices of later containers, and share what they need beyond
+ * those.
+ */
+function requestsFor(
+  places: readonly ContainerPlace[],
+  first: number,
+  resource: string,
+  className: string,
+): ExtendedRequests {
+  const mapping = ({ container }: ContainerPlace, requestName: string) => ({
+    containerName: container.name,
+    resourceName: resource,
+    requestName,
+  });
+  const isShort = ({ container, index }: ContainerPlace): boolean =>
+    index < first && container.restartPolicy !== "Always";
   const asking = places.filter((place) => countOf(place, resource) > 0);
   const lasting = asking
     .filter((place) => !isShort(place))
@@ -116,7 +141,9 @@ export function extendedClaim(
 ): { readonly claim: ResourceClaim; readonly mappings: ExtendedRequests["mappings"] } | undefined {
   const { initContainers = [], containers } = pod.spec;
   const places = [...initContainers, ...containers].map((container, index) => ({ container, index }));
-  const wanted = [...state.resources].filter(([resource]) => comesFromDevices(state, resource, node)).sort(([a], [b]) => (a < b ? -1 : 1));
+  const wanted = [...state.resources]
+    .filter(([resource]) => comesFromDevices(state, resource, node))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
   if (wanted.length === 0) return undefined;
   const found = wanted.map(([resource, className]) => requestsFor(places, initContainers.length, resource, className));
   const { namespace, name = "", uid = "" } = pod.metadata;
@@ -131,7 +158,9 @@ export function extendedClaim(
       annotations: { [EXTENDED_CLAIM]: "true" },
       ownerReferences: [{ apiVersion: "v1", kind: "Pod", name, uid, controller: true }],
     },
-    spec: { devices: { requests: found.flatMap(({ requests }) => requests).sort((a, b) => (a.name < b.name ? -1 : 1)) } },
+    spec: {
+      devices: { requests: found.flatMap(({ requests }) => requests).sort((a, b) => (a.name < b.name ? -1 : 1)) },
+    },
   };
   return { claim, mappings: found.flatMap(({ mappings }) => mappings) };
 }

@@ -1,7 +1,11 @@
 import { couldRestartAll } from "../../api/kinds/core/pod/status.js";
 import type { Node, Pod } from "../volume/api.js";
 
-/** Features that the pod needs from its node's kubelet. Source: component-helpers/nodedeclaredfeatures, InferForScheduling. */
-export const neededFeatures = ({ spec }: Pod): readonly string[] => (couldRestartAll(spec) ? ["RestartAllContainersOnContainerExits"] : []);
+/**
+ * Features that the pod needs from its node's kubelet. Source: component-helpers/nodedeclaredfeatures,
+ * InferForScheduling.
+ */
+export const neededFeatures = ({ spec }: Pod): readonly string[] =>
+  couldRestartAll(spec) ? ["RestartAllContainersOnContainerExits"] : [];
 
 export const declaredFeatures = (node: Node | undefined): readonly string[] => node?.status?.declaredFeatures ?? [];

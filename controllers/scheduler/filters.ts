@@ -1,13 +1,21 @@
 /**
- * Whether a pod fits a node, and if not, why: the filter plugins of the default profile, in their order. Pure. Source: pkg/scheduler/framework/plugins,
- * apis/config/v1/default_plugins.go.
+ * Whether a pod fits a node, and if not, why: the filter plugins of the default profile, in their order. Pure. Source:
+ * pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
  */
 
 import type { Selector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
 import { tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
+import type { Pod } from "../volume/api.js";
 import { createSearchBudget, type SearchBudget } from "./allocator/search.js";
-import { blockedClaims, type ClaimChoice, chooseDevices, type DeviceClaims, type DeviceFacts, deviceClaims } from "./devices.js";
+import {
+  blockedClaims,
+  type ClaimChoice,
+  chooseDevices,
+  type DeviceClaims,
+  type DeviceFacts,
+  deviceClaims,
+} from "./devices.js";
 import { comesFromDevices, type ExtendedState, extendedState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
 import { attaches, exceedsVolumeLimits } from "./limits.js";
@@ -16,7 +24,6 @@ import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./node-info.js";
 import type { Nominations } from "./nominations.js";
 import { type AffinityState, affinityState, judgeAffinity, type NamespaceLabels } from "./pod-affinity.js";
 import { judgeSpread, type SpreadState, spreadState } from "./spread.js";
-import type { Pod } from "../volume/api.js";
 import {
   chooseVolumes,
   disksClash,
@@ -94,7 +101,10 @@ export interface SchedulerFacts {
 }
 
 /** PreFilter: the state, or why no node can fit. */
-export function preFilter(info: PodInfo, facts: SchedulerFacts): CycleState | { readonly plugin: SchedulerPlugin; readonly reason: string } {
+export function preFilter(
+  info: PodInfo,
+  facts: SchedulerFacts,
+): CycleState | { readonly plugin: SchedulerPlugin; readonly reason: string } {
   const { pod } = info;
   const named = namedNodes(pod);
   if (named?.size === 0) return { plugin: "NodeAffinity", reason: "pod affinity terms conflict" };
@@ -128,12 +138,24 @@ export function preFilter(info: PodInfo, facts: SchedulerFacts): CycleState | { 
 }
 
 export const UNSCHEDULABLE = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
-const rejection = (plugin: SchedulerPlugin, reason: string, unresolvable: boolean): Rejection => ({ plugin, reasons: [reason], unresolvable });
+const rejection = (plugin: SchedulerPlugin, reason: string, unresolvable: boolean): Rejection => ({
+  plugin,
+  reasons: [reason],
+  unresolvable,
+});
 
 export const portTaken = (wanted: HostPort, used: readonly HostPort[]): boolean =>
-  used.some((p) => p.protocol === wanted.protocol && p.port === wanted.port && (wanted.ip === "0.0.0.0" || p.ip === "0.0.0.0" || p.ip === wanted.ip));
+  used.some(
+    (p) =>
+      p.protocol === wanted.protocol &&
+      p.port === wanted.port &&
+      (wanted.ip === "0.0.0.0" || p.ip === "0.0.0.0" || p.ip === wanted.ip),
+  );
 
-/** NodeResourcesFit: names every resource that is short. Preemption cannot help a request that is larger than the whole node. */
+/**
+ * NodeResourcesFit: names every resource that is short. Preemption cannot help a request that is larger than the whole
+ * node.
+ */
 function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection | undefined {
   const reasons: string[] = [];
   let unresolvable = false;
@@ -148,7 +170,8 @@ function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection
   check("memory", requests.memory, node.requested.memory, node.allocatable.memory);
   check("ephemeral-storage", requests.ephemeral, node.requested.ephemeral, node.allocatable.ephemeral);
   for (const [name, wanted] of requests.scalars)
-    if (!comesFromDevices(extended, name, node)) check(name, wanted, node.requested.scalars.get(name) ?? 0, node.allocatable.scalars.get(name) ?? 0);
+    if (!comesFromDevices(extended, name, node))
+      check(name, wanted, node.requested.scalars.get(name) ?? 0, node.allocatable.scalars.get(name) ?? 0);
   return reasons.length ? { plugin: "NodeResourcesFit", reasons, unresolvable } : undefined;
 }
 
@@ -165,10 +188,12 @@ function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): Filter
   const { pod } = info;
   if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((t) => tolerates(t, UNSCHEDULABLE)))
     return rejection("NodeUnschedulable", "node(s) were unschedulable", true);
-  if (pod.spec.nodeName && pod.spec.nodeName !== node.name) return rejection("NodeName", "node(s) didn't match the requested node name", true);
+  if (pod.spec.nodeName && pod.spec.nodeName !== node.name)
+    return rejection("NodeName", "node(s) didn't match the requested node name", true);
   if (node.taints && untoleratedTaint(pod.spec.tolerations, node.taints, ["NoSchedule", "NoExecute"]))
     return rejection("TaintToleration", "node(s) had untolerated taint(s)", true);
-  if (state.selectsNodes && !matchesNodeAffinity(pod, node)) return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
+  if (state.selectsNodes && !matchesNodeAffinity(pod, node))
+    return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
   if (info.ports.some((port) => portTaken(port, node.ports)))
     return rejection("NodePorts", "node(s) didn't have free ports for the requested pod ports", false);
   if (node.hasRoomFor !== info.requests) {
@@ -177,31 +202,42 @@ function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): Filter
     // extended resources can come from devices, which change without the node
     if (!state.extended) node.hasRoomFor = info.requests;
   }
-  if (state.hasDisks && disksClash(pod, node.pods.values())) return rejection("VolumeRestrictions", "node(s) had no available disk", false);
+  if (state.hasDisks && disksClash(pod, node.pods.values()))
+    return rejection("VolumeRestrictions", "node(s) had no available disk", false);
   if (claims?.conflicts)
     return rejection(
       "VolumeRestrictions",
       "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
       false,
     );
-  if (state.attaches && exceedsVolumeLimits(pod, node, volumes)) return rejection("NodeVolumeLimits", "node(s) exceed max volume count", false);
+  if (state.attaches && exceedsVolumeLimits(pod, node, volumes))
+    return rejection("NodeVolumeLimits", "node(s) exceed max volume count", false);
   let choice: SchedulingChoice = NO_CHOICE;
   if (claims) {
     const chosen = chooseVolumes(claims, node, volumes);
     if ("reasons" in chosen) return { plugin: "VolumeBinding", reasons: chosen.reasons, unresolvable: true };
     choice = chosen;
-    if (zonesConflict(claims, node, volumes)) return rejection("VolumeZone", "node(s) had no available volume zone", true);
+    if (zonesConflict(claims, node, volumes))
+      return rejection("VolumeZone", "node(s) had no available volume zone", true);
   }
   if (state.spread) {
     const verdict = judgeSpread(state.spread, pod, node);
-    if (verdict === "no-label") return rejection("PodTopologySpread", "node(s) didn't match pod topology spread constraints (missing required label)", true);
-    if (verdict === "skew") return rejection("PodTopologySpread", "node(s) didn't match pod topology spread constraints", false);
+    if (verdict === "no-label")
+      return rejection(
+        "PodTopologySpread",
+        "node(s) didn't match pod topology spread constraints (missing required label)",
+        true,
+      );
+    if (verdict === "skew")
+      return rejection("PodTopologySpread", "node(s) didn't match pod topology spread constraints", false);
   }
   if (state.affinity) {
     const verdict = judgeAffinity(state.affinity, node);
     if (verdict === "affinity") return rejection("InterPodAffinity", "node(s) didn't match pod affinity rules", true);
-    if (verdict === "anti-affinity") return rejection("InterPodAffinity", "node(s) didn't match pod anti-affinity rules", false);
-    if (verdict === "existing") return rejection("InterPodAffinity", "node(s) didn't satisfy existing pods anti-affinity rules", false);
+    if (verdict === "anti-affinity")
+      return rejection("InterPodAffinity", "node(s) didn't match pod anti-affinity rules", false);
+    if (verdict === "existing")
+      return rejection("InterPodAffinity", "node(s) didn't satisfy existing pods anti-affinity rules", false);
   }
   if (state.devices.length > 0 || state.extended) {
     const devices = chooseDevices(state, node, facts.devices);
@@ -214,14 +250,16 @@ function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): Filter
 }
 
 /**
- * Filter. The pod must fit both with the nominated pods that are at least as important, and without them, as they may never come. Source:
- * RunFilterPluginsWithNominatedPods.
+ * Filter. The pod must fit both with the nominated pods that are at least as important, and without them, as they may
+ * never come. Source: RunFilterPluginsWithNominatedPods.
  */
 export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const { cluster, nominations } = facts;
   const { info } = state;
   if (nominations.isEmpty) return judge(state, node, facts);
-  const awaited = nominations.on(node.name).filter((other) => other.key !== info.key && other.priority >= info.priority);
+  const awaited = nominations
+    .on(node.name)
+    .filter((other) => other.key !== info.key && other.priority >= info.priority);
   if (awaited.length > 0) {
     for (const other of awaited) cluster.setPod(other, node.name);
     try {

@@ -1,9 +1,11 @@
 /**
- * Which changes may help an unschedulable pod: each plugin that rejected it has its own list. Pure. Source: EventsToRegister of
- * pkg/scheduler/framework/plugins, with its queueing hints.
+ * Which changes may help an unschedulable pod: each plugin that rejected it has its own list. Pure. Source:
+ * EventsToRegister of pkg/scheduler/framework/plugins, with its queueing hints.
  */
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import type { VolumeAttachment } from "../../client/api.js";
 import { fitsNodeAffinity, type SelectableNode, tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
+import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import {
   annotation,
   BIND_COMPLETED,
@@ -18,17 +20,15 @@ import {
   type StorageClass,
 } from "../volume/api.js";
 import { type CSIStorageCapacity, volumeLimit } from "./capacity.js";
+import { resourcesOfClass } from "./extended.js";
 import { declaredFeatures } from "./features.js";
-import { type SchedulerPlugin, portTaken, UNSCHEDULABLE } from "./filters.js";
+import { portTaken, type SchedulerPlugin, UNSCHEDULABLE } from "./filters.js";
 import { attaches, type CSINode, volumeLimits } from "./limits.js";
 import { hostPorts, type PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
 import { amountOf, fromList, podRequests } from "./resources.js";
 import { type SpreadConstraint, spreadConstraints } from "./spread.js";
 import { disksClash, ZONE_LABELS } from "./volumes.js";
-import type { VolumeAttachment } from "../../client/api.js";
-import { resourcesOfClass } from "./extended.js";
-import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 
 /** The kinds of changes. */
 export interface HintResources {
@@ -61,17 +61,25 @@ type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 export const same = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
 const came = ({ now, old }: HintChange<object>): boolean => !!now && !old;
 const went = ({ now }: HintChange<object>): boolean => !now;
-const relabelled = ({ now, old }: HintChange<Node>): boolean => !!now && !same(now.metadata.labels, old?.metadata.labels);
-const moreTolerant = ({ now, old }: HintChange<Pod>): boolean => !!now && !same(now.spec.tolerations, old?.spec.tolerations);
+const relabelled = ({ now, old }: HintChange<Node>): boolean =>
+  !!now && !same(now.metadata.labels, old?.metadata.labels);
+const moreTolerant = ({ now, old }: HintChange<Pod>): boolean =>
+  !!now && !same(now.spec.tolerations, old?.spec.tolerations);
 
-const factsOf = (node: Node): SelectableNode => ({ name: node.metadata.name ?? "", labels: node.metadata.labels ?? {} });
-const taintsAllow = (pod: Pod, node: Node): boolean => !untoleratedTaint(pod.spec.tolerations, node.spec?.taints, ["NoSchedule", "NoExecute"]);
+const factsOf = (node: Node): SelectableNode => ({
+  name: node.metadata.name ?? "",
+  labels: node.metadata.labels ?? {},
+});
+const taintsAllow = (pod: Pod, node: Node): boolean =>
+  !untoleratedTaint(pod.spec.tolerations, node.spec?.taints, ["NoSchedule", "NoExecute"]);
 
 /** The whole node is large enough for the pod, and larger than before. */
 function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const size = fromList(now.status?.allocatable);
-  const wanted = ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].filter((name) => amountOf(waiting.requests, name) > 0);
+  const wanted = ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].filter(
+    (name) => amountOf(waiting.requests, name) > 0,
+  );
   const places = Number(now.status?.allocatable?.pods ?? 0);
   if (places < 1 || wanted.some((name) => amountOf(waiting.requests, name) > amountOf(size, name))) return false;
   if (!old || places > Number(old.status?.allocatable?.pods ?? 0)) return true;
@@ -112,7 +120,8 @@ function ownClaim({ waiting, now, old }: HintChange<PersistentVolumeClaim>): boo
   );
 }
 
-const classFits = ({ now, old }: HintChange<StorageClass>): boolean => !!now && (!old || !same(now.allowedTopologies, old.allowedTopologies));
+const classFits = ({ now, old }: HintChange<StorageClass>): boolean =>
+  !!now && (!old || !same(now.allowedTopologies, old.allowedTopologies));
 const zonesOf = (volume: PersistentVolume | undefined) => ZONE_LABELS.map((key) => volume?.metadata.labels?.[key]);
 
 const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
@@ -155,8 +164,15 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
 function changesTopology({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const value = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
-  const near = waiting.affinity.some(({ topologyKey: key }) => value(now, key) !== undefined && value(now, key) !== value(old, key));
-  return near || waiting.antiAffinity.some(({ topologyKey: key }) => !old || (value(old, key) !== undefined && value(now, key) !== value(old, key)));
+  const near = waiting.affinity.some(
+    ({ topologyKey: key }) => value(now, key) !== undefined && value(now, key) !== value(old, key),
+  );
+  return (
+    near ||
+    waiting.antiAffinity.some(
+      ({ topologyKey: key }) => !old || (value(old, key) !== undefined && value(now, key) !== value(old, key)),
+    )
+  );
 }
 
 const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
@@ -170,14 +186,18 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Self: moreTolerant,
   },
   NodeAffinity: {
-    Node: ({ waiting, now, old }) => !!now && fitsNodeAffinity(waiting.pod.spec, factsOf(now)) && !(old && fitsNodeAffinity(waiting.pod.spec, factsOf(old))),
+    Node: ({ waiting, now, old }) =>
+      !!now &&
+      fitsNodeAffinity(waiting.pod.spec, factsOf(now)) &&
+      !(old && fitsNodeAffinity(waiting.pod.spec, factsOf(old))),
   },
   NodePorts: { Node: came, Pod: freesPort },
   NodeResourcesFit: {
     Node: hasGrown,
     Pod: makesRoom,
     Self: makesRoom,
-    DeviceClass: ({ now, waiting }) => !!now && resourcesOfClass(now).some((name) => waiting.requests.scalars.has(name)),
+    DeviceClass: ({ now, waiting }) =>
+      !!now && resourcesOfClass(now).some((name) => waiting.requests.scalars.has(name)),
   },
   VolumeRestrictions: { Node: came, Pod: freesVolume, Claim: (news) => came(news) && ownClaim(news) },
   NodeVolumeLimits: {
@@ -194,7 +214,8 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     CSINode: migrated,
     Capacity: ({ now, old }) => !!now && (!old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1)),
   },
-  // A class may turn a claim that must be bound first into one that waits for its pod. Nodes change only the number in the message.
+  // A class may turn a claim that must be bound first into one that waits for its pod. Nodes change only the number in
+  // the message.
   Claims: { Node: came, Claim: ownClaim, Class: classFits },
   VolumeZone: {
     Node: relabelled,
@@ -202,20 +223,35 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Volume: ({ now, old }) => !!now && (!old || !same(zonesOf(now), zonesOf(old))),
     Class: ({ now, old }) => !!now && !old && now.volumeBindingMode === "WaitForFirstConsumer",
   },
-  PodTopologySpread: { Node: changesDomains, Pod: changesSpread, Self: (news) => changesSpread(news) || moreTolerant(news) },
-  InterPodAffinity: { Node: changesTopology, Pod: changesAffinity, Self: ({ now, old }) => !same(now?.metadata.labels, old?.metadata.labels) },
+  PodTopologySpread: {
+    Node: changesDomains,
+    Pod: changesSpread,
+    Self: (news) => changesSpread(news) || moreTolerant(news),
+  },
+  InterPodAffinity: {
+    Node: changesTopology,
+    Pod: changesAffinity,
+    Self: ({ now, old }) => !same(now?.metadata.labels, old?.metadata.labels),
+  },
   DynamicResources: {
     Node: (news) => relabelled(news) || !same(news.now?.status?.allocatable, news.old?.status?.allocatable),
     DeviceClass: ({ now }) => !!now,
     // A pod that uses the claim is tried again in any case.
-    ResourceClaim: ({ now, old, waiting }) => !now?.status?.allocation && !!old && (!!old.status?.allocation || (!now && isClaimForPod(waiting.pod, old))),
+    ResourceClaim: ({ now, old, waiting }) =>
+      !now?.status?.allocation && !!old && (!!old.status?.allocation || (!now && isClaimForPod(waiting.pod, old))),
     ResourceSlice: ({ now }) => !!now,
   },
-  NodeDeclaredFeatures: { Node: ({ now, old }) => !!now && (!old || !same(declaredFeatures(now), declaredFeatures(old))) },
+  NodeDeclaredFeatures: {
+    Node: ({ now, old }) => !!now && (!old || !same(declaredFeatures(now), declaredFeatures(old))),
+  },
 };
 
 /** Whether a pod that these plugins rejected is to be tried again. An empty set: there was no node. */
-export function shouldRequeuePod<K extends keyof HintResources>(what: K, plugins: ReadonlySet<SchedulerPlugin>, news: HintChange<HintResources[K]>): boolean {
+export function shouldRequeuePod<K extends keyof HintResources>(
+  what: K,
+  plugins: ReadonlySet<SchedulerPlugin>,
+  news: HintChange<HintResources[K]>,
+): boolean {
   if (plugins.size === 0) return what === "Node" && came(news as HintChange<object>);
   for (const plugin of plugins) {
     const hint = HINTS[plugin][what] as Hint<HintResources[K]> | undefined;
@@ -225,7 +261,11 @@ export function shouldRequeuePod<K extends keyof HintResources>(what: K, plugins
 }
 
 /** Called for every change: an object was added (no `old`), changed, or deleted (no `now`). */
-export type Changed = <K extends keyof HintResources>(what: K, now: HintResources[K] | undefined, old?: HintResources[K]) => void;
+export type Changed = <K extends keyof HintResources>(
+  what: K,
+  now: HintResources[K] | undefined,
+  old?: HintResources[K],
+) => void;
 
 /** Handlers of an informer that report every change. */
 export const tellOf = <K extends keyof HintResources>(what: K, changed: Changed) => ({

@@ -1,4 +1,7 @@
-/** kube-scheduler with its default profile. filters.ts decides which nodes fit, scores.ts which is best, plan.ts what the scheduler reports. */
+/**
+ * kube-scheduler with its default profile. filters.ts decides which nodes fit, scores.ts which is best, plan.ts what
+ * the scheduler reports.
+ */
 import type { Controller } from "../../client/component/types.js";
 import { Scheduler } from "./reconcile.js";
 

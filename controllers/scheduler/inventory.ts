@@ -1,9 +1,19 @@
-/** The devices of the cluster as the scheduler sees them, with the allocations that are not written yet. Source: dynamicresources/dra_manager.go. */
+/**
+ * The devices of the cluster as the scheduler sees them, with the allocations that are not written yet. Source:
+ * dynamicresources/dra_manager.go.
+ */
 import { randomUUID } from "node:crypto";
-import type { Informer, Informers } from "../../client/client.js";
 import { SelectorPrograms } from "../../api/kinds/resource/matching.js";
 import type { AllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
-import { DEVICE_CLASSES, type DeviceClass, RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim, type ResourceSlice } from "../../client/helpers/resource-claims.js";
+import type { Informer, Informers } from "../../client/client.js";
+import {
+  DEVICE_CLASSES,
+  type DeviceClass,
+  RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
+  type ResourceClaim,
+  type ResourceSlice,
+} from "../../client/helpers/resource-claims.js";
 import { AllocatedDevices } from "./allocator/allocated.js";
 import type { SliceLister } from "./allocator/pools.js";
 import type { ClaimChoice, DeviceFacts } from "./devices.js";
@@ -35,7 +45,9 @@ export class DeviceInventory implements DeviceFacts {
     this.deviceClasses = informers.informer<DeviceClass>(DEVICE_CLASSES);
     this.deviceClasses.addIndex(BY_RESOURCE, resourcesOfClass);
     this.claims.addIndex(BY_POD, ({ metadata: { annotations, ownerReferences = [] } }) =>
-      annotations?.[EXTENDED_CLAIM] === "true" ? ownerReferences.filter(({ controller }) => controller).map(({ uid }) => uid) : [],
+      annotations?.[EXTENDED_CLAIM] === "true"
+        ? ownerReferences.filter(({ controller }) => controller).map(({ uid }) => uid)
+        : [],
     );
     const slices = informers.informer<ResourceSlice>(RESOURCE_SLICES);
     slices.addIndex(BY_NODE, ({ spec }) => [spec.sharedCounters?.length ? "" : (spec.nodeName ?? "")]);

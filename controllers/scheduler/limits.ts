@@ -1,8 +1,17 @@
-/** How many volumes of a driver fit on a node. Pure. Source: pkg/scheduler/framework/plugins/nodevolumelimits/csi.go. */
+/**
+ * How many volumes of a driver fit on a node. Pure. Source: pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
+ */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
-import type { WithObjectMeta, VolumeAttachment } from "../../client/api.js";
-import { claimClass, claimIsForPod, claimNameOf, migratedDriver, type PersistentVolumeClaim, type Pod } from "../volume/api.js";
+import type { VolumeAttachment, WithObjectMeta } from "../../client/api.js";
+import {
+  claimClass,
+  claimIsForPod,
+  claimNameOf,
+  migratedDriver,
+  type PersistentVolumeClaim,
+  type Pod,
+} from "../volume/api.js";
 import type { NodeInfo } from "./node-info.js";
 import type { VolumeFacts } from "./volumes.js";
 
@@ -27,9 +36,12 @@ const COUNTED_PLUGINS: ReadonlySet<string> = new Set([
 ]);
 
 /** The in-tree plugin of a source, and the identity of its volume; azure-file and vsphere never count. */
-function inTreeVolume(source: core.PersistentVolumeSpec | core.Volume): readonly [plugin: string, id: string] | undefined {
+function inTreeVolume(
+  source: core.PersistentVolumeSpec | core.Volume,
+): readonly [plugin: string, id: string] | undefined {
   // An EBS volume may be named with its zone, `aws://zone/id`.
-  if (source.awsElasticBlockStore) return ["kubernetes.io/aws-ebs", source.awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, "")];
+  if (source.awsElasticBlockStore)
+    return ["kubernetes.io/aws-ebs", source.awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, "")];
   if (source.gcePersistentDisk) return ["kubernetes.io/gce-pd", source.gcePersistentDisk.pdName];
   if (source.azureDisk) return ["kubernetes.io/azure-disk", source.azureDisk.diskURI];
   if (source.cinder) return ["kubernetes.io/cinder", source.cinder.volumeID];
@@ -38,20 +50,31 @@ function inTreeVolume(source: core.PersistentVolumeSpec | core.Volume): readonly
 }
 
 /** Whether a pod's volume may need to be attached. */
-export const attaches = (pod: Pod, volume: core.Volume): boolean => claimNameOf(pod, volume) !== undefined || inTreeVolume(volume) !== undefined;
+export const attaches = (pod: Pod, volume: core.Volume): boolean =>
+  claimNameOf(pod, volume) !== undefined || inTreeVolume(volume) !== undefined;
 
 const handleName = (driver: string, handle: string): string => `${driver}/${handle}`;
 
 /** In-tree volumes do not count on a node that reports no drivers. */
-function countInTree(source: core.PersistentVolumeSpec | core.Volume, csiNode: CSINode | undefined, into: CountedVolumes): void {
+function countInTree(
+  source: core.PersistentVolumeSpec | core.Volume,
+  csiNode: CSINode | undefined,
+  into: CountedVolumes,
+): void {
   const found = csiNode && inTreeVolume(source);
   const driver = found && migratedDriver(found[0]);
   if (found && driver) into.set(handleName(driver, found[1]), driver);
 }
 
-function countClaim(claim: PersistentVolumeClaim, csiNode: CSINode | undefined, facts: VolumeFacts, into: CountedVolumes): void {
+function countClaim(
+  claim: PersistentVolumeClaim,
+  csiNode: CSINode | undefined,
+  facts: VolumeFacts,
+  into: CountedVolumes,
+): void {
   const volume = claim.spec.volumeName ? facts.volume(claim.spec.volumeName) : undefined;
-  if (volume?.spec.csi) into.set(handleName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
+  if (volume?.spec.csi)
+    into.set(handleName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
   else if (volume) countInTree(volume.spec, csiNode, into);
   else {
     // The volume does not exist yet, or is gone: the claim counts as one volume of its class's driver.
@@ -64,7 +87,10 @@ function countClaim(claim: PersistentVolumeClaim, csiNode: CSINode | undefined, 
   }
 }
 
-/** The pod's volumes that attach to nodes. Missing claims, and claims of other pods, are not counted: other plugins reject the pod for them. */
+/**
+ * The pod's volumes that attach to nodes. Missing claims, and claims of other pods, are not counted: other plugins
+ * reject the pod for them.
+ */
 function countPod(pod: Pod, csiNode: CSINode | undefined, facts: VolumeFacts, into: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
     const name = claimNameOf(pod, volume);
@@ -79,7 +105,8 @@ function countPod(pod: Pod, csiNode: CSINode | undefined, facts: VolumeFacts, in
 /** The limits that a node reports, by driver; other drivers have none. */
 export function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, number> {
   const limits = new Map<string, number>();
-  for (const { name, allocatable } of csiNode?.spec.drivers ?? []) if (allocatable?.count !== undefined) limits.set(name, allocatable.count);
+  for (const { name, allocatable } of csiNode?.spec.drivers ?? [])
+    if (allocatable?.count !== undefined) limits.set(name, allocatable.count);
   return limits;
 }
 
@@ -103,7 +130,8 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, facts: VolumeFacts
     const csi = spec.source.persistentVolumeName ? facts.volume(spec.source.persistentVolumeName)?.spec.csi : undefined;
     if (csi && spec.attacher) there.set(handleName(spec.attacher, csi.volumeHandle), spec.attacher);
   }
-  const per = (volumes: CountedVolumes, driver: string): number => [...volumes.values()].filter((d) => d === driver).length;
+  const per = (volumes: CountedVolumes, driver: string): number =>
+    [...volumes.values()].filter((d) => d === driver).length;
   return [...new Set(wanted.values())].some((driver) => {
     const limit = limits.get(driver);
     return limit !== undefined && per(there, driver) + per(wanted, driver) > limit;

@@ -7,11 +7,12 @@ import type { NodeInfo } from "./node-info.js";
 export const matchesNodeAffinity = (pod: Pod, node: NodeInfo): boolean => fitsNodeAffinity(pod.spec, node);
 
 /**
- * The nodes that a pod names directly (matchFields on metadata.name in every term); undefined when it names none. An empty set: the terms contradict each
- * other.
+ * The nodes that a pod names directly (matchFields on metadata.name in every term); undefined when it names none. An
+ * empty set: the terms contradict each other.
  */
 export function namedNodes(pod: Pod): ReadonlySet<string> | undefined {
-  const terms = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const terms =
+    pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   if (terms.length === 0) return undefined;
   const all = new Set<string>();
   for (const term of terms) {

@@ -1,10 +1,11 @@
 /**
- * The pods on each node, with their sums, so that checking a node needs no list of pods. A pod counts from the moment its node is chosen (assumed), before the
- * API server knows it.
+ * The pods on each node, with their sums, so that checking a node needs no list of pods. A pod counts from the moment
+ * its node is chosen (assumed), before the API server knows it.
  */
+
+import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
 import type { ContainerPort, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import { claimKeysOf, keyOf, type Node, type Pod } from "../volume/api.js";
-import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
 import { attaches } from "./limits.js";
 import { MatchingPods, type PodMatcher, type PodsByNode } from "./matching-pods.js";
 import { PlacedPreferences } from "./preferences.js";
@@ -35,10 +36,12 @@ export interface PodInfo {
 export function hostPorts(pod: Pod): HostPort[] {
   const out: HostPort[] = [];
   const take = (ports: readonly ContainerPort[] | undefined): void => {
-    for (const p of ports ?? []) if (p.hostPort) out.push({ ip: p.hostIP || "0.0.0.0", protocol: p.protocol || "TCP", port: p.hostPort });
+    for (const p of ports ?? [])
+      if (p.hostPort) out.push({ ip: p.hostIP || "0.0.0.0", protocol: p.protocol || "TCP", port: p.hostPort });
   };
   for (const container of pod.spec.containers ?? []) take(container.ports);
-  for (const container of pod.spec.initContainers ?? []) if (container.restartPolicy === "Always") take(container.ports);
+  for (const container of pod.spec.initContainers ?? [])
+    if (container.restartPolicy === "Always") take(container.ports);
   return out;
 }
 
@@ -52,7 +55,9 @@ const RECENT = 16;
 
 function shared(asked: SchedulerResources): SchedulerResources {
   if (asked.scalars.size > 0) return asked;
-  const known = recent.find(({ cpu, memory, ephemeral }) => cpu === asked.cpu && memory === asked.memory && ephemeral === asked.ephemeral);
+  const known = recent.find(
+    ({ cpu, memory, ephemeral }) => cpu === asked.cpu && memory === asked.memory && ephemeral === asked.ephemeral,
+  );
   if (!known) recent = [{ ...asked, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
   return known ?? recent[0];
 }
@@ -85,14 +90,16 @@ export class NodeInfo {
   allocatable: SchedulerResources = noResources();
   maxPods = 0;
   node: Node | undefined;
-  // Copies of what is asked of hundreds of nodes for each pod: in a large cluster, each step into the Node object misses the processor's cache.
+  // Copies of what is asked of hundreds of nodes for each pod: in a large cluster, each step into the Node object
+  // misses the processor's cache.
   labels: Readonly<Record<string, string>> = {};
   taints: Node["spec"]["taints"];
   isUnschedulable = false;
   hasHostname = false;
   zone: string | undefined;
   podCount = 0;
-  // What was found for the last pod holds for pods with the same requests, until the node changes. Source: the idea of upstream's opportunistic batching.
+  // What was found for the last pod holds for pods with the same requests, until the node changes. Source: the idea of
+  // upstream's opportunistic batching.
   hasRoomFor: SchedulerResources | undefined;
 
   constructor(readonly name: string) {}
@@ -125,7 +132,9 @@ export class NodeInfo {
     } else {
       this.pods.delete(info.key);
       for (const port of info.ports) {
-        const at = this.ports.findIndex((p) => p.ip === port.ip && p.protocol === port.protocol && p.port === port.port);
+        const at = this.ports.findIndex(
+          (p) => p.ip === port.ip && p.protocol === port.protocol && p.port === port.port,
+        );
         if (at >= 0) this.ports.splice(at, 1);
       }
     }

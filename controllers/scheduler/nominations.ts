@@ -1,6 +1,6 @@
 /**
- * Pods without a node, with the node on which preemption makes room for them. Less important pods leave that room free. Source: pkg/scheduler/backend/queue
- * nominator.
+ * Pods without a node, with the node on which preemption makes room for them. Less important pods leave that room free.
+ * Source: pkg/scheduler/backend/queue nominator.
  */
 import type { PodInfo } from "./node-info.js";
 

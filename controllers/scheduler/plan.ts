@@ -1,11 +1,20 @@
 /** One scheduling cycle: the node for a pod, or why there is none. Pure. Source: pkg/scheduler/schedule_one.go. */
+
+import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { claimToFree, scoreDevices } from "./devices.js";
-import { type CycleState, filterNode, type SchedulerPlugin, preFilter, type Rejection, type SchedulerFacts, type SchedulingChoice } from "./filters.js";
+import {
+  type CycleState,
+  filterNode,
+  preFilter,
+  type Rejection,
+  type SchedulerFacts,
+  type SchedulerPlugin,
+  type SchedulingChoice,
+} from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import { histogram, preempt } from "./preemption.js";
 import { chooseNode } from "./scores.js";
 import { NO_CHOICE } from "./volumes.js";
-import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
 
 export interface NoFit {
   readonly message: string;
@@ -25,19 +34,34 @@ type SchedulePlan = { readonly node: NodeInfo; readonly choice: SchedulingChoice
 const NO_CLAIMS = "no new claims to deallocate";
 
 /** The result of the PostFilter plugins: first devices, then preemption. Source: RunPostFilterPlugins. */
-function postFilter(info: PodInfo, because: string, claims: string, rejected: ReadonlyMap<NodeInfo, Rejection>, facts: SchedulerFacts) {
+function postFilter(
+  info: PodInfo,
+  because: string,
+  claims: string,
+  rejected: ReadonlyMap<NodeInfo, Rejection>,
+  facts: SchedulerFacts,
+) {
   const found = preempt(info, facts.cluster.nodes.length, rejected, facts);
   if ("victims" in found) return { message: `${because}.`, nominated: found.node.name, victims: found.victims };
-  return { message: `${because}. ${claims}, ${found.message}`, ...(found.nomination === "ends" ? { nominated: "" } : {}), victims: [] };
+  return {
+    message: `${because}. ${claims}, ${found.message}`,
+    ...(found.nomination === "ends" ? { nominated: "" } : {}),
+    victims: [],
+  };
 }
 
-/** How many nodes that fit are enough: all of a small cluster, a share of a large one. Source: numFeasibleNodesToFind. */
+/**
+ * How many nodes that fit are enough: all of a small cluster, a share of a large one. Source: numFeasibleNodesToFind.
+ */
 function enough(total: number): number {
   if (total < 100) return total;
   return Math.max(100, Math.floor((total * Math.max(5, 50 - Math.floor(total / 125))) / 100));
 }
 
-/** `start`: the node to begin with, so that all nodes of a large cluster get their turn. Returns where the next cycle begins. */
+/**
+ * `start`: the node to begin with, so that all nodes of a large cluster get their turn. Returns where the next cycle
+ * begins.
+ */
 export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): SchedulePlan & { readonly next: number } {
   const all = facts.cluster.nodes;
   const total = all.length;
@@ -48,14 +72,16 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
     const because = `0/${total} nodes are available: ${state.reason}`;
     const plugins = new Set([state.plugin]);
     // Without the state of later plugins, upstream's first PostFilter plugin fails with this text.
-    if (state.plugin !== "DynamicResources") return { message: `${because}. not found`, because, plugins, victims: [], next: start };
+    if (state.plugin !== "DynamicResources")
+      return { message: `${because}. not found`, because, plugins, victims: [], next: start };
     return { ...postFilter(info, because, NO_CLAIMS, new Map(), facts), because, plugins, next: start };
   }
   const reserved = nominatedNode(state, facts);
   if (reserved) return { ...reserved, next: start };
   const { fitting, choices, rejected, looked } = filterAll(state, all, facts, start);
   if (fitting.length) {
-    const preferred = state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
+    const preferred =
+      state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
     const node = chooseNode({ info, nodes: fitting, facts, deviceScore: preferred });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + looked) % total };
   }
@@ -78,11 +104,20 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
     : state.devices.length || state.extended
       ? "still not schedulable"
       : NO_CLAIMS;
-  return { ...postFilter(info, because, claims, rejected, facts), because, plugins, next: start, ...(frees ? { frees } : {}) };
+  return {
+    ...postFilter(info, because, claims, rejected, facts),
+    because,
+    plugins,
+    next: start,
+    ...(frees ? { frees } : {}),
+  };
 }
 
 /** The nominated node, if the pod fits there now: then no other node is checked. Source: evaluateNominatedNode. */
-function nominatedNode(state: CycleState, facts: SchedulerFacts): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
+function nominatedNode(
+  state: CycleState,
+  facts: SchedulerFacts,
+): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
   const name = facts.nominations.nodeOf(state.info.key);
   const node = name === undefined || (state.named && !state.named.has(name)) ? undefined : facts.cluster.node(name);
   const verdict = node && filterNode(state, node, facts);

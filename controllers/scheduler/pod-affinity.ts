@@ -36,7 +36,10 @@ const pairOf = (key: string, value: string): string => `${key}=${value}`;
 export interface AffinityState {
   readonly affinity: readonly AffinityTerm[];
   readonly antiAffinity: readonly AffinityTerm[];
-  /** Matching pods for each topology pair. For affinity a pod must match all terms, for anti-affinity each term counts alone. */
+  /**
+   * Matching pods for each topology pair. For affinity a pod must match all terms, for anti-affinity each term counts
+   * alone.
+   */
   readonly affinityCounts: ReadonlyMap<string, number>;
   readonly antiAffinityCounts: ReadonlyMap<string, number>;
   /** Topology pairs where the anti-affinity of existing pods rejects this one. */
@@ -51,7 +54,11 @@ const bump = (counts: Map<string, number>, node: NodeInfo, key: string): void =>
 };
 
 /** PreFilter; undefined when no affinity applies. */
-export function affinityState(info: PodInfo, cluster: ClusterInfo, namespaceLabels: NamespaceLabels): AffinityState | undefined {
+export function affinityState(
+  info: PodInfo,
+  cluster: ClusterInfo,
+  namespaceLabels: NamespaceLabels,
+): AffinityState | undefined {
   const existing = new Map<string, number>();
   for (const { node, info: other } of cluster.repelling.values())
     for (const raw of other.antiAffinity) {
@@ -66,10 +73,18 @@ export function affinityState(info: PodInfo, cluster: ClusterInfo, namespaceLabe
   if (affinity.length || antiAffinity.length)
     for (const node of cluster.nodes)
       for (const { pod } of node.pods.values()) {
-        if (affinity.length && affinity.every((t) => t.matches(pod))) for (const t of affinity) bump(affinityCounts, node, t.topologyKey);
+        if (affinity.length && affinity.every((t) => t.matches(pod)))
+          for (const t of affinity) bump(affinityCounts, node, t.topologyKey);
         for (const t of antiAffinity) if (t.matches(pod)) bump(antiAffinityCounts, node, t.topologyKey);
       }
-  return { affinity, antiAffinity, affinityCounts, antiAffinityCounts, existing, selfMatch: affinity.every((t) => t.matches(info.pod)) };
+  return {
+    affinity,
+    antiAffinity,
+    affinityCounts,
+    antiAffinityCounts,
+    existing,
+    selfMatch: affinity.every((t) => t.matches(info.pod)),
+  };
 }
 
 type AffinityVerdict = "fits" | "affinity" | "anti-affinity" | "existing";
@@ -86,6 +101,8 @@ export function judgeAffinity(state: AffinityState, node: NodeInfo): AffinityVer
     const value = node.labels[term.topologyKey];
     if (value !== undefined && state.antiAffinityCounts.get(pairOf(term.topologyKey, value))) return "anti-affinity";
   }
-  if (state.existing.size) for (const [key, value] of Object.entries(node.labels)) if (state.existing.get(pairOf(key, value))) return "existing";
+  if (state.existing.size)
+    for (const [key, value] of Object.entries(node.labels))
+      if (state.existing.get(pairOf(key, value))) return "existing";
   return "fits";
 }

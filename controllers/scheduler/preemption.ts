@@ -1,6 +1,6 @@
 /**
- * Which pods are removed for a pod that fits on no node. Pure, except that pods leave their node for the check and come back. Source:
- * pkg/scheduler/framework/preemption, plugins/defaultpreemption.
+ * Which pods are removed for a pod that fits on no node. Pure, except that pods leave their node for the check and come
+ * back. Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption.
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
@@ -20,7 +20,9 @@ const TRIED_LEAST = 100;
 const startOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
 /** Most important first: by priority, then by age. */
 const byImportance = (a: PodInfo, b: PodInfo): number =>
-  b.priority - a.priority || (startOf(a.pod) === startOf(b.pod) ? 0 : startOf(a.pod) - startOf(b.pod)) || (a.key < b.key ? -1 : 1);
+  b.priority - a.priority ||
+  (startOf(a.pod) === startOf(b.pod) ? 0 : startOf(a.pod) - startOf(b.pod)) ||
+  (a.key < b.key ? -1 : 1);
 
 interface PreemptionCandidate {
   readonly node: NodeInfo;
@@ -35,7 +37,8 @@ export type Preemption =
   /** The message when preemption is not possible. `nomination`: whether the pod keeps its nominated node. */
   | { readonly message: string; readonly nomination: "stays" | "ends" };
 
-const lesser = (info: PodInfo, node: NodeInfo): PodInfo[] => [...node.pods.values()].filter((other) => other.priority < info.priority);
+const lesser = (info: PodInfo, node: NodeInfo): PodInfo[] =>
+  [...node.pods.values()].filter((other) => other.priority < info.priority);
 
 const isPreempted = (pod: Pod): boolean => {
   const condition = podCondition(pod, "DisruptionTarget");
@@ -43,18 +46,34 @@ const isPreempted = (pod: Pod): boolean => {
 };
 
 /** Why the pod may not preempt others now. Source: PodEligibleToPreemptOthers. */
-function ineligible(info: PodInfo, rejected: ReadonlyMap<NodeInfo, Rejection>, facts: SchedulerFacts): string | undefined {
+function ineligible(
+  info: PodInfo,
+  rejected: ReadonlyMap<NodeInfo, Rejection>,
+  facts: SchedulerFacts,
+): string | undefined {
   if (info.pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const name = facts.nominations.nodeOf(info.key);
   const node = name === undefined ? undefined : facts.cluster.node(name);
   // when preemption no longer helps on that node, another node is chosen
   if (!node || rejected.get(node)?.unresolvable !== false) return undefined;
-  return lesser(info, node).some((other) => isPreempted(other.pod)) ? "not eligible due to a terminating pod on the nominated node." : undefined;
+  return lesser(info, node).some((other) => isPreempted(other.pod))
+    ? "not eligible due to a terminating pod on the nominated node."
+    : undefined;
 }
 
-/** Pods whose budgets allow no more disruptions, and the others; both in the given order. Source: filterPodsWithPDBViolation. */
-function splitByBudget(pods: readonly PodInfo[], budgets: readonly PodDisruptionBudget[]): readonly [violating: PodInfo[], others: PodInfo[]] {
-  const left = budgets.map((budget) => ({ budget, selector: labelSelectorAsSelector(budget.spec?.selector), allowed: budget.status?.disruptionsAllowed ?? 0 }));
+/**
+ * Pods whose budgets allow no more disruptions, and the others; both in the given order. Source:
+ * filterPodsWithPDBViolation.
+ */
+function splitByBudget(
+  pods: readonly PodInfo[],
+  budgets: readonly PodDisruptionBudget[],
+): readonly [violating: PodInfo[], others: PodInfo[]] {
+  const left = budgets.map((budget) => ({
+    budget,
+    selector: labelSelectorAsSelector(budget.spec?.selector),
+    allowed: budget.status?.disruptionsAllowed ?? 0,
+  }));
   const violating: PodInfo[] = [];
   const others: PodInfo[] = [];
   for (const info of pods) {
@@ -72,7 +91,11 @@ function splitByBudget(pods: readonly PodInfo[], budgets: readonly PodDisruption
 }
 
 /** The fewest victims that make room on the node, or why even that does not help. Source: SelectVictimsOnNode. */
-function victimsOn(info: PodInfo, node: NodeInfo, facts: SchedulerFacts): PreemptionCandidate | { readonly reasons: readonly string[] } {
+function victimsOn(
+  info: PodInfo,
+  node: NodeInfo,
+  facts: SchedulerFacts,
+): PreemptionCandidate | { readonly reasons: readonly string[] } {
   const { cluster } = facts;
   const potential = lesser(info, node).sort(byImportance);
   if (potential.length === 0) return { reasons: ["No preemption victims found for incoming pod"] };
@@ -104,7 +127,10 @@ function victimsOn(info: PodInfo, node: NodeInfo, facts: SchedulerFacts): Preemp
   }
 }
 
-/** What makes one node better than another; less is better, and the first difference decides. Source: pickOneNodeForPreemption. */
+/**
+ * What makes one node better than another; less is better, and the first difference decides. Source:
+ * pickOneNodeForPreemption.
+ */
 const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
   ({ violations }) => violations,
   ({ victims }) => victims[0].priority,
@@ -133,11 +159,19 @@ export function histogram(reasons: ReadonlyMap<string, number>): string {
 }
 
 /** `rejected`: why each checked node did not fit; other nodes are not considered. */
-export function preempt(info: PodInfo, total: number, rejected: ReadonlyMap<NodeInfo, Rejection>, facts: SchedulerFacts): Preemption {
+export function preempt(
+  info: PodInfo,
+  total: number,
+  rejected: ReadonlyMap<NodeInfo, Rejection>,
+  facts: SchedulerFacts,
+): Preemption {
   const why = ineligible(info, rejected, facts);
   if (why) return { message: `preemption: ${why}`, nomination: "stays" };
   const potential = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
-  const enough = Math.min(potential.length, Math.max(TRIED_LEAST, Math.floor((potential.length * TRIED_PERCENT) / 100)));
+  const enough = Math.min(
+    potential.length,
+    Math.max(TRIED_LEAST, Math.floor((potential.length * TRIED_PERCENT) / 100)),
+  );
   const candidates: PreemptionCandidate[] = [];
   const counts = new Map<string, number>();
   for (const node of potential) {

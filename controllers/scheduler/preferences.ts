@@ -1,4 +1,7 @@
-/** Which pods the placed pods like to be near, or away from. Pure. Source: pkg/scheduler/framework/plugins/interpodaffinity scoring.go processExistingPod. */
+/**
+ * Which pods the placed pods like to be near, or away from. Pure. Source:
+ * pkg/scheduler/framework/plugins/interpodaffinity scoring.go processExistingPod.
+ */
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../volume/api.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
@@ -14,8 +17,14 @@ const REQUIRED_WEIGHT = 1;
 
 export function preferredTerms({ spec: { affinity } }: Pod): readonly WeightedTerm[] {
   return [
-    ...(affinity?.podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => ({ weight: one.weight, term: one.podAffinityTerm })),
-    ...(affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => ({ weight: -one.weight, term: one.podAffinityTerm })),
+    ...(affinity?.podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => ({
+      weight: one.weight,
+      term: one.podAffinityTerm,
+    })),
+    ...(affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => ({
+      weight: -one.weight,
+      term: one.podAffinityTerm,
+    })),
   ];
 }
 
@@ -37,7 +46,10 @@ export class PlacedPreferences {
   /** A pod has come to a node, or left it. */
   moved({ pod, affinity }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     if (!pod.spec.affinity) return;
-    for (const { weight, term } of [...preferredTerms(pod), ...affinity.map((term) => ({ weight: REQUIRED_WEIGHT, term }))]) {
+    for (const { weight, term } of [
+      ...preferredTerms(pod),
+      ...affinity.map((term) => ({ weight: REQUIRED_WEIGHT, term })),
+    ]) {
       const key = JSON.stringify([pod.metadata.namespace, weight, term]);
       const found = this.known.get(key) ?? { weight, term, owner: pod, byNode: new Map<NodeInfo, number>() };
       const sum = (found.byNode.get(node) ?? 0) + sign;

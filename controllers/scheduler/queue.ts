@@ -1,4 +1,7 @@
-/** Which pod is next, by priority and then by waiting time, and which pods wait for a change in the cluster. Source: pkg/scheduler/backend/queue. */
+/**
+ * Which pod is next, by priority and then by waiting time, and which pods wait for a change in the cluster. Source:
+ * pkg/scheduler/backend/queue.
+ */
 import type { Clock, Timer } from "../../client/component/types.js";
 import type { SchedulerPlugin } from "./filters.js";
 import type { PodInfo } from "./node-info.js";
@@ -16,7 +19,10 @@ interface Parked {
   readonly since: number;
 }
 
-/** The back-off after an error, doubled each time. A rejected pod has no back-off, as upstream with an empty queue (SchedulerPopFromBackoffQ). */
+/**
+ * The back-off after an error, doubled each time. A rejected pod has no back-off, as upstream with an empty queue
+ * (SchedulerPopFromBackoffQ).
+ */
 const BACKOFF_MS = 1_000;
 const BACKOFF_MAX_MS = 10_000;
 

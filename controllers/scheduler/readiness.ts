@@ -1,4 +1,7 @@
-/** Devices that a driver must make ready before their pod is bound. Pure. Source: dynamicresources.go isClaimReadyForBinding, isClaimTimeout. */
+/**
+ * Devices that a driver must make ready before their pod is bound. Pure. Source: dynamicresources.go
+ * isClaimReadyForBinding, isClaimTimeout.
+ */
 import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
 import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -14,10 +17,13 @@ export const hasBindingConditions = (claim: ResourceClaim): boolean => waitingRe
 /** Whether all devices of the claim are ready; a text says why one never will be. */
 export function claimReadiness(claim: ResourceClaim): boolean | string {
   for (const { driver, pool, device, bindingConditions = [], bindingFailureConditions = [] } of waitingResults(claim)) {
-    const found = claim.status?.devices?.find((one) => one.device === device && one.driver === driver && one.pool === pool);
+    const found = claim.status?.devices?.find(
+      (one) => one.device === device && one.driver === driver && one.pool === pool,
+    );
     const met = (found?.conditions ?? []).filter(({ status }) => status === "True");
     const failed = met.find(({ type }) => bindingFailureConditions.includes(type));
-    if (failed) return `device binding failed: claim=${claim.metadata.name}, reason=${failed.reason}, message=${JSON.stringify(failed.message)}`;
+    if (failed)
+      return `device binding failed: claim=${claim.metadata.name}, reason=${failed.reason}, message=${JSON.stringify(failed.message)}`;
     if (!bindingConditions.every((wanted) => met.some(({ type }) => type === wanted))) return false;
   }
   return true;

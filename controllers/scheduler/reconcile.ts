@@ -1,12 +1,21 @@
-/** The scheduler's loop: informers update its view and the queue; pods are planned one after the other and bound at the same time. */
+/**
+ * The scheduler's loop: informers update its view and the queue; pods are planned one after the other and bound at the
+ * same time.
+ */
 import type { Client } from "../../client/client.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
-import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import { canStartWork } from "../../client/workqueue/work-queue.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
-import { addClaimIndex, podClaimNames, podsUsingClaim, type ResourceClaim, usesClaims } from "../../client/helpers/resource-claims.js";
-import { createEventSeriesRecorder, type EventSeriesRecorder } from "../../client/events/series.js";
 import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
+import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
+import { createEventSeriesRecorder, type EventSeriesRecorder } from "../../client/events/series.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import {
+  addClaimIndex,
+  podClaimNames,
+  podsUsingClaim,
+  type ResourceClaim,
+  usesClaims,
+} from "../../client/helpers/resource-claims.js";
+import { canStartWork } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { claimKeysOf, keyOf, PODS, type Pod, splitKey } from "../volume/api.js";
 import { AllocationError } from "./allocator/requests.js";
@@ -15,13 +24,21 @@ import { withPodScheduled } from "./conditions.js";
 import { deviceClaims } from "./devices.js";
 import { Evictions } from "./evictions.js";
 import type { SchedulingChoice } from "./filters.js";
-import { type Changed, shouldRequeuePod, same } from "./hints.js";
+import { type Changed, same, shouldRequeuePod } from "./hints.js";
 import { type PodInfo, podInfo } from "./node-info.js";
 import { type NoFit, planPod } from "./plan.js";
 import { SchedulingQueue } from "./queue.js";
 import { resizeState } from "./resources.js";
 import { SchedulerCache } from "./view.js";
-import { explainUnscheduledClaim, preempts, refused, explainSkippedPod, unschedulable, explainWaitingClaims, waitsForClaims } from "./words.js";
+import {
+  explainSkippedPod,
+  explainUnscheduledClaim,
+  explainWaitingClaims,
+  preempts,
+  refused,
+  unschedulable,
+  waitsForClaims,
+} from "./words.js";
 
 const NAME = "default-scheduler";
 /** How long one turn may plan, in milliseconds, before other work gets its turn. */
@@ -85,7 +102,9 @@ export class Scheduler implements RunningController {
 
   /** Tries the waiting pods again that the change may help. */
   private readonly changed: Changed = (what, now, old) =>
-    this.queue.moved((waiting, plugins) => shouldRequeuePod(what, plugins, { now, old, waiting, namespaceLabels: this.view.facts.namespaceLabels }));
+    this.queue.moved((waiting, plugins) =>
+      shouldRequeuePod(what, plugins, { now, old, waiting, namespaceLabels: this.view.facts.namespaceLabels }),
+    );
 
   /** Watches the cluster. Pods come last, so that their nodes are known at the start. */
   private listen(): void {
@@ -96,12 +115,20 @@ export class Scheduler implements RunningController {
         if (pod) return explainSkippedPod(pod, NAME, this.waitsForDevices(pod));
         const { volumes } = this.view.facts;
         const claim = kind === "PersistentVolumeClaim" ? volumes.claim(namespace, name) : undefined;
-        const users = (key: string): Pod[] => pods.list(namespace).filter((one) => !isPodTerminal(one) && claimKeysOf(one).includes(key));
+        const users = (key: string): Pod[] =>
+          pods.list(namespace).filter((one) => !isPodTerminal(one) && claimKeysOf(one).includes(key));
         return claim ? explainUnscheduledClaim(claim, users(keyOf(claim)), volumes) : [];
       }),
       ...this.view.watch(this.changed, (claim) => this.binding.claimMoved(claim)),
-      devices.claims.handle({ add: (claim) => this.deviceClaimSeen(claim), update: (claim) => this.deviceClaimSeen(claim) }),
-      pods.handle({ add: (pod) => this.podSeen(pod), update: (pod, old) => this.podSeen(pod, old), delete: (pod) => this.podGone(pod) }),
+      devices.claims.handle({
+        add: (claim) => this.deviceClaimSeen(claim),
+        update: (claim) => this.deviceClaimSeen(claim),
+      }),
+      pods.handle({
+        add: (pod) => this.podSeen(pod),
+        update: (pod, old) => this.podSeen(pod, old),
+        delete: (pod) => this.podGone(pod),
+      }),
     );
   }
 
@@ -146,10 +173,15 @@ export class Scheduler implements RunningController {
     const nominated = pod.status?.nominatedNodeName ?? "";
     if (nominated !== (old?.status?.nominatedNodeName ?? "")) this.nominate(podInfo(pod), nominated);
     if (!this.queue.has(key)) this.queue.add(key);
-    else if (old && (old.metadata.generation !== pod.metadata.generation || !same(old.metadata.labels, pod.metadata.labels))) {
+    else if (
+      old &&
+      (old.metadata.generation !== pod.metadata.generation || !same(old.metadata.labels, pod.metadata.labels))
+    ) {
       const waiting = podInfo(pod);
       const { namespaceLabels } = this.view.facts;
-      this.queue.changed(waiting, (plugins) => shouldRequeuePod("Self", plugins, { now: pod, old, waiting, namespaceLabels }));
+      this.queue.changed(waiting, (plugins) =>
+        shouldRequeuePod("Self", plugins, { now: pod, old, waiting, namespaceLabels }),
+      );
     }
   }
 
@@ -167,8 +199,11 @@ export class Scheduler implements RunningController {
     this.changed("Pod", undefined, pod);
   }
 
-  /** Whether the pod must wait for its claims on devices before it is scheduled. Source: dynamicresources PreEnqueue. */
-  private waitsForDevices = (pod: Pod): boolean => pod.spec.resourceClaims !== undefined && deviceClaims(pod, this.view.facts.devices) === undefined;
+  /**
+   * Whether the pod must wait for its claims on devices before it is scheduled. Source: dynamicresources PreEnqueue.
+   */
+  private waitsForDevices = (pod: Pod): boolean =>
+    pod.spec.resourceClaims !== undefined && deviceClaims(pod, this.view.facts.devices) === undefined;
 
   private deviceClaimSeen(claim: ResourceClaim): void {
     this.binding.claimMoved(keyOf(claim));
@@ -187,7 +222,8 @@ export class Scheduler implements RunningController {
     if (this.view.assumed.get(key) === pod.metadata.uid) this.view.assumed.delete(key);
     this.leaves(pod);
     for (const claim of claimKeysOf(pod)) this.binding.claimMoved(claim);
-    if (usesClaims(pod)) for (const name of podClaimNames(pod)) this.binding.claimMoved(`${pod.metadata.namespace}/${name}`);
+    if (usesClaims(pod))
+      for (const name of podClaimNames(pod)) this.binding.claimMoved(`${pod.metadata.namespace}/${name}`);
   }
 
   private leaves(pod: Pod): void {
@@ -226,7 +262,14 @@ export class Scheduler implements RunningController {
 
   private schedule(key: string): void {
     const pod = this.podAt(key);
-    if (!pod || pod.spec.nodeName || pod.metadata.deletionTimestamp || this.view.assumed.has(key) || this.waitsForDevices(pod)) return;
+    if (
+      !pod ||
+      pod.spec.nodeName ||
+      pod.metadata.deletionTimestamp ||
+      this.view.assumed.has(key) ||
+      this.waitsForDevices(pod)
+    )
+      return;
     if (this.evictions.defers(key)) return;
     const info = podInfo(pod);
     const plan = this.plan(info);
@@ -239,7 +282,10 @@ export class Scheduler implements RunningController {
     }
   }
 
-  /** The decision about a pod; undefined when its claims on devices cannot be judged. Then it is tried again, at growing intervals. */
+  /**
+   * The decision about a pod; undefined when its claims on devices cannot be judged. Then it is tried again, at growing
+   * intervals.
+   */
   private plan(info: PodInfo): ReturnType<typeof planPod> | undefined {
     try {
       return planPod(info, this.view.facts, this.nextStart);
@@ -260,7 +306,10 @@ export class Scheduler implements RunningController {
     if (nominated !== undefined) this.nominate(info, nominated);
     this.queue.park(info, plugins);
     const unserved = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.view.facts) : [];
-    this.notes.state(key, [victims.length > 0 ? preempts(pod, nominated ?? "", victims) : unschedulable(pod, because, plugins, info.claims), ...unserved]);
+    this.notes.state(key, [
+      victims.length > 0 ? preempts(pod, nominated ?? "", victims) : unschedulable(pod, because, plugins, info.claims),
+      ...unserved,
+    ]);
     this.background(this.failed(pod, "Unschedulable", message, nominated));
     if (frees) this.background(this.binding.reservations.free(frees));
     if (!nominated || victims.length === 0) return;
@@ -282,7 +331,9 @@ export class Scheduler implements RunningController {
 
   private background(work: Promise<void>): void {
     this.ctx.activity.begin();
-    void work.catch((error) => this.ctx.log.warn({ error: errorMessage(error) }, "scheduling")).finally(() => this.ctx.activity.end());
+    void work
+      .catch((error) => this.ctx.log.warn({ error: errorMessage(error) }, "scheduling"))
+      .finally(() => this.ctx.activity.end());
   }
 
   private async bind(info: PodInfo, node: string, choice: SchedulingChoice): Promise<void> {
@@ -307,7 +358,13 @@ export class Scheduler implements RunningController {
       return this.failed(now, "SchedulerError", errorMessage(error), "");
     }
     this.view.forgetChoice(choice);
-    this.events(pod, "Normal", "Scheduled", "Binding", `Successfully assigned ${pod.metadata.namespace}/${pod.metadata.name} to ${node}`);
+    this.events(
+      pod,
+      "Normal",
+      "Scheduled",
+      "Binding",
+      `Successfully assigned ${pod.metadata.namespace}/${pod.metadata.name} to ${node}`,
+    );
   }
 
   /** Writes into the pod's status and an Event why it has no node. Source: handleSchedulingFailure. */

@@ -1,18 +1,23 @@
-/** Writes allocations and reservations into claims on devices. Source: dynamicresources.go bindClaim, Unreserve, PostFilter. */
-import type { Client } from "../../client/client.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
-import { formatTime } from "../../api/kinds/time.js";
+/**
+ * Writes allocations and reservations into claims on devices. Source: dynamicresources.go bindClaim, Unreserve,
+ * PostFilter.
+ */
+
 import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
+import { formatTime } from "../../api/kinds/time.js";
+import type { Client } from "../../client/client.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { PODS, type Pod } from "../volume/api.js";
-import { EXTENDED_CLAIM } from "./extended.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { ClaimChoice } from "./devices.js";
+import { EXTENDED_CLAIM } from "./extended.js";
 
 /** Keeps an allocated claim until its devices are given back. */
 const FINALIZER = "resource.kubernetes.io/delete-protection";
 
-const isReservedFor = ({ status }: ResourceClaim, pod: Pod): boolean => status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ?? false;
+const isReservedFor = ({ status }: ResourceClaim, pod: Pod): boolean =>
+  status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ?? false;
 
 export class DeviceReservations {
   /** The stored claims for extended resources, by what the scheduler has planned. */
@@ -33,16 +38,22 @@ export class DeviceReservations {
       if (allocation)
         await this.modify(claim, "", (now) => {
           const { finalizers = [] } = now.metadata;
-          return finalizers.includes(FINALIZER) ? undefined : { ...now, metadata: { ...now.metadata, finalizers: [...finalizers, FINALIZER] } };
+          return finalizers.includes(FINALIZER)
+            ? undefined
+            : { ...now, metadata: { ...now.metadata, finalizers: [...finalizers, FINALIZER] } };
         });
       await this.modify(claim, "status", (now) => {
         if (now.metadata.deletionTimestamp) throw new Error(`claim ${nameOfClaim(claim)} got deleted in the meantime`);
-        if (allocation && now.status?.allocation) throw new Error(`claim ${nameOfClaim(claim)} got allocated elsewhere in the meantime`);
+        if (allocation && now.status?.allocation)
+          throw new Error(`claim ${nameOfClaim(claim)} got allocated elsewhere in the meantime`);
         const made = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
         const stored = made ?? now.status?.allocation;
         if (!stored) throw new Error(`claim ${nameOfClaim(claim)} got deallocated elsewhere in the meantime`);
         const { name = "", uid = "" } = pod.metadata;
-        const reservedFor = [...(now.status?.reservedFor ?? []), ...(isReservedFor(now, pod) ? [] : [{ resource: "pods", name, uid }])];
+        const reservedFor = [
+          ...(now.status?.reservedFor ?? []),
+          ...(isReservedFor(now, pod) ? [] : [{ resource: "pods", name, uid }]),
+        ];
         return { ...now, status: { ...now.status, allocation: stored, reservedFor } };
       });
       if (mappings) await this.tell(pod, claim, mappings);
@@ -52,16 +63,26 @@ export class DeviceReservations {
 
   private async make(wanted: ResourceClaim): Promise<ResourceClaim> {
     const { name: _, uid: _uid, ...metadata } = wanted.metadata;
-    const claim = await this.client.resource<ResourceClaim>(RESOURCE_CLAIMS).create(metadata.namespace ?? "", { ...wanted, metadata });
+    const claim = await this.client
+      .resource<ResourceClaim>(RESOURCE_CLAIMS)
+      .create(metadata.namespace ?? "", { ...wanted, metadata });
     this.made.set(wanted, claim);
     return claim;
   }
 
   /** Names the claim for extended resources in the pod's status. */
-  private async tell(pod: Pod, claim: ResourceClaim, mappings: readonly ContainerExtendedResourceRequest[]): Promise<void> {
-    const extendedResourceClaimStatus = { requestMappings: [...mappings], resourceClaimName: claim.metadata.name ?? "" };
+  private async tell(
+    pod: Pod,
+    claim: ResourceClaim,
+    mappings: readonly ContainerExtendedResourceRequest[],
+  ): Promise<void> {
+    const extendedResourceClaimStatus = {
+      requestMappings: [...mappings],
+      resourceClaimName: claim.metadata.name ?? "",
+    };
     const { namespace = "", name = "", uid } = pod.metadata;
-    const change = (now: Pod): Pod | undefined => (now.metadata.uid === uid ? { ...now, status: { ...now.status, extendedResourceClaimStatus } } : undefined);
+    const change = (now: Pod): Pod | undefined =>
+      now.metadata.uid === uid ? { ...now, status: { ...now.status, extendedResourceClaimStatus } } : undefined;
     await this.client.resource<Pod>(PODS).modify(namespace, name, change, { subresource: "status" });
   }
 
@@ -80,24 +101,34 @@ export class DeviceReservations {
     }
   }
 
-  /** Takes the devices from a claim that keeps its only pod from all nodes. Claims for extended resources go, as they are made anew. */
+  /**
+   * Takes the devices from a claim that keeps its only pod from all nodes. Claims for extended resources go, as they
+   * are made anew.
+   */
   async free(claim: ResourceClaim): Promise<void> {
     if (claim.metadata.annotations?.[EXTENDED_CLAIM] === "true") {
       const { namespace = "", name = "" } = claim.metadata;
       const unprotect = (now: ResourceClaim): ResourceClaim => ({
         ...now,
-        metadata: { ...now.metadata, finalizers: now.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER) },
+        metadata: {
+          ...now.metadata,
+          finalizers: now.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER),
+        },
       });
       await this.modify(claim, "", unprotect).catch(ignoreErrors(isNotFound));
       await this.client.resource(RESOURCE_CLAIMS).delete(namespace, name).catch(ignoreErrors(isNotFound));
       return;
     }
-    await this.modify(claim, "status", (now) => (now.metadata.resourceVersion === claim.metadata.resourceVersion ? { ...now, status: {} } : undefined)).catch(
-      ignoreErrors(isNotFound),
-    );
+    await this.modify(claim, "status", (now) =>
+      now.metadata.resourceVersion === claim.metadata.resourceVersion ? { ...now, status: {} } : undefined,
+    ).catch(ignoreErrors(isNotFound));
   }
 
-  private async modify(claim: ResourceClaim, subresource: string, change: (now: ResourceClaim) => ResourceClaim | undefined): Promise<void> {
+  private async modify(
+    claim: ResourceClaim,
+    subresource: string,
+    change: (now: ResourceClaim) => ResourceClaim | undefined,
+  ): Promise<void> {
     const { namespace = "", name = "", uid } = claim.metadata;
     await this.client
       .resource<ResourceClaim>(RESOURCE_CLAIMS)

@@ -1,4 +1,7 @@
-/** Requests and capacities as numbers. Pure. Source: component-helpers resource.PodRequests, pkg/scheduler/framework Resource. */
+/**
+ * Requests and capacities as numbers. Pure. Source: component-helpers resource.PodRequests, pkg/scheduler/framework
+ * Resource.
+ */
 
 import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { amount } from "../volume/amount.js";
@@ -18,8 +21,12 @@ const DEFAULT_MEMORY = 200 * 1024 * 1024;
 
 export const noResources = (): SchedulerResources => ({ cpu: 0, memory: 0, ephemeral: 0, scalars: new Map() });
 
-/** Whether a resource counts beside the native ones: extended resources, huge pages and attachable volumes. Source: pkg/scheduler/util IsScalarResourceName. */
-const isScalar = (name: string): boolean => name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
+/**
+ * Whether a resource counts beside the native ones: extended resources, huge pages and attachable volumes. Source:
+ * pkg/scheduler/util IsScalarResourceName.
+ */
+const isScalar = (name: string): boolean =>
+  name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
 
 export function fromList(list: Readonly<Record<string, string | number>> | undefined): SchedulerResources {
   const out = noResources();
@@ -58,17 +65,26 @@ function maxInto(a: SchedulerResources, b: SchedulerResources): void {
   for (const [name, value] of b.scalars) a.scalars.set(name, Math.max(a.scalars.get(name) ?? 0, value));
 }
 
-const copy = (a: SchedulerResources): SchedulerResources => ({ cpu: a.cpu, memory: a.memory, ephemeral: a.ephemeral, scalars: new Map(a.scalars) });
+const copy = (a: SchedulerResources): SchedulerResources => ({
+  cpu: a.cpu,
+  memory: a.memory,
+  ephemeral: a.ephemeral,
+  scalars: new Map(a.scalars),
+});
 
-const isInfeasible = ({ status }: Pod): boolean => status?.conditions?.find((c) => c.type === "PodResizePending")?.reason === "Infeasible";
+const isInfeasible = ({ status }: Pod): boolean =>
+  status?.conditions?.find((c) => c.type === "PodResizePending")?.reason === "Infeasible";
 
 /**
- * The requests of a container. During a resize, the largest of its requested, allocated and actual amounts counts, without what its node can never give.
- * Source: component-helpers resource determineEffectiveRequests.
+ * The requests of a container. During a resize, the largest of its requested, allocated and actual amounts counts,
+ * without what its node can never give. Source: component-helpers resource determineEffectiveRequests.
  */
 function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
   const wanted = fromList(container.resources?.requests);
-  const statuses = [...(pod.status?.containerStatuses ?? []), ...(container.restartPolicy === "Always" ? (pod.status?.initContainerStatuses ?? []) : [])];
+  const statuses = [
+    ...(pod.status?.containerStatuses ?? []),
+    ...(container.restartPolicy === "Always" ? (pod.status?.initContainerStatuses ?? []) : []),
+  ];
   const status = statuses.find((one) => one.name === container.name);
   if (!status?.resources) return wanted;
   const out = isInfeasible(pod) ? noResources() : wanted;
@@ -80,18 +96,26 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
 /** The parts of a pod's status on which its requests depend. */
 export const resizeState = (pod: Pod): unknown => [
   isInfeasible(pod),
-  ...[...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].flatMap(({ name, resources, allocatedResources }) =>
-    resources?.requests ? [[name, resources.requests, allocatedResources]] : [],
+  ...[...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].flatMap(
+    ({ name, resources, allocatedResources }) =>
+      resources?.requests ? [[name, resources.requests, allocatedResources]] : [],
   ),
 ];
 
-const sameItems = <T>(a: readonly T[] | undefined, b: readonly T[] | undefined, same: (x: T, y: T) => boolean): boolean =>
-  a === b || (a !== undefined && a.length === b?.length && a.every((item, i) => same(item, b[i])));
-const sameContainer = (a: Container, b: Container): boolean => a.name === b.name && a.resources === b.resources && a.restartPolicy === b.restartPolicy;
+const sameItems = <T>(
+  a: readonly T[] | undefined,
+  b: readonly T[] | undefined,
+  same: (x: T, y: T) => boolean,
+): boolean => a === b || (a !== undefined && a.length === b?.length && a.every((item, i) => same(item, b[i])));
+const sameContainer = (a: Container, b: Container): boolean =>
+  a.name === b.name && a.resources === b.resources && a.restartPolicy === b.restartPolicy;
 const sameStatus = (a: ContainerStatus, b: ContainerStatus): boolean =>
   a.name === b.name && a.resources === b.resources && a.allocatedResources === b.allocatedResources;
 
-/** Whether all that `podRequests` reads is the very same in both pods. A large store shares these parts between the pods of one template. */
+/**
+ * Whether all that `podRequests` reads is the very same in both pods. A large store shares these parts between the pods
+ * of one template.
+ */
 export const sharesRequests = (a: Pod, b: Pod): boolean =>
   a.spec.resources === b.spec.resources &&
   a.spec.overhead === b.spec.overhead &&
@@ -101,7 +125,10 @@ export const sharesRequests = (a: Pod, b: Pod): boolean =>
   sameItems(a.status?.initContainerStatuses, b.status?.initContainerStatuses, sameStatus) &&
   isInfeasible(a) === isInfeasible(b);
 
-/** What a pod needs from a node. `nonZero`: containers without requests for cpu or memory count with the defaults of scoring. */
+/**
+ * What a pod needs from a node. `nonZero`: containers without requests for cpu or memory count with the defaults of
+ * scoring.
+ */
 export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   const { spec } = pod;
   const of = (container: Container): SchedulerResources => {

@@ -1,6 +1,7 @@
 /**
- * How well a node suits a pod, among those that fit. Pure and not random: equal nodes are ordered by their number of pods, then by name. Names and weights are
- * those of the default profile. Source: pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
+ * How well a node suits a pod, among those that fit. Pure and not random: equal nodes are ordered by their number of
+ * pods, then by name. Names and weights are those of the default profile. Source: pkg/scheduler/framework/plugins,
+ * apis/config/v1/default_plugins.go.
  */
 
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
@@ -29,7 +30,10 @@ interface ScorePlugin {
 
 const free = (wanted: number, size: number): number => (wanted > size ? 0 : Math.floor(((size - wanted) * 100) / size));
 
-/** LeastAllocated over cpu and memory; a resource that the node does not report is left out. Source: noderesources least_allocated.go. */
+/**
+ * LeastAllocated over cpu and memory; a resource that the node does not report is left out. Source: noderesources
+ * least_allocated.go.
+ */
 function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable: size }: NodeInfo): number {
   const cpu = size.cpu > 0 ? free(used.cpu + nonZero.cpu, size.cpu) : undefined;
   const memory = size.memory > 0 ? free(used.memory + nonZero.memory, size.memory) : undefined;
@@ -42,7 +46,10 @@ function balanceOf(cpu: number, memory: number, size: SchedulerResources): numbe
   return Math.trunc((1 - Math.abs((Math.min(1, cpu / size.cpu) - Math.min(1, memory / size.memory)) / 2)) * 100);
 }
 
-/** Whether the pod makes the node more balanced (above 75) or less. A pod without requests changes nothing. Source: noderesources balanced_allocation.go. */
+/**
+ * Whether the pod makes the node more balanced (above 75) or less. A pod without requests changes nothing. Source:
+ * noderesources balanced_allocation.go.
+ */
 export function balanceScore({ requests }: PodInfo, { requested, allocatable }: NodeInfo): number {
   if (requests.cpu === 0 && requests.memory === 0) return 0;
   const after = balanceOf(requested.cpu + requests.cpu, requested.memory + requests.memory, allocatable);
@@ -73,7 +80,8 @@ const SCORE_PLUGINS: readonly ScorePlugin[] = [
   {
     name: "NodeAffinity",
     weight: 2,
-    score: ({ info: { pod }, nodes }) => pod.spec.affinity?.nodeAffinity && normalize(nodes.map((node) => preferredNodeScore(pod, node))),
+    score: ({ info: { pod }, nodes }) =>
+      pod.spec.affinity?.nodeAffinity && normalize(nodes.map((node) => preferredNodeScore(pod, node))),
   },
   {
     name: "NodeResourcesFit",

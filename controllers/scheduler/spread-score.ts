@@ -1,9 +1,13 @@
-/** How well a node spreads the pods of a group. Pure. Source: pkg/scheduler/framework/plugins/podtopologyspread scoring.go, plugin.go systemDefaultConstraints. */
+/**
+ * How well a node spreads the pods of a group. Pure. Source: pkg/scheduler/framework/plugins/podtopologyspread
+ * scoring.go, plugin.go systemDefaultConstraints.
+ */
+
+import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
 import type { Selector } from "../../api/kinds/labels.js";
 import type { Pod } from "../volume/api.js";
-import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
-import { matchesNodeAffinity } from "./node-affinity.js";
 import type { PodsByNode } from "./matching-pods.js";
+import { matchesNodeAffinity } from "./node-affinity.js";
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
 import { hasTopology, isIncluded, selectedPods, spreadConstraints } from "./spread.js";
 
@@ -13,7 +17,11 @@ const DEFAULTS = [
 ] as const;
 
 /** Their selectors match exactly the pods that they own. */
-const SPREAD_OWNERS: ReadonlySet<string> = new Set(["v1 ReplicationController", "apps/v1 ReplicaSet", "apps/v1 StatefulSet"]);
+const SPREAD_OWNERS: ReadonlySet<string> = new Set([
+  "v1 ReplicationController",
+  "apps/v1 ReplicaSet",
+  "apps/v1 StatefulSet",
+]);
 
 interface ScoredConstraint {
   readonly topologyKey: string;
@@ -24,13 +32,27 @@ interface ScoredConstraint {
 }
 
 function ownConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[] {
-  return spreadConstraints(pod, "ScheduleAnyway").map((c) => ({ ...c, pods: selectedPods(c, pod, cluster), includes: (node) => isIncluded(c, pod, node) }));
+  return spreadConstraints(pod, "ScheduleAnyway").map((c) => ({
+    ...c,
+    pods: selectedPods(c, pod, cluster),
+    includes: (node) => isIncluded(c, pod, node),
+  }));
 }
 
-/** Groups the pod with those of its owner, else with those of its Services. Source: helper/spread.go DefaultSelector. */
-function defaultConstraints({ pod, owner }: PodInfo, cluster: ClusterInfo, serviceSelector: (pod: Pod) => Selector): ScoredConstraint[] {
+/**
+ * Groups the pod with those of its owner, else with those of its Services. Source: helper/spread.go DefaultSelector.
+ */
+function defaultConstraints(
+  { pod, owner }: PodInfo,
+  cluster: ClusterInfo,
+  serviceSelector: (pod: Pod) => Selector,
+): ScoredConstraint[] {
   const includes = (node: NodeInfo): boolean => matchesNodeAffinity(pod, node);
-  if (pod.metadata.ownerReferences?.some(({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`)))
+  if (
+    pod.metadata.ownerReferences?.some(
+      ({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`),
+    )
+  )
     return DEFAULTS.map((one) => ({ ...one, includes, pods: cluster.podsOf(owner) }));
   const selector = serviceSelector(pod);
   if (selector.empty) return [];
@@ -41,7 +63,11 @@ function defaultConstraints({ pod, owner }: PodInfo, cluster: ClusterInfo, servi
 const domainOf = (node: NodeInfo, key: string): string | undefined => (key === ZONE ? node.zone : node.labels[key]);
 
 /** The pods of the group by the values of the topology key, for the values that fitting nodes have. */
-function podsByDomain(c: ScoredConstraint, fitting: readonly NodeInfo[], isCounted: (node: NodeInfo) => boolean): ReadonlyMap<string | undefined, number> {
+function podsByDomain(
+  c: ScoredConstraint,
+  fitting: readonly NodeInfo[],
+  isCounted: (node: NodeInfo) => boolean,
+): ReadonlyMap<string | undefined, number> {
   const domains = new Map<string | undefined, number>();
   for (const node of fitting) domains.set(domainOf(node, c.topologyKey), 0);
   for (const [node, pods] of c.pods) {
@@ -54,9 +80,16 @@ function podsByDomain(c: ScoredConstraint, fitting: readonly NodeInfo[], isCount
 }
 
 /** 0 to 100 for each node that fits. `serviceSelector`: joins the selectors of the pod's Services. */
-export function scoreSpread(info: PodInfo, nodes: readonly NodeInfo[], cluster: ClusterInfo, serviceSelector: (pod: Pod) => Selector): number[] {
+export function scoreSpread(
+  info: PodInfo,
+  nodes: readonly NodeInfo[],
+  cluster: ClusterInfo,
+  serviceSelector: (pod: Pod) => Selector,
+): number[] {
   const isDefault = !info.pod.spec.topologySpreadConstraints?.length;
-  const constraints = isDefault ? defaultConstraints(info, cluster, serviceSelector) : ownConstraints(info.pod, cluster);
+  const constraints = isDefault
+    ? defaultConstraints(info, cluster, serviceSelector)
+    : ownConstraints(info.pod, cluster);
   if (constraints.length === 0) return nodes.map(() => 0);
   // With the default constraints, nodes without a zone still count by their name.
   const isCounted = (node: NodeInfo): boolean => isDefault || hasTopology(constraints, node);

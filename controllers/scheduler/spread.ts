@@ -3,8 +3,8 @@ import { labelSelectorAsSelector, type Selector, selectorFromSet } from "../../a
 import type { TopologySpreadConstraint } from "../../api/kinds/schema/api/core.v1.js";
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
-import { matchesNodeAffinity } from "./node-affinity.js";
 import type { PodMatcher, PodsByNode } from "./matching-pods.js";
+import { matchesNodeAffinity } from "./node-affinity.js";
 import type { ClusterInfo, NodeInfo } from "./node-info.js";
 
 export interface SpreadConstraint extends PodMatcher {
@@ -44,7 +44,8 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
 /** Whether the node counts for the constraint. Source: matchNodeInclusionPolicies. */
 export const isIncluded = (c: SpreadConstraint, pod: Pod, node: NodeInfo): boolean =>
   (!c.honorAffinity || matchesNodeAffinity(pod, node)) &&
-  (!c.honorTaints || untoleratedTaint(pod.spec.tolerations, node.node?.spec.taints, ["NoSchedule", "NoExecute"]) === undefined);
+  (!c.honorTaints ||
+    untoleratedTaint(pod.spec.tolerations, node.node?.spec.taints, ["NoSchedule", "NoExecute"]) === undefined);
 
 const NO_PODS: PodsByNode = new Map();
 /** The pods that the constraint selects, by node. */

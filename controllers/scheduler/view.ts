@@ -1,7 +1,11 @@
-/** The cluster as the scheduler sees it: what the API server reports, and the scheduler's own decisions that are not written yet. */
-import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
+/**
+ * The cluster as the scheduler sees it: what the API server reports, and the scheduler's own decisions that are not
+ * written yet.
+ */
+
 import { selectorFromSet } from "../../api/kinds/labels.js";
 import { NAMESPACES, POD_DISRUPTION_BUDGETS, type PodDisruptionBudget, SERVICES } from "../../client/api.js";
+import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
 import { indexServices } from "../runtime/endpoints/pods.js";
 import {
   CLAIMS,
@@ -22,7 +26,7 @@ import {
 } from "../volume/api.js";
 import { csiFacts, watchCsi } from "./csi.js";
 import type { SchedulerFacts, SchedulingChoice } from "./filters.js";
-import { type Changed, tellOf, same } from "./hints.js";
+import { type Changed, same, tellOf } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
 import { ClusterInfo, type PodInfo } from "./node-info.js";
 import { Nominations } from "./nominations.js";
@@ -90,7 +94,10 @@ export class SchedulerCache {
     };
   }
 
-  /** Watches everything but pods, nodes first; returns functions that stop this. `claimMoved` is called for every change of a claim or of its volume. */
+  /**
+   * Watches everything but pods, nodes first; returns functions that stop this. `claimMoved` is called for every change
+   * of a claim or of its volume.
+   */
   watch(changed: Changed, claimMoved: (key: string) => void): (() => void)[] {
     const classes = tellOf("Class", changed);
     const onVolume = (what: PersistentVolume | undefined, old?: PersistentVolume): void => {
@@ -118,9 +125,15 @@ export class SchedulerCache {
         },
       }),
       this.classes.handle(classes),
-      this.volumes.handle({ add: (volume) => onVolume(volume), update: onVolume, delete: (volume) => onVolume(undefined, volume) }, CHANGES_ONLY),
+      this.volumes.handle(
+        { add: (volume) => onVolume(volume), update: onVolume, delete: (volume) => onVolume(undefined, volume) },
+        CHANGES_ONLY,
+      ),
       // A deleted claim helps no pod: pods that wait for it keep their last message.
-      this.claims.handle({ add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => claimMoved(keyOf(claim)) }, CHANGES_ONLY),
+      this.claims.handle(
+        { add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => claimMoved(keyOf(claim)) },
+        CHANGES_ONLY,
+      ),
       ...this.devices.watch(changed),
       ...watchCsi(this.informers, changed),
     ];
@@ -128,7 +141,12 @@ export class SchedulerCache {
 
   private withAssumedNode(claim: PersistentVolumeClaim | undefined): PersistentVolumeClaim | undefined {
     const node = claim && this.assumedClaims.get(keyOf(claim));
-    return claim && node ? { ...claim, metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, [SELECTED_NODE]: node } } } : claim;
+    return claim && node
+      ? {
+          ...claim,
+          metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, [SELECTED_NODE]: node } },
+        }
+      : claim;
   }
 
   /** Counts the pod on its node, and its claims as served, from now on. */
@@ -137,7 +155,10 @@ export class SchedulerCache {
     this.nominations.delete(info.key);
     this.cluster.setPod(info, node);
     for (const { claim, volume } of choice.bindings)
-      this.assumedVolumes.set(volume.metadata.name ?? "", { ...volume, spec: { ...volume.spec, claimRef: claimReference(claim) } });
+      this.assumedVolumes.set(volume.metadata.name ?? "", {
+        ...volume,
+        spec: { ...volume.spec, claimRef: claimReference(claim) },
+      });
     for (const claim of choice.provisions) this.assumedClaims.set(keyOf(claim), node);
     if (choice.devices) this.devices.assume(choice.devices);
   }

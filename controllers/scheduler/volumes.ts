@@ -1,5 +1,11 @@
-/** On which nodes a pod's claims can be served. Pure. Source: pkg/scheduler/framework/plugins/volumebinding, volumerestrictions, volumezone. */
+/**
+ * On which nodes a pod's claims can be served. Pure. Source: pkg/scheduler/framework/plugins/volumebinding,
+ * volumerestrictions, volumezone.
+ */
+
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
+import { BETA_TO_GA } from "../../api/kinds/validation/node-labels.js";
 import { amount } from "../volume/amount.js";
 import {
   annotation,
@@ -16,8 +22,6 @@ import {
   type StorageClass,
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
-import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
-import { BETA_TO_GA } from "../../api/kinds/validation/node-labels.js";
 import { type CapacityFacts, hasEnoughCapacity } from "./capacity.js";
 import type { LimitFacts } from "./limits.js";
 import type { NodeInfo } from "./node-info.js";
@@ -63,10 +67,17 @@ export interface PodClaims {
   readonly conflicts: boolean;
 }
 
-const isFullyBound = (claim: PersistentVolumeClaim): boolean => !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
+const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
+  !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
 
-/** PreFilter: the pod's claims sorted by what they need, or why no node can fit. `volume`: a volume is missing, not a claim. */
-export function podClaims(pod: Pod, facts: VolumeFacts): PodClaims | { readonly reason: string; readonly volume?: true } {
+/**
+ * PreFilter: the pod's claims sorted by what they need, or why no node can fit. `volume`: a volume is missing, not a
+ * claim.
+ */
+export function podClaims(
+  pod: Pod,
+  facts: VolumeFacts,
+): PodClaims | { readonly reason: string; readonly volume?: true } {
   const namespace = pod.metadata.namespace ?? "";
   const volumes = pod.spec.volumes ?? [];
   let conflicts = false;
@@ -76,7 +87,8 @@ export function podClaims(pod: Pod, facts: VolumeFacts): PodClaims | { readonly 
     if (name === undefined) continue;
     const claim = facts.claim(namespace, name);
     if (!claim) return { reason: `persistentvolumeclaim "${name}" not found` };
-    if (claim.spec.accessModes?.includes("ReadWriteOncePod") && facts.claimInUse(`${namespace}/${name}`)) conflicts = true;
+    if (claim.spec.accessModes?.includes("ReadWriteOncePod") && facts.claimInUse(`${namespace}/${name}`))
+      conflicts = true;
   }
   const bound: PersistentVolumeClaim[] = [];
   const delayed: PersistentVolumeClaim[] = [];
@@ -85,14 +97,23 @@ export function podClaims(pod: Pod, facts: VolumeFacts): PodClaims | { readonly 
     const name = claimNameOf(pod, volume);
     if (name === undefined) continue;
     const claim = facts.claim(namespace, name);
-    if (!claim) return { reason: `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"` };
+    if (!claim)
+      return { reason: `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"` };
     if (claim.status?.phase === "Lost")
-      return { reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ""}"` };
+      return {
+        reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ""}"`,
+      };
     if (claim.metadata.deletionTimestamp) return { reason: `persistentvolumeclaim "${name}" is being deleted` };
     if (volume.ephemeral && !claimIsForPod(pod, claim))
-      return { reason: `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)` };
+      return {
+        reason: `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`,
+      };
     if (isFullyBound(claim)) bound.push(claim);
-    else if (!claim.spec.volumeName && facts.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer") delayed.push(claim);
+    else if (
+      !claim.spec.volumeName &&
+      facts.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer"
+    )
+      delayed.push(claim);
     else immediate = true;
   }
   if (immediate) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
@@ -127,7 +148,11 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
 }
 
 /** VolumeBinding's Filter on one node: a choice, or reasons. */
-export function chooseVolumes(claims: PodClaims, node: NodeInfo, facts: VolumeFacts): VolumeChoice | { readonly reasons: string[] } {
+export function chooseVolumes(
+  claims: PodClaims,
+  node: NodeInfo,
+  facts: VolumeFacts,
+): VolumeChoice | { readonly reasons: string[] } {
   const reasons: string[] = [];
   for (const claim of claims.bound) {
     const volume = facts.volume(claim.spec.volumeName ?? "");
@@ -151,7 +176,11 @@ export function chooseVolumes(claims: PodClaims, node: NodeInfo, facts: VolumeFa
     findable.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
     const excluded = new Set<string>();
     for (const claim of findable) {
-      const volume = findMatchingVolume(claim, facts.volumesFor(claim), { node: node.node, excluded, delayBinding: true });
+      const volume = findMatchingVolume(claim, facts.volumesFor(claim), {
+        node: node.node,
+        excluded,
+        delayBinding: true,
+      });
       if (volume) {
         excluded.add(volume.metadata.name ?? "");
         bindings.push({ claim, volume });
@@ -160,7 +189,10 @@ export function chooseVolumes(claims: PodClaims, node: NodeInfo, facts: VolumeFa
     // The first claim that cannot be served gives the reason.
     for (const claim of provisions) {
       const storageClass = facts.storageClass(claimClass(claim));
-      satisfied = !!storageClass?.provisioner && storageClass.provisioner !== NO_PROVISIONER && topologyAllows(storageClass, node.labels);
+      satisfied =
+        !!storageClass?.provisioner &&
+        storageClass.provisioner !== NO_PROVISIONER &&
+        topologyAllows(storageClass, node.labels);
       if (!satisfied || !storageClass) break;
       if (hasEnoughCapacity(claim, storageClass, node.labels, facts)) continue;
       reasons.push(NOT_ENOUGH);
@@ -173,7 +205,9 @@ export function chooseVolumes(claims: PodClaims, node: NodeInfo, facts: VolumeFa
 
 export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
 
-/** VolumeZone: labels of a bound volume name its zones, joined by `__`. A node without zone labels is in all of them. */
+/**
+ * VolumeZone: labels of a bound volume name its zones, joined by `__`. A node without zone labels is in all of them.
+ */
 export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFacts): boolean {
   if (claims.bound.length === 0 || !ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;
   for (const claim of claims.bound) {
@@ -188,7 +222,8 @@ export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFa
   return false;
 }
 
-export const ownDisks = (pod: Pod): Volume[] => (pod.spec.volumes ?? []).filter((v) => v.gcePersistentDisk || v.awsElasticBlockStore || v.rbd || v.iscsi);
+export const ownDisks = (pod: Pod): Volume[] =>
+  (pod.spec.volumes ?? []).filter((v) => v.gcePersistentDisk || v.awsElasticBlockStore || v.rbd || v.iscsi);
 
 /** Whether the pod's own volumes include a disk that it cannot share with another of these pods. */
 export function disksClash(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {
@@ -199,14 +234,26 @@ export function disksClash(pod: Pod, others: Iterable<{ readonly pod: Pod }>): b
 }
 
 function clash(mine: readonly Volume[], other: Pod): boolean {
-  const shares = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean => (a ?? []).some((x) => (b ?? []).includes(x));
+  const shares = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean =>
+    (a ?? []).some((x) => (b ?? []).includes(x));
   for (const b of other.spec.volumes ?? [])
     for (const a of mine) {
       if (a.gcePersistentDisk && b.gcePersistentDisk && a.gcePersistentDisk.pdName === b.gcePersistentDisk.pdName)
         if (!(a.gcePersistentDisk.readOnly && b.gcePersistentDisk.readOnly)) return true;
-      if (a.awsElasticBlockStore && b.awsElasticBlockStore && a.awsElasticBlockStore.volumeID === b.awsElasticBlockStore.volumeID) return true;
+      if (
+        a.awsElasticBlockStore &&
+        b.awsElasticBlockStore &&
+        a.awsElasticBlockStore.volumeID === b.awsElasticBlockStore.volumeID
+      )
+        return true;
       if (a.iscsi && b.iscsi && a.iscsi.iqn === b.iscsi.iqn && !(a.iscsi.readOnly && b.iscsi.readOnly)) return true;
-      if (a.rbd && b.rbd && a.rbd.image === b.rbd.image && (a.rbd.pool ?? "rbd") === (b.rbd.pool ?? "rbd") && shares(a.rbd.monitors, b.rbd.monitors))
+      if (
+        a.rbd &&
+        b.rbd &&
+        a.rbd.image === b.rbd.image &&
+        (a.rbd.pool ?? "rbd") === (b.rbd.pool ?? "rbd") &&
+        shares(a.rbd.monitors, b.rbd.monitors)
+      )
         if (!(a.rbd.readOnly && b.rbd.readOnly)) return true;
     }
   return false;

@@ -1,10 +1,18 @@
 /** Why a pod has no node, as statements. Pure. */
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { formatNameList, podRef } from "../runtime/explanations.js";
 import { amount } from "../volume/amount.js";
-import { annotation, claimClass, keyOf, NO_PROVISIONER, type PersistentVolumeClaim, type Pod, SELECTED_NODE } from "../volume/api.js";
-import type { SchedulerPlugin, SchedulerFacts } from "./filters.js";
+import {
+  annotation,
+  claimClass,
+  keyOf,
+  NO_PROVISIONER,
+  type PersistentVolumeClaim,
+  type Pod,
+  SELECTED_NODE,
+} from "../volume/api.js";
+import type { SchedulerFacts, SchedulerPlugin } from "./filters.js";
 import type { PodInfo } from "./node-info.js";
 import { chooseVolumes, podClaims, type VolumeFacts } from "./volumes.js";
 
@@ -28,39 +36,79 @@ const UNBLOCKS: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
 
 const STATE = say`is not scheduled`;
 const claimRefs = (keys: readonly string[]): NamedObject[] =>
-  keys.map((key) => ({ kind: "PersistentVolumeClaim", namespace: key.slice(0, key.indexOf("/")), name: key.slice(key.indexOf("/") + 1) }));
+  keys.map((key) => ({
+    kind: "PersistentVolumeClaim",
+    namespace: key.slice(0, key.indexOf("/")),
+    name: key.slice(key.indexOf("/") + 1),
+  }));
 
 /** No node fits. `claims`: the keys of the pod's claims. */
-export function unschedulable(pod: Pod, because: string, plugins: ReadonlySet<SchedulerPlugin>, claims: readonly string[]): DecisionStatement {
+export function unschedulable(
+  pod: Pod,
+  because: string,
+  plugins: ReadonlySet<SchedulerPlugin>,
+  claims: readonly string[],
+): DecisionStatement {
   const ways = [...plugins].flatMap((plugin) => UNBLOCKS[plugin] ?? []);
   return {
     about: podRef(pod),
     state: STATE,
     because: verbatim(because),
     // users know the plugin "Claims" as VolumeBinding
-    ...(plugins.size > 0 ? { rule: [...plugins].map((plugin) => (plugin === "Claims" ? "VolumeBinding" : plugin)).join(", ") } : {}),
-    ...(plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions") ? { waitsFor: claimRefs(claims) } : {}),
+    ...(plugins.size > 0
+      ? { rule: [...plugins].map((plugin) => (plugin === "Claims" ? "VolumeBinding" : plugin)).join(", ") }
+      : {}),
+    ...(plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions")
+      ? { waitsFor: claimRefs(claims) }
+      : {}),
     unblocks: ways.length > 0 ? ways.reduce((all, way) => say`${all}, or ${way}`) : say`a Node is created`,
   };
 }
 
-/** Why no node has a volume for a claim that waits for this pod. The claim's own controller does not know the reason. */
+/**
+ * Why no node has a volume for a claim that waits for this pod. The claim's own controller does not know the reason.
+ */
 function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: VolumeFacts): DecisionStatement {
   const className = claimClass(claim);
   const found = storageClass(className);
   const size = claim.spec.resources?.requests?.storage;
   const [about] = claimRefs([keyOf(claim)]);
-  const held = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement => ({ about, state: say`is not bound`, because, rule, unblocks });
+  const held = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement => ({
+    about,
+    state: say`is not bound`,
+    because,
+    rule,
+    unblocks,
+  });
   const byHand = say`a free volume of class ${className} with ${size} or more is created, on a node that the pod may have`;
   const selected = annotation(claim, SELECTED_NODE);
   if (selected !== undefined)
-    return held(say`its volume is being created for ${selected}, where the pod does not fit any more`, "selected-node", say`the pod fits there`);
+    return held(
+      say`its volume is being created for ${selected}, where the pod does not fit any more`,
+      "selected-node",
+      say`the pod fits there`,
+    );
   if (!found?.provisioner || found.provisioner === NO_PROVISIONER)
-    return held(say`class ${className} creates no volumes, and there is no free one that fits`, `provisioner ${NO_PROVISIONER}`, byHand);
+    return held(
+      say`class ${className} creates no volumes, and there is no free one that fits`,
+      `provisioner ${NO_PROVISIONER}`,
+      byHand,
+    );
   if (found.allowedTopologies?.length)
-    return held(say`class ${className} creates volumes for other nodes only`, "allowedTopologies", say`a node of that topology is there`);
-  const most = Math.max(0, ...capacities(className).map((capacity) => amount(capacity.maximumVolumeSize ?? capacity.capacity ?? 0)));
-  return held(say`${found.provisioner} has no room for ${size} on any of the nodes (${most} bytes at most)`, "CSIStorageCapacity", say`it has more room`);
+    return held(
+      say`class ${className} creates volumes for other nodes only`,
+      "allowedTopologies",
+      say`a node of that topology is there`,
+    );
+  const most = Math.max(
+    0,
+    ...capacities(className).map((capacity) => amount(capacity.maximumVolumeSize ?? capacity.capacity ?? 0)),
+  );
+  return held(
+    say`${found.provisioner} has no room for ${size} on any of the nodes (${most} bytes at most)`,
+    "CSIStorageCapacity",
+    say`it has more room`,
+  );
 }
 
 /** The claims that wait for a pod which has no node because of missing volumes. */
@@ -68,7 +116,9 @@ export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulerFa
   const claims = podClaims(pod, volumes);
   if (!("delayed" in claims)) return [];
   const isServed = (claim: PersistentVolumeClaim): boolean =>
-    cluster.nodes.some((node) => "bindings" in chooseVolumes({ bound: [], delayed: [claim], conflicts: false }, node, volumes));
+    cluster.nodes.some(
+      (node) => "bindings" in chooseVolumes({ bound: [], delayed: [claim], conflicts: false }, node, volumes),
+    );
   return claims.delayed.filter((claim) => !isServed(claim)).map((claim) => unserved(claim, volumes));
 }
 
@@ -99,9 +149,15 @@ export function waitsForClaims(pod: Pod, node: string, claims: readonly string[]
 }
 
 /** A claim that waits for the scheduler, while its pods set their node themselves. `pods`: the pods that use it. */
-export function explainUnscheduledClaim(claim: PersistentVolumeClaim, pods: readonly Pod[], { storageClass }: VolumeFacts): DecisionStatement[] {
-  const waits = !claim.spec.volumeName && !claim.metadata.deletionTimestamp && annotation(claim, SELECTED_NODE) === undefined;
-  if (!waits || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer") return [];
+export function explainUnscheduledClaim(
+  claim: PersistentVolumeClaim,
+  pods: readonly Pod[],
+  { storageClass }: VolumeFacts,
+): DecisionStatement[] {
+  const waits =
+    !claim.spec.volumeName && !claim.metadata.deletionTimestamp && annotation(claim, SELECTED_NODE) === undefined;
+  if (!waits || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer")
+    return [];
   // the claim waits for the pod that the scheduler handles
   if (pods.some((pod) => !pod.spec.nodeName)) return [];
   const names = formatNameList(pods.map((pod) => pod.metadata.name));
@@ -124,14 +180,30 @@ export const refused = (pod: Pod, error: string): DecisionStatement => ({
   unblocks: say`the cause is fixed; it is tried again, at growing intervals`,
 });
 
-/** A pod that the scheduler does not handle yet. `ours`: this scheduler's name; `waitsForDevices`: its claims on devices do not exist yet. */
+/**
+ * A pod that the scheduler does not handle yet. `ours`: this scheduler's name; `waitsForDevices`: its claims on devices
+ * do not exist yet.
+ */
 export function explainSkippedPod(pod: Pod, ours: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];
-  const held = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement[] => [{ about: podRef(pod), state: STATE, because, rule, unblocks }];
+  const held = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement[] => [
+    { about: podRef(pod), state: STATE, because, rule, unblocks },
+  ];
   const wanted = pod.spec.schedulerName ?? ours;
-  if (wanted !== ours) return held(say`no scheduler ${wanted} runs here`, "schedulerName", say`that scheduler, or a client, binds it to a node`);
+  if (wanted !== ours)
+    return held(
+      say`no scheduler ${wanted} runs here`,
+      "schedulerName",
+      say`that scheduler, or a client, binds it to a node`,
+    );
   const gates = (pod.spec.schedulingGates ?? []).map((gate) => gate.name);
   if (gates.length > 0)
-    return held(say`it has scheduling gates: ${gates.join(", ")}`, "schedulingGates", say`a controller or a client removes them from its spec`);
-  return waitsForDevices ? held(say`its claims on devices do not exist yet`, "DynamicResources", say`they are created`) : [];
+    return held(
+      say`it has scheduling gates: ${gates.join(", ")}`,
+      "schedulingGates",
+      say`a controller or a client removes them from its spec`,
+    );
+  return waitsForDevices
+    ? held(say`its claims on devices do not exist yet`, "DynamicResources", say`they are created`)
+    : [];
 }

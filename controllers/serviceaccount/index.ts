@@ -1,23 +1,29 @@
-import type { Informer, ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
-import { isAlreadyExists, isNamespaceTerminating, isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
-import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";
 import { NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
+import type { Informer, ResourceRef } from "../../client/client.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import { ignoreErrors, isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";
 
 const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configmaps" };
 const DEFAULT_ACCOUNT = "default";
 
-const isActive = (namespace: KubeObject | undefined): boolean => namespace?.status?.phase === "Active" && !namespace.metadata.deletionTimestamp;
+const isActive = (namespace: KubeObject | undefined): boolean =>
+  namespace?.status?.phase === "Active" && !namespace.metadata.deletionTimestamp;
 /** After these errors a new try does not help, as the namespace is gone or the object exists. */
 const unlessFutile = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
 
-/** A ServiceAccount "default" in every active namespace. Source: pkg/controller/serviceaccount/serviceaccounts_controller.go. */
+/**
+ * A ServiceAccount "default" in every active namespace. Source:
+ * pkg/controller/serviceaccount/serviceaccounts_controller.go.
+ */
 export const serviceAccountController: Controller = {
   name: "service-account-controller",
   start(ctx: ControllerContext): RunningController {
-    const client = ctx.client.as("system:serviceaccount:kube-system:service-account-controller", "kube-controller-manager").resource(SERVICE_ACCOUNTS);
+    const client = ctx.client
+      .as("system:serviceaccount:kube-system:service-account-controller", "kube-controller-manager")
+      .resource(SERVICE_ACCOUNTS);
     const namespaces: Informer = ctx.informers.informer(NAMESPACES);
     const accounts: Informer = ctx.informers.informer(SERVICE_ACCOUNTS);
     const queue = createWorkQueue(ctx, {
@@ -30,7 +36,8 @@ export const serviceAccountController: Controller = {
       },
     });
     const look = (namespace: KubeObject): void => {
-      if (isActive(namespace) && !accounts.get(namespace.metadata.name ?? "", DEFAULT_ACCOUNT)) queue.add(namespace.metadata.name ?? "");
+      if (isActive(namespace) && !accounts.get(namespace.metadata.name ?? "", DEFAULT_ACCOUNT))
+        queue.add(namespace.metadata.name ?? "");
     };
     const stops = [
       namespaces.handle({ add: look, update: look }),
@@ -49,12 +56,16 @@ interface RootCAOptions {
   readonly caCert: string;
 }
 
-/** ConfigMap kube-root-ca.crt in every namespace. Source: pkg/controller/certificates/rootcacertpublisher/publisher.go. */
+/**
+ * ConfigMap kube-root-ca.crt in every namespace. Source: pkg/controller/certificates/rootcacertpublisher/publisher.go.
+ */
 export function createRootCAPublisher(options: RootCAOptions): Controller {
   return {
     name: "root-ca-certificate-publisher-controller",
     start(ctx) {
-      const client = ctx.client.as("system:serviceaccount:kube-system:root-ca-cert-publisher", "kube-controller-manager").resource(CONFIG_MAPS);
+      const client = ctx.client
+        .as("system:serviceaccount:kube-system:root-ca-cert-publisher", "kube-controller-manager")
+        .resource(CONFIG_MAPS);
       const namespaces: Informer = ctx.informers.informer(NAMESPACES);
       const configMaps: Informer = ctx.informers.informer(CONFIG_MAPS);
       const wanted = rootCAConfigMap(options.caCert);
@@ -66,18 +77,28 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
           if (current && rootCAIsCorrect(current, options.caCert)) return;
           if (!current) {
             if (!isActive(namespaces.get("", namespace))) return;
-            await client.create(namespace, { ...wanted, metadata: { ...wanted.metadata, namespace } }).catch(unlessFutile);
+            await client
+              .create(namespace, { ...wanted, metadata: { ...wanted.metadata, namespace } })
+              .catch(unlessFutile);
             return;
           }
           const corrected = (now: KubeObject): KubeObject | undefined => {
             if (rootCAIsCorrect(now, options.caCert)) return undefined;
-            return { ...now, data: wanted.data, metadata: { ...now.metadata, annotations: { ...now.metadata.annotations, ...wanted.metadata.annotations } } };
+            return {
+              ...now,
+              data: wanted.data,
+              metadata: {
+                ...now.metadata,
+                annotations: { ...now.metadata.annotations, ...wanted.metadata.annotations },
+              },
+            };
           };
           await client.modify(namespace, ROOT_CA_NAME, corrected).catch(unlessFutile);
         },
       });
       const look = (namespace: KubeObject): void => {
-        if (isActive(namespace) && !configMaps.get(namespace.metadata.name ?? "", ROOT_CA_NAME)) queue.add(namespace.metadata.name ?? "");
+        if (isActive(namespace) && !configMaps.get(namespace.metadata.name ?? "", ROOT_CA_NAME))
+          queue.add(namespace.metadata.name ?? "");
       };
       const changed = (map: KubeObject): void => {
         if (map.metadata.name === ROOT_CA_NAME) queue.add(map.metadata.namespace ?? "");

@@ -17,7 +17,11 @@ export const rootCAConfigMap = (caCert: string): KubeObject => ({
 /** The data must be exactly the certificate; as upstream, any description is accepted. */
 export const rootCAIsCorrect = (map: KubeObject, caCert: string): boolean => {
   const data: Record<string, string> = map.data ?? {};
-  return Object.keys(data).length === 1 && data["ca.crt"] === caCert && (map.metadata.annotations?.[DESCRIPTION_KEY] ?? "") !== "";
+  return (
+    Object.keys(data).length === 1 &&
+    data["ca.crt"] === caCert &&
+    (map.metadata.annotations?.[DESCRIPTION_KEY] ?? "") !== ""
+  );
 };
 
 const NAME_KEY = "kubernetes.io/service-account.name";
@@ -30,7 +34,10 @@ export const isTokenSecret = ({ type, metadata }: KubeObject): boolean =>
 /** The name of the account whose token a Secret holds. */
 export const accountOf = ({ metadata }: KubeObject): string => metadata.annotations?.[NAME_KEY] ?? "";
 
-/** Whether the token in a Secret is of this account, and not of an earlier one with its name. Source: serviceaccount.IsServiceAccountToken. */
+/**
+ * Whether the token in a Secret is of this account, and not of an earlier one with its name. Source:
+ * serviceaccount.IsServiceAccountToken.
+ */
 export function belongsTo(secret: KubeObject, { metadata: { name, uid } }: KubeObject): boolean {
   const wanted = secret.metadata.annotations?.[UID_KEY];
   return accountOf(secret) === name && (!wanted || wanted === uid);
@@ -39,10 +46,16 @@ export function belongsTo(secret: KubeObject, { metadata: { name, uid } }: KubeO
 const encoded = (text = ""): string => Buffer.from(text).toString("base64");
 
 /** Whether the Secret lacks a part of what a token Secret contains. */
-export const lacks = ({ data }: KubeObject, caCert: string): boolean => data?.["ca.crt"] !== encoded(caCert) || !data.namespace || !data.token;
+export const lacks = ({ data }: KubeObject, caCert: string): boolean =>
+  data?.["ca.crt"] !== encoded(caCert) || !data.namespace || !data.token;
 
 /** The Secret with everything that it lacks. Present values stay, except for another CA. */
-export function filled(secret: KubeObject, { metadata: { name = "", uid = "" } }: KubeObject, caCert: string, token: string): KubeObject {
+export function filled(
+  secret: KubeObject,
+  { metadata: { name = "", uid = "" } }: KubeObject,
+  caCert: string,
+  token: string,
+): KubeObject {
   const { metadata, data } = secret;
   return {
     ...secret,

@@ -1,10 +1,10 @@
-import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { SECRETS, SERVICE_ACCOUNTS } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { accountOf, belongsTo, filled, isTokenSecret, lacks, withoutSecret } from "./plan.js";
-import { SECRETS, SERVICE_ACCOUNTS } from "../../client/api.js";
 
 const BY_ACCOUNT = "tokens by account";
 
@@ -24,9 +24,14 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
   start(ctx: ControllerContext): RunningController {
     const acting = ctx.client.as("system:kube-controller-manager", "kube-controller-manager");
     const [secrets, accounts] = [acting.resource(SECRETS), acting.resource(SERVICE_ACCOUNTS)];
-    const [known, knownAccounts]: Informer[] = [ctx.informers.informer(SECRETS), ctx.informers.informer(SERVICE_ACCOUNTS)];
+    const [known, knownAccounts]: Informer[] = [
+      ctx.informers.informer(SECRETS),
+      ctx.informers.informer(SERVICE_ACCOUNTS),
+    ];
 
-    known.addIndex(BY_ACCOUNT, (secret) => (isTokenSecret(secret) ? [`${secret.metadata.namespace}/${accountOf(secret)}`] : []));
+    known.addIndex(BY_ACCOUNT, (secret) =>
+      isTokenSecret(secret) ? [`${secret.metadata.namespace}/${accountOf(secret)}`] : [],
+    );
 
     async function fill(secret: KubeObject): Promise<void> {
       const { namespace = "", name = "", uid, resourceVersion } = secret.metadata;
@@ -35,7 +40,9 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       if (!lacks(secret, caCert)) return;
       const text = token(account, secret);
       // a Secret that has changed in between comes back into the queue with its change
-      await secrets.modify(namespace, name, (now) => (now.metadata.resourceVersion === resourceVersion ? filled(now, account, caCert, text) : undefined));
+      await secrets.modify(namespace, name, (now) =>
+        now.metadata.resourceVersion === resourceVersion ? filled(now, account, caCert, text) : undefined,
+      );
     }
 
     /** Keys are `namespace/secret`, or `namespace/secret/account` where the account may still name a deleted Secret. */
@@ -46,7 +53,8 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         const [namespace, name, account] = key.split("/") as [string, string, string?];
         const secret = known.get(namespace, name);
         try {
-          if (account !== undefined) await (!secret && accounts.modify(namespace, account, (now) => withoutSecret(now, name)));
+          if (account !== undefined)
+            await (!secret && accounts.modify(namespace, account, (now) => withoutSecret(now, name)));
           else if (secret && isTokenSecret(secret)) await fill(secret);
         } catch (error) {
           if (!isNotFound(error) && !isConflict(error)) throw error;
@@ -62,8 +70,10 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         add: look,
         update: look,
         delete(secret) {
-          const account = isTokenSecret(secret) && knownAccounts.get(secret.metadata.namespace ?? "", accountOf(secret));
-          if (account && belongsTo(secret, account) && withoutSecret(account, secret.metadata.name)) queue.add(`${keyOf(secret)}/${account.metadata.name}`);
+          const account =
+            isTokenSecret(secret) && knownAccounts.get(secret.metadata.namespace ?? "", accountOf(secret));
+          if (account && belongsTo(secret, account) && withoutSecret(account, secret.metadata.name))
+            queue.add(`${keyOf(secret)}/${account.metadata.name}`);
         },
       }),
       knownAccounts.handle({

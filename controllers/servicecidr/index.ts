@@ -1,36 +1,48 @@
-/** Keeps a deleted ServiceCIDR while Services have addresses only from it, and sets the Ready condition. Source: pkg/controller/servicecidrs. */
-import type { Client } from "../../client/client.js";
+/**
+ * Keeps a deleted ServiceCIDR while Services have addresses only from it, and sets the Ready condition. Source:
+ * pkg/controller/servicecidrs.
+ */
+
 import { isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
 import { findServiceCIDRsOf, overlapping } from "../../api/kinds/networking/servicecidr/networks.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { IP_ADDRESSES, SERVICE_CIDRS } from "../../client/api.js";
-import { isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { timestamp } from "../../client/helpers/time.js";
+import type { Client } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
+import { isNotFound } from "../../client/errors.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { DEFAULT_READY, defaultServiceCIDR, FINALIZER, planServiceCIDR, type Ready } from "./plan.js";
 
 /** Server-side apply of the Ready condition, which `manager` then owns. */
 async function applyReady(client: Client, name: string, manager: string, ready: Ready, now: number): Promise<void> {
   const conditions = [{ type: "Ready", ...ready, lastTransitionTime: timestamp(now) }];
   const body = { apiVersion: "networking.k8s.io/v1", kind: "ServiceCIDR", metadata: { name }, status: { conditions } };
-  await client.resource(SERVICE_CIDRS).patch("", name, "application/apply-patch+yaml", body, { subresource: "status", force: true, fieldManager: manager });
+  await client.resource(SERVICE_CIDRS).patch("", name, "application/apply-patch+yaml", body, {
+    subresource: "status",
+    force: true,
+    fieldManager: manager,
+  });
 }
 
 /** Strategic merge patches change only this finalizer. */
 async function patchFinalizer(client: Client, name: string, change: "add" | "remove"): Promise<void> {
-  const metadata = change === "add" ? { finalizers: [FINALIZER] } : { "$deleteFromPrimitiveList/finalizers": [FINALIZER] };
+  const metadata =
+    change === "add" ? { finalizers: [FINALIZER] } : { "$deleteFromPrimitiveList/finalizers": [FINALIZER] };
   await client.resource(SERVICE_CIDRS).patch("", name, "application/strategic-merge-patch+json", { metadata });
 }
 
 /**
- * Upstream waits ten seconds before it removes the finalizer, as other allocators may not know of the deletion yet. mockube's allocator reads the store itself,
- * so no wait is needed.
+ * Upstream waits ten seconds before it removes the finalizer, as other allocators may not know of the deletion yet.
+ * mockube's allocator reads the store itself, so no wait is needed.
  */
 export const serviceCIDRController: Controller = {
   name: "service-cidr-controller",
   start(ctx) {
-    const client = ctx.client.as("system:serviceaccount:kube-system:service-cidrs-controller", "kube-controller-manager");
+    const client = ctx.client.as(
+      "system:serviceaccount:kube-system:service-cidrs-controller",
+      "kube-controller-manager",
+    );
     const cidrs = ctx.informers.informer(SERVICE_CIDRS);
     const addresses = ctx.informers.informer(IP_ADDRESSES);
     const queue = createWorkQueue(ctx, {
@@ -86,7 +98,12 @@ export async function ensureDefaultServiceCIDR(client: Client, cidrs: readonly s
   }
   const conditions: readonly { type?: string; status?: string }[] = object.status?.conditions ?? [];
   const ready = conditions.find((condition) => condition.type === "Ready")?.status ?? "Unknown";
-  if (object.metadata.deletionTimestamp || ready !== "Unknown" || JSON.stringify(object.spec?.cidrs) !== JSON.stringify(cidrs)) return;
+  if (
+    object.metadata.deletionTimestamp ||
+    ready !== "Unknown" ||
+    JSON.stringify(object.spec?.cidrs) !== JSON.stringify(cidrs)
+  )
+    return;
   await applyReady(client, name, MANAGER, DEFAULT_READY, now);
 }
 
@@ -96,7 +113,10 @@ export const createDefaultServiceCIDRController = (options: { readonly cidrs: re
   start(ctx) {
     const client = ctx.client.as("system:apiserver", "kube-apiserver");
     const { name = "" } = defaultServiceCIDR(options.cidrs).metadata;
-    const queue = createWorkQueue(ctx, { name: MANAGER, reconcile: () => ensureDefaultServiceCIDR(client, options.cidrs, ctx.clock.now()) });
+    const queue = createWorkQueue(ctx, {
+      name: MANAGER,
+      reconcile: () => ensureDefaultServiceCIDR(client, options.cidrs, ctx.clock.now()),
+    });
     const stop = ctx.informers.informer(SERVICE_CIDRS).handle({
       delete(object) {
         if (object.metadata.name === name) queue.addAfter(name, INTERVAL_MS);

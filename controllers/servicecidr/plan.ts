@@ -1,4 +1,7 @@
-/** When a ServiceCIDR is ready, and when it may be deleted. Pure. Source: pkg/controller/servicecidrs, pkg/api/servicecidr. */
+/**
+ * When a ServiceCIDR is ready, and when it may be deleted. Pure. Source: pkg/controller/servicecidrs,
+ * pkg/api/servicecidr.
+ */
 import { FAMILY_LABEL, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
 import { findServiceCIDRsOf, networksOf, overlap } from "../../api/kinds/networking/servicecidr/networks.js";
 import type { KubeObject } from "../../api/kinds/object.js";
@@ -29,7 +32,9 @@ const nameOf = (object: KubeObject): string => object.metadata.name ?? "";
 /** Whether each of its networks is inside another ServiceCIDR, so that every address stays covered. */
 function hasParent(object: KubeObject, all: readonly KubeObject[]): boolean {
   return networksOf(object).every((network) => {
-    const around = all.flatMap((other) => networksOf(other).flatMap((n) => (n.prefix <= network.prefix && overlap(n, network) ? [nameOf(other)] : [])));
+    const around = all.flatMap((other) =>
+      networksOf(other).flatMap((n) => (n.prefix <= network.prefix && overlap(n, network) ? [nameOf(other)] : [])),
+    );
     return around.length > 1 || (around.length === 1 && around[0] !== nameOf(object));
   });
 }
@@ -41,17 +46,25 @@ function mayGo(object: KubeObject, all: readonly KubeObject[], addresses: readon
     const givers = findServiceCIDRsOf(nameOf(address), all);
     return givers.length === 1 && givers[0] === nameOf(object);
   };
-  return !addresses.some((address) => isAllocated(address) && families.has((address.metadata.labels?.[FAMILY_LABEL] ?? "") as never) && only(address));
+  return !addresses.some(
+    (address) =>
+      isAllocated(address) && families.has((address.metadata.labels?.[FAMILY_LABEL] ?? "") as never) && only(address),
+  );
 }
 
 function differs(object: KubeObject, wanted: Ready): boolean {
-  const conditions: readonly { type?: string; status?: string; reason?: string; message?: string }[] = object.status?.conditions ?? [];
+  const conditions: readonly { type?: string; status?: string; reason?: string; message?: string }[] =
+    object.status?.conditions ?? [];
   const now = conditions.find((condition) => condition.type === "Ready");
   return now?.status !== wanted.status || (now?.reason ?? "") !== wanted.reason || now?.message !== wanted.message;
 }
 
 /** The writes for a ServiceCIDR. `addresses` is called only when the decision depends on them. */
-export function planServiceCIDR(object: KubeObject, all: readonly KubeObject[], addresses: () => readonly KubeObject[]): ServiceCIDRPlan {
+export function planServiceCIDR(
+  object: KubeObject,
+  all: readonly KubeObject[],
+  addresses: () => readonly KubeObject[],
+): ServiceCIDRPlan {
   const has = object.metadata.finalizers?.includes(FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
     if (mayGo(object, all, addresses())) return has ? { finalizer: "remove" } : {};
@@ -60,6 +73,12 @@ export function planServiceCIDR(object: KubeObject, all: readonly KubeObject[], 
   return { ...(has ? {} : { finalizer: "add" as const }), ...(differs(object, READY) ? { ready: READY } : {}) };
 }
 
-/** The first ServiceCIDR of a cluster, and its condition as the API server applies it. Source: pkg/controlplane/controller/defaultservicecidr. */
-export const defaultServiceCIDR = (cidrs: readonly string[]): KubeObject => ({ metadata: { name: "kubernetes" }, spec: { cidrs: [...cidrs] } });
+/**
+ * The first ServiceCIDR of a cluster, and its condition as the API server applies it. Source:
+ * pkg/controlplane/controller/defaultservicecidr.
+ */
+export const defaultServiceCIDR = (cidrs: readonly string[]): KubeObject => ({
+  metadata: { name: "kubernetes" },
+  spec: { cidrs: [...cidrs] },
+});
 export const DEFAULT_READY: Ready = { status: "True", reason: "", message: "Kubernetes default Service CIDR is ready" };

@@ -1,9 +1,22 @@
-/** Carries out the steps of a plan, with upstream's Events. Source: pkg/controller/statefulset/stateful_pod_control.go. */
-import type { Informer, ResourceClient } from "../../client/client.js";
+/**
+ * Carries out the steps of a plan, with upstream's Events. Source: pkg/controller/statefulset/stateful_pod_control.go.
+ */
+
 import { type PersistentVolumeClaim, type Pod, type StatefulSet, withGvk } from "../../client/api.js";
-import { aggregate, isAlreadyExists, errorMessage } from "../../client/errors.js";
+import type { Informer, ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
-import { claimNames, claimsFor, identityMatches, newPod, ordinalOf, STATEFUL_SET, setIdentity, setStorage, storageMatches } from "./identity.js";
+import { aggregate, errorMessage, isAlreadyExists } from "../../client/errors.js";
+import {
+  claimNames,
+  claimsFor,
+  identityMatches,
+  newPod,
+  ordinalOf,
+  STATEFUL_SET,
+  setIdentity,
+  setStorage,
+  storageMatches,
+} from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
 import { hasUnexpectedController, isOwnerUpToDate, ownersFor } from "./retention.js";
 
@@ -53,7 +66,9 @@ export class Effects {
 
   private async deletePod(set: StatefulSet, pod: Pod): Promise<void> {
     // As upstream, it fails when the pod is gone already.
-    await this.reporting("Delete", set, pod, () => this.deps.pods.delete(set.metadata.namespace ?? "", pod.metadata.name ?? ""));
+    await this.reporting("Delete", set, pod, () =>
+      this.deps.pods.delete(set.metadata.namespace ?? "", pod.metadata.name ?? ""),
+    );
     this.record("Delete", set, pod);
   }
 
@@ -134,10 +149,22 @@ export class Effects {
 
   private recordClaim(set: StatefulSet, pod: Pod, claim: string, error?: unknown): void {
     const where = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
-    this.emit("Create", set, error, error ? `Create Claim ${claim} for ${where} failed error: ${errorMessage(error)}` : `Create Claim ${claim} ${where} success`);
+    this.emit(
+      "Create",
+      set,
+      error,
+      error
+        ? `Create Claim ${claim} for ${where} failed error: ${errorMessage(error)}`
+        : `Create Claim ${claim} ${where} success`,
+    );
   }
 
   private emit(verb: WriteVerb, set: StatefulSet, error: unknown, message: string): void {
-    this.deps.recorder.event(withGvk(set, STATEFUL_SET), error ? "Warning" : "Normal", `${error ? "Failed" : "Successful"}${verb}`, message);
+    this.deps.recorder.event(
+      withGvk(set, STATEFUL_SET),
+      error ? "Warning" : "Normal",
+      `${error ? "Failed" : "Successful"}${verb}`,
+      message,
+    );
   }
 }

@@ -1,11 +1,15 @@
-/** What a StatefulSet does not do yet, and which rule prevents it. Pure. Only for statements: the controller does not act on it. */
+/**
+ * What a StatefulSet does not do yet, and which rule prevents it. Pure. Only for statements: the controller does not
+ * act on it.
+ */
 import type { Pod, StatefulSet } from "../../client/api.js";
 import { isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
 import { ordinalOf, type Revision, revisionOf, startOrdinal } from "./identity.js";
 
 /** An existing replica, or one to create at a revision. */
 export type StatefulSetReplica = Pod | { readonly missing: number; readonly revision: Revision };
-export const isMissing = (replica: StatefulSetReplica): replica is Extract<StatefulSetReplica, { missing: number }> => "missing" in replica;
+export const isMissing = (replica: StatefulSetReplica): replica is Extract<StatefulSetReplica, { missing: number }> =>
+  "missing" in replica;
 
 /** `by`: the pod that must be available, or gone, first. */
 export type Hold =
@@ -16,7 +20,12 @@ export type Hold =
   /** Neither this pod nor lower ones beyond the replicas are deleted. */
   | { readonly held: "scale-in"; readonly pod: Pod; readonly by: StatefulSetReplica }
   /** Neither this pod nor lower ones are updated. With a broken template, a pod can wait for itself. */
-  | { readonly held: "update"; readonly pod: Pod; readonly rule: "OrderedReady" | "RollingUpdate"; readonly by: StatefulSetReplica }
+  | {
+      readonly held: "update";
+      readonly pod: Pod;
+      readonly rule: "OrderedReady" | "RollingUpdate";
+      readonly by: StatefulSetReplica;
+    }
   /** The rule keeps these pods at another revision. */
   | { readonly held: "update"; readonly pods: readonly Pod[]; readonly rule: "partition" | "OnDelete" }
   /** No work is left, but these pods are not available, or not gone. */
@@ -38,11 +47,14 @@ export const NO_HOLDS: readonly Hold[] = [];
 const partitionOf = (set: StatefulSet): number => set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
 const isOnDelete = (set: StatefulSet): boolean => set.spec.updateStrategy?.type === "OnDelete";
 
-const indexOf = (set: StatefulSet, replica: StatefulSetReplica): number => (isMissing(replica) ? replica.missing : ordinalOf(replica)) - startOrdinal(set);
+const indexOf = (set: StatefulSet, replica: StatefulSetReplica): number =>
+  (isMissing(replica) ? replica.missing : ordinalOf(replica)) - startOrdinal(set);
 
 /** The pods that are not at the update revision, and not terminating. */
 const outdatedPods = ({ update, replicas }: HoldFacts): Pod[] =>
-  replicas.filter((replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica));
+  replicas.filter(
+    (replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica),
+  );
 
 /** The highest pod below an index that the next update would replace. */
 function outdatedBelow(facts: HoldFacts, below = Number.POSITIVE_INFINITY): Pod | undefined {
@@ -57,7 +69,8 @@ export function heldByReplica(facts: HoldFacts, by: Pod, next: Pod | undefined):
   const { replicas } = facts;
   const holds: Hold[] = [];
   const at = indexOf(facts.set, by);
-  if (outdatedBelow(facts, at + 1) === by && !isPodTerminal(by)) holds.push({ held: "update", pod: by, rule: "OrderedReady", by });
+  if (outdatedBelow(facts, at + 1) === by && !isPodTerminal(by))
+    holds.push({ held: "update", pod: by, rule: "OrderedReady", by });
   const missing = replicas.find(isMissing);
   const outdated = outdatedBelow(facts);
   if (missing) holds.push({ held: "create", ordinal: missing.missing, rule: "OrderedReady", by });
@@ -75,7 +88,11 @@ export function heldByCondemned(facts: HoldFacts, by: StatefulSetReplica, pod: P
 }
 
 /** Only an update is left, and it waits for `by`; `condemned` are still terminating. */
-export function heldAtRest(facts: HoldFacts, by: StatefulSetReplica | undefined, condemned: readonly Pod[]): readonly Hold[] {
+export function heldAtRest(
+  facts: HoldFacts,
+  by: StatefulSetReplica | undefined,
+  condemned: readonly Pod[],
+): readonly Hold[] {
   const { set, replicas } = facts;
   const holds: Hold[] = [];
   const waits = by && outdatedBelow(facts, indexOf(set, by));
@@ -84,7 +101,8 @@ export function heldAtRest(facts: HoldFacts, by: StatefulSetReplica | undefined,
   if (kept.length > 0) holds.push({ held: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
   const unwell: Pod[] = [];
   for (const replica of replicas) {
-    if (unwell.length < FEW && !isMissing(replica) && !(waits && replica === by) && facts.isUnavailable(replica)) unwell.push(replica);
+    if (unwell.length < FEW && !isMissing(replica) && !(waits && replica === by) && facts.isUnavailable(replica))
+      unwell.push(replica);
   }
   if (unwell.length === 0) unwell.push(...condemned.slice(0, FEW));
   if (unwell.length > 0) holds.push({ held: "rest", by: unwell });

@@ -1,4 +1,7 @@
-/** Names, labels, volumes and claims of a StatefulSet's pods, by ordinal. Source: pkg/controller/statefulset/stateful_set_utils.go. */
+/**
+ * Names, labels, volumes and claims of a StatefulSet's pods, by ordinal. Source:
+ * pkg/controller/statefulset/stateful_set_utils.go.
+ */
 import type { KubeObject, PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../../client/api.js";
 import { podFromTemplate } from "../../client/helpers/pod-template.js";
 
@@ -23,7 +26,8 @@ export function parentAndOrdinal(podName: string): { parent: string; ordinal: nu
 }
 
 /**
- * The index of the digits after the last dash; -1 when the name does not end in digits. Compares characters for speed, as each sync calls this for each pod.
+ * The index of the digits after the last dash; -1 when the name does not end in digits. Compares characters for speed,
+ * as each sync calls this for each pod.
  */
 function digitsAt(podName: string): number {
   let i = podName.length;
@@ -49,15 +53,22 @@ export function isMemberOf(set: StatefulSet, pod: KubeObject): boolean {
 export const startOrdinal = (set: StatefulSet): number => set.spec.ordinals?.start ?? 0;
 export const replicasOf = (set: StatefulSet): number => set.spec.replicas ?? 1;
 /** Whether the ordinal belongs to the set's replicas. */
-export const inRange = (set: StatefulSet, ordinal: number): boolean => ordinal >= startOrdinal(set) && ordinal < startOrdinal(set) + replicasOf(set);
+export const inRange = (set: StatefulSet, ordinal: number): boolean =>
+  ordinal >= startOrdinal(set) && ordinal < startOrdinal(set) + replicasOf(set);
 
 export const podName = (set: StatefulSet, ordinal: number): string => `${set.metadata.name}-${ordinal}`;
-export const claimName = (set: StatefulSet, template: string, ordinal: number): string => `${template}-${set.metadata.name}-${ordinal}`;
+export const claimName = (set: StatefulSet, template: string, ordinal: number): string =>
+  `${template}-${set.metadata.name}-${ordinal}`;
 export const revisionOf = (pod: KubeObject): string => pod.metadata.labels?.[REVISION_LABEL] ?? "";
 
 /** The claim templates by name, in order. When a name appears twice, the last one counts. */
 const claimTemplates = (set: StatefulSet): Map<string, PersistentVolumeClaim> =>
-  new Map((set.spec.volumeClaimTemplates ?? []).map((template) => [template.metadata?.name ?? "", template as PersistentVolumeClaim]));
+  new Map(
+    (set.spec.volumeClaimTemplates ?? []).map((template) => [
+      template.metadata?.name ?? "",
+      template as PersistentVolumeClaim,
+    ]),
+  );
 
 /** The names of an ordinal's claims. */
 export function claimNames(set: StatefulSet, ordinal: number): string[] {
@@ -117,7 +128,10 @@ export function setIdentity(set: StatefulSet, pod: Pod): void {
 export function setStorage(set: StatefulSet, pod: Pod): void {
   const ordinal = ordinalOf(pod);
   const templates = claimTemplates(set);
-  const claims = [...templates.keys()].map((name) => ({ name, persistentVolumeClaim: { claimName: claimName(set, name, ordinal) } }));
+  const claims = [...templates.keys()].map((name) => ({
+    name,
+    persistentVolumeClaim: { claimName: claimName(set, name, ordinal) },
+  }));
   const others = (pod.spec.volumes ?? []).filter((volume) => !templates.has(volume.name));
   if (claims.length + others.length > 0) pod.spec.volumes = [...claims, ...others];
 }

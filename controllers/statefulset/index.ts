@@ -1,9 +1,17 @@
+import {
+  CLAIMS,
+  keyOf,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+  STATEFUL_SETS,
+  type StatefulSet,
+} from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
-import { CLAIMS, keyOf, type PersistentVolumeClaim, PODS, type Pod, STATEFUL_SETS, type StatefulSet } from "../../client/api.js";
-import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
-import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import type { Controller } from "../../client/component/types.js";
+import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { parentAndOrdinal } from "./identity.js";
 import { createReconcile } from "./reconcile.js";
 import { aboutPod } from "./words.js";
@@ -18,7 +26,12 @@ export const statefulSetController: Controller = {
     const pods = ctx.informers.informer<Pod>(PODS);
     const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "StatefulSet"));
-    const queue = createWorkQueue(ctx, { name: "statefulset", workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
+    const queue = createWorkQueue(ctx, {
+      name: "statefulset",
+      workers: 5,
+      sizeOf: sizeBy(sets, (set) => set.status?.replicas),
+      reconcile,
+    });
     const look = (set: StatefulSet): void => queue.add(keyOf(set));
 
     const remove = [
@@ -26,11 +39,26 @@ export const statefulSetController: Controller = {
         const { parent, ordinal } = parentAndOrdinal(name);
         const set = kind === "Pod" && ordinal >= 0 ? sets.get(namespace, parent) : undefined;
         if (!set) return [];
-        return aboutPod(set, name, ordinal, pods.get(namespace, name), ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }));
+        return aboutPod(
+          set,
+          name,
+          ordinal,
+          pods.get(namespace, name),
+          ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }),
+        );
       }),
       sets.handle({ canWait: true, add: look, update: look }),
-      pods.handle(enqueueOwnersHandler({ owners: sets, kind: "StatefulSet", selectorOf: (set) => set.spec.selector, wake: queue.add }), CHANGES_ONLY),
-      // The next pod of an ordinal may wait for the deletion of a claim. As upstream, other changes of claims do not wake the set.
+      pods.handle(
+        enqueueOwnersHandler({
+          owners: sets,
+          kind: "StatefulSet",
+          selectorOf: (set) => set.spec.selector,
+          wake: queue.add,
+        }),
+        CHANGES_ONLY,
+      ),
+      // The next pod of an ordinal may wait for the deletion of a claim. As upstream, other changes of claims do not
+      // wake the set.
       claims.handle({
         delete: (claim) => {
           const { namespace = "", ownerReferences = [] } = claim.metadata;

@@ -1,11 +1,33 @@
-/** What a StatefulSet needs next. Pure. Source: pkg/controller/statefulset updateStatefulSet; one plan is one call of it. */
+/**
+ * What a StatefulSet needs next. Pure. Source: pkg/controller/statefulset updateStatefulSet; one plan is one call of
+ * it.
+ */
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { type Hold, type HoldFacts, heldAtRest, heldByCondemned, heldByReplica, isMissing, NO_HOLDS, type StatefulSetReplica } from "./holds.js";
-import { claimNames, identityMatches, inRange, ordinalOf, type Revision, replicasOf, revisionOf, startOrdinal, storageMatches } from "./identity.js";
+import {
+  type Hold,
+  type HoldFacts,
+  heldAtRest,
+  heldByCondemned,
+  heldByReplica,
+  isMissing,
+  NO_HOLDS,
+  type StatefulSetReplica,
+} from "./holds.js";
+import {
+  claimNames,
+  identityMatches,
+  inRange,
+  ordinalOf,
+  type Revision,
+  replicasOf,
+  revisionOf,
+  startOrdinal,
+  storageMatches,
+} from "./identity.js";
 import { deletesWhenScaled, isClaimStale, isOwnerUpToDate } from "./retention.js";
-import { type ReplicaCounts, countPods } from "./status.js";
+import { countPods, type ReplicaCounts } from "./status.js";
 
 interface PlanInput {
   readonly set: StatefulSet;
@@ -34,7 +56,10 @@ export type StatefulSetStep =
 
 /** Work on several pods; the steps of one pod run in order. */
 export interface StatefulSetPhase {
-  /** One after the other, or together in growing batches (upstream's slow start). In both cases an error ends the phase and the plan. */
+  /**
+   * One after the other, or together in growing batches (upstream's slow start). In both cases an error ends the phase
+   * and the plan.
+   */
   readonly ordered: boolean;
   /** One entry for each pod. Empty entries count in the batches too. */
   readonly work: readonly (readonly StatefulSetStep[])[];
@@ -48,7 +73,10 @@ export interface StatefulSetPlan {
   readonly status: ReplicaCounts;
 }
 
-/** The revision for a new pod of the ordinal. The partition counts indexes, not ordinals. Source: newVersionedStatefulSetPod. */
+/**
+ * The revision for a new pod of the ordinal. The partition counts indexes, not ordinals. Source:
+ * newVersionedStatefulSetPod.
+ */
 function revisionFor(input: PlanInput, ordinal: number): Revision {
   const { set, current, update } = input;
   const strategy = set.spec.updateStrategy;
@@ -63,8 +91,8 @@ function revisionFor(input: PlanInput, ordinal: number): Revision {
 const REFUSED_MS = 1_000;
 
 /**
- * When (milliseconds) a refused pod may be replaced; undefined for other pods. Upstream replaces it at once. A simulated node refuses so fast that set and node
- * would never rest.
+ * When (milliseconds) a refused pod may be replaced; undefined for other pods. Upstream replaces it at once. A
+ * simulated node refuses so fast that set and node would never rest.
  */
 export function replaceableAt(pod: Pod): number | undefined {
   const refused = pod.status?.phase === "Failed" && !!pod.status.reason && !pod.status.containerStatuses?.length;
@@ -79,7 +107,10 @@ const MAX_CREATES = 500;
 const replicaAt = (input: PlanInput, members: ReadonlyMap<number, Pod>, ordinal: number): StatefulSetReplica =>
   members.get(ordinal) ?? { missing: ordinal, revision: revisionFor(input, ordinal) };
 
-/** All existing replicas and the lowest missing ones, by ordinal. `spec.replicas` can be 2^31 - 1, so it must not size the list. */
+/**
+ * All existing replicas and the lowest missing ones, by ordinal. `spec.replicas` can be 2^31 - 1, so it must not size
+ * the list.
+ */
 function listReplicas(input: PlanInput, members: ReadonlyMap<number, Pod>): StatefulSetReplica[] {
   const replicas: StatefulSetReplica[] = [];
   let next = startOrdinal(input.set);
@@ -95,7 +126,12 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const { set, pods, now } = input;
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
   const ordered = set.spec.podManagementPolicy !== "Parallel";
-  const status = countPods(set, pods, { current: input.current.name, update: input.update.name, collisionCount: input.collisionCount }, now);
+  const status = countPods(
+    set,
+    pods,
+    { current: input.current.name, update: input.update.name, collisionCount: input.collisionCount },
+    now,
+  );
   const phases: StatefulSetPhase[] = [];
   if (set.metadata.deletionTimestamp) return { phases, holds: NO_HOLDS, status };
 
@@ -111,7 +147,8 @@ export function plan(input: PlanInput): StatefulSetPlan {
   condemned.sort((a, b) => ordinalOf(b) - ordinalOf(a));
 
   const isAvailable = (pod: Pod): boolean => isPodAvailable(pod, minReadySeconds, now);
-  const isUnavailable = (replica: StatefulSetReplica): boolean => isMissing(replica) || !isAvailable(replica) || isTerminating(replica);
+  const isUnavailable = (replica: StatefulSetReplica): boolean =>
+    isMissing(replica) || !isAvailable(replica) || isTerminating(replica);
 
   const facts: HoldFacts = { set, update: input.update.name, replicas, isUnavailable };
   const planned = (holds: readonly Hold[]): StatefulSetPlan => ({
@@ -122,11 +159,15 @@ export function plan(input: PlanInput): StatefulSetPlan {
 
   const living = planReplicas(input, replicas, ordered, isAvailable);
   phases.push({ ordered, work: living.work });
-  const stale: readonly Hold[] = living.stale === undefined ? NO_HOLDS : [{ held: "create", ordinal: living.stale, rule: "whenScaled" }];
-  if (living.blocked) return planned(isMissing(living.blocked) ? stale : heldByReplica(facts, living.blocked, condemned[0]));
+  const stale: readonly Hold[] =
+    living.stale === undefined ? NO_HOLDS : [{ held: "create", ordinal: living.stale, rule: "whenScaled" }];
+  if (living.blocked)
+    return planned(isMissing(living.blocked) ? stale : heldByReplica(facts, living.blocked, condemned[0]));
 
   // The owners of claims must be right before their pod is deleted.
-  const unclaimed = condemned.map((pod): StatefulSetStep[] => (claimsUpToDate(input, pod) ? [] : [{ do: "retain", pod }]));
+  const unclaimed = condemned.map((pod): StatefulSetStep[] =>
+    claimsUpToDate(input, pod) ? [] : [{ do: "retain", pod }],
+  );
   phases.push({ ordered, work: unclaimed });
 
   const firstUnavailable = replicas.find(isUnavailable) ?? condemned.findLast(isUnavailable);
@@ -134,7 +175,8 @@ export function plan(input: PlanInput): StatefulSetPlan {
   phases.push({ ordered, work: leaving.work });
   if (leaving.blocked) return planned(leaving.by ? heldByCondemned(facts, leaving.by, leaving.held) : NO_HOLDS);
 
-  const { outdated, by } = set.spec.updateStrategy?.type === "OnDelete" ? ALL_UPDATED : nextToUpdate(input, members, isUnavailable);
+  const { outdated, by } =
+    set.spec.updateStrategy?.type === "OnDelete" ? ALL_UPDATED : nextToUpdate(input, members, isUnavailable);
   if (outdated) phases.push({ ordered: true, work: [[{ do: "delete", pod: outdated, why: "update" }]] });
   if (stale === NO_HOLDS && !firstUnavailable && status.updatedReplicas === pods.length) return planned(NO_HOLDS);
   return planned([...stale, ...heldAtRest(facts, by, condemned)]);
@@ -148,7 +190,10 @@ function claimsUpToDate(input: PlanInput, pod: Pod): boolean {
   });
 }
 
-/** Plans each replica up to the first (`blocked`) for which an ordered set must wait. `stale`: an ordinal whose old claim must be gone first. */
+/**
+ * Plans each replica up to the first (`blocked`) for which an ordered set must wait. `stale`: an ordinal whose old
+ * claim must be gone first.
+ */
 function planReplicas(
   input: PlanInput,
   replicas: readonly StatefulSetReplica[],
@@ -167,7 +212,11 @@ function planReplicas(
 }
 
 /** Plans one existing replica. `waits`: an ordered set must wait for it. */
-function planReplica(input: PlanInput, replica: StatefulSetReplica, isAvailable: (pod: Pod) => boolean): { steps: StatefulSetStep[]; waits: boolean } {
+function planReplica(
+  input: PlanInput,
+  replica: StatefulSetReplica,
+  isAvailable: (pod: Pod) => boolean,
+): { steps: StatefulSetStep[]; waits: boolean } {
   const { set } = input;
   if (isMissing(replica)) {
     const step: StatefulSetStep = { do: "create", ordinal: replica.missing, revision: replica.revision };
@@ -183,13 +232,19 @@ function planReplica(input: PlanInput, replica: StatefulSetReplica, isAvailable:
   // An ordered set does not correct a pod that it waits for; a parallel one does.
   const waits = isTerminating(replica) || !isRunningAndReady(replica) || !isAvailable(replica);
   const parallel = set.spec.podManagementPolicy === "Parallel";
-  if ((parallel || !waits) && !(identityMatches(set, replica) && storageMatches(set, replica) && claimsUpToDate(input, replica))) {
+  if (
+    (parallel || !waits) &&
+    !(identityMatches(set, replica) && storageMatches(set, replica) && claimsUpToDate(input, replica))
+  ) {
     steps.push({ do: "correct", pod: replica });
   }
   return { steps, waits };
 }
 
-/** With `whenScaled: Delete`, the old claim of an ordinal is deleted with its pod, and the new pod waits for a new claim. */
+/**
+ * With `whenScaled: Delete`, the old claim of an ordinal is deleted with its pod, and the new pod waits for a new
+ * claim.
+ */
 function hasStaleClaim(input: PlanInput, ordinal: number): boolean {
   if (!deletesWhenScaled(input.set)) return false;
   const unborn: Pod = { metadata: { name: `${input.set.metadata.name}-${ordinal}` }, spec: { containers: [] } };
@@ -208,8 +263,8 @@ function lacksClaim(input: PlanInput, pod: Pod): boolean {
 }
 
 /**
- * Deletes pods beyond the replicas, highest first. An ordered set deletes one at a time, and waits for pods that are not available; `firstUnavailable` itself
- * may be deleted. `by`: the pod that `held` and all later steps wait for.
+ * Deletes pods beyond the replicas, highest first. An ordered set deletes one at a time, and waits for pods that are
+ * not available; `firstUnavailable` itself may be deleted. `by`: the pod that `held` and all later steps wait for.
  */
 function planCondemned(
   condemned: readonly Pod[],
@@ -224,7 +279,8 @@ function planCondemned(
       work.push([]);
       continue;
     }
-    if (ordered && pod !== firstUnavailable && (!isRunningAndReady(pod) || !isAvailable(pod))) return { work, blocked: true, held: pod, by: firstUnavailable };
+    if (ordered && pod !== firstUnavailable && (!isRunningAndReady(pod) || !isAvailable(pod)))
+      return { work, blocked: true, held: pod, by: firstUnavailable };
     work.push([{ do: "delete", pod, why: "scale-in" }]);
     if (ordered) return { work, blocked: true };
   }
@@ -238,13 +294,20 @@ interface NextUpdate {
 }
 const ALL_UPDATED: NextUpdate = {};
 
-/** The highest replica above the partition that is not at the update revision, unless a higher one is not available yet. */
-function nextToUpdate(input: PlanInput, members: ReadonlyMap<number, Pod>, isUnavailable: (replica: StatefulSetReplica) => boolean): NextUpdate {
+/**
+ * The highest replica above the partition that is not at the update revision, unless a higher one is not available yet.
+ */
+function nextToUpdate(
+  input: PlanInput,
+  members: ReadonlyMap<number, Pod>,
+  isUnavailable: (replica: StatefulSetReplica) => boolean,
+): NextUpdate {
   const { set } = input;
   const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
   for (let index = replicasOf(set) - 1; index >= partition; index--) {
     const replica = replicaAt(input, members, startOrdinal(set) + index);
-    if (!isMissing(replica) && revisionOf(replica) !== input.update.name && !isTerminating(replica)) return { outdated: replica };
+    if (!isMissing(replica) && revisionOf(replica) !== input.update.name && !isTerminating(replica))
+      return { outdated: replica };
     if (isUnavailable(replica)) return { by: replica };
   }
   return ALL_UPDATED;

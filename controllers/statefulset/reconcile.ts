@@ -1,6 +1,4 @@
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
-import { expendableRevisions, RevisionHistory } from "../history/history.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import {
   CLAIMS,
   CONTROLLER_REVISIONS,
@@ -12,19 +10,21 @@ import {
   type StatefulSet,
   splitKey,
 } from "../../client/api.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { aggregate, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
+import { expendableRevisions, RevisionHistory } from "../history/history.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { Effects } from "./effects.js";
 import { isMemberOf, revisionOf, STATEFUL_SET } from "./identity.js";
-import { type StatefulSetPhase, plan, replaceableAt, type StatefulSetStep } from "./plan.js";
+import { plan, replaceableAt, type StatefulSetPhase, type StatefulSetStep } from "./plan.js";
 import { type StatefulSetRevisions, syncRevisions } from "./revisions.js";
-import { type ReplicaCounts, completeRollingUpdate, isStatusStale, statusFields } from "./status.js";
+import { completeRollingUpdate, isStatusStale, type ReplicaCounts, statusFields } from "./status.js";
 import { type StepFailure, statementsOf } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const sets = deps.informers.informer<StatefulSet>(STATEFUL_SETS);
@@ -50,7 +50,9 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     if (unowned.length === 0) return;
     const fresh = await setClient.get(set.metadata.namespace ?? "", set.metadata.name ?? "");
     if (fresh.metadata.uid !== set.metadata.uid || fresh.metadata.deletionTimestamp) {
-      throw new Error(`can't adopt ControllerRevisions: ${set.metadata.namespace}/${set.metadata.name} is being deleted or was replaced`);
+      throw new Error(
+        `can't adopt ControllerRevisions: ${set.metadata.namespace}/${set.metadata.name} is being deleted or was replaced`,
+      );
     }
     for (const revision of unowned) await history.adopt(set, revision);
   };
@@ -75,7 +77,11 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status");
   };
 
-  const truncate = async (set: StatefulSet, members: readonly Pod[], revisions: StatefulSetRevisions): Promise<void> => {
+  const truncate = async (
+    set: StatefulSet,
+    members: readonly Pod[],
+    revisions: StatefulSetRevisions,
+  ): Promise<void> => {
     const limit = set.spec.revisionHistoryLimit ?? 10;
     if (limit < 0 || revisions.sorted.length <= limit) return;
     const live = new Set([revisions.current.name, revisions.update.name, ...members.map(revisionOf)]);
@@ -91,7 +97,13 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const members = await claimPods(set, selector);
     const now = deps.clock.now();
     const revisions = await syncRevisions(history, set, history.list(set, selector));
-    const { phases, holds, status } = plan({ set, pods: members, claim: (claimName) => claimInformer.get(namespace, claimName), now, ...revisions });
+    const { phases, holds, status } = plan({
+      set,
+      pods: members,
+      claim: (claimName) => claimInformer.get(namespace, claimName),
+      now,
+      ...revisions,
+    });
 
     const errors: unknown[] = [];
     const failures: StepFailure[] = [];

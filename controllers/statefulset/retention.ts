@@ -1,4 +1,7 @@
-/** The owner references of claims for persistentVolumeClaimRetentionPolicy. Source: pkg/controller/statefulset/stateful_set_utils.go. */
+/**
+ * The owner references of claims for persistentVolumeClaimRetentionPolicy. Source:
+ * pkg/controller/statefulset/stateful_set_utils.go.
+ */
 import type { Gvk, KubeObject, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
 import { inRange, ordinalOf, STATEFUL_SET } from "./identity.js";
@@ -9,7 +12,8 @@ const refers = (ref: OwnerReference, object: KubeObject, gvk: Gvk): boolean =>
   ref.apiVersion === gvk.apiVersion && ref.kind === gvk.kind && ref.name === object.metadata.name;
 const uidOf = (object: KubeObject): string => object.metadata.uid ?? "";
 const refsOf = (claim: PersistentVolumeClaim): readonly OwnerReference[] => claim.metadata.ownerReferences ?? [];
-const ownedBy = (claim: PersistentVolumeClaim, owner: KubeObject): boolean => refsOf(claim).some((ref) => ref.uid === uidOf(owner));
+const ownedBy = (claim: PersistentVolumeClaim, owner: KubeObject): boolean =>
+  refsOf(claim).some((ref) => ref.uid === uidOf(owner));
 
 /** Whether the claim refers to an earlier owner with the same name. */
 function hasStaleOwner(claim: PersistentVolumeClaim, owner: KubeObject, gvk: Gvk): boolean {
@@ -17,11 +21,15 @@ function hasStaleOwner(claim: PersistentVolumeClaim, owner: KubeObject, gvk: Gvk
   return ref !== undefined && ref.uid !== uidOf(owner);
 }
 
-/** Whether the claim belongs to an earlier pod of this name and will be deleted with it, so that the new pod must wait. */
+/**
+ * Whether the claim belongs to an earlier pod of this name and will be deleted with it, so that the new pod must wait.
+ */
 export const isClaimStale = (claim: PersistentVolumeClaim, pod: Pod): boolean => hasStaleOwner(claim, pod, POD);
 
-const deletesWhenDeleted = (set: StatefulSet): boolean => set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete";
-export const deletesWhenScaled = (set: StatefulSet): boolean => set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete";
+const deletesWhenDeleted = (set: StatefulSet): boolean =>
+  set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete";
+export const deletesWhenScaled = (set: StatefulSet): boolean =>
+  set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete";
 
 /** Whether another controller manages the claim, while the policy wants the set or its pod as owner. */
 export function hasUnexpectedController(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {

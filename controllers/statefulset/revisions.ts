@@ -1,11 +1,16 @@
-/** The revisions of the set's template. Source: pkg/controller/statefulset getStatefulSetRevisions, getPatch, ApplyRevision. */
-import { equalRevisions, type RevisionHistory, newRevision, nextRevision, sortRevisions } from "../history/history.js";
-import { dataText, patchText, templateIn } from "../history/patch.js";
+/**
+ * The revisions of the set's template. Source: pkg/controller/statefulset getStatefulSetRevisions, getPatch,
+ * ApplyRevision.
+ */
+
 import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../../client/api.js";
+import { equalRevisions, newRevision, nextRevision, type RevisionHistory, sortRevisions } from "../history/history.js";
+import { dataText, patchText, templateIn } from "../history/patch.js";
 import { type Revision, STATEFUL_SET } from "./identity.js";
 
 /** The template in a revision; the set's own when the revision has none. */
-export const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplateSpec => templateIn(revision) ?? set.spec.template;
+export const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplateSpec =>
+  templateIn(revision) ?? set.spec.template;
 
 export interface StatefulSetRevisions {
   readonly current: Revision;
@@ -15,8 +20,15 @@ export interface StatefulSetRevisions {
   readonly sorted: readonly ControllerRevision[];
 }
 
-/** Finds or makes the update revision: the last one if it has the template, an equal older one with a new number, or a new one. */
-export async function syncRevisions(history: RevisionHistory, set: StatefulSet, revisions: readonly ControllerRevision[]): Promise<StatefulSetRevisions> {
+/**
+ * Finds or makes the update revision: the last one if it has the template, an equal older one with a new number, or a
+ * new one.
+ */
+export async function syncRevisions(
+  history: RevisionHistory,
+  set: StatefulSet,
+  revisions: readonly ControllerRevision[],
+): Promise<StatefulSetRevisions> {
   const sorted = sortRevisions(revisions);
   let collisionCount = set.status?.collisionCount ?? 0;
   const text = patchText(set.spec.template);
@@ -30,6 +42,9 @@ export async function syncRevisions(history: RevisionHistory, set: StatefulSet, 
     ({ revision: update, collisionCount } = await history.create(set, wanted, collisionCount));
   }
   const current = sorted.find((revision) => revision.metadata.name === set.status?.currentRevision) ?? update;
-  const named = (revision: ControllerRevision): Revision => ({ name: revision.metadata.name ?? "", template: templateOf(revision, set) });
+  const named = (revision: ControllerRevision): Revision => ({
+    name: revision.metadata.name ?? "",
+    template: templateOf(revision, set),
+  });
   return { current: named(current), update: named(update), collisionCount, sorted };
 }

@@ -17,7 +17,10 @@ export interface ReplicaCounts {
   readonly collisionCount: number;
 }
 
-/** Counts the existing pods. A terminating pod counts as a replica, but for no revision. `now` in milliseconds since the epoch. */
+/**
+ * Counts the existing pods. A terminating pod counts as a replica, but for no revision. `now` in milliseconds since the
+ * epoch.
+ */
 export function countPods(
   set: StatefulSet,
   pods: readonly Pod[],
@@ -64,7 +67,9 @@ export function completeRollingUpdate(set: StatefulSet, counts: ReplicaCounts): 
     counts.updatedReplicas === replicas &&
     counts.readyReplicas === replicas &&
     counts.replicas === replicas;
-  return complete ? { ...counts, currentReplicas: counts.updatedReplicas, currentRevision: counts.updateRevision } : counts;
+  return complete
+    ? { ...counts, currentReplicas: counts.updatedReplicas, currentRevision: counts.updateRevision }
+    : counts;
 }
 
 /** Whether the set's status must be written. A new collision count alone is no reason. */

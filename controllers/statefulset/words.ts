@@ -1,10 +1,10 @@
 /** The holds of a set as statements. Pure. */
 import type { Pod, StatefulSet } from "../../client/api.js";
-import { isAlreadyExists, errorMessage } from "../../client/errors.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { joinPhrases, type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
-import { formatNameList, explainUnavailablePods, adviceForRejectedWrite } from "../runtime/explanations.js";
+import { adviceForRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
 import { type Hold, isMissing, type StatefulSetReplica } from "./holds.js";
 import { claimNames, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
@@ -16,9 +16,18 @@ export interface StepFailure {
   readonly error: unknown;
 }
 
-const nameOf = (set: StatefulSet, replica: StatefulSetReplica): string => (isMissing(replica) ? podName(set, replica.missing) : (replica.metadata.name ?? ""));
-const podRef = (set: StatefulSet, name: string): NamedObject => ({ kind: "Pod", namespace: set.metadata.namespace, name });
-const setRef = (set: StatefulSet): NamedObject => ({ kind: "StatefulSet", namespace: set.metadata.namespace, name: set.metadata.name ?? "" });
+const nameOf = (set: StatefulSet, replica: StatefulSetReplica): string =>
+  isMissing(replica) ? podName(set, replica.missing) : (replica.metadata.name ?? "");
+const podRef = (set: StatefulSet, name: string): NamedObject => ({
+  kind: "Pod",
+  namespace: set.metadata.namespace,
+  name,
+});
+const setRef = (set: StatefulSet): NamedObject => ({
+  kind: "StatefulSet",
+  namespace: set.metadata.namespace,
+  name: set.metadata.name ?? "",
+});
 
 const STATES: Readonly<Record<StatefulSetStep["do"], Phrase>> = {
   create: say`is not created`,
@@ -40,8 +49,13 @@ function troubleOf(set: StatefulSet, replica: StatefulSetReplica): Trouble {
   const name = nameOf(set, replica);
   if (isMissing(replica)) return { because: say`${name} does not exist`, unblocks: say`${name} is created, and Ready` };
   if (isTerminating(replica)) return { because: say`${name} is being deleted`, unblocks: say`${name} is gone` };
-  if (isPodTerminal(replica)) return { because: say`${name} has ended (${replica.status?.phase})`, unblocks: say`${name} is created again, and Ready` };
-  if (!isPodReady(replica) || replica.status?.phase !== "Running") return { because: say`${name} is not Ready`, unblocks: say`${name} is Ready` };
+  if (isPodTerminal(replica))
+    return {
+      because: say`${name} has ended (${replica.status?.phase})`,
+      unblocks: say`${name} is created again, and Ready`,
+    };
+  if (!isPodReady(replica) || replica.status?.phase !== "Running")
+    return { because: say`${name} is not Ready`, unblocks: say`${name} is Ready` };
   const seconds = set.spec.minReadySeconds ?? 0;
   const since = podReadyTime(replica);
   return {
@@ -56,8 +70,20 @@ const RULES = {
   RollingUpdate: say`RollingUpdate goes from the highest ordinal down, one pod at a time`,
 };
 
-function heldBy(set: StatefulSet, pod: string, state: Phrase, by: StatefulSetReplica, rule: keyof typeof RULES): DecisionStatement {
-  return { about: podRef(set, pod), state, ...troubleOf(set, by), rule: RULES[rule], waitsFor: [podRef(set, nameOf(set, by))] };
+function heldBy(
+  set: StatefulSet,
+  pod: string,
+  state: Phrase,
+  by: StatefulSetReplica,
+  rule: keyof typeof RULES,
+): DecisionStatement {
+  return {
+    about: podRef(set, pod),
+    state,
+    ...troubleOf(set, by),
+    rule: RULES[rule],
+    waitsFor: [podRef(set, nameOf(set, by))],
+  };
 }
 
 /** A pod of an old template that does not become Ready: an ordered set waits for it, and so never replaces it. */
@@ -90,10 +116,15 @@ const partition = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks
 
 function atRest(set: StatefulSet, by: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
   const troubles = by.map((pod) => troubleOf(set, pod));
-  const leaving = by.every((pod) => ordinalOf(pod) < startOrdinal(set) || ordinalOf(pod) >= startOrdinal(set) + replicasOf(set));
+  const leaving = by.every(
+    (pod) => ordinalOf(pod) < startOrdinal(set) || ordinalOf(pod) >= startOrdinal(set) + replicasOf(set),
+  );
   const next = troubles.find((trouble) => trouble.next)?.next;
-  const state = leaving ? say`is not down to ${replicasOf(set)} pods` : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
-  if (by.every(isPodActive)) return { about: setRef(set), state, ...explainUnavailablePods(by, set.spec.minReadySeconds ?? 0) };
+  const state = leaving
+    ? say`is not down to ${replicasOf(set)} pods`
+    : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
+  if (by.every(isPodActive))
+    return { about: setRef(set), state, ...explainUnavailablePods(by, set.spec.minReadySeconds ?? 0) };
   return {
     about: setRef(set),
     state,
@@ -114,17 +145,29 @@ function worded(set: StatefulSet, hold: Hold, counts: ReplicaCounts): DecisionSt
         state: STATES.create,
         because: say`a claim of the earlier ${name} still exists, and is deleted first`,
         rule: "persistentVolumeClaimRetentionPolicy whenScaled: Delete",
-        waitsFor: claimNames(set, hold.ordinal).map((claim) => ({ kind: "PersistentVolumeClaim", namespace: set.metadata.namespace, name: claim })),
+        waitsFor: claimNames(set, hold.ordinal).map((claim) => ({
+          kind: "PersistentVolumeClaim",
+          namespace: set.metadata.namespace,
+          name: claim,
+        })),
         unblocks: say`the claim is gone`,
       };
     }
     case "scale-in":
-      return heldBy(set, hold.pod.metadata.name ?? "", say`is not deleted, though the scale asks for it`, hold.by, "OrderedReady");
+      return heldBy(
+        set,
+        hold.pod.metadata.name ?? "",
+        say`is not deleted, though the scale asks for it`,
+        hold.by,
+        "OrderedReady",
+      );
     case "update":
       if (!("pod" in hold)) return keptAt(set, hold.pods, hold.rule);
       if (hold.pod !== hold.by) return heldBy(set, hold.pod.metadata.name ?? "", NOT_UPDATED, hold.by, hold.rule);
       // the pod is Ready, and becomes available with time alone
-      return isPodReady(hold.pod) ? heldBy(set, hold.pod.metadata.name ?? "", NOT_UPDATED, hold.by, hold.rule) : trap(set, hold.pod);
+      return isPodReady(hold.pod)
+        ? heldBy(set, hold.pod.metadata.name ?? "", NOT_UPDATED, hold.by, hold.rule)
+        : trap(set, hold.pod);
     case "rest":
       return atRest(set, hold.by, counts);
   }
@@ -137,8 +180,14 @@ function refused(set: StatefulSet, { step, error }: StepFailure): DecisionStatem
     about: podRef(set, name),
     state: STATES[step.do],
     because: verbatim(errorMessage(error)),
-    waitsFor: claims.map((claim) => ({ kind: "PersistentVolumeClaim", namespace: set.metadata.namespace, name: claim })),
-    unblocks: isAlreadyExists(error) ? say`the pod of that name, which is not the set's, is gone` : adviceForRejectedWrite(error),
+    waitsFor: claims.map((claim) => ({
+      kind: "PersistentVolumeClaim",
+      namespace: set.metadata.namespace,
+      name: claim,
+    })),
+    unblocks: isAlreadyExists(error)
+      ? say`the pod of that name, which is not the set's, is gone`
+      : adviceForRejectedWrite(error),
   };
 }
 
@@ -149,9 +198,14 @@ export const statementsOf = (
   failures: readonly StepFailure[],
   counts: ReplicaCounts,
 ): readonly DecisionStatement[] =>
-  holds.length + failures.length === 0 ? [] : [...failures.map((failure) => refused(set, failure)), ...holds.map((hold) => worded(set, hold, counts))];
+  holds.length + failures.length === 0
+    ? []
+    : [...failures.map((failure) => refused(set, failure)), ...holds.map((hold) => worded(set, hold, counts))];
 
-/** What the set's statements mean for one of its pods. `pod`: undefined where it does not exist. A set states each hold only once, for the first pod. */
+/**
+ * What the set's statements mean for one of its pods. `pod`: undefined where it does not exist. A set states each hold
+ * only once, for the first pod.
+ */
 export function aboutPod(
   set: StatefulSet,
   name: string,
@@ -164,13 +218,38 @@ export function aboutPod(
   if (index < 0 || index >= replicasOf(set)) return [];
   if (!pod) {
     const first = stated.find(({ state, about }) => state === STATES.create && about.kind === "Pod");
-    return first ? [{ ...first, of: setRef(set), about: podRef(set, name), because: say`${first.because}, and ${first.about.name} comes first` }] : [];
+    return first
+      ? [
+          {
+            ...first,
+            of: setRef(set),
+            about: podRef(set, name),
+            because: say`${first.because}, and ${first.about.name} comes first`,
+          },
+        ]
+      : [];
   }
   const { updateRevision } = set.status ?? {};
-  if (updateRevision === undefined || pod.metadata.labels?.["controller-revision-hash"] === updateRevision || isTerminating(pod)) return [];
+  if (
+    updateRevision === undefined ||
+    pod.metadata.labels?.["controller-revision-hash"] === updateRevision ||
+    isTerminating(pod)
+  )
+    return [];
   const kept = { of: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
-  if (set.spec.updateStrategy?.type === "OnDelete") return [{ ...kept, because: say`it is of an earlier revision`, ...onDelete(say`somebody deletes it`) }];
-  if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0)) return [{ ...kept, because: say`it is of an earlier revision`, ...partition(set) }];
+  if (set.spec.updateStrategy?.type === "OnDelete")
+    return [{ ...kept, because: say`it is of an earlier revision`, ...onDelete(say`somebody deletes it`) }];
+  if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
+    return [{ ...kept, because: say`it is of an earlier revision`, ...partition(set) }];
   const first = stated.find(({ state, about }) => state === kept.state && about.kind === "Pod");
-  return first ? [{ ...first, ...kept, because: first.waitsFor?.[0]?.name === first.about.name ? say`${first.about.name} is not Ready` : first.because }] : [];
+  return first
+    ? [
+        {
+          ...first,
+          ...kept,
+          because:
+            first.waitsFor?.[0]?.name === first.about.name ? say`${first.about.name} is not Ready` : first.because,
+        },
+      ]
+    : [];
 }

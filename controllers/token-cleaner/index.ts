@@ -2,9 +2,9 @@ import { bootstrapExpiry, isBootstrapSecret } from "../../api/kinds/core/secret/
 import type { KubeObject } from "../../api/kinds/object.js";
 import { keyOf, SECRETS, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
-import { isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { Controller } from "../../client/component/types.js";
+import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 
 export const tokenCleanerController: Controller = {
   name: "token-cleaner",
@@ -21,7 +21,9 @@ export const tokenCleanerController: Controller = {
         const left = expiry - ctx.clock.now();
         // no caller waits for a token to expire
         if (left > 0) return { requeueAfterMs: left, periodic: "periodic" };
-        await client.delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } }).catch(ignoreErrors(isNotFound, isConflict));
+        await client
+          .delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } })
+          .catch(ignoreErrors(isNotFound, isConflict));
         return undefined;
       },
     });

@@ -1,23 +1,25 @@
 /** Deletes Jobs some time after they have finished. Source: pkg/controller/ttlafterfinished. */
 import { JOBS, type Job, keyOf, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { parseTime } from "../../client/helpers/time.js";
 import type { Controller } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { parseTime } from "../../client/helpers/time.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 
 /** When a Job is deleted, in milliseconds; undefined while it has not finished, has no TTL or is being deleted. */
 export function expiry(job: Job): number | undefined {
   const { ttlSecondsAfterFinished: ttl } = job.spec;
   if (ttl === undefined || job.metadata.deletionTimestamp) return undefined;
-  const finished = job.status?.conditions?.find((c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True");
+  const finished = job.status?.conditions?.find(
+    (c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True",
+  );
   const at = parseTime(finished?.lastTransitionTime);
   return at === undefined ? undefined : at + ttl * 1000;
 }
 
 /**
- * `shortestStayMs` is how long a finished Job stays at least. Upstream needs several requests to delete it. Without such a gap, Helm 4 can read the deletion of
- * a hook together with its success, and fails with NotFound.
+ * `shortestStayMs` is how long a finished Job stays at least. Upstream needs several requests to delete it. Without
+ * such a gap, Helm 4 can read the deletion of a hook together with its success, and fails with NotFound.
  */
 export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller => ({
   name: "ttl-after-finished-controller",
@@ -34,7 +36,9 @@ export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller
         if (at === undefined) return undefined;
         const left = at - ctx.clock.now();
         if (left > 0) return { requeueAfterMs: left };
-        await client.delete(namespace, name, { propagationPolicy: "Foreground", preconditions: { uid: job?.metadata.uid ?? "" } }).catch(ignoreErrors(isNotFound));
+        await client
+          .delete(namespace, name, { propagationPolicy: "Foreground", preconditions: { uid: job?.metadata.uid ?? "" } })
+          .catch(ignoreErrors(isNotFound));
         return undefined;
       },
     });

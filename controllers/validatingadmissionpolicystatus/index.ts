@@ -1,16 +1,20 @@
-import type { ResourceRef } from "../../client/client.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { ResourceRef } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { planStatus } from "./plan.js";
 
-const POLICIES: ResourceRef = { group: "admissionregistration.k8s.io", version: "v1", resource: "validatingadmissionpolicies" };
+const POLICIES: ResourceRef = {
+  group: "admissionregistration.k8s.io",
+  version: "v1",
+  resource: "validatingadmissionpolicies",
+};
 const MANAGER = "validatingadmissionpolicy-status";
 
 /**
- * Checks the expressions of each policy against the types of its resources, and writes which generation was checked. Source:
- * pkg/controller/validatingadmissionpolicystatus.
+ * Checks the expressions of each policy against the types of its resources, and writes which generation was checked.
+ * Source: pkg/controller/validatingadmissionpolicystatus.
  */
 export const createPolicyStatusController = (kinds: KindCatalogue): Controller => ({
   name: `${MANAGER}-controller`,
@@ -23,8 +27,15 @@ export const createPolicyStatusController = (kinds: KindCatalogue): Controller =
         const policy = policies.get("", name);
         const status = policy && planStatus(policy, kinds);
         if (!status) return;
-        const patch = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingAdmissionPolicy", metadata: { name }, status };
-        await client.patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true }).catch(ignoreErrors(isNotFound));
+        const patch = {
+          apiVersion: "admissionregistration.k8s.io/v1",
+          kind: "ValidatingAdmissionPolicy",
+          metadata: { name },
+          status,
+        };
+        await client
+          .patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true })
+          .catch(ignoreErrors(isNotFound));
       },
     });
     const look = (policy: { metadata: { name?: string } }): void => queue.add(policy.metadata.name ?? "");

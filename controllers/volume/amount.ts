@@ -1,7 +1,9 @@
 /** Quantities as numbers, to compare and add sizes and requests. */
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 
-/** The quantity's value in units (bytes, cores), to a thousandth; 0 when absent. Admission refuses malformed quantities. */
+/**
+ * The quantity's value in units (bytes, cores), to a thousandth; 0 when absent. Admission refuses malformed quantities.
+ */
 export function amount(quantity: string | number | undefined | null): number {
   if (quantity === undefined || quantity === null || quantity === "") return 0;
   try {
@@ -12,4 +14,5 @@ export function amount(quantity: string | number | undefined | null): number {
 }
 
 /** A number of bytes as a quantity, in the format of a driver's answer. */
-export const quantityOf = (bytes: number): string => formatQuantity({ unscaled: BigInt(bytes), scale: 0, format: "BinarySI" });
+export const quantityOf = (bytes: number): string =>
+  formatQuantity({ unscaled: BigInt(bytes), scale: 0, format: "BinarySI" });

@@ -1,9 +1,8 @@
 /** Common names of the volume controllers: types, resources, annotations and finalizers. */
-import type { ResourceRef } from "../../client/client.js";
+
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import {
-  type WithObjectMeta,
   CLAIMS,
   keyOf,
   NODES,
@@ -15,17 +14,35 @@ import {
   type Pod,
   splitKey,
   VOLUMES,
+  type WithObjectMeta,
   withGvk,
 } from "../../client/api.js";
+import type { ResourceRef } from "../../client/client.js";
 import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
 
-export { CLAIMS, keyOf, migratedDriver, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, splitKey, VOLUMES };
+export {
+  CLAIMS,
+  keyOf,
+  migratedDriver,
+  NODES,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+  splitKey,
+  VOLUMES,
+};
 export type StorageClass = WithObjectMeta<storage.StorageClass>;
 export type AttributesClass = WithObjectMeta<storage.VolumeAttributesClass>;
 export type ObjectReference = core.ObjectReference;
 
 export const CLASSES: ResourceRef = { group: "storage.k8s.io", version: "v1", resource: "storageclasses" };
-export const ATTRIBUTES_CLASSES: ResourceRef = { group: "storage.k8s.io", version: "v1", resource: "volumeattributesclasses" };
+export const ATTRIBUTES_CLASSES: ResourceRef = {
+  group: "storage.k8s.io",
+  version: "v1",
+  resource: "volumeattributesclasses",
+};
 
 /** On a claim: it was bound once. The value does not matter. */
 export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
@@ -58,11 +75,15 @@ export const IN_TREE_FINALIZER = "kubernetes.io/pv-controller";
 /** The same for volumes of external provisioners. */
 export const EXTERNAL_FINALIZER = "external-provisioner.volume.kubernetes.io/finalizer";
 
-export const annotation = (object: { metadata: { annotations?: Record<string, string> } }, name: string): string | undefined =>
-  object.metadata.annotations?.[name];
-export const hasAnnotation = (object: { metadata: { annotations?: Record<string, string> } }, name: string): boolean => annotation(object, name) !== undefined;
+export const annotation = (
+  object: { metadata: { annotations?: Record<string, string> } },
+  name: string,
+): string | undefined => object.metadata.annotations?.[name];
+export const hasAnnotation = (object: { metadata: { annotations?: Record<string, string> } }, name: string): boolean =>
+  annotation(object, name) !== undefined;
 
-export const hasFinalizer = ({ metadata }: KubeMeta, finalizer: string): boolean => metadata.finalizers?.includes(finalizer) ?? false;
+export const hasFinalizer = ({ metadata }: KubeMeta, finalizer: string): boolean =>
+  metadata.finalizers?.includes(finalizer) ?? false;
 export const withFinalizer = <T extends KubeMeta>(object: T, finalizer: string): T => ({
   ...object,
   metadata: { ...object.metadata, finalizers: [...(object.metadata.finalizers ?? []), finalizer] },
@@ -72,12 +93,18 @@ export const withoutFinalizer = <T extends KubeMeta>(object: T, finalizer: strin
   metadata: { ...object.metadata, finalizers: object.metadata.finalizers?.filter((f) => f !== finalizer) },
 });
 
-/** The class a claim asks for; "" for none and for an explicit "". Source: component-helpers storage/volume GetPersistentVolumeClaimClass. */
-export const claimClass = (claim: PersistentVolumeClaim): string => annotation(claim, BETA_CLASS) ?? claim.spec.storageClassName ?? "";
+/**
+ * The class a claim asks for; "" for none and for an explicit "". Source: component-helpers storage/volume
+ * GetPersistentVolumeClaimClass.
+ */
+export const claimClass = (claim: PersistentVolumeClaim): string =>
+  annotation(claim, BETA_CLASS) ?? claim.spec.storageClassName ?? "";
 /** Whether a claim sets its class; "" counts as set. */
 export const claimHasClass = (claim: PersistentVolumeClaim): boolean =>
-  hasAnnotation(claim, BETA_CLASS) || (claim.spec.storageClassName !== undefined && claim.spec.storageClassName !== null);
-export const volumeClass = (volume: PersistentVolume): string => annotation(volume, BETA_CLASS) ?? volume.spec.storageClassName ?? "";
+  hasAnnotation(claim, BETA_CLASS) ||
+  (claim.spec.storageClassName !== undefined && claim.spec.storageClassName !== null);
+export const volumeClass = (volume: PersistentVolume): string =>
+  annotation(volume, BETA_CLASS) ?? volume.spec.storageClassName ?? "";
 
 /** A reference to a claim with its resourceVersion, as from GetReference. */
 export const claimReference = (claim: PersistentVolumeClaim): ObjectReference => ({
@@ -90,10 +117,15 @@ export const claimReference = (claim: PersistentVolumeClaim): ObjectReference =>
 });
 
 /** The object with its apiVersion and kind, which Events need. */
-export const asClaim = (claim: PersistentVolumeClaim): PersistentVolumeClaim => withGvk(claim, { apiVersion: "v1", kind: "PersistentVolumeClaim" });
-export const asVolume = (volume: PersistentVolume): PersistentVolume => withGvk(volume, { apiVersion: "v1", kind: "PersistentVolume" });
+export const asClaim = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
+  withGvk(claim, { apiVersion: "v1", kind: "PersistentVolumeClaim" });
+export const asVolume = (volume: PersistentVolume): PersistentVolume =>
+  withGvk(volume, { apiVersion: "v1", kind: "PersistentVolume" });
 
-/** The claim of a pod's volume; undefined for other kinds of volumes. Source: component-helpers storage/ephemeral VolumeClaimName. */
+/**
+ * The claim of a pod's volume; undefined for other kinds of volumes. Source: component-helpers storage/ephemeral
+ * VolumeClaimName.
+ */
 export const claimNameOf = (pod: Pod, volume: core.Volume): string | undefined =>
   volume.persistentVolumeClaim?.claimName ?? (volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : undefined);
 

@@ -1,4 +1,7 @@
-/** The StorageClasses of a new cluster, by the environment that it imitates. Each is what the environment ships, as `kubectl get sc -o yaml` shows it. */
+/**
+ * The StorageClasses of a new cluster, by the environment that it imitates. Each is what the environment ships, as
+ * `kubectl get sc -o yaml` shows it.
+ */
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { DEFAULT_CLASS, type StorageClass } from "./api.js";
 
@@ -15,11 +18,15 @@ interface ClassFacts {
   readonly annotations?: Record<string, string>;
   readonly mountOptions?: string[];
   readonly allowedTopologies?: StorageClass["allowedTopologies"];
-  /** The object was made by `kubectl apply`, and has its annotation: the fields with a default that the manifest set. */
+  /**
+   * The object was made by `kubectl apply`, and has its annotation: the fields with a default that the manifest set.
+   */
   readonly applied?: readonly ("reclaimPolicy" | "volumeBindingMode")[];
 }
 
-/** The last-applied annotation as client-side apply writes it: sorted keys, a newline at the end, and without itself. */
+/**
+ * The last-applied annotation as client-side apply writes it: sorted keys, a newline at the end, and without itself.
+ */
 function lastApplied(storageClass: Partial<StorageClass>): string {
   const sorted = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(sorted);
@@ -36,7 +43,10 @@ function lastApplied(storageClass: Partial<StorageClass>): string {
 }
 
 function build(facts: ClassFacts): StorageClass {
-  const annotations: Record<string, string> = { ...facts.annotations, ...(facts.isDefault ? { [DEFAULT_CLASS]: "true" } : {}) };
+  const annotations: Record<string, string> = {
+    ...facts.annotations,
+    ...(facts.isDefault ? { [DEFAULT_CLASS]: "true" } : {}),
+  };
   const made: StorageClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
@@ -55,8 +65,12 @@ function build(facts: ClassFacts): StorageClass {
   };
   if (!facts.applied) return made;
   const manifest: Partial<StorageClass> = { ...made };
-  for (const field of ["reclaimPolicy", "volumeBindingMode"] as const) if (!facts.applied.includes(field)) delete manifest[field];
-  made.metadata.annotations = { ...annotations, "kubectl.kubernetes.io/last-applied-configuration": lastApplied(manifest) };
+  for (const field of ["reclaimPolicy", "volumeBindingMode"] as const)
+    if (!facts.applied.includes(field)) delete manifest[field];
+  made.metadata.annotations = {
+    ...annotations,
+    "kubectl.kubernetes.io/last-applied-configuration": lastApplied(manifest),
+  };
   return made;
 }
 
@@ -94,7 +108,8 @@ const azureFile = (name: string, skuName: string): ClassFacts => ({
 });
 
 const FACTS: Readonly<Record<ClusterEnvironment, readonly ClassFacts[]>> = {
-  // Since version 1.30, EKS no longer marks gp2 as the default class. It still names the in-tree provisioner, which CSI migration maps to ebs.csi.aws.com.
+  // Since version 1.30, EKS no longer marks gp2 as the default class. It still names the in-tree provisioner, which CSI
+  // migration maps to ebs.csi.aws.com.
   eks: [
     {
       name: "gp2",
@@ -106,7 +121,9 @@ const FACTS: Readonly<Record<ClusterEnvironment, readonly ClassFacts[]>> = {
   ],
   // On GKE standard-rwo is the default; `standard` stays for compatibility and binds at once.
   gke: [
-    gkeDisk("premium-rwo", "pd-ssd", { labels: { ...ADDON_RECONCILED, "k8s-app": "gcp-compute-persistent-disk-csi-driver" } }),
+    gkeDisk("premium-rwo", "pd-ssd", {
+      labels: { ...ADDON_RECONCILED, "k8s-app": "gcp-compute-persistent-disk-csi-driver" },
+    }),
     {
       name: "standard",
       provisioner: "kubernetes.io/gce-pd",
@@ -118,7 +135,8 @@ const FACTS: Readonly<Record<ClusterEnvironment, readonly ClassFacts[]>> = {
     },
     gkeDisk("standard-rwo", "pd-balanced", { isDefault: true }),
   ],
-  // On AKS `default` and `managed` are the same disk (StandardSSD), and `managed-csi` is the newer name; files bind at once, as a share belongs to no zone.
+  // On AKS `default` and `managed` are the same disk (StandardSSD), and `managed-csi` is the newer name; files bind at
+  // once, as a share belongs to no zone.
   aks: [
     azureFile("azurefile", "Standard_LRS"),
     azureFile("azurefile-csi", "Standard_LRS"),
@@ -162,4 +180,5 @@ const FACTS: Readonly<Record<ClusterEnvironment, readonly ClassFacts[]>> = {
 };
 
 /** The StorageClasses an environment ships, new objects each time. */
-export const storageClassesFor = (environment: ClusterEnvironment): StorageClass[] => FACTS[environment].map((facts) => structuredClone(build(facts)));
+export const storageClassesFor = (environment: ClusterEnvironment): StorageClass[] =>
+  FACTS[environment].map((facts) => structuredClone(build(facts)));

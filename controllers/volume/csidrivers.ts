@@ -1,17 +1,37 @@
-/** The CSIDriver objects of the drivers behind an environment's classes. Of their fields, only attachRequired matters here. */
+/**
+ * The CSIDriver objects of the drivers behind an environment's classes. Of their fields, only attachRequired matters
+ * here.
+ */
 import type { CSIDriver } from "../../client/api.js";
 import type { ClusterEnvironment } from "./classes.js";
 
-const driver = (name: string, spec: CSIDriver["spec"]): CSIDriver => ({ apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", metadata: { name }, spec });
+const driver = (name: string, spec: CSIDriver["spec"]): CSIDriver => ({
+  apiVersion: "storage.k8s.io/v1",
+  kind: "CSIDriver",
+  metadata: { name },
+  spec,
+});
 const PERSISTENT = { volumeLifecycleModes: ["Persistent"] };
 
 const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, readonly CSIDriver[]>>> = {
   eks: [
     driver("ebs.csi.aws.com", { attachRequired: true, podInfoOnMount: false, fsGroupPolicy: "File", ...PERSISTENT }),
     // A share is mounted over the network, and attached to no node.
-    driver("efs.csi.aws.com", { attachRequired: false, podInfoOnMount: false, fsGroupPolicy: "ReadWriteOnceWithFSType", ...PERSISTENT }),
+    driver("efs.csi.aws.com", {
+      attachRequired: false,
+      podInfoOnMount: false,
+      fsGroupPolicy: "ReadWriteOnceWithFSType",
+      ...PERSISTENT,
+    }),
   ],
-  gke: [driver("pd.csi.storage.gke.io", { attachRequired: true, podInfoOnMount: false, fsGroupPolicy: "ReadWriteOnceWithFSType", ...PERSISTENT })],
+  gke: [
+    driver("pd.csi.storage.gke.io", {
+      attachRequired: true,
+      podInfoOnMount: false,
+      fsGroupPolicy: "ReadWriteOnceWithFSType",
+      ...PERSISTENT,
+    }),
+  ],
   aks: [
     driver("disk.csi.azure.com", { attachRequired: true, podInfoOnMount: false, fsGroupPolicy: "File", ...PERSISTENT }),
     driver("file.csi.azure.com", {
@@ -24,4 +44,5 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, readonly CSIDriver[]>
 };
 
 /** The CSIDrivers of an environment, new objects each time. */
-export const csiDriversFor = (environment: ClusterEnvironment): CSIDriver[] => structuredClone([...(DRIVERS[environment] ?? [])]);
+export const csiDriversFor = (environment: ClusterEnvironment): CSIDriver[] =>
+  structuredClone([...(DRIVERS[environment] ?? [])]);

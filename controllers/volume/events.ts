@@ -47,7 +47,10 @@ interface VolumeEvents {
 }
 
 export function createVolumeEvents(
-  { claims, volumes }: { readonly claims: Informer<PersistentVolumeClaim>; readonly volumes: Informer<PersistentVolume> },
+  {
+    claims,
+    volumes,
+  }: { readonly claims: Informer<PersistentVolumeClaim>; readonly volumes: Informer<PersistentVolume> },
   queues: VolumeQueues,
   drivers: Drivers,
 ): VolumeEvents {
@@ -61,9 +64,11 @@ export function createVolumeEvents(
   const onClaim = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void => {
     const key = keyOf(claim);
     queues.claims.add(key);
-    if (!claim.spec.volumeName || (claim.metadata.deletionTimestamp && hasFinalizer(claim, CLONING_PROTECTION))) queues.provision.add(key);
+    if (!claim.spec.volumeName || (claim.metadata.deletionTimestamp && hasFinalizer(claim, CLONING_PROTECTION)))
+      queues.provision.add(key);
     if (claim.status?.phase === "Bound" && old?.status?.phase !== "Bound") {
-      for (const copy of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key))) queues.provision.add(keyOf(copy));
+      for (const copy of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key)))
+        queues.provision.add(keyOf(copy));
       onCopied(claim);
     }
     if (claim.spec.volumeName) {
@@ -72,16 +77,21 @@ export function createVolumeEvents(
       if (volume && concernsResizer(claim, volume) && isResizeNews(claim, old)) queues.resize.add(key);
       if (isModifyNews(claim, old)) queues.modify.add(key);
     }
-    if (claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION)) queues.claimProtection.add(key);
+    if (claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION))
+      queues.claimProtection.add(key);
   };
   const onVolume = (volume: PersistentVolume, old?: PersistentVolume): void => {
     const name = volume.metadata.name ?? "";
     queues.volumes.add(name);
     if (driverForVolume(drivers, volume)) queues.remove.add(name);
-    if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(VOLUME_PROTECTION)) queues.volumeProtection.add(name);
+    if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(VOLUME_PROTECTION))
+      queues.volumeProtection.add(name);
     if (!old || old.spec.claimRef?.uid !== volume.spec.claimRef?.uid) wake(`volume:${name}`);
     // The volume is available now, or reserved for one claim: claims without a volume try again.
-    if (volume.status?.phase === "Available" && (old?.status?.phase !== "Available" || old.spec.claimRef !== volume.spec.claimRef)) {
+    if (
+      volume.status?.phase === "Available" &&
+      (old?.status?.phase !== "Available" || old.spec.claimRef !== volume.spec.claimRef)
+    ) {
       const ref = volume.spec.claimRef;
       if (ref?.namespace && ref.name) queues.claims.add(`${ref.namespace}/${ref.name}`);
       else wake(`class:${volume.spec.storageClassName ?? ""}`);
@@ -90,14 +100,16 @@ export function createVolumeEvents(
   const onClass = (storageClass: StorageClass): void => {
     wake(`class:${storageClass.metadata.name}`);
     wake("no-class");
-    for (const claim of claims.byIndex(WAITING_CLAIMS, `class:${storageClass.metadata.name}`)) queues.provision.add(keyOf(claim));
+    for (const claim of claims.byIndex(WAITING_CLAIMS, `class:${storageClass.metadata.name}`))
+      queues.provision.add(keyOf(claim));
   };
   /** A pod may release claims, or wait for missing ones. */
   const onPod = (pod: Pod, old?: Pod): void => {
     if (!pod.spec?.volumes?.length) return;
     if (pod.spec.volumes.some((volume) => volume.ephemeral)) queues.ephemeral.add(keyOf(pod));
     const keys = claimKeysOf(pod);
-    const refused = (p: Pod | undefined): boolean => p?.status?.conditions?.some((c) => c.type === "PodScheduled" && c.status === "False") ?? false;
+    const refused = (p: Pod | undefined): boolean =>
+      p?.status?.conditions?.some((c) => c.type === "PodScheduled" && c.status === "False") ?? false;
     for (const key of keys) {
       if (pod.metadata.deletionTimestamp) queues.claimProtection.add(key);
       if (old && !refused(old) && refused(pod)) queues.claims.add(key);

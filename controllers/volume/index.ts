@@ -1,11 +1,19 @@
 /**
- * All volume controllers: binding, provisioning (in-tree and simulated external drivers), protection, expansion, modification, and claims of ephemeral volumes.
- * binder/plan.ts, match.ts, driver/models.ts and protection/plan.ts decide.
+ * All volume controllers: binding, provisioning (in-tree and simulated external drivers), protection, expansion,
+ * modification, and claims of ephemeral volumes. binder/plan.ts, match.ts, driver/models.ts and protection/plan.ts
+ * decide.
  */
 
+import type {
+  Controller,
+  ControllerContext,
+  Reconcile,
+  RunningController,
+  Timer,
+  WorkQueue,
+} from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
-import type { Controller, ControllerContext, WorkQueue, Reconcile, RunningController, Timer } from "../../client/component/types.js";
 import {
   ATTRIBUTES_CLASSES,
   type AttributesClass,
@@ -47,7 +55,10 @@ export { csiDriversFor } from "./csidrivers.js";
 export { snapshotDefinitionsFor } from "./snapshots/definitions.js";
 
 interface VolumeOptions {
-  /** The directory for provisioned volumes of all drivers: `<volumesDir>/<name of the PV>`. Made when it is needed first. */
+  /**
+   * The directory for provisioned volumes of all drivers: `<volumesDir>/<name of the PV>`. Made when it is needed
+   * first.
+   */
   readonly volumesDir: string;
   /** The environment whose drivers are imitated, where they differ. */
   readonly environment?: ClusterEnvironment;
@@ -58,13 +69,19 @@ interface VolumeOptions {
 }
 
 /** Where local-path makes its directories on the nodes, as the environments configure it. */
-const LOCAL_PATH_ROOT: Readonly<Partial<Record<ClusterEnvironment, string>>> = { kind: "/var/local-path-provisioner", k3s: "/var/lib/rancher/k3s/storage" };
+const LOCAL_PATH_ROOT: Readonly<Partial<Record<ClusterEnvironment, string>>> = {
+  kind: "/var/local-path-provisioner",
+  k3s: "/var/lib/rancher/k3s/storage",
+};
 
 /** The drivers for these options. */
 export const driversOf = ({ drivers, volumesDir, environment = "none" }: VolumeOptions): Drivers =>
   drivers ?? createSimulatedDrivers(createDirectories(volumesDir), LOCAL_PATH_ROOT[environment]);
 
-/** How often unsettled claims and volumes are checked again, in milliseconds: the resync of the persistent-volume controller. */
+/**
+ * How often unsettled claims and volumes are checked again, in milliseconds: the resync of the persistent-volume
+ * controller.
+ */
 const RESYNC_MS = 15_000;
 /** With many workers, writes of one turn share a commit. The commit itself detects conflicting choices. */
 const WORKERS = 64;
@@ -101,7 +118,8 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
   const resizer = new Resizer(ctx, { claims, volumes, pods }, drivers);
   const modifier = new VolumeModifier(ctx, { claims, volumes, attributesClasses }, drivers);
   const ephemeral = new EphemeralVolumes(ctx, pods, claims);
-  const queue = (name: string, reconcile: Reconcile): WorkQueue => createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
+  const queue = (name: string, reconcile: Reconcile): WorkQueue =>
+    createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
   const queues: VolumeQueues = {
     claims: queue("persistentvolume claims", (key) => binder.syncClaim(key)),
     volumes: queue("persistentvolume volumes", (key) => binder.syncVolume(key)),
@@ -133,7 +151,8 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
         modifier.forget(keyOf(claim));
         onCopied(claim);
         if (claim.spec.volumeName) queues.volumes.add(claim.spec.volumeName);
-        for (const volume of volumes.byIndex(VOLUMES_BY_CLAIM, keyOf(claim))) queues.volumes.add(volume.metadata.name ?? "");
+        for (const volume of volumes.byIndex(VOLUMES_BY_CLAIM, keyOf(claim)))
+          queues.volumes.add(volume.metadata.name ?? "");
         // a pod whose ephemeral volume has lost its claim gets a new one
         for (const pod of pods.byIndex(PODS_BY_CLAIM, keyOf(claim))) onPod(pod);
       },
@@ -168,16 +187,24 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     }),
   ];
 
-  const snapshots = options.served && followSnapshots(ctx, options.served, { claims, volumes, drivers, provision: (key) => queues.provision.add(key) });
+  const snapshots =
+    options.served &&
+    followSnapshots(ctx, options.served, { claims, volumes, drivers, provision: (key) => queues.provision.add(key) });
 
   let timer: Timer;
   const resync = (): void => {
     for (const claim of claims.list()) if (claim.status?.phase !== "Bound") queues.claims.add(keyOf(claim));
-    for (const volume of volumes.list()) if (volume.status?.phase !== "Bound") queues.volumes.add(volume.metadata.name ?? "");
+    for (const volume of volumes.list())
+      if (volume.status?.phase !== "Bound") queues.volumes.add(volume.metadata.name ?? "");
     timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
   };
   timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
 
   const stopSnapshots = (): void => snapshots?.stop();
-  return stoppable(() => ctx.clock.clearTimeout(timer), stopSnapshots, ...stops, ...Object.values(queues).map((one) => one.stop));
+  return stoppable(
+    () => ctx.clock.clearTimeout(timer),
+    stopSnapshots,
+    ...stops,
+    ...Object.values(queues).map((one) => one.stop),
+  );
 }

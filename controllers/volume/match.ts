@@ -1,4 +1,7 @@
-/** Which volume a claim gets. Pure. Source: component-helpers storage/volume FindMatchingVolume, pkg/controller/volume/persistentvolume/index.go. */
+/**
+ * Which volume a claim gets. Pure. Source: component-helpers storage/volume FindMatchingVolume,
+ * pkg/controller/volume/persistentvolume/index.go.
+ */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { amount } from "./amount.js";
@@ -11,7 +14,8 @@ export function isVolumeBoundToClaim(volume: PersistentVolume, claim: Persistent
   return !ref.uid || ref.uid === claim.metadata.uid;
 }
 
-export const requestedStorage = (claim: PersistentVolumeClaim): string => claim.spec.resources?.requests?.storage ?? "0";
+export const requestedStorage = (claim: PersistentVolumeClaim): string =>
+  claim.spec.resources?.requests?.storage ?? "0";
 export const volumeCapacity = (volume: PersistentVolume): string => volume.spec.capacity?.storage ?? "0";
 
 export const volumeModeMismatch = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
@@ -20,7 +24,10 @@ export const volumeModeMismatch = (claim: PersistentVolumeClaim, volume: Persist
 const hasAccessModes = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
   (claim.spec.accessModes ?? []).every((mode) => volume.spec.accessModes?.includes(mode));
 
-/** Whether a node may use the volume. Only labels count, not fields. Source: component-helpers storage/volume CheckNodeAffinity. */
+/**
+ * Whether a node may use the volume. Only labels count, not fields. Source: component-helpers storage/volume
+ * CheckNodeAffinity.
+ */
 export function volumeFitsNode(volume: PersistentVolume, labels: Readonly<Record<string, string>>): boolean {
   const required = volume.spec.nodeAffinity?.required;
   return !required || nodeSelectorMatches(required, { name: "", labels });
@@ -36,8 +43,8 @@ interface MatchOptions {
 }
 
 /**
- * The volume that is pre-bound to the claim, else the smallest that fits, else undefined. Only the scheduler's calls compare access modes; the binder calls
- * findBestMatch.
+ * The volume that is pre-bound to the claim, else the smallest that fits, else undefined. Only the scheduler's calls
+ * compare access modes; the binder calls findBestMatch.
  */
 export function findMatchingVolume(
   claim: PersistentVolumeClaim,
@@ -74,7 +81,11 @@ export function findMatchingVolume(
 }
 
 /** The binder's choice: the volumes with the fewest sufficient access modes, and among them the smallest. */
-export function findBestMatch(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[], delayBinding: boolean): PersistentVolume | undefined {
+export function findBestMatch(
+  claim: PersistentVolumeClaim,
+  volumes: readonly PersistentVolume[],
+  delayBinding: boolean,
+): PersistentVolume | undefined {
   const groups = new Map<string, PersistentVolume[]>();
   for (const volume of volumes) {
     if (!hasAccessModes(claim, volume)) continue;
@@ -91,12 +102,16 @@ export function findBestMatch(claim: PersistentVolumeClaim, volumes: readonly Pe
   return undefined;
 }
 
-/** Why the volume that a claim names does not fit; undefined when it does. Source: pv_controller.go checkVolumeSatisfyClaim. */
+/**
+ * Why the volume that a claim names does not fit; undefined when it does. Source: pv_controller.go
+ * checkVolumeSatisfyClaim.
+ */
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (volume.metadata.deletionTimestamp) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (amount(volumeCapacity(volume)) < amount(requestedStorage(claim))) return "requested PV is too small";
   if (volumeClass(volume) !== claimClass(claim)) return "storageClassName does not match";
-  if ((claim.spec.volumeAttributesClassName ?? "") !== (volume.spec.volumeAttributesClassName ?? "")) return "volumeAttributesClassName does not match";
+  if ((claim.spec.volumeAttributesClassName ?? "") !== (volume.spec.volumeAttributesClassName ?? ""))
+    return "volumeAttributesClassName does not match";
   if (volumeModeMismatch(claim, volume)) return "incompatible volumeMode";
   if (!hasAccessModes(claim, volume)) return "incompatible accessMode";
   return undefined;

@@ -1,8 +1,16 @@
 /** What claims and volumes wait for, as statements. Pure. */
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 import { podRef } from "../runtime/explanations.js";
-import { CLAIM_PROTECTION, keyOf, type PersistentVolume, type PersistentVolumeClaim, type Pod, splitKey, VOLUME_PROTECTION } from "./api.js";
+import {
+  CLAIM_PROTECTION,
+  keyOf,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  splitKey,
+  VOLUME_PROTECTION,
+} from "./api.js";
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
 
 const claimRef = (key: string): NamedObject => ({ kind: "PersistentVolumeClaim", ...splitKey(key) });
@@ -28,7 +36,10 @@ export const waitsForProvisioner = (claim: PersistentVolumeClaim, provisioner: s
 });
 
 /** A claim whose files come from an object that no provisioner knows. */
-export const waitsForPopulator = (claim: PersistentVolumeClaim, { kind, name }: { readonly kind: string; readonly name: string }): DecisionStatement => ({
+export const waitsForPopulator = (
+  claim: PersistentVolumeClaim,
+  { kind, name }: { readonly kind: string; readonly name: string },
+): DecisionStatement => ({
   about: refOf(claim),
   state: NOT_BOUND,
   because: say`no populator has made a volume from ${kind} ${name}`,
@@ -37,7 +48,11 @@ export const waitsForPopulator = (claim: PersistentVolumeClaim, { kind, name }: 
 });
 
 /** `waitingPods`: names of the pods that use the claim and have no node. */
-export function aboutClaim(claim: PersistentVolumeClaim, action: ClaimAction, waitingPods: readonly string[]): DecisionStatement | undefined {
+export function aboutClaim(
+  claim: PersistentVolumeClaim,
+  action: ClaimAction,
+  waitingPods: readonly string[],
+): DecisionStatement | undefined {
   const about = refOf(claim);
   const wanted = claim.spec.volumeName;
   switch (action.do) {
@@ -54,7 +69,12 @@ export function aboutClaim(claim: PersistentVolumeClaim, action: ClaimAction, wa
         unblocks: say`the class is created, or a volume of that class`,
       };
     case "lost":
-      return { about, state: say`is Lost`, because: verbatim(action.note.message), unblocks: say`it is deleted and created again` };
+      return {
+        about,
+        state: say`is Lost`,
+        because: verbatim(action.note.message),
+        unblocks: say`it is deleted and created again`,
+      };
     case "fail":
       return { ...failedFor(claim, action.error), ...(wanted ? { waitsFor: [volumeRef(wanted)] } : {}) };
     case "pending": {
@@ -81,7 +101,14 @@ export function aboutClaim(claim: PersistentVolumeClaim, action: ClaimAction, wa
         };
       const waitsFor = waitingPods.map((name) => ({ kind: "Pod", namespace: claim.metadata.namespace, name }));
       const unblocks = waitingPods.length > 0 ? say`the pod has a node` : say`a pod that uses it is created`;
-      return { about, state: NOT_BOUND, because: verbatim(note.message), rule: "WaitForFirstConsumer", waitsFor, unblocks };
+      return {
+        about,
+        state: NOT_BOUND,
+        because: verbatim(note.message),
+        rule: "WaitForFirstConsumer",
+        waitsFor,
+        unblocks,
+      };
     }
   }
 }
@@ -94,7 +121,13 @@ export function aboutVolume(volume: PersistentVolume, action: VolumeAction): Dec
   switch (action.do) {
     case "phase":
       if (action.phase === "Bound") return undefined;
-      if (!ref) return { about, state: NOT_BOUND, because: say`no claim that fits has asked for it`, unblocks: say`a claim that fits is created` };
+      if (!ref)
+        return {
+          about,
+          state: NOT_BOUND,
+          because: say`no claim that fits has asked for it`,
+          unblocks: say`a claim that fits is created`,
+        };
       return {
         about,
         state: NOT_BOUND,
@@ -127,7 +160,13 @@ export function aboutVolume(volume: PersistentVolume, action: VolumeAction): Dec
           unblocks: say`the cause is fixed, or it is deleted by hand`,
         };
       if (policy === "Retain")
-        return { about, state: say`is not available again`, because, rule, unblocks: say`somebody removes its spec.claimRef, or deletes it` };
+        return {
+          about,
+          state: say`is not available again`,
+          because,
+          rule,
+          unblocks: say`somebody removes its spec.claimRef, or deletes it`,
+        };
       return { about, state: say`is not reclaimed`, because, rule, unblocks: say`its driver has deleted its storage` };
     }
   }

@@ -1,9 +1,10 @@
 /**
- * The writes of claims and volumes. Each one succeeds only while the object is still the planned one, and resolves to the written object. Otherwise it throws
- * `Stale`, and the key is tried again.
+ * The writes of claims and volumes. Each one succeeds only while the object is still the planned one, and resolves to
+ * the written object. Otherwise it throws `Stale`, and the key is tried again.
  */
-import type { Client, ResourceClient } from "../../client/client.js";
+
 import type { KubeObject } from "../../client/api.js";
+import type { Client, ResourceClient } from "../../client/client.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { amount } from "./amount.js";
 import {
@@ -26,13 +27,30 @@ export class Stale extends Error {}
 
 export interface VolumeWriter {
   /** Changes metadata and spec; when `change` returns undefined, nothing is written. */
-  claim(planned: PersistentVolumeClaim, change: (now: PersistentVolumeClaim) => PersistentVolumeClaim | undefined): Promise<PersistentVolumeClaim>;
-  volume(planned: PersistentVolume, change: (now: PersistentVolume) => PersistentVolume | undefined): Promise<PersistentVolume>;
+  claim(
+    planned: PersistentVolumeClaim,
+    change: (now: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
+  ): Promise<PersistentVolumeClaim>;
+  volume(
+    planned: PersistentVolume,
+    change: (now: PersistentVolume) => PersistentVolume | undefined,
+  ): Promise<PersistentVolume>;
   /** Returns whether the phase changed, and the claim as it is now. */
-  claimStatus(planned: PersistentVolumeClaim, phase: string, volume: PersistentVolume | undefined): Promise<{ claim: PersistentVolumeClaim; changed: boolean }>;
+  claimStatus(
+    planned: PersistentVolumeClaim,
+    phase: string,
+    volume: PersistentVolume | undefined,
+  ): Promise<{ claim: PersistentVolumeClaim; changed: boolean }>;
   /** Changes the status, and annotations in the same write. */
-  claimStatusAs(planned: PersistentVolumeClaim, change: (now: PersistentVolumeClaim) => PersistentVolumeClaim | undefined): Promise<PersistentVolumeClaim>;
-  volumePhase(planned: PersistentVolume, phase: string, message?: string): Promise<{ volume: PersistentVolume; changed: boolean }>;
+  claimStatusAs(
+    planned: PersistentVolumeClaim,
+    change: (now: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
+  ): Promise<PersistentVolumeClaim>;
+  volumePhase(
+    planned: PersistentVolume,
+    phase: string,
+    message?: string,
+  ): Promise<{ volume: PersistentVolume; changed: boolean }>;
   /** Sets claimRef and annotation of the volume. */
   bindVolume(volume: PersistentVolume, claim: PersistentVolumeClaim): Promise<PersistentVolume>;
   /** Sets volumeName and annotations of the claim. */
@@ -41,13 +59,20 @@ export interface VolumeWriter {
   unbindVolume(volume: PersistentVolume): Promise<PersistentVolume>;
 }
 
-const withAnnotations = <T extends { metadata: { annotations?: Record<string, string> } }>(object: T, add: Record<string, string>): T => ({
+const withAnnotations = <T extends { metadata: { annotations?: Record<string, string> } }>(
+  object: T,
+  add: Record<string, string>,
+): T => ({
   ...object,
   metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, ...add } },
 });
 
 /** The claim with its status in `phase`; undefined when nothing changes. Source: pv_controller.go updateClaimStatus. */
-function claimWithStatus(claim: PersistentVolumeClaim, phase: string, volume: PersistentVolume | undefined): PersistentVolumeClaim | undefined {
+function claimWithStatus(
+  claim: PersistentVolumeClaim,
+  phase: string,
+  volume: PersistentVolume | undefined,
+): PersistentVolumeClaim | undefined {
   const now = claim.status ?? {};
   const next = { ...now };
   let dirty = now.phase !== phase;
@@ -63,15 +88,22 @@ function claimWithStatus(claim: PersistentVolumeClaim, phase: string, volume: Pe
       next.accessModes = volume.spec.accessModes;
       dirty = true;
     }
-    // Only when the claim becomes Bound: later its capacity may differ from the volume's while the file system is expanded.
+    // Only when the claim becomes Bound: later its capacity may differ from the volume's while the file system is
+    // expanded.
     if (now.phase !== phase) {
       // While a file system must still be expanded, the claim keeps its earlier capacity.
       const capacity = annotation(volume, PRE_RESIZE_CAPACITY) ?? volume.spec.capacity?.storage;
-      if (capacity === undefined) throw new Error(`PersistentVolume "${volume.metadata.name}" is without a storage capacity`);
+      if (capacity === undefined)
+        throw new Error(`PersistentVolume "${volume.metadata.name}" is without a storage capacity`);
       const before = now.capacity?.storage;
-      if (before === undefined || amount(before) !== amount(capacity)) next.capacity = { ...volume.spec.capacity, storage: capacity };
+      if (before === undefined || amount(before) !== amount(capacity))
+        next.capacity = { ...volume.spec.capacity, storage: capacity };
     }
-    if (now.phase === "Pending" && phase === "Bound" && now.currentVolumeAttributesClassName !== volume.spec.volumeAttributesClassName) {
+    if (
+      now.phase === "Pending" &&
+      phase === "Bound" &&
+      now.currentVolumeAttributesClassName !== volume.spec.volumeAttributesClassName
+    ) {
       next.currentVolumeAttributesClassName = volume.spec.volumeAttributesClassName;
       dirty = true;
     }
@@ -91,7 +123,8 @@ export function createWriter(client: Client): VolumeWriter {
     subresource?: string,
   ) => {
     const result = await modifyIfSameUid(resource, planned, change, subresource);
-    if (result.metadata.uid !== planned.metadata.uid) throw new Stale(`${kind} ${keyOf(planned)} is another one by now`);
+    if (result.metadata.uid !== planned.metadata.uid)
+      throw new Stale(`${kind} ${keyOf(planned)} is another one by now`);
     return result;
   };
   type ChangeOf<T> = (planned: T, change: (now: T) => T | undefined, subresource?: string) => Promise<T>;
@@ -137,9 +170,12 @@ export function createWriter(client: Client): VolumeWriter {
         if (current && !isVolumeBoundToClaim(now, claim)) return undefined;
         if (current?.uid === claim.metadata.uid) return undefined;
         const bound: PersistentVolume = { ...now, spec: { ...now.spec, claimRef: claimReference(claim) } };
-        return current || hasAnnotation(now, BOUND_BY_CONTROLLER) ? bound : withAnnotations(bound, { [BOUND_BY_CONTROLLER]: "yes" });
+        return current || hasAnnotation(now, BOUND_BY_CONTROLLER)
+          ? bound
+          : withAnnotations(bound, { [BOUND_BY_CONTROLLER]: "yes" });
       });
-      if (volume.spec.claimRef?.uid !== claim.metadata.uid) throw new Stale(`volume ${planned.metadata.name} went to another claim`);
+      if (volume.spec.claimRef?.uid !== claim.metadata.uid)
+        throw new Stale(`volume ${planned.metadata.name} went to another claim`);
       return volume;
     },
     async bindClaim(planned, volume) {

@@ -1,5 +1,5 @@
 /** Follows what an object waits for, and what those objects wait for in turn. Pure. */
-import { type ControllerDecision, type NamedObject, isSameObject } from "../../client/component/journal.js";
+import { type ControllerDecision, isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { inEnglish } from "../../client/component/phrase.js";
 import { chain, type DecisionChain } from "./sentence.js";
 
@@ -11,17 +11,26 @@ const MAX_WIDTH = 3;
 const idOf = ({ by, about, state, because }: ControllerDecision): string =>
   [by, about.kind, about.namespace, about.name, inEnglish(state), inEnglish(because)].join("\0");
 
-/** Whether a decision only waits for the objects that led to it, as when pod and claim wait for each other. It explains nothing there. */
+/**
+ * Whether a decision only waits for the objects that led to it, as when pod and claim wait for each other. It explains
+ * nothing there.
+ */
 const leadsBack = ({ waitsFor = [] }: ControllerDecision, path: readonly NamedObject[]): boolean =>
   waitsFor.length > 0 && waitsFor.every((waited) => path.some((object) => isSameObject(object, waited)));
 
 /** One decision, with the decisions that it waits for below it. Each appears once, even in a circle. */
-function linked(root: ControllerDecision, decisions: (object: NamedObject) => readonly ControllerDecision[]): DecisionChain {
+function linked(
+  root: ControllerDecision,
+  decisions: (object: NamedObject) => readonly ControllerDecision[],
+): DecisionChain {
   const seen = new Set([idOf(root)]);
   /** `path`: the objects that led here. */
   const link = (decision: ControllerDecision, path: readonly NamedObject[]): DecisionChain => {
     const passed = [...path, decision.about];
-    const below = path.length < MAX_DEPTH ? (decision.waitsFor ?? []).slice(0, MAX_WIDTH).flatMap((waited) => follow(waited, passed)) : [];
+    const below =
+      path.length < MAX_DEPTH
+        ? (decision.waitsFor ?? []).slice(0, MAX_WIDTH).flatMap((waited) => follow(waited, passed))
+        : [];
     return { ...decision, below };
   };
   const follow = (waited: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
@@ -37,8 +46,14 @@ function linked(root: ControllerDecision, decisions: (object: NamedObject) => re
   return link(root, []);
 }
 
-/** Decisions about `object`, each with its chain below. A decision that is in another's chain appears only there. `decisions`: the `about` of a journal. */
-export function explain(object: NamedObject, decisions: (object: NamedObject) => readonly ControllerDecision[]): DecisionChain[] {
+/**
+ * Decisions about `object`, each with its chain below. A decision that is in another's chain appears only there.
+ * `decisions`: the `about` of a journal.
+ */
+export function explain(
+  object: NamedObject,
+  decisions: (object: NamedObject) => readonly ControllerDecision[],
+): DecisionChain[] {
   const links = decisions(object).map((decision) => linked(decision, decisions));
   const told = new Set<string>();
   const kept = new Set<DecisionChain>();

@@ -1,6 +1,6 @@
 /**
- * The phrases of reasons in Korean, by their English templates. What unblocks an object is a condition ("-면"), which `continues when` completes. Terms are those
- * of the Korean documentation of Kubernetes.
+ * The phrases of reasons in Korean, by their English templates. What unblocks an object is a condition ("-면"), which
+ * `continues when` completes. Terms are those of the Korean documentation of Kubernetes.
  */
 export const KOREAN: Readonly<Record<string, string>> = {
   // how reasons are put together
@@ -121,27 +121,34 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "its claims are bound": "클레임이 바인딩되면",
   "a node in the zone of its volumes fits": "볼륨이 있는 영역의 노드에 들어갈 수 있으면",
   "a node keeps the pods evenly spread": "파드를 고르게 분산할 수 있는 노드가 있으면",
-  "the pods that it wants to be near exist, or those that it avoids are gone": "가까이 있으려는 파드가 생기거나, 피하려는 파드가 없어지면",
+  "the pods that it wants to be near exist, or those that it avoids are gone":
+    "가까이 있으려는 파드가 생기거나, 피하려는 파드가 없어지면",
   "its claims on devices can be allocated": "장치에 대한 클레임을 할당할 수 있으면",
   "a node declares in its status the features that the pod needs": "파드에 필요한 기능이 노드의 status에 있으면",
   "a Node is created": "노드를 만들면",
   "a free volume of class {0} with {1} or more is created, on a node that the pod may have":
     "파드가 갈 수 있는 노드에 클래스 {0}의 빈 볼륨을 {1} 이상으로 만들면",
-  "its volume is being created for {0}, where the pod does not fit any more": "볼륨을 {0}에 만드는 중인데, 파드가 더는 그 노드에 들어가지 않습니다",
+  "its volume is being created for {0}, where the pod does not fit any more":
+    "볼륨을 {0}에 만드는 중인데, 파드가 더는 그 노드에 들어가지 않습니다",
   "the pod fits there": "파드가 그 노드에 들어가면",
-  "class {0} creates no volumes, and there is no free one that fits": "클래스 {0}은(는) 볼륨을 만들지 않고, 맞는 빈 볼륨도 없습니다",
+  "class {0} creates no volumes, and there is no free one that fits":
+    "클래스 {0}은(는) 볼륨을 만들지 않고, 맞는 빈 볼륨도 없습니다",
   "class {0} creates volumes for other nodes only": "클래스 {0}은(는) 다른 노드의 볼륨만 만듭니다",
   "a node of that topology is there": "그 토폴로지의 노드가 있으면",
-  "{0} has no room for {1} on any of the nodes ({2} bytes at most)": "{0}에는 어느 노드에도 {1}의 여유가 없습니다 (최대 {2}바이트)",
+  "{0} has no room for {1} on any of the nodes ({2} bytes at most)":
+    "{0}에는 어느 노드에도 {1}의 여유가 없습니다 (최대 {2}바이트)",
   "it has more room": "여유가 더 생기면",
   "it preempts {0} on {1}, which {2} not gone yet": "{1}에서 {0}을(를) 선점했는데, 아직 없어지지 않았습니다",
   "a pod of higher priority preempts others": "우선순위가 높은 파드가 다른 파드를 선점함",
-  "{0} is chosen, and its claims are not bound yet: {1}": "노드 {0}을(를) 골랐고, 클레임이 아직 바인딩되지 않았습니다: {1}",
+  "{0} is chosen, and its claims are not bound yet: {1}":
+    "노드 {0}을(를) 골랐고, 클레임이 아직 바인딩되지 않았습니다: {1}",
   "they are bound": "바인딩되면",
-  "the scheduler gives it a volume when it places a pod that uses it, and {0} {1}": "스케줄러는 이 클레임을 쓰는 파드를 배치할 때 볼륨을 주는데, {0}은(는) {1}",
+  "the scheduler gives it a volume when it places a pod that uses it, and {0} {1}":
+    "스케줄러는 이 클레임을 쓰는 파드를 배치할 때 볼륨을 주는데, {0}은(는) {1}",
   "names its node itself": "노드를 직접 지정합니다",
   "name their node themselves": "노드를 직접 지정합니다",
-  "a pod uses it that chooses its node by nodeSelector and not by nodeName": "nodeName 대신 nodeSelector로 노드를 고르는 파드가 사용하면",
+  "a pod uses it that chooses its node by nodeSelector and not by nodeName":
+    "nodeName 대신 nodeSelector로 노드를 고르는 파드가 사용하면",
   "no scheduler {0} runs here": "스케줄러 {0}이(가) 여기서 실행되지 않습니다",
   "that scheduler, or a client, binds it to a node": "그 스케줄러나 클라이언트가 노드에 바인딩하면",
   "it has scheduling gates: {0}": "스케줄링 게이트가 있습니다: {0}",
@@ -167,10 +174,13 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "{0} is created again, and Ready": "{0}이(가) 다시 생성되고 준비되면",
   "{0} is not Ready": "{0}이(가) 준비되지 않았습니다",
   "{0} is Ready": "{0}이(가) 준비되면",
-  "{0} has not been Ready for minReadySeconds ({1}) yet": "{0}이(가) 준비된 지 아직 minReadySeconds({1}초)가 지나지 않았습니다",
+  "{0} has not been Ready for minReadySeconds ({1}) yet":
+    "{0}이(가) 준비된 지 아직 minReadySeconds({1}초)가 지나지 않았습니다",
   "{0} has been Ready for {1} s": "{0}이(가) {1}초 동안 준비 상태이면",
-  "RollingUpdate goes from the highest ordinal down, one pod at a time": "RollingUpdate는 번호가 큰 파드부터 하나씩 진행함",
-  "it is not Ready, and no pod is updated before all are Ready": "이 파드가 준비되지 않았고, 모든 파드가 준비되기 전에는 업데이트하지 않습니다",
+  "RollingUpdate goes from the highest ordinal down, one pod at a time":
+    "RollingUpdate는 번호가 큰 파드부터 하나씩 진행함",
+  "it is not Ready, and no pod is updated before all are Ready":
+    "이 파드가 준비되지 않았고, 모든 파드가 준비되기 전에는 업데이트하지 않습니다",
   "somebody deletes it (kubectl delete pod {0}): it is created again from the present template":
     "파드를 삭제하면 (kubectl delete pod {0}) 현재 템플릿으로 다시 생성되어",
   "{0} {1} of an earlier revision": "{0}이(가) 이전 리비전입니다",
@@ -178,7 +188,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "they are deleted by hand": "직접 삭제하면",
   "somebody deletes it": "직접 삭제하면",
   "the partition is lowered": "partition 값을 낮추면",
-  "a claim of the earlier {0} still exists, and is deleted first": "이전 {0}의 클레임이 아직 있고, 그것이 먼저 삭제됩니다",
+  "a claim of the earlier {0} still exists, and is deleted first":
+    "이전 {0}의 클레임이 아직 있고, 그것이 먼저 삭제됩니다",
   "the claim is gone": "클레임이 없어지면",
   "the pod of that name, which is not the set's, is gone": "스테이트풀셋의 것이 아닌 같은 이름의 파드가 없어지면",
   "{0}, and {1} comes first": "{0}. {1}이(가) 먼저입니다",
@@ -191,13 +202,15 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "has no pods": "파드가 없습니다",
   "is not rolled out": "롤아웃되지 않았습니다",
   "is not rolled out{0}": "롤아웃되지 않았습니다{0}",
-  ", and has made no progress for progressDeadlineSeconds ({0})": " (progressDeadlineSeconds {0}초 동안 진전이 없었습니다)",
+  ", and has made no progress for progressDeadlineSeconds ({0})":
+    " (progressDeadlineSeconds {0}초 동안 진전이 없었습니다)",
   "quota {0} has room for it": "쿼터 {0}에 여유가 생기면",
   "the API accepts it": "API가 받아들이면",
   "{0} {1} not Ready": "{0}이(가) 준비되지 않았습니다",
   "it is Ready": "준비되면",
   "they are Ready": "모두 준비되면",
-  "{0} {1} not been Ready for minReadySeconds ({2}) yet": "{0}이(가) 준비된 지 아직 minReadySeconds({2}초)가 지나지 않았습니다",
+  "{0} {1} not been Ready for minReadySeconds ({2}) yet":
+    "{0}이(가) 준비된 지 아직 minReadySeconds({2}초)가 지나지 않았습니다",
   "that time has passed": "그 시간이 지나면",
   "{0} {1} not ended": "{0}이(가) 끝나지 않았습니다",
   "it is paused with {0} of {1} pods updated": "파드 {1}개 중 {0}개를 업데이트하고 일시 중지되었습니다",
@@ -246,7 +259,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "its metrics are served; until then scale by hand: kubectl scale {0}/{1} -n {2} --replicas={3}":
     "직접 스케일하거나 (kubectl scale {0}/{1} -n {2} --replicas={3}) 메트릭이 제공되면",
   "allows no evictions": "축출을 허용하지 않습니다",
-  "its pods belong to something that can be scaled, or it asks for a number of pods": "파드가 스케일할 수 있는 것에 속하거나, 파드의 개수를 요구하면",
+  "its pods belong to something that can be scaled, or it asks for a number of pods":
+    "파드가 스케일할 수 있는 것에 속하거나, 파드의 개수를 요구하면",
   "no pod has its labels": "레이블이 맞는 파드가 없습니다",
   "a pod with its labels is created": "레이블이 맞는 파드를 만들면",
   "{0} of its {1} pods {2} healthy, and {3} must be": "파드 {1}개 중 {0}개가 정상이고, {3}개는 정상이어야 합니다",
@@ -273,7 +287,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   'somebody sets one: kubectl patch {0} {1} -n {2} --subresource=status --type=merge -p \'{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}\'':
     '주소를 직접 설정하면 (kubectl patch {0} {1} -n {2} --subresource=status --type=merge -p \'{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}\')',
   "no controller for its class runs in this cluster": "이 클래스의 컨트롤러가 이 클러스터에서 실행되지 않습니다",
-  "a cloud provider creates load balancers, and none runs in this cluster": "로드 밸런서는 클라우드 제공자가 만드는데, 이 클러스터에는 없습니다",
+  "a cloud provider creates load balancers, and none runs in this cluster":
+    "로드 밸런서는 클라우드 제공자가 만드는데, 이 클러스터에는 없습니다",
   "the Service is changed": "서비스를 바꾸면",
   "has a backend that does not exist": "백엔드가 없습니다",
   "there is no service {0}": "서비스 {0}이(가) 없습니다",
@@ -331,7 +346,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "is still in it": "아직 안에 있습니다",
   "are still in it": "아직 안에 있습니다",
   "what is in a namespace is deleted first": "네임스페이스 안의 것을 먼저 삭제함",
-  "they can be deleted; it is tried again, at growing intervals": "점점 긴 간격으로 다시 시도하며, 안의 것을 삭제할 수 있으면",
+  "they can be deleted; it is tried again, at growing intervals":
+    "점점 긴 간격으로 다시 시도하며, 안의 것을 삭제할 수 있으면",
   "still exists": "아직 있습니다",
   "still exist": "아직 있습니다",
   "the objects of a definition are deleted first": "데피니션의 오브젝트를 먼저 삭제함",
@@ -339,10 +355,12 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "its dependents are being orphaned": "종속된 오브젝트를 고아로 만드는 중입니다",
   "they have no owner any more": "모두 소유자가 없어지면",
   "finalizer {0} is on it": "파이널라이저 {0}이(가) 있습니다",
-  "its controller removes the finalizer, or somebody does: {0}": "컨트롤러가 파이널라이저를 제거하거나, 직접 제거하면 ({0})",
+  "its controller removes the finalizer, or somebody does: {0}":
+    "컨트롤러가 파이널라이저를 제거하거나, 직접 제거하면 ({0})",
   "is not served": "제공되지 않습니다",
   "is not served by its new names": "새 이름으로는 제공되지 않습니다",
-  "the other definition is gone, or one of them gets another name": "다른 데피니션이 없어지거나, 둘 중 하나의 이름을 바꾸면",
+  "the other definition is gone, or one of them gets another name":
+    "다른 데피니션이 없어지거나, 둘 중 하나의 이름을 바꾸면",
 
   // certificates
   "has no certificate": "인증서가 없습니다",

@@ -1,9 +1,10 @@
 /** Says reasons in Korean. */
-import { type Phrase, formatPhraseValue } from "../../client/component/phrase.js";
+import { formatPhraseValue, type Phrase } from "../../client/component/phrase.js";
 import { KOREAN } from "./korean-phrases.js";
 
 /** The key of a phrase in a catalogue: `{0} is not Ready`. */
-export const templateOf = ({ english }: Phrase): string => english.map((text, i) => (i === 0 ? text : `{${i - 1}}${text}`)).join("");
+export const templateOf = ({ english }: Phrase): string =>
+  english.map((text, i) => (i === 0 ? text : `{${i - 1}}${text}`)).join("");
 
 /** A particle has another form after a consonant: 이(가), 은(는), 을(를). */
 const PARTICLES = /(.)(\uc774|\uc740|\uc744)\((\uac00|\ub294|\ub97c)\)/gu;
@@ -27,5 +28,9 @@ const withParticles = (text: string): string =>
 /** A phrase without a translation stays English. */
 export function inKorean(phrase: Phrase): string {
   const template = templateOf(phrase);
-  return withParticles((KOREAN[template] ?? template).replace(/\{(\d)\}/g, (_, i) => formatPhraseValue(phrase.values[Number(i)], inKorean)));
+  return withParticles(
+    (KOREAN[template] ?? template).replace(/\{(\d)\}/g, (_, i) =>
+      formatPhraseValue(phrase.values[Number(i)], inKorean),
+    ),
+  );
 }

@@ -1,6 +1,6 @@
 /** Decisions as text, in the language of `tell`. Pure. */
 import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
-import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
 /** A decision, with the decisions of the objects that it waits for. */
 export interface DecisionChain extends ControllerDecision {
@@ -42,16 +42,28 @@ function clause(link: DecisionChain, now: number, first: boolean, tell: PhraseTe
 /** A decision and all decisions below it, in the order of the text. */
 export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.below.flatMap(chain)];
 
-/** `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 20 s`. `now` in milliseconds. */
+/**
+ * `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 20
+ * s`. `now` in milliseconds.
+ */
 export const sentence = (link: DecisionChain, now: number, tell: PhraseTeller): string =>
   chain(link)
     .map((one, i) => tell(clause(one, now, i === 0, tell)))
     .join(". ");
 
-/** The sentence, and below it what would unblock each part, with the component that states it and for how long. The same text appears only once. */
+/**
+ * The sentence, and below it what would unblock each part, with the component that states it and for how long. The same
+ * text appears only once.
+ */
 export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller): string[] {
   const ways = chain(link).flatMap(({ unblocks, by, since }) =>
-    unblocks ? [since === undefined ? say`continues when ${unblocks} (${by})` : say`continues when ${unblocks} (${by}, for ${span(now - since)})`] : [],
+    unblocks
+      ? [
+          since === undefined
+            ? say`continues when ${unblocks} (${by})`
+            : say`continues when ${unblocks} (${by}, for ${span(now - since)})`,
+        ]
+      : [],
   );
   return [sentence(link, now, tell), ...new Set(ways.map((way) => `  ${tell(way)}`))];
 }

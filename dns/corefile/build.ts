@@ -13,12 +13,15 @@ export type Registry = Readonly<Record<string, () => Promise<PluginSetup>>>;
 
 function unknown(name: string, registry: Registry): string {
   const understood = `understood are ${Object.keys(registry).toSorted().join(", ")}`;
-  return ORDER.includes(name) ? `plugin '${name}' is not supported here; ${understood}` : `Unknown directive '${name}'; ${understood}`;
+  return ORDER.includes(name)
+    ? `plugin '${name}' is not supported here; ${understood}`
+    : `Unknown directive '${name}'; ${understood}`;
 }
 
 /**
- * Makes the plugins of all blocks, but starts none. Each directive is set up for all blocks before the next one (Caddy's executeDirectives), so that of several
- * mistakes the same one is reported as in CoreDNS. Throws a CorefileError.
+ * Makes the plugins of all blocks, but starts none. Each directive is set up for all blocks before the next one
+ * (Caddy's executeDirectives), so that of several mistakes the same one is reported as in CoreDNS. Throws a
+ * CorefileError.
  */
 export async function buildBlocks(
   blocks: readonly ServerBlock[],
@@ -27,7 +30,8 @@ export async function buildBlocks(
 ): Promise<BuiltBlock[]> {
   const at = (line: number, reason: string): CorefileError => new CorefileError(line, reason, file);
   for (const { directives } of blocks) {
-    for (const { name, line } of directives) if (!Object.hasOwn(registry, name)) throw at(line, unknown(name, registry));
+    for (const { name, line } of directives)
+      if (!Object.hasOwn(registry, name)) throw at(line, unknown(name, registry));
   }
   const built = blocks.map((block) => ({ block, context: { ...parts, block }, plugins: [] as DnsPlugin[] }));
   for (const [name, load] of Object.entries(registry)) {

@@ -15,16 +15,28 @@ const block = (zones: readonly string[], lines: readonly string[]): string =>
   `${zones.map((zone) => `${zone}:53`).join(" ")} {\n${lines.map((line) => `    ${line}\n`).join("")}}\n`;
 
 /**
- * The default Corefile, which is also the one in the `coredns` ConfigMap. Unlike kubeadm's (cmd/kubeadm/app/phases/addons/dns/manifests.go) it forwards no
- * queries, and opens no ports for health and metrics.
+ * The default Corefile, which is also the one in the `coredns` ConfigMap. Unlike kubeadm's
+ * (cmd/kubeadm/app/phases/addons/dns/manifests.go) it forwards no queries, and opens no ports for health and metrics.
  */
 export function defaultCorefile({ domain, ttl, pods, upstream }: DefaultCorefile): string {
   const reverse = ["in-addr.arpa", "ip6.arpa"];
   const zones = [domain, ...reverse];
-  const kubernetes = [`pods ${pods}`, `ttl ${ttl}`, ...(upstream === undefined ? [] : [`fallthrough ${reverse.join(" ")}`])];
+  const kubernetes = [
+    `pods ${pods}`,
+    `ttl ${ttl}`,
+    ...(upstream === undefined ? [] : [`fallthrough ${reverse.join(" ")}`]),
+  ];
   const outside = upstream === undefined ? [] : [`forward . ${upstream}`];
-  return block(zones, ["errors", `kubernetes ${zones.join(" ")} {`, ...kubernetes.map((line) => `    ${line}`), "}", ...outside, "loadbalance"]);
+  return block(zones, [
+    "errors",
+    `kubernetes ${zones.join(" ")} {`,
+    ...kubernetes.map((line) => `    ${line}`),
+    "}",
+    ...outside,
+    "loadbalance",
+  ]);
 }
 
 /** A block for all names without a block of their own: it forwards queries to another server and caches the answers. */
-export const forwardBlock = (upstream: string): string => block(["."], ["errors", `forward . ${upstream}`, "cache 30", "loadbalance"]);
+export const forwardBlock = (upstream: string): string =>
+  block(["."], ["errors", `forward . ${upstream}`, "cache 30", "loadbalance"]);

@@ -8,8 +8,9 @@ export interface CorefileToken {
 const SPACE = /^\p{White_Space}$/u;
 
 /**
- * Splits a Corefile into words. A word ends at white space; one that starts with a quote ends at the next quote. A backslash is an ordinary character, except
- * before a quote. `#` starts a comment anywhere outside of quotes, but the word before it continues. Source: Caddy caddyfile/lexer.go.
+ * Splits a Corefile into words. A word ends at white space; one that starts with a quote ends at the next quote. A
+ * backslash is an ordinary character, except before a quote. `#` starts a comment anywhere outside of quotes, but the
+ * word before it continues. Source: Caddy caddyfile/lexer.go.
  */
 export function lex(text: string): CorefileToken[] {
   const tokens: CorefileToken[] = [];

@@ -1,5 +1,5 @@
-import { CorefileError, type CorefileDirective, type ServerBlock } from "./directive.js";
-import { lex, type CorefileToken } from "./lexer.js";
+import { type CorefileDirective, CorefileError, type ServerBlock } from "./directive.js";
+import { type CorefileToken, lex } from "./lexer.js";
 import { splitHostPort, splitTransport, zoneOf } from "./zones.js";
 
 interface ParseOptions {
@@ -14,9 +14,13 @@ const DNS_PORT = 53;
 
 const breaks = (token: CorefileToken): number => token.text.split("\n").length - 1;
 const sameLine = (a: CorefileToken, b: CorefileToken): boolean => a.line + breaks(a) === b.line;
-const newLine = (a: CorefileToken | undefined, b: CorefileToken): boolean => a === undefined || a.line + breaks(a) < b.line;
+const newLine = (a: CorefileToken | undefined, b: CorefileToken): boolean =>
+  a === undefined || a.line + breaks(a) < b.line;
 
-/** The grammar of Caddy's parser, which groups words into blocks and directives. Source: Caddy caddyfile/parse.go and dispenser.go. */
+/**
+ * The grammar of Caddy's parser, which groups words into blocks and directives. Source: Caddy caddyfile/parse.go and
+ * dispenser.go.
+ */
 class CorefileParser {
   readonly #tokens: CorefileToken[];
   readonly #snippets = new Map<string, readonly CorefileToken[]>();
@@ -56,7 +60,10 @@ class CorefileParser {
     if (snippet === "") this.#fail("Import requires a non-empty filepath");
     if (more && sameLine(name, more)) this.#fail("Import takes only one argument (glob pattern or file)");
     const tokens = this.#snippets.get(snippet);
-    if (!tokens) this.#fail(`File to import not found: ${snippet}: there is no snippet '(${snippet})', and files are not imported here`);
+    if (!tokens)
+      this.#fail(
+        `File to import not found: ${snippet}: there is no snippet '(${snippet})', and files are not imported here`,
+      );
     if (this.#imports++ >= MAX_IMPORTS) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`);
     this.#tokens.splice(this.#at, 2, ...tokens);
   }
@@ -92,11 +99,13 @@ class CorefileParser {
 
   /** The words up to the closing brace, from the opening brace on. */
   #snippet(): CorefileToken[] {
-    if (this.#token?.text !== "{") this.#fail(`Syntax error: Unexpected token '${this.#token?.text ?? ""}', expecting '{'`);
+    if (this.#token?.text !== "{")
+      this.#fail(`Syntax error: Unexpected token '${this.#token?.text ?? ""}', expecting '{'`);
     const from = ++this.#at;
     for (let depth = 1; ; this.#at++) {
       const text = this.#token?.text;
-      if (text === undefined) this.#fail(`Syntax error: Unexpected token '${this.#tokens.at(-1)?.text}', expecting '}'`);
+      if (text === undefined)
+        this.#fail(`Syntax error: Unexpected token '${this.#tokens.at(-1)?.text}', expecting '}'`);
       if (text === "{") depth++;
       else if (text === "}" && --depth === 0) return this.#tokens.slice(from, this.#at++);
     }
@@ -105,7 +114,8 @@ class CorefileParser {
   #define(name: string): void {
     if (this.#snippets.has(name)) this.#fail(`redeclaration of previously declared snippet ${name}`);
     const tokens = this.#snippet();
-    const imports = (t: CorefileToken, i: number): boolean => t.text === "import" && newLine(tokens[i - 1], t) && tokens[i + 1]?.text === name;
+    const imports = (t: CorefileToken, i: number): boolean =>
+      t.text === "import" && newLine(tokens[i - 1], t) && tokens[i + 1]?.text === name;
     if (tokens.some(imports)) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`, tokens[0]);
     this.#snippets.set(name, tokens);
   }
@@ -188,7 +198,8 @@ class CorefileParser {
       if (!block || block.keys.length === 0) continue;
       const zones = block.keys.flatMap((key) => this.#zones(key));
       for (const zone of zones) {
-        if (taken.has(zone)) throw this.error(block.keys[0].line, `cannot serve dns://${zone}.:${DNS_PORT} - it is already defined`);
+        if (taken.has(zone))
+          throw this.error(block.keys[0].line, `cannot serve dns://${zone}.:${DNS_PORT} - it is already defined`);
         taken.add(zone);
       }
       blocks.push({ zones, line: block.keys[0].line, directives: block.directives });
@@ -203,7 +214,10 @@ class CorefileParser {
     try {
       const { hosts, port = DNS_PORT } = splitHostPort(rest);
       // the port is set when the responder starts, and 53 stands for it
-      if (port !== DNS_PORT) throw new Error(`${text}: port ${port} is not supported: 53 stands for the port of the responder, whatever that is`);
+      if (port !== DNS_PORT)
+        throw new Error(
+          `${text}: port ${port} is not supported: 53 stands for the port of the responder, whatever that is`,
+        );
       return hosts.map(zoneOf);
     } catch (error) {
       throw this.error(line, (error as Error).message);
@@ -212,6 +226,9 @@ class CorefileParser {
 }
 
 /** Reads a Corefile: its server blocks in order, with snippets imported. Throws a CorefileError. */
-export function parseCorefile(text: string, { file = "Corefile", env = process.env }: ParseOptions = {}): ServerBlock[] {
+export function parseCorefile(
+  text: string,
+  { file = "Corefile", env = process.env }: ParseOptions = {},
+): ServerBlock[] {
   return new CorefileParser(text, { file, env }).parse();
 }

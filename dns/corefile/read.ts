@@ -1,5 +1,5 @@
 import { parseDuration } from "../../api/kinds/time.js";
-import { CorefileError, type CorefileDirective } from "./directive.js";
+import { type CorefileDirective, CorefileError } from "./directive.js";
 
 // Helpers for the setup of plugins: argument types, and errors in Caddy's words (caddyfile/dispenser.go).
 
@@ -7,7 +7,8 @@ import { CorefileError, type CorefileDirective } from "./directive.js";
 export const argError = ({ name, args, line }: CorefileDirective): CorefileError =>
   new CorefileError(line, `Wrong argument count or unexpected line ending after '${args.at(-1) ?? name}'`);
 
-export const unknownProperty = ({ name, line }: CorefileDirective): CorefileError => new CorefileError(line, `unknown property '${name}'`);
+export const unknownProperty = ({ name, line }: CorefileDirective): CorefileError =>
+  new CorefileError(line, `unknown property '${name}'`);
 
 /** Throws if a block has the directive more than once. */
 export function once(all: readonly CorefileDirective[]): void {
@@ -22,7 +23,8 @@ export function argsOf(directive: CorefileDirective, least: number, most = least
 }
 
 /** One argument or more. */
-export const someArgs = (directive: CorefileDirective): readonly string[] => argsOf(directive, 1, Number.POSITIVE_INFINITY);
+export const someArgs = (directive: CorefileDirective): readonly string[] =>
+  argsOf(directive, 1, Number.POSITIVE_INFINITY);
 
 /** A property whose presence is its value. */
 export function flagOf(property: CorefileDirective): true {
@@ -52,16 +54,27 @@ export const durationOf = (text: string, line: number, before?: (text: string) =
 /** Go's strconv.Atoi. */
 export function intOf(text: string, line: number): number {
   if (/^[+-]?\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
-  throw new CorefileError(line, `strconv.Atoi: parsing ${JSON.stringify(text)}: ${/^[+-]?\d+$/.test(text) ? "value out of range" : "invalid syntax"}`);
+  throw new CorefileError(
+    line,
+    `strconv.Atoi: parsing ${JSON.stringify(text)}: ${/^[+-]?\d+$/.test(text) ? "value out of range" : "invalid syntax"}`,
+  );
 }
 
 export const linesOf = (directive: CorefileDirective): readonly CorefileDirective[] => directive.block ?? [];
 
-/** How a plugin reads its properties, by their names. Each function gets the options so far, and returns those that change. */
+/**
+ * How a plugin reads its properties, by their names. Each function gets the options so far, and returns those that
+ * change.
+ */
 export type PropertyReaders<T> = Readonly<Record<string, (property: CorefileDirective, before: T) => Partial<T>>>;
 
 /** The options after all lines in the braces of a directive. `unknown` makes the error for other properties. */
-export function optionsOf<T>(directive: CorefileDirective, defaults: T, readers: PropertyReaders<T>, unknown = unknownProperty): T {
+export function optionsOf<T>(
+  directive: CorefileDirective,
+  defaults: T,
+  readers: PropertyReaders<T>,
+  unknown = unknownProperty,
+): T {
   let options = defaults;
   for (const property of linesOf(directive)) {
     if (!Object.hasOwn(readers, property.name)) throw unknown(property);

@@ -2,7 +2,8 @@ import { POSIX } from "../../api/regexp/ranges.js";
 import { CorefileError } from "./directive.js";
 
 /** A class of characters, such as `0-9A-Za-z`, from its first and last characters in turn. */
-const classOf = (ranges: readonly number[]): string => ranges.map((code, i) => `${i % 2 === 0 ? "" : "-"}\\x${code.toString(16).padStart(2, "0")}`).join("");
+const classOf = (ranges: readonly number[]): string =>
+  ranges.map((code, i) => `${i % 2 === 0 ? "" : "-"}\\x${code.toString(16).padStart(2, "0")}`).join("");
 
 /** Syntax that JavaScript reads differently from RE2, or that RE2 does not have. */
 const APART: readonly [RegExp, string][] = [
@@ -16,7 +17,11 @@ const APART: readonly [RegExp, string][] = [
 /** Converts a Go regular expression (RE2) to JavaScript. Syntax without an equivalent is an error with its line. */
 export function regexpOf(text: string, line: number): RegExp {
   const fail = (why: string): CorefileError => new CorefileError(line, `error parsing regexp: ${why}: \`${text}\``);
-  const [, given = "", rest] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) as unknown as [string, string | undefined, string];
+  const [, given = "", rest] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) as unknown as [
+    string,
+    string | undefined,
+    string,
+  ];
   for (const [pattern, why] of APART) if (pattern.test(rest.replace(/\\\\/g, ""))) throw fail(why);
   if (/\(\?[imsU-]+\)/.test(rest)) throw fail("flags that do not stand first are not supported");
   const source = rest

@@ -13,7 +13,10 @@ const MAX_LABEL = 63;
 /** The number of address bits in one label of a reverse name. */
 const LABEL_BITS = { 4: 8, 6: 4 } as const;
 
-/** Whether the text is a domain name, with or without its last dot. An escaped byte counts as one. Source: miekg/dns IsDomainName. */
+/**
+ * Whether the text is a domain name, with or without its last dot. An escaped byte counts as one. Source: miekg/dns
+ * IsDomainName.
+ */
 export function isDomainName(name: string): boolean {
   if (name === "") return false;
   if (name === ".") return true;
@@ -39,7 +42,12 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
   const digits = [...address.bytes].flatMap((b) => (size === 8 ? [b] : [b >> 4, b & 15]));
   const whole = Math.floor(bits / size);
   const zone = (labels: readonly number[]): string =>
-    [...labels.toReversed().map((d) => d.toString(size === 8 ? 10 : 16)), size === 8 ? "in-addr" : "ip6", "arpa", ""].join(".");
+    [
+      ...labels.toReversed().map((d) => d.toString(size === 8 ? 10 : 16)),
+      size === 8 ? "in-addr" : "ip6",
+      "arpa",
+      "",
+    ].join(".");
   const open = bits % size;
   if (open === 0) return [zone(digits.slice(0, whole))];
   const count = 2 ** (size - open);
@@ -47,14 +55,19 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
   return Array.from({ length: count }, (_, i) => zone([...digits.slice(0, whole), first + i]));
 }
 
-/** A zone with an optional port; a network means its reverse zones. Errors in CoreDNS's words. Source: CoreDNS plugin/normalize.go SplitHostPort. */
+/**
+ * A zone with an optional port; a network means its reverse zones. Errors in CoreDNS's words. Source: CoreDNS
+ * plugin/normalize.go SplitHostPort.
+ */
 export function splitHostPort(text: string): ZoneAddress {
   const colon = text.lastIndexOf(":");
-  if (colon >= 0 && colon === text.length - 1) throw new Error(`expecting data after last colon: ${JSON.stringify(text)}`);
+  if (colon >= 0 && colon === text.length - 1)
+    throw new Error(`expecting data after last colon: ${JSON.stringify(text)}`);
   const isPort = colon >= 0 && /^[+-]?\d+$/.test(text.slice(colon + 1));
   const port = isPort ? Number(text.slice(colon + 1)) : undefined;
   const name = isPort ? text.slice(0, colon) : text;
-  if (Buffer.byteLength(name) > MAX_NAME) throw new Error(`specified zone is too long: ${Buffer.byteLength(name)} > ${MAX_NAME}`);
+  if (Buffer.byteLength(name) > MAX_NAME)
+    throw new Error(`specified zone is too long: ${Buffer.byteLength(name)} > ${MAX_NAME}`);
   if (!isDomainName(name)) throw new Error(`zone is not a valid domain name: ${name}`);
   const network = parseCidr(name);
   if (!network) return { hosts: [name], port };
@@ -75,8 +88,8 @@ export function splitTransport(text: string): { readonly transport: string; read
 }
 
 /**
- * The zones of a plugin: those in its arguments, or else those of its server block. Arguments that are not zones are ignored. Source: CoreDNS
- * plugin/normalize.go OriginsFromArgsOrServerBlock.
+ * The zones of a plugin: those in its arguments, or else those of its server block. Arguments that are not zones are
+ * ignored. Source: CoreDNS plugin/normalize.go OriginsFromArgsOrServerBlock.
  */
 export function originsOf(args: readonly string[], zones: readonly string[]): readonly string[] {
   if (args.length === 0) return zones;
@@ -90,7 +103,8 @@ export function originsOf(args: readonly string[], zones: readonly string[]): re
 }
 
 /** Whether a name is the zone itself or below it. Both are in lower case, without the last dot. */
-export const isBelow = (name: string, zone: string): boolean => zone === "" || name === zone || name.endsWith(`.${zone}`);
+export const isBelow = (name: string, zone: string): boolean =>
+  zone === "" || name === zone || name.endsWith(`.${zone}`);
 
 /** The zones of a `fallthrough`; all ("") if it names none. Source: CoreDNS plugin/pkg/fall. */
 export const fallOf = (args: readonly string[]): readonly string[] => (args.length === 0 ? [""] : originsOf(args, []));

@@ -6,7 +6,10 @@ import { type DnsAnswer, labelsOf, RCODE, TYPE } from "../wire/records.js";
 export interface ServiceTarget {
   readonly namespace: string;
   readonly service: string;
-  /** The endpoint that the name belongs to, in the form of the name: its hostname, the name of its pod, or its address with dashes. */
+  /**
+   * The endpoint that the name belongs to, in the form of the name: its hostname, the name of its pod, or its address
+   * with dashes.
+   */
   readonly endpoint?: string;
 }
 
@@ -31,14 +34,18 @@ function serviceRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView)
   const found = zone.service(namespace, service);
   const place = { namespace, service };
   if (!found) return { rule: `there is no service ${namespace}/${service}`, place };
-  if (found.kind === "ExternalName") return { rule: `an ExternalName service stands for another name: ${found.externalName}`, place };
+  if (found.kind === "ExternalName")
+    return { rule: `an ExternalName service stands for another name: ${found.externalName}`, place };
   const ready = zone.endpoints(namespace, service).length;
   const what = found.kind === "Headless" ? "a headless service" : "a service with an address of its own";
   if (left.length === 1) {
     const there = zone.endpoints(namespace, service, left[0]).length > 0;
     if (!there) return { rule: `none of the ${ready} endpoints that count is called ${left[0]}`, place };
     const rule = "one endpoint by its hostname, or by its address with dashes";
-    return { rule: answer.answers.length > 0 ? rule : `${rule}: the name is there, with no record of this type`, place: { ...place, endpoint: left[0] } };
+    return {
+      rule: answer.answers.length > 0 ? rule : `${rule}: the name is there, with no record of this type`,
+      place: { ...place, endpoint: left[0] },
+    };
   }
   if (answer.rcode === RCODE.NXDOMAIN) {
     if (found.kind === "Headless" && ready === 0)
@@ -46,19 +53,27 @@ function serviceRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView)
     return { rule: `${what}, which has no such port`, place };
   }
   if (answer.answers.length === 0) return { rule: `${what}: the name is there, with no record of this type`, place };
-  return { rule: found.kind === "Headless" ? "a headless service: what stands behind it, endpoint by endpoint" : `${what}: that address`, place };
+  return {
+    rule:
+      found.kind === "Headless"
+        ? "a headless service: what stands behind it, endpoint by endpoint"
+        : `${what}: that address`,
+    place,
+  };
 }
 
 function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
   const kind = base.at(-1);
   if (kind === undefined) return nowhere("the cluster's domain itself");
-  if (base[0] === "dns-version" && base.length === 1) return nowhere("the version of the specification that is followed");
+  if (base[0] === "dns-version" && base.length === 1)
+    return nowhere("the version of the specification that is followed");
   if (kind !== "svc" && kind !== "pod") return nowhere(`below the domain there are svc and pod, and no ${kind}`);
   if (base.length === 1) return nowhere("a level between: there are names below it, and it stands for nothing itself");
   const namespace = base.length === 2 ? base[0] : base[base.length - 2];
   if (!zone.hasNamespace(namespace)) return nowhere(`there is no namespace ${namespace}`);
   if (base.length === 2) return nowhere("a namespace: there are names below it, and it stands for nothing itself");
-  if (kind === "svc") return base.length > 5 ? nowhere("no name of a service has that many parts") : serviceRule(base, answer, zone);
+  if (kind === "svc")
+    return base.length > 5 ? nowhere("no name of a service has that many parts") : serviceRule(base, answer, zone);
   return nowhere(
     answer.answers.length > 0
       ? "the name of a pod says its address"
@@ -66,11 +81,18 @@ function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneVi
   );
 }
 
-/** Explains the answer to a question. Pure: it uses only the data that the answer was made from. `domain`: lower case. */
+/**
+ * Explains the answer to a question. Pure: it uses only the data that the answer was made from. `domain`: lower case.
+ */
 export function explain(name: string, type: number, answer: DnsAnswer, zone: ZoneView, domain: string): DnsExplanation {
   if (answer.by === undefined)
-    return nowhere(answer.rcode === RCODE.REFUSED ? "no server block of the Corefile is for this name" : (answer.error ?? "no plugin had an answer"));
-  if (answer.by !== "kubernetes") return nowhere(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
+    return nowhere(
+      answer.rcode === RCODE.REFUSED
+        ? "no server block of the Corefile is for this name"
+        : (answer.error ?? "no plugin had an answer"),
+    );
+  if (answer.by !== "kubernetes")
+    return nowhere(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
   const base = baseOf(name, domain);
   if (base) return kubernetesRule(base, answer, zone);
   if (type !== TYPE.PTR) return nowhere("a zone of addresses");

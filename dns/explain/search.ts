@@ -18,19 +18,35 @@ export interface Stub {
   readonly ndots: number;
 }
 
-/** The defaults of resolv.conf(5), and of the kubelet for pods that ask the cluster's DNS (pkg/kubelet/network/dns/dns.go). */
+/**
+ * The defaults of resolv.conf(5), and of the kubelet for pods that ask the cluster's DNS
+ * (pkg/kubelet/network/dns/dns.go).
+ */
 const NDOTS = { machine: 1, cluster: 5 } as const;
 
-/** How a pod in this namespace resolves names; without a pod, one with the default DNS settings. Source: kubelet pkg/kubelet/network/dns GetPodDNS. */
-export function stubOf(namespace: string, domain: string, { dnsPolicy = "ClusterFirst", hostNetwork = false, dnsConfig = {} }: PodDns = {}): Stub {
+/**
+ * How a pod in this namespace resolves names; without a pod, one with the default DNS settings. Source: kubelet
+ * pkg/kubelet/network/dns GetPodDNS.
+ */
+export function stubOf(
+  namespace: string,
+  domain: string,
+  { dnsPolicy = "ClusterFirst", hostNetwork = false, dnsConfig = {} }: PodDns = {},
+): Stub {
   const cluster = dnsPolicy === "ClusterFirstWithHostNet" || (dnsPolicy === "ClusterFirst" && !hostNetwork);
   const own = cluster ? [`${namespace}.svc.${domain}`, `svc.${domain}`, domain] : [];
   const search = [...new Set([...own, ...(dnsConfig.searches ?? []).map((one) => one.replace(/\.$/, ""))])];
   const told = dnsConfig.options?.findLast(({ name }) => name === "ndots")?.value;
-  return { cluster, search, ndots: told !== undefined && /^\d+$/.test(told) ? Number(told) : cluster ? NDOTS.cluster : NDOTS.machine };
+  return {
+    cluster,
+    search,
+    ndots: told !== undefined && /^\d+$/.test(told) ? Number(told) : cluster ? NDOTS.cluster : NDOTS.machine,
+  };
 }
 
-/** The names that a pod tries one after the other until one has an answer, without the last dot. Source: resolv.conf(5). */
+/**
+ * The names that a pod tries one after the other until one has an answer, without the last dot. Source: resolv.conf(5).
+ */
 export function candidates(name: string, { search, ndots }: Stub): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
   const below = search.map((suffix) => `${name}.${suffix}`);

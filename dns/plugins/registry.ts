@@ -4,9 +4,14 @@ import type { PluginSetup } from "../plugin.js";
 export const ORDER: readonly string[] =
   `root metadata geoip cancel proxyproto quic grpc_server https https3 timeouts multisocket reload nsid bufsize bind debug trace ready health pprof shed
   prometheus errors log dnstap local dns64 siit any chaos loadbalance tsig rewrite autopath acl cache header dnssec tls minimal template transfer dynupdate
-  hosts route53 azure clouddns k8s_external kubernetes file auto secondary etcd loop forward grpc erratic whoami on sign view nomad`.split(/\s+/);
+  hosts route53 azure clouddns k8s_external kubernetes file auto secondary etcd loop forward grpc erratic whoami on sign view nomad`.split(
+    /\s+/,
+  );
 
-/** The supported plugins in that order; their order in the Corefile does not matter. Each is loaded when a Corefile names it. */
+/**
+ * The supported plugins in that order; their order in the Corefile does not matter. Each is loaded when a Corefile
+ * names it.
+ */
 export const PLUGINS: Readonly<Record<string, () => Promise<PluginSetup>>> = {
   reload: async () => (await import("./reload/setup.js")).setup,
   bind: async () => (await import("./bind/setup.js")).setup,

@@ -7,7 +7,10 @@ export interface DnsAddress {
   readonly text: string;
 }
 
-/** Reads an address like Go's net.ParseIP: without leading zeros or a zone; an IPv4-mapped address counts as IPv4. Undefined if it is invalid. */
+/**
+ * Reads an address like Go's net.ParseIP: without leading zeros or a zone; an IPv4-mapped address counts as IPv4.
+ * Undefined if it is invalid.
+ */
 export function parseAddress(text: string): DnsAddress | undefined {
   const ip = parseIPSloppy(text);
   if (!ip || ip.leadingZeros) return undefined;
@@ -19,8 +22,9 @@ export const formatAddress = ({ family, bytes }: DnsAddress): string =>
   family === 4 ? bytes.join(".") : ipText({ bytes: [...bytes], is4: false, is4In6: false, leadingZeros: false });
 
 /**
- * The address, in canonical form, of a name below in-addr.arpa or ip6.arpa, by its labels in lower case. Undefined if they are not a complete address. Source:
- * CoreDNS plugin/pkg/dnsutil ExtractAddressFromReverse, which joins groups of four nibbles as text.
+ * The address, in canonical form, of a name below in-addr.arpa or ip6.arpa, by its labels in lower case. Undefined if
+ * they are not a complete address. Source: CoreDNS plugin/pkg/dnsutil ExtractAddressFromReverse, which joins groups of
+ * four nibbles as text.
  */
 export function reverseAddress(labels: readonly string[]): string | undefined {
   const zone = labels.slice(-2).join(".");

@@ -1,10 +1,12 @@
-import { MalformedMessage, type DnsReader } from "./reader.js";
+import { type DnsReader, MalformedMessage } from "./reader.js";
 import { layoutOf } from "./types.js";
 
 const MAX_WINDOW = 32;
 const SIZES: Readonly<Record<string, number>> = { b: 1, w: 2, l: 4, 6: 6, 8: 8, a: 4, q: 16 };
 
-/** Skips a bitmap of types. Its windows have a number and a length; the numbers must rise, and no window may be empty. */
+/**
+ * Skips a bitmap of types. Its windows have a number and a length; the numbers must rise, and no window may be empty.
+ */
 function passTypes(reader: DnsReader, end: number): void {
   for (let last = -1; reader.at < end; ) {
     const window = reader.octet();
@@ -44,8 +46,9 @@ function passField(reader: DnsReader, field: string, end: number): void {
 }
 
 /**
- * Skips the data of a record, which ends at `end`. Throws Malformed if it does not have the fields of its type. Updates have no data, and data may end after
- * any field. Source: CoreDNS's library, msg.go UnpackRRWithHeader and the unpack functions of its types.
+ * Skips the data of a record, which ends at `end`. Throws Malformed if it does not have the fields of its type. Updates
+ * have no data, and data may end after any field. Source: CoreDNS's library, msg.go UnpackRRWithHeader and the unpack
+ * functions of its types.
  */
 export function passData(reader: DnsReader, type: number, end: number): void {
   if (reader.at === end) return;

@@ -1,6 +1,6 @@
-import { type QueryBody, type Edns, type DnsHeader, readBody, readHeader } from "./read.js";
-import { type DnsAnswer, CLASS_IN, type DnsQuestion, FLAG, opcodeOf, RCODE } from "./records.js";
-import { encode, type DnsMessage, MAX_MESSAGE } from "./write.js";
+import { type DnsHeader, type Edns, type QueryBody, readBody, readHeader } from "./read.js";
+import { CLASS_IN, type DnsAnswer, type DnsQuestion, FLAG, opcodeOf, RCODE } from "./records.js";
+import { type DnsMessage, encode, MAX_MESSAGE } from "./write.js";
 
 export type { Edns } from "./read.js";
 
@@ -17,8 +17,8 @@ const EDNS_VERSION = 0x00ff0000;
 const BADVERS = 0x01000000;
 
 /**
- * The answer to a message that is refused before it is read: only opcode and bits of the query (CoreDNS's library, DefaultMsgAcceptFunc and
- * SetRcodeFormatError).
+ * The answer to a message that is refused before it is read: only opcode and bits of the query (CoreDNS's library,
+ * DefaultMsgAcceptFunc and SetRcodeFormatError).
  */
 function reject(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
   const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : QUERY;
@@ -48,8 +48,9 @@ export interface QueryMessage {
 type Incoming = undefined | { readonly reply: Buffer; readonly query?: undefined } | { readonly query: QueryMessage };
 
 /**
- * Reads a message. Pure. A message that is not a query, or is too short, gets no answer. The question must be of class IN, unless `anyClass` is set. Source:
- * CoreDNS core/dnsserver/server.go ServeDNS, request/request.go SizeAndDo and Scrub.
+ * Reads a message. Pure. A message that is not a query, or is too short, gets no answer. The question must be of class
+ * IN, unless `anyClass` is set. Source: CoreDNS core/dnsserver/server.go ServeDNS, request/request.go SizeAndDo and
+ * Scrub.
  */
 export function receive(bytes: Buffer, transport: Transport, anyClass = false): Incoming {
   const header = readHeader(bytes);
@@ -57,7 +58,8 @@ export function receive(bytes: Buffer, transport: Transport, anyClass = false): 
   const opcode = opcodeOf(header);
   if (opcode !== QUERY && opcode !== NOTIFY) return { reply: reject(header, RCODE.NOTIMP) };
   const [questions, answers, authorities, additionals] = header.counts;
-  if (questions !== 1 || answers > 1 || authorities > 1 || additionals > 2) return { reply: reject(header, RCODE.FORMERR) };
+  if (questions !== 1 || answers > 1 || authorities > 1 || additionals > 2)
+    return { reply: reject(header, RCODE.FORMERR) };
   const body = readBody(bytes, header);
   if (body.malformed) return { reply: reject(header, RCODE.FORMERR, body.question) };
   const limit = transport === "tcp" ? MAX_MESSAGE : Math.max(MIN_SIZE, body.edns?.size ?? 0);
@@ -66,17 +68,27 @@ export function receive(bytes: Buffer, transport: Transport, anyClass = false): 
   const { question, edns } = body;
   if (!question) return send(reply(header, body, RCODE.SERVFAIL));
   if (question.class !== CLASS_IN && !anyClass) return send(reply(header, body, RCODE.REFUSED));
-  if (edns && edns.ttl & EDNS_VERSION) return send(reply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
+  if (edns && edns.ttl & EDNS_VERSION)
+    return send(reply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
   return { query: { header, question, edns, limit, plain } };
 }
 
 /** The bytes of an answer, truncated to the limit of the transport and the client's EDNS size. */
 export function finish({ header, question, edns, limit, plain }: QueryMessage, answer: DnsAnswer): Buffer {
   const { answers, authorities, additionals, rcode, options } = answer;
-  const message = reply(header, { question, edns, malformed: false }, rcode & 15, { answers, authorities, additionals });
-  const bits = (answer.aa ? FLAG.aa : 0) | (answer.ra ? FLAG.ra : 0) | (answer.ad ? FLAG.ad : 0) | (answer.tc ? FLAG.tc : 0);
+  const message = reply(header, { question, edns, malformed: false }, rcode & 15, {
+    answers,
+    authorities,
+    additionals,
+  });
+  const bits =
+    (answer.aa ? FLAG.aa : 0) | (answer.ra ? FLAG.ra : 0) | (answer.ad ? FLAG.ad : 0) | (answer.tc ? FLAG.tc : 0);
   const flags = message.flags | bits;
   if (!message.edns || (rcode < 16 && !options)) return encode({ ...message, flags }, limit, plain);
   // the upper byte of a long response code is in EDNS (RFC 6891, section 6.1.3)
-  return encode({ ...message, flags, edns: { ...message.edns, ttl: message.edns.ttl + (rcode >> 4) * 0x1000000, options } }, limit, plain);
+  return encode(
+    { ...message, flags, edns: { ...message.edns, ttl: message.edns.ttl + (rcode >> 4) * 0x1000000, options } },
+    limit,
+    plain,
+  );
 }

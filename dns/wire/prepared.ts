@@ -71,10 +71,13 @@ function runsOf(places: readonly RecordPosition[]): readonly RecordRun[] | undef
 }
 
 /**
- * Prepares an answer to be sent again. `shuffle`: with its addresses in another order each time; `ages`: with another TTL. Undefined if the answer must be made
- * again each time.
+ * Prepares an answer to be sent again. `shuffle`: with its addresses in another order each time; `ages`: with another
+ * TTL. Undefined if the answer must be made again each time.
  */
-export function prepare(answer: Buffer, { shuffle, ages }: { readonly shuffle: boolean; readonly ages: boolean }): ReusableAnswer | undefined {
+export function prepare(
+  answer: Buffer,
+  { shuffle, ages }: { readonly shuffle: boolean; readonly ages: boolean },
+): ReusableAnswer | undefined {
   const truncated = (answer[2] & 0x02) !== 0;
   // the order decides which records are cut off
   if (shuffle && truncated) return undefined;
@@ -86,7 +89,12 @@ export function prepare(answer: Buffer, { shuffle, ages }: { readonly shuffle: b
 }
 
 /** The answer to the same query with another id; with this TTL if it `ages`. */
-export function reuseAnswer({ bytes, runs, ttls }: ReusableAnswer, query: Buffer, random: () => number, ttl = 0): Buffer {
+export function reuseAnswer(
+  { bytes, runs, ttls }: ReusableAnswer,
+  query: Buffer,
+  random: () => number,
+  ttl = 0,
+): Buffer {
   // written into the kept bytes: all TTLs are equal, so their order does not matter
   for (const at of ttls) bytes.writeUInt32BE(ttl, at);
   const answer = Buffer.allocUnsafe(bytes.length);

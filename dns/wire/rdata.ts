@@ -1,17 +1,20 @@
-import { MalformedMessage, type DnsReader } from "./reader.js";
+import { type DnsReader, MalformedMessage } from "./reader.js";
 import { FIELDS, nameOf, OPAQUE, type RecordData, TYPE } from "./records.js";
 import { layoutOf } from "./types.js";
 import type { DnsWriter } from "./write.js";
 
 /**
- * Types whose data may contain pointers into the message, so that it cannot be copied byte by byte: MD, MF, MB, MG, MR, MINFO, RP, AFSDB, RT, PX, NAPTR, KX,
- * DNAME (RFC 3597, section 4; RFC 1035, section 3.3).
+ * Types whose data may contain pointers into the message, so that it cannot be copied byte by byte: MD, MF, MB, MG, MR,
+ * MINFO, RP, AFSDB, RT, PX, NAPTR, KX, DNAME (RFC 3597, section 4; RFC 1035, section 3.3).
  */
 const MAY_POINT = new Set([3, 4, 7, 8, 9, 14, 17, 18, 21, 26, 35, 36, 39]);
 
 /** The bytes of a name without pointers. */
 const written = (labels: readonly string[]): Buffer =>
-  Buffer.concat([...labels.map((label) => Buffer.from(String.fromCharCode(label.length) + label, "latin1")), Buffer.of(0)]);
+  Buffer.concat([
+    ...labels.map((label) => Buffer.from(String.fromCharCode(label.length) + label, "latin1")),
+    Buffer.of(0),
+  ]);
 
 function readOpaque(reader: DnsReader, type: number, end: number): Uint8Array {
   if (!MAY_POINT.has(type)) return reader.octets(end - reader.at);

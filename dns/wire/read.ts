@@ -1,11 +1,12 @@
 import { passData } from "./layouts.js";
 import { isOption } from "./options.js";
 import { readData } from "./rdata.js";
-import { HEADER_SIZE, MalformedMessage, DnsReader } from "./reader.js";
-import { CLASS_IN, nameOf, type DnsQuestion, type ResourceRecord, TYPE } from "./records.js";
+import { DnsReader, HEADER_SIZE, MalformedMessage } from "./reader.js";
+import { CLASS_IN, type DnsQuestion, nameOf, type ResourceRecord, TYPE } from "./records.js";
 
-// Reads messages (RFC 1035, section 4). dns2's own parser is not used: it loses the details that decide between FORMERR, REFUSED and no answer, such as half a
-// question or a missing record. It also compresses SRV targets against RFC 2782, and is slow.
+// Reads messages (RFC 1035, section 4). dns2's own parser is not used: it loses the details that decide between
+// FORMERR, REFUSED and no answer, such as half a question or a missing record. It also compresses SRV targets against
+// RFC 2782, and is slow.
 
 /** The header of a message: `flags` is its whole second word. */
 export interface DnsHeader {
@@ -14,7 +15,10 @@ export interface DnsHeader {
   readonly counts: readonly [questions: number, answers: number, authorities: number, additionals: number];
 }
 
-/** The EDNS record of a message: the UDP payload size, and the field that is the TTL of other records (extended response code, version, DO). */
+/**
+ * The EDNS record of a message: the UDP payload size, and the field that is the TTL of other records (extended response
+ * code, version, DO).
+ */
 export interface Edns {
   readonly size: number;
   readonly ttl: number;
@@ -76,8 +80,9 @@ function readQuestion(reader: DnsReader): DnsQuestion {
 }
 
 /**
- * Reads the rest of a query: one question, then the announced records, of which only EDNS is kept (the last, if there are several). If the message ends before
- * its type or class, these are 0; if it ends before an announced record, that is ignored. CoreDNS's library does the same.
+ * Reads the rest of a query: one question, then the announced records, of which only EDNS is kept (the last, if there
+ * are several). If the message ends before its type or class, these are 0; if it ends before an announced record, that
+ * is ignored. CoreDNS's library does the same.
  */
 export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
   const reader = new DnsReader(bytes);
@@ -155,6 +160,15 @@ export function readMessage(bytes: Buffer): DnsReply | undefined {
     return { header, question, answers, authorities, additionals, edns, malformed: false };
   } catch (error) {
     if (!(error instanceof MalformedMessage)) throw error;
-    return { header, question, answers: [], authorities: [], additionals: [], edns, malformed: true, short: error.short };
+    return {
+      header,
+      question,
+      answers: [],
+      authorities: [],
+      additionals: [],
+      edns,
+      malformed: true,
+      short: error.short,
+    };
   }
 }

@@ -3,7 +3,10 @@ export const HEADER_SIZE = 12;
 const MAX_NAME = 255;
 const MAX_POINTERS = 126;
 
-/** Thrown when a part of the message is missing (`short`) or invalid. It is no Error, because a stack trace takes longer than the whole message. */
+/**
+ * Thrown when a part of the message is missing (`short`) or invalid. It is no Error, because a stack trace takes longer
+ * than the whole message.
+ */
 export class MalformedMessage {
   constructor(readonly short = false) {}
 }

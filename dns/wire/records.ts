@@ -1,19 +1,44 @@
 import type { DnsAddress } from "./address.js";
 
 /** The types of records and questions (IANA numbers) that this server handles specially. */
-export const TYPE = { A: 1, NS: 2, CNAME: 5, SOA: 6, PTR: 12, MX: 15, TXT: 16, AAAA: 28, SRV: 33, OPT: 41, DS: 43, IXFR: 251, AXFR: 252 } as const;
+export const TYPE = {
+  A: 1,
+  NS: 2,
+  CNAME: 5,
+  SOA: 6,
+  PTR: 12,
+  MX: 15,
+  TXT: 16,
+  AAAA: 28,
+  SRV: 33,
+  OPT: 41,
+  DS: 43,
+  IXFR: 251,
+  AXFR: 252,
+} as const;
 
 const fieldsOf = (fields: Readonly<Record<string, "name" | "word" | "long">>) => Object.entries(fields);
 const TARGET = fieldsOf({ target: "name" });
 
-/** The fields of records that consist of names and numbers, in their order in messages and zone files; `word`: 2 bytes, `long`: 4 bytes. */
+/**
+ * The fields of records that consist of names and numbers, in their order in messages and zone files; `word`: 2 bytes,
+ * `long`: 4 bytes.
+ */
 export const FIELDS: Readonly<Record<number, ReturnType<typeof fieldsOf>>> = {
   [TYPE.NS]: TARGET,
   [TYPE.CNAME]: TARGET,
   [TYPE.PTR]: TARGET,
   [TYPE.MX]: fieldsOf({ preference: "word", target: "name" }),
   [TYPE.SRV]: fieldsOf({ priority: "word", weight: "word", port: "word", target: "name" }),
-  [TYPE.SOA]: fieldsOf({ primary: "name", mailbox: "name", serial: "long", refresh: "long", retry: "long", expire: "long", minimum: "long" }),
+  [TYPE.SOA]: fieldsOf({
+    primary: "name",
+    mailbox: "name",
+    serial: "long",
+    refresh: "long",
+    retry: "long",
+    expire: "long",
+    minimum: "long",
+  }),
 };
 
 /** Marks records that are passed on unchanged; no real type has this number (RFC 6895, section 3.1). */
@@ -22,7 +47,16 @@ export const OPAQUE = 0;
 export const RCODE = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
 
 /** The bits in the second word of a message. */
-export const FLAG = { qr: 0x8000, opcode: 0x7800, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 0x0020, cd: 0x0010 } as const;
+export const FLAG = {
+  qr: 0x8000,
+  opcode: 0x7800,
+  aa: 0x0400,
+  tc: 0x0200,
+  rd: 0x0100,
+  ra: 0x0080,
+  ad: 0x0020,
+  cd: 0x0010,
+} as const;
 
 export const opcodeOf = ({ flags }: { readonly flags: number }): number => (flags & FLAG.opcode) >> 11;
 
@@ -30,11 +64,20 @@ export const opcodeOf = ({ flags }: { readonly flags: number }): number => (flag
 export const CLASS_IN = 1;
 export const CLASS_ANY = 255;
 
-/** The data of a record. Names are written without the last dot; a dot or backslash inside a label has a backslash before it. */
+/**
+ * The data of a record. Names are written without the last dot; a dot or backslash inside a label has a backslash
+ * before it.
+ */
 export type RecordData =
   | { readonly type: typeof TYPE.A | typeof TYPE.AAAA; readonly address: DnsAddress }
   | { readonly type: typeof TYPE.CNAME | typeof TYPE.PTR | typeof TYPE.NS; readonly target: string }
-  | { readonly type: typeof TYPE.SRV; readonly priority: number; readonly weight: number; readonly port: number; readonly target: string }
+  | {
+      readonly type: typeof TYPE.SRV;
+      readonly priority: number;
+      readonly weight: number;
+      readonly port: number;
+      readonly target: string;
+    }
   | { readonly type: typeof TYPE.MX; readonly preference: number; readonly target: string }
   | { readonly type: typeof TYPE.TXT; readonly texts: readonly string[] }
   | {
@@ -72,8 +115,8 @@ export interface DnsQuestion {
 /** Lets the server send a cached answer again. */
 export interface Aging {
   /**
-   * The remaining TTL of all its records in seconds, or undefined if this answer is no longer valid. Called before each time that the answer is sent, and
-   * counted.
+   * The remaining TTL of all its records in seconds, or undefined if this answer is no longer valid. Called before each
+   * time that the answer is sent, and counted.
    */
   left(): number | undefined;
 }
@@ -94,8 +137,8 @@ export interface DnsAnswer {
   /** Another server sent the answer, including any failure code. */
   readonly received?: boolean;
   /**
-   * The answer to this question stays the same until something changes that this server watches (its zones, its files). A plugin that must see each question,
-   * or that uses other data, leaves it out.
+   * The answer to this question stays the same until something changes that this server watches (its zones, its files).
+   * A plugin that must see each question, or that uses other data, leaves it out.
    */
   readonly fixed?: boolean;
   /** A cache keeps the answer, and its TTL goes down. Without `fixed`, this must be left out, too. */
@@ -124,11 +167,14 @@ const SPECIAL = /[.\\]/;
 
 /** Joins labels to a written name. */
 export function nameOf(labels: readonly string[]): string {
-  return labels.some((l) => SPECIAL.test(l)) ? labels.map((l) => l.replace(/[.\\]/g, "\\$&")).join(".") : labels.join(".");
+  return labels.some((l) => SPECIAL.test(l))
+    ? labels.map((l) => l.replace(/[.\\]/g, "\\$&")).join(".")
+    : labels.join(".");
 }
 
 /** Splits a written name into labels, with or without its last dot. */
-export const labelsOf = (name: string): string[] => (name.match(/(?:\\.|[^.\\])+/gs) ?? []).map((label) => label.replace(/\\(.)/gs, "$1"));
+export const labelsOf = (name: string): string[] =>
+  (name.match(/(?:\\.|[^.\\])+/gs) ?? []).map((label) => label.replace(/\\(.)/gs, "$1"));
 
 /** A name without its last dot; a dot inside a label has a backslash before it. */
 export const undotted = (name: string): string => name.replace(/(?<!\\)\.$/, "");

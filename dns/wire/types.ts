@@ -1,7 +1,8 @@
 /**
- * The types of records by number (IANA): their names in zone files and tools, and the fields in their data, as the RFCs define them: `b` `w` `l` a number of 1,
- * 2, 4 bytes; `6` `8` that many bytes; `a` `q` an address of version 4, 6; `n` a name; `t` a text, `T` texts to the end; `B` `W` bytes after their length in 1, 2
- * bytes; `m` a bitmap of types (RFC 4034, section 4.1.2); `*` any bytes to the end, which is the default.
+ * The types of records by number (IANA): their names in zone files and tools, and the fields in their data, as the RFCs
+ * define them: `b` `w` `l` a number of 1, 2, 4 bytes; `6` `8` that many bytes; `a` `q` an address of version 4, 6; `n`
+ * a name; `t` a text, `T` texts to the end; `B` `W` bytes after their length in 1, 2 bytes; `m` a bitmap of types (RFC
+ * 4034, section 4.1.2); `*` any bytes to the end, which is the default.
  */
 const TYPES: Readonly<Record<number, readonly [name: string, layout?: string]>> = {
   1: ["A", "a"],

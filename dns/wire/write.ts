@@ -1,7 +1,7 @@
 import { writeData } from "./rdata.js";
 import type { Edns } from "./read.js";
 import { HEADER_SIZE } from "./reader.js";
-import { CLASS_IN, FLAG, nameOf, type DnsQuestion, type ResourceRecord, TYPE, typeOf } from "./records.js";
+import { CLASS_IN, type DnsQuestion, FLAG, nameOf, type ResourceRecord, TYPE, typeOf } from "./records.js";
 
 /** The size of the largest message in bytes, whose length must fit into two bytes over TCP. */
 export const MAX_MESSAGE = 65_535;
@@ -91,7 +91,10 @@ export class DnsWriter {
     this.octet(0);
   }
 
-  /** Writes a name without escapes and pointers in one step: first its text, then each dot is replaced by the length of the next label. */
+  /**
+   * Writes a name without escapes and pointers in one step: first its text, then each dot is replaced by the length of
+   * the next label.
+   */
   #plainName(name: string): void {
     const { length } = name;
     this.#room(length + 2);
@@ -129,8 +132,15 @@ export class DnsWriter {
   }
 }
 
-/** Writes a message of at most `limit` bytes. The first record that does not fit and all after it are left out, and TC is set. */
-function write(message: DnsMessage, limit: number, compress: boolean): { readonly bytes: Buffer; readonly whole: boolean } {
+/**
+ * Writes a message of at most `limit` bytes. The first record that does not fit and all after it are left out, and TC
+ * is set.
+ */
+function write(
+  message: DnsMessage,
+  limit: number,
+  compress: boolean,
+): { readonly bytes: Buffer; readonly whole: boolean } {
   const writer = new DnsWriter(compress);
   const sections = [message.answers ?? [], message.authorities ?? [], message.additionals ?? []];
   writer.at = HEADER_SIZE;
@@ -165,8 +175,8 @@ function write(message: DnsMessage, limit: number, compress: boolean): { readonl
 }
 
 /**
- * The bytes of a message. Names are compressed only if it is larger than `plain` bytes, and then records beyond `limit` are left out. Source: CoreDNS
- * request.go Scrub and the Truncate of its library.
+ * The bytes of a message. Names are compressed only if it is larger than `plain` bytes, and then records beyond `limit`
+ * are left out. Source: CoreDNS request.go Scrub and the Truncate of its library.
  */
 export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, plain: number = limit): Buffer {
   const full = write(message, Math.min(limit, plain), false);

@@ -35,7 +35,9 @@ function secondsOf(word: string): number | undefined {
 }
 
 const unescaped = (text: string): string =>
-  text.replace(/\\(\d{3}|.)/gs, (_, escaped: string) => (escaped.length === 3 ? String.fromCharCode(Number(escaped) & 255) : escaped));
+  text.replace(/\\(\d{3}|.)/gs, (_, escaped: string) =>
+    escaped.length === 3 ? String.fromCharCode(Number(escaped) & 255) : escaped,
+  );
 
 function numberOf(word: string, max: number, type: string): number {
   if (!/^\d+$/.test(word) || Number(word) > max) throw new Error(`bad ${type} ${JSON.stringify(word)}`);
@@ -46,13 +48,15 @@ function dataOf(type: string, words: readonly string[]): RecordData {
   const number = typeNumber(type);
   if (number === undefined) throw new Error(`unknown RR type ${JSON.stringify(type)}`);
   const count = (expected: number): void => {
-    if (words.length !== expected) throw new Error(`${type} needs ${expected} value${expected === 1 ? "" : "s"}, not ${words.length}`);
+    if (words.length !== expected)
+      throw new Error(`${type} needs ${expected} value${expected === 1 ? "" : "s"}, not ${words.length}`);
   };
   if (number === TYPE.A || number === TYPE.AAAA) {
     count(1);
     const address = parseAddress(words[0]);
     const mapped = number === TYPE.AAAA && address?.family === 4 && words[0].includes(":");
-    if (!address || (address.family === 4) !== (number === TYPE.A) || mapped) throw new Error(`bad ${type} ${type}: ${JSON.stringify(words[0])}`);
+    if (!address || (address.family === 4) !== (number === TYPE.A) || mapped)
+      throw new Error(`bad ${type} ${type}: ${JSON.stringify(words[0])}`);
     return { type: number, address };
   }
   if (number === TYPE.TXT) {
@@ -63,13 +67,16 @@ function dataOf(type: string, words: readonly string[]): RecordData {
   if (!FIELDS[number]) throw new Error(`records of type ${type} are not supported`);
   const fields = FIELDS[number];
   count(fields.length);
-  const values = fields.map(([field, kind], i) => [field, kind === "name" ? undotted(words[i]) : numberOf(words[i], MOST[kind], type)]);
+  const values = fields.map(([field, kind], i) => [
+    field,
+    kind === "name" ? undotted(words[i]) : numberOf(words[i], MOST[kind], type),
+  ]);
   return { type: number, ...Object.fromEntries(values) } as RecordData;
 }
 
 /**
- * Reads one record in the format of zone files: `NAME [TTL] [CLASS] TYPE VALUE…`, with TTL and class in any order. Throws an error that says what is wrong.
- * Source: RFC 1035, section 5.1; CoreDNS's library, NewRR.
+ * Reads one record in the format of zone files: `NAME [TTL] [CLASS] TYPE VALUE…`, with TTL and class in any order.
+ * Throws an error that says what is wrong. Source: RFC 1035, section 5.1; CoreDNS's library, NewRR.
  */
 export function parseRecord(text: string): ResourceRecord {
   const words = wordsOf(text);

@@ -34,10 +34,14 @@ describe("an operator in bad weather", () => {
 
   it("misses nothing when its watch breaks", async () => {
     const api = config.makeApiClient(CoreV1Api);
-    const informer = makeInformer(config, "/api/v1/namespaces/default/secrets", () => api.listNamespacedSecret({ namespace: "default" }));
+    const informer = makeInformer(config, "/api/v1/namespaces/default/secrets", () =>
+      api.listNamespacedSecret({ namespace: "default" }),
+    );
     const startAgain = () => informer.start();
     informer.on("error", startAgain);
-    const seen = new Promise<void>((resolve) => informer.on("add", ({ metadata }) => metadata?.name === "late" && resolve()));
+    const seen = new Promise<void>((resolve) =>
+      informer.on("add", ({ metadata }) => metadata?.name === "late" && resolve()),
+    );
     await informer.start();
     await vi.waitUntil(() => cluster.requests({ verb: "watch", resource: "secrets" }).length === 1);
     // the watches that are open now, and no later ones

@@ -17,14 +17,20 @@ export function createLedger(config: KubeConfig) {
   }
 
   return {
-    /** Tries again with the latest state: after a conflict, when somebody else has made the ledger, and after a timeout, when nobody knows whether it was stored. */
+    /**
+     * Tries again with the latest state: after a conflict, when somebody else has made the ledger, and after a timeout,
+     * when nobody knows whether it was stored.
+     */
     async see(order: string): Promise<void> {
       for (;;) {
         try {
           const current = await ledger();
           // it was stored after all
           if (current.data?.[order]) return;
-          await api.replaceNamespacedConfigMap({ ...LEDGER, body: { ...current, data: { ...current.data, [order]: "seen" } } });
+          await api.replaceNamespacedConfigMap({
+            ...LEDGER,
+            body: { ...current, data: { ...current.data, [order]: "seen" } },
+          });
           return;
         } catch (error) {
           if (![409, 504].includes(codeOf(error))) throw error;

@@ -24,8 +24,15 @@ describe("the shop's manifests", () => {
 
   test("say what is wrong when a container crashes", async ({ cluster }) => {
     const crashing = { name: "job", image: "busybox:1.36", command: ["sh", "-c", "echo no database; exit 1"] };
-    await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "import", namespace }, spec: { containers: [crashing] } });
-    await cluster.wait("pod/import", (pod) => Boolean(pod.status?.containerStatuses?.[0].lastState?.terminated), { namespace });
+    await cluster.apply({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "import", namespace },
+      spec: { containers: [crashing] },
+    });
+    await cluster.wait("pod/import", (pod) => Boolean(pod.status?.containerStatuses?.[0].lastState?.terminated), {
+      namespace,
+    });
     await expect(cluster.wait("pod/import", "ready", { namespace, timeoutMs: 500 })).rejects.toThrow("no database");
   });
 });

@@ -24,7 +24,9 @@ const objects = KubernetesObjectApi.makeApiClient(config);
 const custom = config.makeApiClient(CustomObjectsApi);
 const apps = config.makeApiClient(AppsV1Api);
 
-const websites = makeInformer<Website>(config, "/apis/example.com/v1/websites", () => custom.listClusterCustomObject(RESOURCE));
+const websites = makeInformer<Website>(config, "/apis/example.com/v1/websites", () =>
+  custom.listClusterCustomObject(RESOURCE),
+);
 const deployments = makeInformer(config, "/apis/apps/v1/deployments", () => apps.listDeploymentForAllNamespaces());
 
 /** The Deployment goes with its Website, because the Website owns it. */
@@ -36,19 +38,37 @@ function deploymentOf({ metadata, spec }: Website): V1Deployment {
     metadata: {
       name: metadata?.name,
       namespace: metadata?.namespace,
-      ownerReferences: [{ apiVersion: "example.com/v1", kind: "Website", name: metadata?.name ?? "", uid: metadata?.uid ?? "", controller: true }],
+      ownerReferences: [
+        {
+          apiVersion: "example.com/v1",
+          kind: "Website",
+          name: metadata?.name ?? "",
+          uid: metadata?.uid ?? "",
+          controller: true,
+        },
+      ],
     },
     spec: {
       replicas: spec.replicas,
       selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec: { containers: [{ name: "web", image: "nginx", env: [{ name: "TITLE", value: spec.title }] }] } },
+      template: {
+        metadata: { labels },
+        spec: { containers: [{ name: "web", image: "nginx", env: [{ name: "TITLE", value: spec.title }] }] },
+      },
     },
   };
 }
 
 async function reconcile(website: Website): Promise<void> {
   const { name = "", namespace = "" } = website.metadata ?? {};
-  await objects.patch(deploymentOf(website), undefined, undefined, "website-operator", true, PatchStrategy.ServerSideApply);
+  await objects.patch(
+    deploymentOf(website),
+    undefined,
+    undefined,
+    "website-operator",
+    true,
+    PatchStrategy.ServerSideApply,
+  );
   const ready = deployments.get(name, namespace)?.status?.readyReplicas ?? 0;
   if (website.status?.ready === ready) return;
   await custom.patchNamespacedCustomObjectStatus(

@@ -1,4 +1,5 @@
-// What the webhooks decide about Databases. Requests in v1 are asked about in v2, too: the API server converts them first.
+// What the webhooks decide about Databases. Requests in v1 are asked about in v2, too: the API server converts them
+// first.
 import type { KubernetesObject, V1StorageClass } from "@kubernetes/client-node";
 
 export interface Database extends KubernetesObject {
@@ -9,21 +10,35 @@ interface DatabaseV1 extends KubernetesObject {
   spec: { replicas: number; storage: string; storageClassName?: string };
 }
 
-/** A JSON patch with the cluster's default storage class. Another class can be the default when the next pod gets its volume. */
+/**
+ * A JSON patch with the cluster's default storage class. Another class can be the default when the next pod gets its
+ * volume.
+ */
 export function defaults({ spec }: Database, classes: readonly V1StorageClass[]): object[] {
-  const usual = classes.find(({ metadata }) => metadata?.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true");
+  const usual = classes.find(
+    ({ metadata }) => metadata?.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true",
+  );
   if (spec.volume.storageClassName !== undefined || !usual) return [];
   return [{ op: "add", path: "/spec/volume/storageClassName", value: usual.metadata?.name }];
 }
 
 /** What speaks against a Database, and what its user should know. */
-export function check({ metadata, spec }: Database, old: Database | null, classes: readonly V1StorageClass[]): { refusal?: string; warnings: string[] } {
+export function check(
+  { metadata, spec }: Database,
+  old: Database | null,
+  classes: readonly V1StorageClass[],
+): { refusal?: string; warnings: string[] } {
   const { storageClassName } = spec.volume;
-  if (!storageClassName) return { refusal: "spec.volume.storageClassName: the cluster has no default storage class", warnings: [] };
+  if (!storageClassName)
+    return { refusal: "spec.volume.storageClassName: the cluster has no default storage class", warnings: [] };
   if (!classes.some((one) => one.metadata?.name === storageClassName))
     return { refusal: `spec.volume.storageClassName: there is no storage class "${storageClassName}"`, warnings: [] };
   const pods = Array.from({ length: old?.spec.replicas ?? 0 }, (_, ordinal) => `${metadata?.name}-${ordinal}`);
-  return { warnings: pods.slice(spec.replicas).map((pod) => `the volume of pod ${pod} stays: persistentvolumeclaim/data-${pod}`) };
+  return {
+    warnings: pods
+      .slice(spec.replicas)
+      .map((pod) => `the volume of pod ${pod} stays: persistentvolumeclaim/data-${pod}`),
+  };
 }
 
 /** v1 has the fields of the volume beside the others. */
@@ -31,7 +46,11 @@ export function convert(object: Database | DatabaseV1, apiVersion: string): Kube
   if (object.apiVersion === apiVersion) return object;
   if ("volume" in object.spec) {
     const { volume, ...spec } = object.spec;
-    return { ...object, apiVersion, spec: { ...spec, storage: volume.size, storageClassName: volume.storageClassName } } as DatabaseV1;
+    return {
+      ...object,
+      apiVersion,
+      spec: { ...spec, storage: volume.size, storageClassName: volume.storageClassName },
+    } as DatabaseV1;
   }
   const { storage, storageClassName, ...spec } = object.spec;
   return { ...object, apiVersion, spec: { ...spec, volume: { size: storage, storageClassName } } } as Database;

@@ -5,7 +5,12 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { install, startWebhooks, type Webhooks } from "./webhook.js";
 
 const where = { group: "data.example.com", namespace: "default", plural: "databases" };
-const orders = (version: string, spec: object) => ({ apiVersion: `data.example.com/${version}`, kind: "Database", metadata: { name: "orders" }, spec });
+const orders = (version: string, spec: object) => ({
+  apiVersion: `data.example.com/${version}`,
+  kind: "Database",
+  metadata: { name: "orders" },
+  spec,
+});
 
 // openssl makes the certificate of the webhooks
 const hasOpenssl = spawnSync("openssl", ["version"]).status === 0;
@@ -31,17 +36,27 @@ describe.runIf(hasOpenssl)("a Database", () => {
   afterEach(() => databases.deleteNamespacedCustomObject({ ...where, version: "v2", name: "orders" }).catch(() => {}));
 
   it("gets the default storage class", async () => {
-    const made = await databases.createNamespacedCustomObject({ ...where, version: "v2", body: orders("v2", { volume: { size: "10Gi" } }) });
+    const made = await databases.createNamespacedCustomObject({
+      ...where,
+      version: "v2",
+      body: orders("v2", { volume: { size: "10Gi" } }),
+    });
     expect(made.spec).toEqual({ replicas: 1, volume: { size: "10Gi", storageClassName: "standard" } });
   });
 
   it("names a storage class that there is", async () => {
     const body = orders("v2", { volume: { size: "10Gi", storageClassName: "fast" } });
-    await expect(databases.createNamespacedCustomObject({ ...where, version: "v2", body })).rejects.toThrow("there is no storage class");
+    await expect(databases.createNamespacedCustomObject({ ...where, version: "v2", body })).rejects.toThrow(
+      "there is no storage class",
+    );
   });
 
   it("can be written in v1 and read in v2", async () => {
-    await databases.createNamespacedCustomObject({ ...where, version: "v1", body: orders("v1", { storage: "5Gi", replicas: 2 }) });
+    await databases.createNamespacedCustomObject({
+      ...where,
+      version: "v1",
+      body: orders("v1", { storage: "5Gi", replicas: 2 }),
+    });
     const { spec } = await databases.getNamespacedCustomObject({ ...where, version: "v2", name: "orders" });
     expect(spec).toEqual({ replicas: 2, volume: { size: "5Gi", storageClassName: "standard" } });
   });

@@ -2,7 +2,13 @@
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { type KubeConfig, KubernetesObjectApi, loadAllYaml, PatchStrategy, StorageV1Api } from "@kubernetes/client-node";
+import {
+  type KubeConfig,
+  KubernetesObjectApi,
+  loadAllYaml,
+  PatchStrategy,
+  StorageV1Api,
+} from "@kubernetes/client-node";
 import { makeCertificate } from "./certificate.js";
 import { check, convert, type Database, defaults } from "./databases.js";
 
@@ -28,7 +34,11 @@ export async function startWebhooks(config: KubeConfig, port: number): Promise<W
   const answers: Record<string, (question: Question) => Promise<object>> = {
     async "/default"({ object }) {
       const { items } = await storage.listStorageClass();
-      return { allowed: true, patchType: "JSONPatch", patch: Buffer.from(JSON.stringify(defaults(object, items))).toString("base64") };
+      return {
+        allowed: true,
+        patchType: "JSONPatch",
+        patch: Buffer.from(JSON.stringify(defaults(object, items))).toString("base64"),
+      };
     },
     async "/validate"({ object, oldObject }) {
       const { items } = await storage.listStorageClass();
@@ -36,7 +46,10 @@ export async function startWebhooks(config: KubeConfig, port: number): Promise<W
       return { allowed: refusal === undefined, status: { code: 422, message: refusal }, warnings };
     },
     async "/convert"({ objects, desiredAPIVersion }) {
-      return { result: { status: "Success" }, convertedObjects: objects.map((object) => convert(object, desiredAPIVersion)) };
+      return {
+        result: { status: "Success" },
+        convertedObjects: objects.map((object) => convert(object, desiredAPIVersion)),
+      };
     },
   };
 
@@ -45,7 +58,9 @@ export async function startWebhooks(config: KubeConfig, port: number): Promise<W
     try {
       const { request: question, ...review } = JSON.parse((await request.toArray()).join(""));
       const answer = await answers[new URL(request.url ?? "", "https://localhost").pathname](question);
-      response.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response: { uid: question.uid, ...answer } }));
+      response
+        .setHeader("content-type", "application/json")
+        .end(JSON.stringify({ ...review, response: { uid: question.uid, ...answer } }));
     } catch (error) {
       response.writeHead(500).end(String(error));
     }
@@ -58,12 +73,16 @@ export async function startWebhooks(config: KubeConfig, port: number): Promise<W
   };
 }
 
-/** Applies manifests.yaml. Two things are known only now: the certificate, and the port on which mockube finds the webhooks. */
+/**
+ * Applies manifests.yaml. Two things are known only now: the certificate, and the port on which mockube finds the
+ * webhooks.
+ */
 export async function install(config: KubeConfig, { port, caBundle }: Webhooks): Promise<void> {
   const objects = KubernetesObjectApi.makeApiClient(config);
   for (const manifest of loadAllYaml(await readFile(new URL("manifests.yaml", import.meta.url), "utf8"))) {
     if (manifest.kind === "Service") manifest.metadata.annotations = { "mockube.dev/served-at": `127.0.0.1:${port}` };
-    for (const { clientConfig } of manifest.webhooks ?? [manifest.spec.conversion?.webhook ?? {}]) if (clientConfig) clientConfig.caBundle = caBundle;
+    for (const { clientConfig } of manifest.webhooks ?? [manifest.spec.conversion?.webhook ?? {}])
+      if (clientConfig) clientConfig.caBundle = caBundle;
     await objects.patch(manifest, undefined, undefined, "webhook-example", true, PatchStrategy.ServerSideApply);
   }
 }

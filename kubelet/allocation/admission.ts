@@ -1,10 +1,11 @@
 /**
- * Decides whether a node accepts a pod that is bound to it. Pure. Sources: pkg/kubelet/lifecycle/predicate.go, pkg/scheduler/eventhandlers.go AdmissionCheck,
- * noderesources/fit.go.
+ * Decides whether a node accepts a pod that is bound to it. Pure. Sources: pkg/kubelet/lifecycle/predicate.go,
+ * pkg/scheduler/eventhandlers.go AdmissionCheck, noderesources/fit.go.
  */
+
+import { quote } from "../../api/machinery/field.js";
 import type { Node, Pod } from "../../client/api.js";
 import { fitsNodeAffinity, untoleratedTaint } from "../../client/helpers/nodes.js";
-import { quote } from "../../api/machinery/field.js";
 import { allocatableOf } from "../node/status.js";
 import type { Need, NodeCapacity } from "./room.js";
 
@@ -13,30 +14,45 @@ export interface PodRejection {
   readonly message: string;
 }
 
-const predicate = (reason: string, why: string): PodRejection => ({ reason, message: `Predicate ${reason} failed: ${why}` });
+const predicate = (reason: string, why: string): PodRejection => ({
+  reason,
+  message: `Predicate ${reason} failed: ${why}`,
+});
 const OS = "kubernetes.io/os";
 
 /** Why the pod's operating system does not fit the node. */
 function mismatch({ metadata, spec }: Pod, node: Node): PodRejection | undefined {
   const os = node.metadata.labels?.[OS] ?? "linux";
   if ((metadata.labels?.[OS] ?? os) !== os)
-    return { reason: "PodOSSelectorNodeLabelDoesNotMatch", message: "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label" };
-  if ((spec?.os?.name ?? os) !== os) return { reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS" };
+    return {
+      reason: "PodOSSelectorNodeLabelDoesNotMatch",
+      message: "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label",
+    };
+  if ((spec?.os?.name ?? os) !== os)
+    return { reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS" };
   return undefined;
 }
 
-/** The first resource of which the node has too little. Not checked are resources that the node does not list, or that the pod gets from a claim. */
+/**
+ * The first resource of which the node has too little. Not checked are resources that the node does not list, or that
+ * the pod gets from a claim.
+ */
 function shortage({ metadata, status }: Pod, need: Need, node: Node, room: NodeCapacity): PodRejection | undefined {
   const { uid = "" } = metadata;
   const has = room.capacity(allocatableOf(node));
   const short = (name: string, requested: number, used: number): PodRejection | undefined =>
     has[name] === undefined || requested <= has[name] - used
       ? undefined
-      : { reason: `OutOf${name}`, message: `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${has[name]}` };
+      : {
+          reason: `OutOf${name}`,
+          message: `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${has[name]}`,
+        };
   const crowded = short("pods", 1, room.podsBeside(uid));
   if (crowded) return crowded;
   // Source: removeMissingExtendedResources.
-  const claimed = new Set(status?.extendedResourceClaimStatus?.requestMappings?.map(({ resourceName }) => resourceName));
+  const claimed = new Set(
+    status?.extendedResourceClaimStatus?.requestMappings?.map(({ resourceName }) => resourceName),
+  );
   const names = Object.keys(need.requests).filter((name) => need.requests[name] > 0 && !claimed.has(name));
   const native = ["cpu", "memory", "ephemeral-storage"];
   for (const name of [...native.filter((n) => names.includes(n)), ...names.filter((n) => !native.includes(n))]) {
@@ -49,15 +65,21 @@ function shortage({ metadata, status }: Pod, need: Need, node: Node, room: NodeC
 /** Sysctls that are safe because they affect only the pod. Source: pkg/kubelet/sysctl/safe_sysctls.go. */
 const SAFE_SYSCTLS = new Set([
   "kernel.shm_rmid_forced",
-  ...["ip_local_port_range", "ip_local_reserved_ports", "ip_unprivileged_port_start", "ping_group_range"].map((name) => `net.ipv4.${name}`),
-  ...["fin_timeout", "keepalive_intvl", "keepalive_probes", "keepalive_time", "rmem", "syncookies", "wmem"].map((name) => `net.ipv4.tcp_${name}`),
+  ...["ip_local_port_range", "ip_local_reserved_ports", "ip_unprivileged_port_start", "ping_group_range"].map(
+    (name) => `net.ipv4.${name}`,
+  ),
+  ...["fin_timeout", "keepalive_intvl", "keepalive_probes", "keepalive_time", "rmem", "syncookies", "wmem"].map(
+    (name) => `net.ipv4.tcp_${name}`,
+  ),
 ]);
 
 /** Source: pkg/kubelet/sysctl/allowlist.go. */
 function forbiddenSysctl({ spec }: Pod): PodRejection | undefined {
   const names = (spec?.securityContext?.sysctls ?? []).map(({ name }) => name.replaceAll("/", "."));
   const unsafe = names.find((name) => !SAFE_SYSCTLS.has(name));
-  return unsafe === undefined ? undefined : { reason: "SysctlForbidden", message: `forbidden sysctl: ${quote(unsafe)} not allowlisted` };
+  return unsafe === undefined
+    ? undefined
+    : { reason: "SysctlForbidden", message: `forbidden sysctl: ${quote(unsafe)} not allowlisted` };
 }
 
 /** Why the node rejects the pod; undefined when it accepts it. The first reason counts, as in the kubelet. */
@@ -66,8 +88,10 @@ export function refusalOf(pod: Pod, need: Need, node: Node, room: NodeCapacity):
   if (refusal) return refusal;
   if (!fitsNodeAffinity(pod.spec, { name: node.metadata.name ?? "", labels: node.metadata.labels ?? {} }))
     return predicate("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
-  if (!room.hasFree(pod.metadata.uid ?? "", need.ports)) return predicate("NodePorts", "node(s) didn't have free ports for the requested pod ports");
+  if (!room.hasFree(pod.metadata.uid ?? "", need.ports))
+    return predicate("NodePorts", "node(s) didn't have free ports for the requested pod ports");
   return (
-    untoleratedTaint(pod.spec?.tolerations, node.spec?.taints, ["NoExecute"]) && predicate("TaintToleration", "node(s) had taints that the pod didn't tolerate")
+    untoleratedTaint(pod.spec?.tolerations, node.spec?.taints, ["NoExecute"]) &&
+    predicate("TaintToleration", "node(s) had taints that the pod didn't tolerate")
   );
 }

@@ -2,7 +2,7 @@
 import type { Node, Pod } from "../../client/api.js";
 import { type PodRejection, refusalOf } from "./admission.js";
 import { readAllocationFromStatus, withAllocation } from "./resources.js";
-import { needOf, NodeCapacity } from "./room.js";
+import { NodeCapacity, needOf } from "./room.js";
 
 interface AllocationsOptions {
   podsOn(node: string): readonly Pod[];
@@ -28,7 +28,8 @@ export function createAllocations({ podsOn, isHeld, onRoom }: AllocationsOptions
     let room = rooms.get(name);
     if (!room) {
       room = new NodeCapacity();
-      for (const pod of podsOn(name)) if (isHeld(pod)) room.take(pod.metadata.uid ?? "", needOf(withAllocation(pod, readAllocationFromStatus(pod))));
+      for (const pod of podsOn(name))
+        if (isHeld(pod)) room.take(pod.metadata.uid ?? "", needOf(withAllocation(pod, readAllocationFromStatus(pod))));
       rooms.set(name, room);
     }
     return room;

@@ -1,26 +1,37 @@
 /**
- * In-place resize of pods: the node first allocates the new resources, then the containers get them. Sources: pkg/kubelet/allocation/allocation_manager.go,
- * pkg/kubelet/status/status_manager.go.
+ * In-place resize of pods: the node first allocates the new resources, then the containers get them. Sources:
+ * pkg/kubelet/allocation/allocation_manager.go, pkg/kubelet/status/status_manager.go.
  */
+
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import type {
+  ContainerStatus,
+  PodCondition,
+  PodStatus,
+  ResourceRequirements,
+} from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
-import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
-import type { ContainerStatus, PodCondition, PodStatus, ResourceRequirements } from "../../api/kinds/schema/api/core.v1.js";
 import { killing, type PodEvent } from "../events.js";
 import { atPace, type Pace } from "../pace.js";
 import type { Interrupt } from "../pod-workers/interrupts.js";
 import { rememberExit } from "../runtime-manager/restarts.js";
-import { type ContainerSpec, type ContainerRuntime, type PodRuntime, stopContainer } from "../runtime-manager/runtime.js";
+import {
+  type ContainerRuntime,
+  type ContainerSpec,
+  type PodRuntime,
+  stopContainer,
+} from "../runtime-manager/runtime.js";
 import type { PodRejection } from "./admission.js";
 import {
-  type PodAllocation,
   isSameAllocation,
   needsRestart,
-  readRunningAllocation,
+  type PodAllocation,
   readAllocationFromStatus,
-  resizeMessage,
   readRequestedAllocation,
+  readRunningAllocation,
+  resizeMessage,
   withAllocation,
 } from "./resources.js";
 
@@ -49,7 +60,10 @@ export interface Resizing {
   recover(pod: Pod, runtime: PodRuntime): void;
   /** Whether the pod's resources must be checked: the pod is new, or its resize waits for room. */
   isDue(pod: Pod, runtime: PodRuntime): boolean;
-  /** Allocates what the pod asks for now, if the node has room. Returns the pod with its present resources, and the events of the resize. */
+  /**
+   * Allocates what the pod asks for now, if the node has room. Returns the pod with its present resources, and the
+   * events of the resize.
+   */
   look(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
   /** When the containers get the allocated resources. */
   next(pod: Pod, runtime: PodRuntime): Interrupt | undefined;
@@ -63,7 +77,13 @@ export interface Resizing {
 }
 
 /** The resize condition; its transition time changes only with its reason. Source: updatedPodResizeCondition. */
-function condition(type: string, old: PodCondition | undefined, now: string, generation: number, refusal?: PodRejection): PodCondition {
+function condition(
+  type: string,
+  old: PodCondition | undefined,
+  now: string,
+  generation: number,
+  refusal?: PodRejection,
+): PodCondition {
   return {
     type,
     ...(generation ? { observedGeneration: generation } : {}),
@@ -78,7 +98,10 @@ const setResources = (c: ContainerRuntime, resources: ResourceRequirements | und
   if (resources) (c as { spec: ContainerSpec }).spec = { ...c.spec, resources };
 };
 
-/** Restarts a container at once, whatever the pod's restart policy. Source: kuberuntime_manager.go computePodResizeAction. */
+/**
+ * Restarts a container at once, whatever the pod's restart policy. Source: kuberuntime_manager.go
+ * computePodResizeAction.
+ */
 function startAgain(c: ContainerRuntime, now: string): PodEvent[] {
   const before = c.state;
   stopContainer(c, c.course?.stopCode ?? 0, now);
@@ -89,7 +112,8 @@ function startAgain(c: ContainerRuntime, now: string): PodEvent[] {
 }
 
 /** Source: sortPendingResizes. The QoS class is not compared. */
-const byUrgency = (a: PendingResize, b: PendingResize): number => (b.pod.spec.priority ?? 0) - (a.pod.spec.priority ?? 0) || (a.since < b.since ? -1 : 1);
+const byUrgency = (a: PendingResize, b: PendingResize): number =>
+  (b.pod.spec.priority ?? 0) - (a.pod.spec.priority ?? 0) || (a.since < b.since ? -1 : 1);
 
 interface PendingResize {
   readonly pod: Pod;
@@ -111,15 +135,30 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
     if (!refusal) {
       delete resize.pending;
       resize.given = readRequestedAllocation(pod);
-      resize.progress = { ...condition(IN_PROGRESS, undefined, timestamp(now()), generation), due: now() + atPace(TAKES, pace) };
-      return [{ type: "Normal", reason: "ResizeStarted", message: resizeMessage("Pod resize started", pod, generation) }];
+      resize.progress = {
+        ...condition(IN_PROGRESS, undefined, timestamp(now()), generation),
+        due: now() + atPace(TAKES, pace),
+      };
+      return [
+        { type: "Normal", reason: "ResizeStarted", message: resizeMessage("Pod resize started", pod, generation) },
+      ];
     }
     const before = resize.pending;
     // the node may have room later
-    resize.pending = condition(PENDING, before, timestamp(now()), generation, { reason: "Deferred", message: refusal.message });
+    resize.pending = condition(PENDING, before, timestamp(now()), generation, {
+      reason: "Deferred",
+      message: refusal.message,
+    });
     waiting.set(pod.metadata.uid ?? "", { pod, since: resize.pending.lastTransitionTime ?? "" });
-    if (before?.reason === resize.pending.reason && before?.observedGeneration === resize.pending.observedGeneration) return [];
-    return [{ type: "Warning", reason: "ResizeDeferred", message: resizeMessage(`Pod resize ${refusal.reason}`, pod, generation, refusal.message) }];
+    if (before?.reason === resize.pending.reason && before?.observedGeneration === resize.pending.observedGeneration)
+      return [];
+    return [
+      {
+        type: "Warning",
+        reason: "ResizeDeferred",
+        message: resizeMessage(`Pod resize ${refusal.reason}`, pod, generation, refusal.message),
+      },
+    ];
   };
 
   const give = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
@@ -135,7 +174,11 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
     delete resize.progress;
     return [
       ...events,
-      { type: "Normal", reason: "ResizeCompleted", message: resizeMessage("Pod resize completed", withAllocation(pod, resize.given), generation) },
+      {
+        type: "Normal",
+        reason: "ResizeCompleted",
+        message: resizeMessage("Pod resize completed", withAllocation(pod, resize.given), generation),
+      },
     ];
   };
 
@@ -144,7 +187,12 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
       const given = readAllocationFromStatus(pod);
       const [pending, progress] = [podCondition(pod, PENDING), podCondition(pod, IN_PROGRESS)];
       if (!pending && !progress && isSameAllocation(given, readRequestedAllocation(pod))) return;
-      resizes.set(runtime, { given, actual: given, ...(pending ? { pending } : {}), ...(progress ? { progress: { ...progress, due: now() } } : {}) });
+      resizes.set(runtime, {
+        given,
+        actual: given,
+        ...(pending ? { pending } : {}),
+        ...(progress ? { progress: { ...progress, due: now() } } : {}),
+      });
       for (const c of runtime.containers) setResources(c, given.get(c.spec.name));
       delete runtime.generation;
     },
@@ -180,7 +228,9 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
       const resize = resizes.get(runtime);
       if (!resize) return pod;
       const others = (pod.status?.conditions ?? []).filter((c) => c.type !== PENDING && c.type !== IN_PROGRESS);
-      const own = runtime.terminated ? [] : [resize.pending, resize.progress && shownOf(resize.progress)].filter((c) => c !== undefined);
+      const own = runtime.terminated
+        ? []
+        : [resize.pending, resize.progress && shownOf(resize.progress)].filter((c) => c !== undefined);
       return { ...withAllocation(pod, resize.given), status: { ...pod.status, conditions: [...others, ...own] } };
     },
     complete(status, pod, runtime) {
@@ -196,7 +246,9 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
       };
       const has = withAllocation(pod, resize.actual);
       const resources = Object.fromEntries(
-        (["limits", "requests"] as const).map((field) => [field, podRequirements(has, field)]).filter(([, list]) => Object.keys(list).length > 0),
+        (["limits", "requests"] as const)
+          .map((field) => [field, podRequirements(has, field)])
+          .filter(([, list]) => Object.keys(list).length > 0),
       );
       return { ...status, ...of("initContainerStatuses"), ...of("containerStatuses"), resources };
     },

@@ -1,21 +1,29 @@
 /** The resources that containers have, which can differ from those in the pod's spec during a resize. Pure. */
-import type { Pod } from "../../client/api.js";
+
 import { equalLists, listOf, maskList, sortedAmounts } from "../../api/kinds/resource-list.js";
 import type { Container, ResourceRequirements } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { type PodRuntime, statusesOf } from "../runtime-manager/runtime.js";
 
 /** By container name; the pod-level resources have the empty name. */
 export type PodAllocation = ReadonlyMap<string, ResourceRequirements>;
 
 const WHOLE_POD = "";
-const isSame = (a: ResourceRequirements = {}, b: ResourceRequirements = {}): boolean => equalLists(a.requests, b.requests) && equalLists(a.limits, b.limits);
+const isSame = (a: ResourceRequirements = {}, b: ResourceRequirements = {}): boolean =>
+  equalLists(a.requests, b.requests) && equalLists(a.limits, b.limits);
 
-/** All but ephemeral containers can be resized (InPlacePodVerticalScalingInitContainers, on in 1.36). Source: allocation_manager.go IsResizableContainer. */
+/**
+ * All but ephemeral containers can be resized (InPlacePodVerticalScalingInitContainers, on in 1.36). Source:
+ * allocation_manager.go IsResizableContainer.
+ */
 const resizable = ({ spec }: Pod): Container[] => [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
 
 /** Source: allocationFromPod. */
 export const readRequestedAllocation = (pod: Pod): PodAllocation =>
-  new Map([[WHOLE_POD, pod.spec?.resources ?? {}], ...resizable(pod).map((c): [string, ResourceRequirements] => [c.name ?? "", c.resources ?? {}])]);
+  new Map([
+    [WHOLE_POD, pod.spec?.resources ?? {}],
+    ...resizable(pod).map((c): [string, ResourceRequirements] => [c.name ?? "", c.resources ?? {}]),
+  ]);
 
 /** The pod-level resources in the pod's status. */
 const wholeOf = ({ spec, status }: Pod): ResourceRequirements => {
@@ -30,17 +38,25 @@ const wholeOf = ({ spec, status }: Pod): ResourceRequirements => {
 export function readAllocationFromStatus(pod: Pod): PodAllocation {
   const given = new Map(readRequestedAllocation(pod)).set(WHOLE_POD, wholeOf(pod));
   for (const { name = "", resources, allocatedResources } of statusesOf(pod))
-    if (given.has(name) && resources) given.set(name, allocatedResources ? { ...resources, requests: allocatedResources } : resources);
+    if (given.has(name) && resources)
+      given.set(name, allocatedResources ? { ...resources, requests: allocatedResources } : resources);
   return given;
 }
 
 /** The resources that the running containers have. */
 export const readRunningAllocation = (pod: Pod, { containers }: PodRuntime): PodAllocation =>
-  new Map([[WHOLE_POD, wholeOf(pod)], ...containers.map(({ spec }): [string, ResourceRequirements] => [spec.name, spec.resources ?? {}])]);
+  new Map([
+    [WHOLE_POD, wholeOf(pod)],
+    ...containers.map(({ spec }): [string, ResourceRequirements] => [spec.name, spec.resources ?? {}]),
+  ]);
 
-export const isSameAllocation = (a: PodAllocation, b: PodAllocation): boolean => a === b || [...a].every(([name, resources]) => isSame(resources, b.get(name)));
+export const isSameAllocation = (a: PodAllocation, b: PodAllocation): boolean =>
+  a === b || [...a].every(([name, resources]) => isSame(resources, b.get(name)));
 
-/** The pod with its allocated resources in place of those in its spec; the same object where they are equal. Source: updatePodFromAllocation. */
+/**
+ * The pod with its allocated resources in place of those in its spec; the same object where they are equal. Source:
+ * updatePodFromAllocation.
+ */
 export function withAllocation(pod: Pod, given: PodAllocation): Pod {
   if (isSameAllocation(given, readRequestedAllocation(pod))) return pod;
   const of = (c: Container): Container => {
@@ -60,13 +76,22 @@ export function withAllocation(pod: Pod, given: PodAllocation): Pod {
   };
 }
 
-/** Whether a running container must restart to get its new resources. Source: kuberuntime_manager.go computePodResizeAction. */
-export function needsRestart({ resizePolicy = [] }: Container, from: ResourceRequirements = {}, to: ResourceRequirements = {}): boolean {
+/**
+ * Whether a running container must restart to get its new resources. Source: kuberuntime_manager.go
+ * computePodResizeAction.
+ */
+export function needsRestart(
+  { resizePolicy = [] }: Container,
+  from: ResourceRequirements = {},
+  to: ResourceRequirements = {},
+): boolean {
   const of = (r: ResourceRequirements, name: string): ResourceRequirements => ({
     requests: r.requests?.[name] === undefined ? {} : { [name]: r.requests[name] },
     limits: r.limits?.[name] === undefined ? {} : { [name]: r.limits[name] },
   });
-  return resizePolicy.some((p) => p.restartPolicy === "RestartContainer" && !isSame(of(from, p.resourceName), of(to, p.resourceName)));
+  return resizePolicy.some(
+    (p) => p.restartPolicy === "RestartContainer" && !isSame(of(from, p.resourceName), of(to, p.resourceName)),
+  );
 }
 
 /** The message of a resize Event, with the pod's resources. Source: pkg/kubelet/events/resize.go. */

@@ -1,9 +1,13 @@
-/** Free resources of a node. The sums of requests and host ports are kept up to date, so that accepting a pod never scans the others. */
-import type { Pod } from "../../client/api.js";
+/**
+ * Free resources of a node. The sums of requests and host ports are kept up to date, so that accepting a pod never
+ * scans the others.
+ */
+
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
-import { quantityMilliValue, quantityValue } from "../../api/machinery/quantity.js";
 import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { quantityMilliValue, quantityValue } from "../../api/machinery/quantity.js";
+import type { Pod } from "../../client/api.js";
 
 /** Amounts by resource name: cpu in millicores, all else in units. */
 type ResourceTotals = Readonly<Record<string, number>>;
@@ -25,7 +29,12 @@ export interface Need {
 const NOTHING: Need = { requests: {}, ports: [] };
 
 const amountsOf = (list: Readonly<Record<string, unknown>> | undefined): ResourceTotals =>
-  Object.fromEntries(Object.entries(list ?? {}).map(([name, q]) => [name, name === "cpu" ? quantityMilliValue(String(q)) : quantityValue(String(q))]));
+  Object.fromEntries(
+    Object.entries(list ?? {}).map(([name, q]) => [
+      name,
+      name === "cpu" ? quantityMilliValue(String(q)) : quantityValue(String(q)),
+    ]),
+  );
 
 /** All addresses of a node. */
 export const ANY = "0.0.0.0";
@@ -35,7 +44,9 @@ export function hostPorts({ spec }: Pod): HostPortMapping[] {
   const containers: Container[] = [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(isSidecar)];
   return containers.flatMap((c) =>
     (c.ports ?? []).flatMap((p) =>
-      p.hostPort ? [{ ip: p.hostIP || ANY, protocol: p.protocol || "TCP", port: p.hostPort, containerPort: p.containerPort }] : [],
+      p.hostPort
+        ? [{ ip: p.hostIP || ANY, protocol: p.protocol || "TCP", port: p.hostPort, containerPort: p.containerPort }]
+        : [],
     ),
   );
 }

@@ -1,10 +1,11 @@
 /** The devices that containers get from the claims of their pod. Pure. Source: pkg/kubelet/cm/dra/manager.go. */
-import type { Node, Pod } from "../../client/api.js";
-import { type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
-import { quantityValue } from "../../api/machinery/quantity.js";
+
 import { amountOf } from "../../api/kinds/resource-list.js";
 import type { Container, ContainerStatus, PodStatus, ResourceStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
+import { quantityValue } from "../../api/machinery/quantity.js";
+import type { Node, Pod } from "../../client/api.js";
+import { type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
 import type { ContainerGPU } from "../../containers/container.js";
 import { GPU_DRIVER, MAX_GPUS, makeGPU, nodeGPUs } from "./gpus.js";
 
@@ -12,39 +13,74 @@ import { GPU_DRIVER, MAX_GPUS, makeGPU, nodeGPUs } from "./gpus.js";
 export type ClaimLookup = (name: string) => ResourceClaim | undefined;
 
 /** The devices of each claim that a container names, or of one request in it. */
-function devicesOf(pod: Pod, container: Container, claimOf: ClaimLookup): (readonly [name: string, devices: readonly DeviceRequestAllocationResult[]])[] {
+function devicesOf(
+  pod: Pod,
+  container: Container,
+  claimOf: ClaimLookup,
+): (readonly [name: string, devices: readonly DeviceRequestAllocationResult[]])[] {
   return (container.resources?.claims ?? []).map(({ name, request }) => {
     const entry = pod.spec.resourceClaims?.find((one) => one.name === name);
     const reference = entry && resolvePodClaim(pod, entry);
-    const results = (typeof reference === "object" && claimOf(reference.name)?.status?.allocation?.devices?.results) || [];
+    const results =
+      (typeof reference === "object" && claimOf(reference.name)?.status?.allocation?.devices?.results) || [];
     const [base] = (request ?? "").split("/");
-    return [request ? `${name}/${request}` : name, results.filter((one) => !request || one.request.split("/")[0] === base)];
+    return [
+      request ? `${name}/${request}` : name,
+      results.filter((one) => !request || one.request.split("/")[0] === base),
+    ];
   });
 }
 
-/** Adds the devices of claims to the status of the containers; no driver here reports their health. Source: UpdateAllocatedResourcesStatus. */
+/**
+ * Adds the devices of claims to the status of the containers; no driver here reports their health. Source:
+ * UpdateAllocatedResourcesStatus.
+ */
 export function withClaimedDevices(status: PodStatus, pod: Pod, claimOf: ClaimLookup): PodStatus {
   if (!pod.spec.resourceClaims?.length) return status;
   const allocated = (one: ContainerStatus): ContainerStatus => {
     const container = pod.spec.containers.find(({ name }) => name === one.name);
     const found = (container ? devicesOf(pod, container, claimOf) : []).flatMap(([name, devices]): ResourceStatus[] => {
       const ids = new Set(devices.map(({ driver, pool, device }) => `${driver}/${pool}/${device}`));
-      return ids.size > 0 ? [{ name: `claim:${name}`, resources: [...ids].map((resourceID) => ({ resourceID, health: "Unknown" })) }] : [];
+      return ids.size > 0
+        ? [{ name: `claim:${name}`, resources: [...ids].map((resourceID) => ({ resourceID, health: "Unknown" })) }]
+        : [];
     });
     return found.length > 0 ? { ...one, allocatedResourcesStatus: found } : one;
   };
   return { ...status, containerStatuses: status.containerStatuses?.map(allocated) };
 }
 
-/** The devices of the claim that the scheduler has made for the container's extended resources; undefined when there is none. */
-function extendedDevices({ status }: Pod, container: Container, claimOf: ClaimLookup): readonly DeviceRequestAllocationResult[] | undefined {
+/**
+ * The devices of the claim that the scheduler has made for the container's extended resources; undefined when there is
+ * none.
+ */
+function extendedDevices(
+  { status }: Pod,
+  container: Container,
+  claimOf: ClaimLookup,
+): readonly DeviceRequestAllocationResult[] | undefined {
   const { resourceClaimName = "", requestMappings } = status?.extendedResourceClaimStatus ?? {};
-  const requests = requestMappings?.filter(({ containerName }) => containerName === container.name).map(({ requestName }) => requestName);
-  return requests && (claimOf(resourceClaimName)?.status?.allocation?.devices?.results ?? []).filter(({ request }) => requests.includes(request));
+  const requests = requestMappings
+    ?.filter(({ containerName }) => containerName === container.name)
+    .map(({ requestName }) => requestName);
+  return (
+    requests &&
+    (claimOf(resourceClaimName)?.status?.allocation?.devices?.results ?? []).filter(({ request }) =>
+      requests.includes(request),
+    )
+  );
 }
 
-/** The GPUs in a container: those of its claims, and as many as its limit of `nvidia.com/gpu`, up to what a node can have. */
-export function containerGPUs(pod: Pod, container: Container, node: Node | undefined, claimOf: ClaimLookup): readonly ContainerGPU[] {
+/**
+ * The GPUs in a container: those of its claims, and as many as its limit of `nvidia.com/gpu`, up to what a node can
+ * have.
+ */
+export function containerGPUs(
+  pod: Pod,
+  container: Container,
+  node: Node | undefined,
+  claimOf: ClaimLookup,
+): readonly ContainerGPU[] {
   const { claims, limits } = container.resources ?? {};
   const limit = amountOf(limits, "nvidia.com/gpu");
   if (!node || (!claims?.length && limit === undefined)) return [];

@@ -1,10 +1,19 @@
-/** The driver for simulated GPUs: publishes a ResourceSlice for each node that has some, and the class that pods ask for. */
-import { NODES, type Node } from "../../client/api.js";
-import { isAlreadyExists, isNotFound, ignoreErrors } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { DEVICE_CLASSES, type DeviceClass, RESOURCE_SLICES, type ResourceSlice } from "../../client/helpers/resource-claims.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+/**
+ * The driver for simulated GPUs: publishes a ResourceSlice for each node that has some, and the class that pods ask
+ * for.
+ */
+
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import { NODES, type Node } from "../../client/api.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { ignoreErrors, isAlreadyExists, isNotFound } from "../../client/errors.js";
+import {
+  DEVICE_CLASSES,
+  type DeviceClass,
+  RESOURCE_SLICES,
+  type ResourceSlice,
+} from "../../client/helpers/resource-claims.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { isStopped } from "../node/status.js";
 import { GPU_CLASS, GPU_DRIVER, gpuSlice, nodeGPUs, sliceName } from "./gpus.js";
 
@@ -47,7 +56,11 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
         add: (node) => seen(node),
         // Most updates of a node change only its status.
         update: (node, old) => {
-          if (node.metadata.uid !== old.metadata.uid || !semanticEqual(node.metadata.annotations, old.metadata.annotations)) seen(node, old);
+          if (
+            node.metadata.uid !== old.metadata.uid ||
+            !semanticEqual(node.metadata.annotations, old.metadata.annotations)
+          )
+            seen(node, old);
         },
         delete: (node) => seen(node),
       }),

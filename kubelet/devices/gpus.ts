@@ -1,4 +1,7 @@
-/** The GPUs that a node has in the simulation, and how a driver publishes them. Pure. The attributes are those of kubernetes-sigs/dra-example-driver. */
+/**
+ * The GPUs that a node has in the simulation, and how a driver publishes them. Pure. The attributes are those of
+ * kubernetes-sigs/dra-example-driver.
+ */
 import { createHash } from "node:crypto";
 import type { Node } from "../../client/api.js";
 import type { DeviceClass, ResourceSlice } from "../../client/helpers/resource-claims.js";
@@ -36,14 +39,22 @@ export function gpuSlice(node: Node): ResourceSlice | undefined {
   return {
     apiVersion: "resource.k8s.io/v1",
     kind: "ResourceSlice",
-    metadata: { name: sliceName(name), ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid, controller: true }] },
+    metadata: {
+      name: sliceName(name),
+      ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid, controller: true }],
+    },
     spec: {
       driver: GPU_DRIVER,
       nodeName: name,
       pool: { name, generation: 1, resourceSliceCount: 1 },
       devices: gpus.map(({ uuid, model, memoryMiB }, index) => ({
         name: `gpu-${index}`,
-        attributes: { driverVersion: { version: "1.0.0" }, index: { int: index }, model: { string: model }, uuid: { string: uuid } },
+        attributes: {
+          driverVersion: { version: "1.0.0" },
+          index: { int: index },
+          model: { string: model },
+          uuid: { string: uuid },
+        },
         capacity: { memory: { value: `${memoryMiB / 1024}Gi` } },
       })),
     },
@@ -54,5 +65,8 @@ export const GPU_CLASS: DeviceClass = {
   apiVersion: "resource.k8s.io/v1",
   kind: "DeviceClass",
   metadata: { name: GPU_DRIVER },
-  spec: { extendedResourceName: "nvidia.com/gpu", selectors: [{ cel: { expression: `device.driver == "${GPU_DRIVER}"` } }] },
+  spec: {
+    extendedResourceName: "nvidia.com/gpu",
+    selectors: [{ cel: { expression: `device.driver == "${GPU_DRIVER}"` } }],
+  },
 };

@@ -1,4 +1,7 @@
-/** Pods whose claims are not reserved for them do not start. Source: pkg/kubelet/cm/dra/manager.go prepareResources, kuberuntime_manager.go SyncPod. */
+/**
+ * Pods whose claims are not reserved for them do not start. Source: pkg/kubelet/cm/dra/manager.go prepareResources,
+ * kuberuntime_manager.go SyncPod.
+ */
 import type { Pod } from "../../client/api.js";
 import { isClaimForPod, resolvePodClaim } from "../../client/helpers/resource-claims.js";
 import { AT_ONCE } from "../pace.js";
@@ -16,7 +19,8 @@ export function validateResourceClaims({ metadata, spec, status }: Pod, claimOf:
     if (reference === "unneeded") continue;
     if (reference === "missing") return `pod "${namespace}/${name}": ResourceClaim not created yet`;
     const claim = claimOf(reference.name);
-    if (!claim) return `fetch ResourceClaim ${reference.name}: resourceclaims.resource.k8s.io "${reference.name}" not found`;
+    if (!claim)
+      return `fetch ResourceClaim ${reference.name}: resourceclaims.resource.k8s.io "${reference.name}" not found`;
     if (reference.own && !isClaimForPod({ metadata, spec }, claim))
       return `ResourceClaim ${namespace}/${reference.name} was not created for Pod ${namespace}/${name} (Pod is not owner)`;
     if (!claim.status?.reservedFor?.some((consumer) => consumer.uid === uid))
@@ -28,7 +32,11 @@ export function validateResourceClaims({ metadata, spec, status }: Pod, claimOf:
 export const PREPARING: PodStage = {
   name: "devices fail",
   match: ({ runtime, pod, devices }) =>
-    pod.spec.resourceClaims !== undefined && runtime.mounted && !runtime.sandbox && !runtime.terminated && devices.faultOf(pod) !== undefined,
+    pod.spec.resourceClaims !== undefined &&
+    runtime.mounted &&
+    !runtime.sandbox &&
+    !runtime.terminated &&
+    devices.faultOf(pod) !== undefined,
   duration: () => AT_ONCE,
   notBefore: ({ runtime }) => runtime.preparesAt ?? 0,
   apply: ({ runtime, now, pod, devices }) => {

@@ -10,7 +10,8 @@ import { hasTag } from "./tags.js";
 export type { ImageFacts } from "./facts.js";
 
 const OFFICIAL_PATH = /^library\/([^/]+)$/;
-const own = (table: Readonly<Record<string, ImageFacts>>, name: string): ImageFacts | undefined => (Object.hasOwn(table, name) ? table[name] : undefined);
+const own = (table: Readonly<Record<string, ImageFacts>>, name: string): ImageFacts | undefined =>
+  Object.hasOwn(table, name) ? table[name] : undefined;
 
 /** The name under which the table lists the image. */
 function homeOf({ domain, path }: ImageReference): { domain: string; path: string } {
@@ -38,8 +39,9 @@ export function factsOf(reference: ImageReference): ImageFacts | undefined {
 }
 
 /**
- * What is missing: a registry on the node itself, the whole repository, or only the tag. Images that the table does not list exist. Podman gives images that it
- * builds the domain `localhost`, and a node has no registry there; one with a port may have been made.
+ * What is missing: a registry on the node itself, the whole repository, or only the tag. Images that the table does not
+ * list exist. Podman gives images that it builds the domain `localhost`, and a node has no registry there; one with a
+ * port may have been made.
  */
 export function missing(reference: ImageReference): "registry" | "repository" | "tag" | undefined {
   const { domain, path, tag = "latest", digest } = reference;

@@ -7,8 +7,8 @@ const E2E = "registry.k8s.io/e2e-test-images";
 const SAMPLES = "gcr.io/google-samples";
 
 /**
- * Images of the Kubernetes project, and those of kubernetes.io's tutorials. Source: registry.k8s.io/images in github.com/kubernetes/k8s.io, test/images in
- * kubernetes.
+ * Images of the Kubernetes project, and those of kubernetes.io's tutorials. Source: registry.k8s.io/images in
+ * github.com/kubernetes/k8s.io, test/images in kubernetes.
  */
 export const KUBERNETES: Readonly<Record<string, ImageFacts>> = {
   "registry.k8s.io/busybox": SHELL,
@@ -17,12 +17,22 @@ export const KUBERNETES: Readonly<Record<string, ImageFacts>> = {
   "registry.k8s.io/etcd": { versions: "2-4", whole: true, ports: [2379, 2380] },
   "registry.k8s.io/goproxy": { versions: "0.1", program: true, ports: [8080] },
   "registry.k8s.io/hpa-example": { ports: [80] },
-  "registry.k8s.io/ingress-nginx/controller": { ...COMPONENT, versions: "v0.34-60 v1.0-60 v2.0-60", user: "www-data", ports: [80, 443] },
+  "registry.k8s.io/ingress-nginx/controller": {
+    ...COMPONENT,
+    versions: "v0.34-60 v1.0-60 v2.0-60",
+    user: "www-data",
+    ports: [80, 443],
+  },
   "registry.k8s.io/kube-apiserver": { ...COMPONENT, versions: "v1.0-99" },
   "registry.k8s.io/kube-controller-manager": { ...COMPONENT, versions: "v1.0-99" },
   "registry.k8s.io/kube-proxy": { ...COMPONENT, versions: "v1.0-99" },
   "registry.k8s.io/kube-scheduler": { ...COMPONENT, versions: "v1.0-99" },
-  "registry.k8s.io/metrics-server/metrics-server": { ...COMPONENT, versions: "v0.3-40 v1.0-40", user: 65534, ports: [10250] },
+  "registry.k8s.io/metrics-server/metrics-server": {
+    ...COMPONENT,
+    versions: "v0.3-40 v1.0-40",
+    user: 65534,
+    ports: [10250],
+  },
   "registry.k8s.io/nginx-slim": { versions: "0.1-60", whole: true, ports: [80] },
   "registry.k8s.io/pause": { ...COMPONENT, versions: "0.8 1.0 2.0 3.0-40", user: 65535 },
   [`${E2E}/agnhost`]: { ...COMPONENT, versions: "2.0-200" },

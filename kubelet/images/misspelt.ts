@@ -1,4 +1,7 @@
-/** Common misspellings of official images, which do not exist on Docker Hub. A name that a real image could have does not belong here. */
+/**
+ * Common misspellings of official images, which do not exist on Docker Hub. A name that a real image could have does
+ * not belong here.
+ */
 export const MISSPELT: ReadonlySet<string> = new Set(
   [
     "ngnix ngninx ngix nignx nginix nginxx ngingx ngnx nginxs ngimx nginz nignix ningx",

@@ -20,21 +20,39 @@ const SHELL = { ends: "shell" } as const;
 /** The Java machine ends with this code after SIGTERM. */
 const JAVA = { stops: 143 } as const;
 
-/** Docker's official images, `docker.io/library/NAME`. Source: their tags in github.com/docker-library/official-images, and their Dockerfiles. */
+/**
+ * Docker's official images, `docker.io/library/NAME`. Source: their tags in github.com/docker-library/official-images,
+ * and their Dockerfiles.
+ */
 export const OFFICIAL: Readonly<Record<string, ImageFacts>> = {
   // systems
   almalinux: { ...SHELL, versions: "8-15", words: "minimal", suffixes: "kitten minimal beta 0" },
   alpine: { ...SHELL, versions: "2.6-7 3.1-50 20190228-20401231", words: "edge", glued: "_rc#", suffixes: "rc" },
-  amazonlinux: { ...SHELL, versions: "1 2 2016-2018 2022-2023 2025-2035", words: "devel with", suffixes: "with sources" },
+  amazonlinux: {
+    ...SHELL,
+    versions: "1 2 2016-2018 2022-2023 2025-2035",
+    words: "devel with",
+    suffixes: "with sources",
+  },
   archlinux: { ...SHELL, versions: "20190205-20401231", words: "base multilib", suffixes: "devel 0" },
-  bash: { ...SHELL, versions: "3.0-2 4.0-4 5.0-9 6.0", words: "alpine devel rc", suffixes: `${ALPINE} rc beta alpha 0` },
+  bash: {
+    ...SHELL,
+    versions: "3.0-2 4.0-4 5.0-9 6.0",
+    words: "alpine devel rc",
+    suffixes: `${ALPINE} rc beta alpha 0`,
+  },
   "buildpack-deps": {
     ...SHELL,
     versions: "12-40.04 12-40.10",
     words: `${DEBIAN} ${UBUNTU} squeeze stable oldstable oldoldstable testing unstable sid curl scm micro`,
     suffixes: "curl scm micro",
   },
-  busybox: { ...SHELL, versions: "1.21 1.23-60", words: "buildroot glibc musl stable ubuntu uclibc unstable", suffixes: "glibc musl uclibc ubuntu 0" },
+  busybox: {
+    ...SHELL,
+    versions: "1.21 1.23-60",
+    words: "buildroot glibc musl stable ubuntu uclibc unstable",
+    suffixes: "glibc musl uclibc ubuntu 0",
+  },
   centos: { ...SHELL, versions: "5-8", words: "centos", suffixes: "" },
   debian: {
     ...SHELL,
@@ -54,10 +72,25 @@ export const OFFICIAL: Readonly<Record<string, ImageFacts>> = {
   },
 
   // web servers and proxies
-  caddy: { versions: "2.0-40", words: `${ALPINE} ${WINDOWS} builder`, suffixes: `${ALPINE} ${ON_WINDOWS} builder rc beta`, ports: [80, 443, 2019] },
-  haproxy: { versions: "1.4-9 2.0-9 3.0-20", words: `${SYSTEMS} lts rc`, user: "haproxy", suffixes: `${SYSTEMS} dev rc` },
+  caddy: {
+    versions: "2.0-40",
+    words: `${ALPINE} ${WINDOWS} builder`,
+    suffixes: `${ALPINE} ${ON_WINDOWS} builder rc beta`,
+    ports: [80, 443, 2019],
+  },
+  haproxy: {
+    versions: "1.4-9 2.0-9 3.0-20",
+    words: `${SYSTEMS} lts rc`,
+    user: "haproxy",
+    suffixes: `${SYSTEMS} dev rc`,
+  },
   httpd: { versions: "2.2 2.4 2.6", words: SYSTEMS, suffixes: SYSTEMS, ports: WEB },
-  nginx: { versions: "1.7-50", words: `${SYSTEMS} mainline stable otel perl`, suffixes: `${SYSTEMS} otel perl slim`, ports: WEB },
+  nginx: {
+    versions: "1.7-50",
+    words: `${SYSTEMS} mainline stable otel perl`,
+    suffixes: `${SYSTEMS} otel perl slim`,
+    ports: WEB,
+  },
   tomcat: {
     ...JAVA,
     versions: "6.0 7.0 8.0 8.5 9.0 10.0-1 11-13",
@@ -77,10 +110,27 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   },
 
   // databases, queues and caches
-  cassandra: { ...JAVA, versions: "2.0-2 3.0-11 4.0-1 5-7", words: `${DEBIAN} ${UBUNTU}`, suffixes: `${DEBIAN} ${UBUNTU} rc beta alpha`, ports: [7000, 9042] },
+  cassandra: {
+    ...JAVA,
+    versions: "2.0-2 3.0-11 4.0-1 5-7",
+    words: `${DEBIAN} ${UBUNTU}`,
+    suffixes: `${DEBIAN} ${UBUNTU} rc beta alpha`,
+    ports: [7000, 9042],
+  },
   couchdb: { versions: "1-4", suffixes: "nouveau couchperuser", ports: [5984] },
-  elasticsearch: { ...JAVA, versions: "1.3-7 2.0-4 5.0-6 6.4-8 7.0-17 8-12", words: ALPINE, suffixes: `${ALPINE} rc beta alpha`, ports: [9200, 9300] },
-  influxdb: { versions: "0.12-13 1-4", words: `${ALPINE} core data enterprise meta`, suffixes: `${ALPINE} core data enterprise meta rc beta`, ports: [8086] },
+  elasticsearch: {
+    ...JAVA,
+    versions: "1.3-7 2.0-4 5.0-6 6.4-8 7.0-17 8-12",
+    words: ALPINE,
+    suffixes: `${ALPINE} rc beta alpha`,
+    ports: [9200, 9300],
+  },
+  influxdb: {
+    versions: "0.12-13 1-4",
+    words: `${ALPINE} core data enterprise meta`,
+    suffixes: `${ALPINE} core data enterprise meta rc beta`,
+    ports: [8086],
+  },
   mariadb: {
     versions: "5.5 10.0-11 11.0-8 12-16",
     words: `${UBUNTU} ${DEBIAN} alpha beta lts rc`,
@@ -124,7 +174,12 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     glued: "beta# rc#",
     suffixes: `${SYSTEMS} rc beta alpha`,
   },
-  rabbitmq: { versions: "3.4-13 4-6", words: `${ALPINE} management`, suffixes: `${ALPINE} management rc beta`, ports: [5672] },
+  rabbitmq: {
+    versions: "3.4-13 4-6",
+    words: `${ALPINE} management`,
+    suffixes: `${ALPINE} management rc beta`,
+    ports: [5672],
+  },
   redis: {
     versions: "2.6 2.8 3.0 3.2 4.0 5.0 6.0 6.2 7.0 7.2 7.4 8-10",
     words: `${SYSTEMS} ${WINDOWS} rc 32bit`,
@@ -136,7 +191,13 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   // languages and tools
   "eclipse-temurin": { ...SHELL, versions: "8 11 16-60", glued: "u# _#", suffixes: `${MAKERS} ${ON_WINDOWS} centos b` },
   gcc: { ...SHELL, versions: "4-25", words: DEBIAN, suffixes: DEBIAN },
-  golang: { ...SHELL, versions: "1.2-60", words: `${LANGUAGE} cross tip`, glued: "rc# beta#", suffixes: `${AFTER_LANGUAGE} cross` },
+  golang: {
+    ...SHELL,
+    versions: "1.2-60",
+    words: `${LANGUAGE} cross tip`,
+    glued: "rc# beta#",
+    suffixes: `${AFTER_LANGUAGE} cross`,
+  },
   gradle: { ends: 0, versions: "2-20", words: `${MAKERS} graal`, suffixes: `${MAKERS} graal lts and current 0` },
   maven: {
     ends: 1,
@@ -157,7 +218,12 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     glued: "u# b#",
     suffixes: `${MAKERS} ${ON_WINDOWS} ea rc b sid experimental`,
   },
-  perl: { ...SHELL, versions: "5.8-70", words: `${LANGUAGE} devel stable threaded`, suffixes: `${DEBIAN} slim threaded` },
+  perl: {
+    ...SHELL,
+    versions: "5.8-70",
+    words: `${LANGUAGE} devel stable threaded`,
+    suffixes: `${DEBIAN} slim threaded`,
+  },
   php: {
     ...SHELL,
     versions: "5.3-6 7.0-4 8-10",
@@ -167,11 +233,22 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     suffixes: `${SYSTEMS} apache cli fpm zts rc`,
   },
   python: { ...SHELL, versions: "2.7 3.2-40", words: LANGUAGE, glued: "a# b# rc#", suffixes: AFTER_LANGUAGE },
-  ruby: { ...SHELL, versions: "1.9 2.0-7 3.0-5 4-6", words: LANGUAGE, suffixes: `${SYSTEMS} slim preview rc onbuild p` },
+  ruby: {
+    ...SHELL,
+    versions: "1.9 2.0-7 3.0-5 4-6",
+    words: LANGUAGE,
+    suffixes: `${SYSTEMS} slim preview rc onbuild p`,
+  },
   rust: { ...SHELL, versions: "1.19-150", words: LANGUAGE, suffixes: `${SYSTEMS} slim` },
 
   // applications
-  adminer: { versions: "3-7", words: "fastcgi standalone", suffixes: "fastcgi standalone", user: "adminer", ports: [8080] },
+  adminer: {
+    versions: "3-7",
+    words: "fastcgi standalone",
+    suffixes: "fastcgi standalone",
+    user: "adminer",
+    ports: [8080],
+  },
   docker: {
     ...SHELL,
     versions: "1.0-13 17-60",
@@ -179,7 +256,13 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     suffixes: `${ALPINE} ${ON_WINDOWS} cli dind git rootless experimental ce tp rc beta`,
     variants: { dind: { ends: undefined } },
   },
-  drupal: { versions: "7-30", words: "php apache fpm rc", suffixes: PHP, ports: WEB, variants: { fpm: { ports: [9000] } } },
+  drupal: {
+    versions: "7-30",
+    words: "php apache fpm rc",
+    suffixes: PHP,
+    ports: WEB,
+    variants: { fpm: { ports: [9000] } },
+  },
   "eclipse-mosquitto": { versions: "1-4", words: `${ALPINE} openssl`, suffixes: `${ALPINE} openssl`, ports: [1883] },
   ghost: { versions: "0-10", words: SYSTEMS, suffixes: `${SYSTEMS} rc alpha`, ports: [2368] },
   "hello-world": { versions: "", words: "linux nanoserver", ends: 0, suffixes: "ltsc sac 0" },
@@ -200,7 +283,13 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     suffixes: PHP,
     variants: { fpm: { ports: [9000] } },
   },
-  phpmyadmin: { versions: "4-8", words: "apache fpm", suffixes: `${ALPINE} apache fpm`, ports: WEB, variants: { fpm: { ports: [9000] } } },
+  phpmyadmin: {
+    versions: "4-8",
+    words: "apache fpm",
+    suffixes: `${ALPINE} apache fpm`,
+    ports: WEB,
+    variants: { fpm: { ports: [9000] } },
+  },
   registry: { versions: "0.5-9 2-4", program: true, suffixes: "rc beta alpha", ports: [5000] },
   telegraf: { versions: "0.10-13 1-3", words: ALPINE, suffixes: `${ALPINE} rc beta` },
   wordpress: {

@@ -1,4 +1,6 @@
-/** Parses image names as the reference package (0.6) of distribution does, which kubelets and container runtimes use. */
+/**
+ * Parses image names as the reference package (0.6) of distribution does, which kubelets and container runtimes use.
+ */
 
 export interface ImageReference {
   /** `docker.io` by default. */
@@ -14,7 +16,9 @@ const COMPONENT = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
 const LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
 const DOMAIN = `(?:${LABEL}(?:\\.${LABEL})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?`;
 const DIGEST = "[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}";
-const REFERENCE = new RegExp(`^(${DOMAIN})/(${COMPONENT}(?:/${COMPONENT})*)(?::(\\w[\\w.-]{0,127}))?(?:@(${DIGEST}))?$`);
+const REFERENCE = new RegExp(
+  `^(${DOMAIN})/(${COMPONENT}(?:/${COMPONENT})*)(?::(\\w[\\w.-]{0,127}))?(?:@(${DIGEST}))?$`,
+);
 /** Number of hex digits by algorithm. Source: opencontainers/go-digest. */
 const DIGEST_LENGTHS: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
 
@@ -40,12 +44,17 @@ function validateDigest(digest: string): string | undefined {
 
 /** Parses an image name, or returns upstream's error. Source: normalize.go ParseNormalizedNamed. */
 export function parseReference(image: string): ImageReference | string {
-  if (/^[a-f0-9]{64}$/.test(image)) return `invalid repository name (${image}), cannot specify 64-byte hexadecimal strings`;
+  if (/^[a-f0-9]{64}$/.test(image))
+    return `invalid repository name (${image}), cannot specify 64-byte hexadecimal strings`;
   const [domain, rest] = splitDomain(image);
   const [repository = ""] = rest.split(":", 1);
-  if (repository !== repository.toLowerCase()) return `invalid reference format: repository name (${repository}) must be lowercase`;
+  if (repository !== repository.toLowerCase())
+    return `invalid reference format: repository name (${repository}) must be lowercase`;
   const [matched, , path = "", tag, digest] = REFERENCE.exec(`${domain}/${rest}`) ?? [];
-  if (matched === undefined) return REFERENCE.test(`${domain}/${rest}`.toLowerCase()) ? "repository name must be lowercase" : "invalid reference format";
+  if (matched === undefined)
+    return REFERENCE.test(`${domain}/${rest}`.toLowerCase())
+      ? "repository name must be lowercase"
+      : "invalid reference format";
   if (path.length > 255) return "repository name must not be more than 255 characters";
   const fault = digest === undefined ? undefined : validateDigest(digest);
   return fault ?? { domain, path, ...(tag === undefined ? {} : { tag }), ...(digest === undefined ? {} : { digest }) };

@@ -21,7 +21,10 @@ const has = (words: string, word: string): boolean => words.split(" ").includes(
 const withoutNumber = (word: string): string => word.replace(/[\d.]+$/, "");
 
 /** Whether the tag exists. */
-export function hasTag({ versions, words = "", glued = "", suffixes = SUFFIXES, whole }: ImageFacts, tag: string): boolean {
+export function hasTag(
+  { versions, words = "", glued = "", suffixes = SUFFIXES, whole }: ImageFacts,
+  tag: string,
+): boolean {
   if (versions === undefined) return true;
   const [first = "", ...others] = tag.split("-");
   if (!others.every((word) => has(suffixes, withoutNumber(word) || "0"))) return false;
@@ -29,5 +32,7 @@ export function hasTag({ versions, words = "", glued = "", suffixes = SUFFIXES, 
   if (version === "" || has(words, first)) return has(`latest ${words}`, withoutNumber(first));
   if (rest !== "" && !has(glued, rest.replace(/\d+/, "#"))) return false;
   const numbers = version.split(".");
-  return versions.split(" ").some((one) => one.startsWith("v") === (v === "v") && isVersion(one.replace(/^v/, ""), numbers, whole === true));
+  return versions
+    .split(" ")
+    .some((one) => one.startsWith("v") === (v === "v") && isVersion(one.replace(/^v/, ""), numbers, whole === true));
 }

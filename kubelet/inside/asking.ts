@@ -1,7 +1,8 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
-import type { Clock } from "../../client/component/types.js";
+
 import { NEWEST } from "../../api/kinds/releases/index.js";
-import type { RunningContainer, Containers } from "../../containers/container.js";
+import type { Clock } from "../../client/component/types.js";
+import type { Containers, RunningContainer } from "../../containers/container.js";
 import { notExecutable } from "../course.js";
 import { execID } from "../identity.js";
 import { portOf, refusal } from "../ports.js";
@@ -31,7 +32,11 @@ const MOST_REDIRECTS = 10;
 const PASSED: ProbeResult = { result: "passed", output: "" };
 const failed = (output: string): ProbeResult => ({ result: "failed", output });
 
-async function command({ container, containers, spec, clock }: ProbeTarget, words: readonly string[], seconds: number): Promise<ProbeResult> {
+async function command(
+  { container, containers, spec, clock }: ProbeTarget,
+  words: readonly string[],
+  seconds: number,
+): Promise<ProbeResult> {
   try {
     const ended = await run(container, words, clock, seconds * 1000);
     if (!ended) return failed(`command timed out: ${JSON.stringify(words.join(" "))} timed out after ${seconds}s`);
@@ -48,7 +53,8 @@ async function command({ container, containers, spec, clock }: ProbeTarget, word
 
 function judge({ status, body }: ProbeResponse): ProbeResult {
   if (status >= 200 && status < 300) return { result: "passed", output: body };
-  if (status >= 300 && status < 400) return { result: "warned", output: `Probe terminated redirects, Response body: ${body}` };
+  if (status >= 300 && status < 400)
+    return { result: "warned", output: `Probe terminated redirects, Response body: ${body}` };
   return failed(`HTTP probe failed with statuscode: ${status}`);
 }
 
@@ -92,7 +98,9 @@ async function overNetwork(asked: ProbeTarget, probe: Probe, seconds: number): P
     const refused = refusal(asked.spec, probe, asked.ip);
     if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return failed(refused);
     const broken = error instanceof NotTls ? error.message : "EOF";
-    const why = late.signal.aborted ? "context deadline exceeded (Client.Timeout exceeded while awaiting headers)" : broken;
+    const why = late.signal.aborted
+      ? "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
+      : broken;
     return failed(refused.replace(/dial tcp .*$/, why));
   } finally {
     asked.clock.clearTimeout(timer);

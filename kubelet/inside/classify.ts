@@ -3,14 +3,31 @@ import type { Containers, ProgramActivity, Where } from "../../containers/contai
 import { endsWell, isQuiet } from "../command.js";
 import { heldImage } from "../identity.js";
 import { isAsItComes } from "../ports.js";
-import { type ContainerSpec, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtime-manager/runtime.js";
+import {
+  type ContainerRuntime,
+  type ContainerSpec,
+  type PodRuntime,
+  PROBES,
+  type Probe,
+} from "../runtime-manager/runtime.js";
 import type { Recipe } from "./types.js";
 
-/** Whether the result of a probe is known without running it: a server with an unchanged image answers at `/`, and a silent program listens on no port. */
+/**
+ * Whether the result of a probe is known without running it: a server with an unchanged image answers at `/`, and a
+ * silent program listens on no port.
+ */
 const isKnown = (container: ContainerSpec, probe: Probe, isSilent: boolean): boolean => {
   if (probe.exec) return endsWell(probe.exec.command ?? [], probe.timeoutSeconds || 1);
   const { path = "/", scheme = "HTTP" } = probe.httpGet ?? {};
-  return isSilent || (!probe.grpc && path === "/" && scheme === "HTTP" && !container.command && !container.args && isAsItComes(container));
+  return (
+    isSilent ||
+    (!probe.grpc &&
+      path === "/" &&
+      scheme === "HTTP" &&
+      !container.command &&
+      !container.args &&
+      isAsItComes(container))
+  );
 };
 
 /** Whether a probe must ask the container's program for its result. */
@@ -27,15 +44,26 @@ export const runsToCompletion = ({ course, spec }: ContainerRuntime, policy: str
 };
 
 /** What can keep the container's server from writing; undefined for most containers. */
-function restrictionOf(pod: Pick<PodSpec, "securityContext" | "volumes">, { securityContext, volumeMounts = [] }: ContainerSpec): Where["restriction"] {
+function restrictionOf(
+  pod: Pick<PodSpec, "securityContext" | "volumes">,
+  { securityContext, volumeMounts = [] }: ContainerSpec,
+): Where["restriction"] {
   const uid = securityContext?.runAsUser ?? pod.securityContext?.runAsUser;
   const isRootReadOnly = securityContext?.readOnlyRootFilesystem === true;
   if (!uid && !isRootReadOnly) return undefined;
-  const isOpen = (name: string): boolean => pod.volumes?.some((volume) => volume.name === name && volume.emptyDir !== undefined) === true;
-  return { uid, isRootReadOnly, open: volumeMounts.flatMap(({ name, mountPath, readOnly }) => (!readOnly && isOpen(name) ? [mountPath] : [])) };
+  const isOpen = (name: string): boolean =>
+    pod.volumes?.some((volume) => volume.name === name && volume.emptyDir !== undefined) === true;
+  return {
+    uid,
+    isRootReadOnly,
+    open: volumeMounts.flatMap(({ name, mountPath, readOnly }) => (!readOnly && isOpen(name) ? [mountPath] : [])),
+  };
 }
 
-/** Where the container mounts emptyDirs that a simulated init container may write: the real one could put programs there, as Tekton's does. */
+/**
+ * Where the container mounts emptyDirs that a simulated init container may write: the real one could put programs
+ * there, as Tekton's does.
+ */
 export function foreignFolders(
   { volumes }: Pick<PodSpec, "volumes">,
   runtime: PodRuntime,
@@ -47,7 +75,8 @@ export function foreignFolders(
   const writes = ({ spec }: ContainerRuntime, volume: string): boolean =>
     spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly) === true;
   const isForeign = (name: string): boolean =>
-    volumes?.some((volume) => volume.name === name && volume.emptyDir) === true && done.some((init) => writes(init, name) && isSimulated(init));
+    volumes?.some((volume) => volume.name === name && volume.emptyDir) === true &&
+    done.some((init) => writes(init, name) && isSimulated(init));
   return own.volumeMounts?.flatMap(({ name, mountPath }) => (isForeign(name) ? [mountPath.replace(/\/$/, "")] : []));
 }
 
@@ -62,7 +91,12 @@ export function classifyContainer(
   const { spec } = c;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? recipe() : spec;
-  const where = { mounts: () => recipe().mounts, places: spec.volumeMounts ?? [], restriction: restrictionOf(pod, spec), foreign };
+  const where = {
+    mounts: () => recipe().mounts,
+    places: spec.volumeMounts ?? [],
+    restriction: restrictionOf(pod, spec),
+    foreign,
+  };
   const nature = containers.classifyCommand(heldImage(spec.image ?? "").full, command, args, where);
   if (nature === "none") return nature;
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);

@@ -1,12 +1,15 @@
 /**
- * ConfigMaps and Secrets as the volumes of a pod show them: a kubelet hears of a change at once, and writes it into the volumes at the pod's next sync. Sources:
- * pkg/kubelet/pod_workers.go completeWork, pkg/kubelet/util/manager/watch_based_manager.go.
+ * ConfigMaps and Secrets as the volumes of a pod show them: a kubelet hears of a change at once, and writes it into the
+ * volumes at the pod's next sync. Sources: pkg/kubelet/pod_workers.go completeWork,
+ * pkg/kubelet/util/manager/watch_based_manager.go.
  */
 import type { Pod } from "../../client/api.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
-/** A pod without changes is synced after this time, or up to half of it later. Source: workerResyncIntervalJitterFactor. */
+/**
+ * A pod without changes is synced after this time, or up to half of it later. Source: workerResyncIntervalJitterFactor.
+ */
 const SYNC_MS = 60_000;
 const LONGEST_MS = 1.5 * SYNC_MS;
 
@@ -36,14 +39,21 @@ export class ConfigHistory {
   }
 
   /** The object as it was at a time. `present`: as it is now. */
-  asOf(kind: ConfigKind, namespace: string, name: string, time: number, present: ConfigObject | undefined): ConfigObject | undefined {
+  asOf(
+    kind: ConfigKind,
+    namespace: string,
+    name: string,
+    time: number,
+    present: ConfigObject | undefined,
+  ): ConfigObject | undefined {
     const next = this.changes.get(`${kind}/${namespace}/${name}`)?.find(({ at }) => at > time);
     return next ? next.before : present;
   }
 }
 
 /** The latest of times that have whole seconds. */
-const latest = (times: readonly (string | undefined)[]): number => Math.max(0, ...times.map((time) => (time ? Date.parse(time) + 999 : 0)));
+const latest = (times: readonly (string | undefined)[]): number =>
+  Math.max(0, ...times.map((time) => (time ? Date.parse(time) + 999 : 0)));
 
 /** When the kubelet last synced a pod: at its interval, when a container started, or when a client changed the pod. */
 export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodRuntime, now: number): number {
@@ -51,6 +61,8 @@ export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodR
   const interval = SYNC_MS + ((Number.parseInt(uid.slice(0, 4), 16) || 0) % (LONGEST_MS - SYNC_MS));
   const regular = begun + Math.floor((now - begun) / interval) * interval;
   const started = latest(containers.map(({ state }) => (state.kind === "running" ? state.startedAt : undefined)));
-  const changed = latest((metadata.managedFields ?? []).map(({ subresource, time }) => (subresource === "status" ? undefined : time)));
+  const changed = latest(
+    (metadata.managedFields ?? []).map(({ subresource, time }) => (subresource === "status" ? undefined : time)),
+  );
   return Math.max(regular, Math.min(now, Math.max(started, changed)));
 }

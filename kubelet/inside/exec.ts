@@ -1,7 +1,7 @@
 /** Runs commands in a container for probes and hooks. */
 import { Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
-import type { RunningContainer, Containers } from "../../containers/container.js";
+import type { Containers, RunningContainer } from "../../containers/container.js";
 import { heldImage } from "../identity.js";
 import type { ContainerSpec as Spec } from "../runtime-manager/runtime.js";
 
@@ -32,8 +32,11 @@ function collector(): { readonly stream: Writable; readonly chunks: Uint8Array[]
 }
 
 /** Whether mockube lacks a program that the image has. The command is then taken to succeed. */
-export const isUnknownCommand = (containers: Pick<Containers, "classifyCommand">, { image = "" }: Spec, command: readonly string[]): boolean =>
-  containers.classifyCommand(heldImage(image).full, command, undefined, { isExecuted: true }) === "none";
+export const isUnknownCommand = (
+  containers: Pick<Containers, "classifyCommand">,
+  { image = "" }: Spec,
+  command: readonly string[],
+): boolean => containers.classifyCommand(heldImage(image).full, command, undefined, { isExecuted: true }) === "none";
 
 /** Runs a command to its end; undefined after a timeout. Throws SystemError where it cannot start. */
 export async function run(

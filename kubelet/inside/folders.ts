@@ -1,8 +1,11 @@
-/** The folders of pods and nodes, below the state folder. Containers create them (containers/files); this file removes them. */
+/**
+ * The folders of pods and nodes, below the state folder. Containers create them (containers/files); this file removes
+ * them.
+ */
 import { existsSync, lstatSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type FileKind, kindOf, isWithinFolder } from "./links.js";
+import { type FileKind, isWithinFolder, kindOf } from "./links.js";
 import { normalizePath } from "./recipe/folders.js";
 
 type FolderOwner = "pod" | "node" | "volume";
@@ -47,7 +50,12 @@ export function createFolders(state: string): Folders {
       const last = words.pop();
       const at = (count: number): string => join(folder, ...words.slice(0, count));
       const isFolder = (place: string): boolean => kindOf(place) === "directory";
-      if (last === undefined || [...words, last].includes("..") || ![folder, ...words.map((_, i) => at(i + 1))].every(isFolder)) return undefined;
+      if (
+        last === undefined ||
+        [...words, last].includes("..") ||
+        ![folder, ...words.map((_, i) => at(i + 1))].every(isFolder)
+      )
+        return undefined;
       const whole = join(at(words.length), last);
       const stats = lstatSync(whole, { throwIfNoEntry: false });
       return stats?.isFile() && stats.size <= LONGEST ? readFileSync(whole, "utf8") : undefined;
@@ -70,7 +78,8 @@ export function createFolders(state: string): Folders {
     remove(of, name) {
       const folder = path(of, name);
       if (!existsSync(folder)) return;
-      // Renamed first, as for volumes (controllers/volume/provisioner/directory.ts), so that nothing in it can change any more.
+      // Renamed first, as for volumes (controllers/volume/provisioner/directory.ts), so that nothing in it can change
+      // any more.
       const gone = join(state, `${of}s`, `.${name}.gone`);
       rmSync(gone, { recursive: true, force: true });
       renameSync(folder, gone);

@@ -26,7 +26,8 @@ const question = (service: string): Buffer => {
 };
 
 /** HealthCheckResponse, whose first field is the status. The field is absent where it is 0. */
-const stateOf = (answer: Buffer): string => STATES[answer.length > 6 && answer[5] === 0x08 ? answer[6] : 0] ?? "UNKNOWN";
+const stateOf = (answer: Buffer): string =>
+  STATES[answer.length > 6 && answer[5] === 0x08 ? answer[6] : 0] ?? "UNKNOWN";
 
 /** Asks whether a service is healthy. Rejects where no answer comes. */
 export function isServing(connection: Duplex, service: string, signal: AbortSignal): Promise<ProbeResult> {
@@ -66,7 +67,10 @@ export function isServing(connection: Duplex, service: string, signal: AbortSign
         const output = `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${text}`;
         resolve({ result: "failed", output });
       } else if (code !== 0) {
-        resolve({ result: "failed", output: `error: health rpc probe failed: rpc error: code = ${CODES[code] ?? `Code(${code})`} desc = ${text}` });
+        resolve({
+          result: "failed",
+          output: `error: health rpc probe failed: rpc error: code = ${CODES[code] ?? `Code(${code})`} desc = ${text}`,
+        });
       } else if (state === "SERVING") resolve({ result: "passed", output: "service healthy" });
       else resolve({ result: "failed", output: `service unhealthy (responded with "${state}")` });
     });

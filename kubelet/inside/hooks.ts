@@ -1,7 +1,8 @@
 /** Runs the postStart and preStop hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
-import type { Clock } from "../../client/component/types.js";
+
 import { NEWEST } from "../../api/kinds/releases/index.js";
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
+import type { Clock } from "../../client/component/types.js";
 import type { Containers } from "../../containers/container.js";
 import { type PodEvent, withoutTls } from "../events.js";
 import { portOf } from "../ports.js";
@@ -28,7 +29,11 @@ async function http({ containers, c, ip, tell }: Hooked, { httpGet }: LifecycleH
   try {
     await ask(target).catch(async (error) => {
       if (!(error instanceof NotTls && error.isHttp)) throw error;
-      await ask({ ...target, isSecure: false, headers: headers.filter(({ name }) => name.toLowerCase() !== "authorization") });
+      await ask({
+        ...target,
+        isSecure: false,
+        headers: headers.filter(({ name }) => name.toLowerCase() !== "authorization"),
+      });
       tell(withoutTls(`${host}:${port}`));
     });
     return true;
@@ -50,7 +55,9 @@ export async function runHook(hooked: Hooked, handler: LifecycleHandler): Promis
   try {
     const container = c.program?.wake();
     const ended = container && handler.exec && (await run(container, command, clock));
-    return !ended || ended.exitCode === 0 || (ended.exitCode === NOT_FOUND && isUnknownCommand(containers, c.spec, command));
+    return (
+      !ended || ended.exitCode === 0 || (ended.exitCode === NOT_FOUND && isUnknownCommand(containers, c.spec, command))
+    );
   } catch {
     return isUnknownCommand(containers, c.spec, command);
   }

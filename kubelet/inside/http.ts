@@ -31,7 +31,11 @@ export const gatewayOf = (address: string): string => address.replace(/[^.:]+$/,
 /** The server does not speak TLS. The message is Go's. */
 export class NotTls extends Error {
   constructor(readonly isHttp: boolean) {
-    super(isHttp ? "http: server gave HTTP response to HTTPS client" : "tls: first record does not look like a TLS handshake");
+    super(
+      isHttp
+        ? "http: server gave HTTP response to HTTPS client"
+        : "tls: first record does not look like a TLS handshake",
+    );
   }
 }
 

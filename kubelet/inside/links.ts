@@ -1,4 +1,7 @@
-/** Follows links that containers have created in their volumes, without the help of the operating system: on the real machine a link could lead anywhere. */
+/**
+ * Follows links that containers have created in their volumes, without the help of the operating system: on the real
+ * machine a link could lead anywhere.
+ */
 import { lstatSync, readlinkSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 
@@ -24,8 +27,8 @@ const wordsOf = (path: string, isOfLink = false) =>
     .reverse();
 
 /**
- * The names below `root` to which a path leads. Undefined: it contains a broken link, or a file in place of a folder. `isNode`: `root` is the whole disk of a
- * node, so that absolute links stay in it.
+ * The names below `root` to which a path leads. Undefined: it contains a broken link, or a file in place of a folder.
+ * `isNode`: `root` is the whole disk of a node, so that absolute links stay in it.
  */
 function follow(root: string, path: string, isNode: boolean): readonly string[] | undefined {
   const way: string[] = [];
@@ -56,8 +59,8 @@ function follow(root: string, path: string, isNode: boolean): readonly string[] 
 }
 
 /**
- * Whether a path stays in its volume. `folder` is the volume's, on a disk two levels below `state`. The end of the path may be missing, but not the target of
- * a link. Source: pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
+ * Whether a path stays in its volume. `folder` is the volume's, on a disk two levels below `state`. The end of the path
+ * may be missing, but not the target of a link. Source: pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
  */
 export function isWithinFolder(state: string, folder: string, path: string): boolean {
   const [group = "", name = "", ...rest] = relative(state, folder).split(sep);

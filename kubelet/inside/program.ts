@@ -20,7 +20,10 @@ interface ProgramStart {
   readonly kept: StartSnapshot;
   readonly startedAt: number;
   readonly isRoutine: boolean;
-  /** mockube has this program, so that probes and hooks reach it. Otherwise another program takes its place when a client looks into the container. */
+  /**
+   * mockube has this program, so that probes and hooks reach it. Otherwise another program takes its place when a
+   * client looks into the container.
+   */
   readonly isOurs: boolean;
   readonly standIn?: StandIn | undefined;
   readonly foreign?: readonly string[] | undefined;
@@ -89,7 +92,10 @@ export class ContainerProgram {
     return this.isAwake ? (this.container?.used() ?? 0) : 0;
   }
 
-  /** Starts the program if needed, and returns the running container. Undefined: it has ended. Throws SystemError where it cannot start. */
+  /**
+   * Starts the program if needed, and returns the running container. Undefined: it has ended. Throws SystemError where
+   * it cannot start.
+   */
   wake(): RunningContainer | undefined {
     if (this.isOver) return undefined;
     try {
@@ -112,7 +118,16 @@ export class ContainerProgram {
       const recipe = keeper.recipeOf(runtime, c, this.spec, this.kept);
       // with an open standard input, a shell waits for a client instead of ending
       const stdin = recipe.stdin || c.course?.outlives;
-      this.container = keeper.containers.start({ ...recipe, stdin, startedAt, isRoutine, standIn, foreign, stdout: log.stdout, stderr: log.stderr });
+      this.container = keeper.containers.start({
+        ...recipe,
+        stdin,
+        startedAt,
+        isRoutine,
+        standIn,
+        foreign,
+        stdout: log.stdout,
+        stderr: log.stderr,
+      });
     } catch (error) {
       log.end();
       throw error;
@@ -148,7 +163,10 @@ export class ContainerProgram {
     if (!isDeaf) await this.container.exited;
   }
 
-  /** Ends what still runs in the container, and returns its termination message. Source: kuberuntime_container.go getTerminationMessage. */
+  /**
+   * Ends what still runs in the container, and returns its termination message. Source: kuberuntime_container.go
+   * getTerminationMessage.
+   */
   end(exitCode: number): string | undefined {
     this.isOver = true;
     if (!this.container) return undefined;

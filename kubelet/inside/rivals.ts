@@ -17,11 +17,15 @@ export function rivalsOf(
   { containers, isOnHost, pods }: RivalSearch,
 ): readonly (readonly [PodRuntime, ContainerRuntime])[] {
   if (!isOnHost && runtime.containers.length === 1) return [];
-  const portsOf = ({ spec }: ContainerRuntime): readonly number[] => containers.portsOf(heldImage(spec.image ?? "").full);
+  const portsOf = ({ spec }: ContainerRuntime): readonly number[] =>
+    containers.portsOf(heldImage(spec.image ?? "").full);
   const ports = portsOf(c);
   if (ports.length === 0) return [];
   const isRival = (one: ContainerRuntime): boolean =>
-    one !== c && one.state.kind === "running" && one.program?.isOurs === true && portsOf(one).some((port) => ports.includes(port));
+    one !== c &&
+    one.state.kind === "running" &&
+    one.program?.isOurs === true &&
+    portsOf(one).some((port) => ports.includes(port));
   const near = isOnHost ? [...pods()].filter(({ ip }) => ip === runtime.ip) : [runtime];
   return near.flatMap((other) => other.containers.filter(isRival).map((one) => [other, one] as const));
 }

@@ -1,14 +1,18 @@
-/** Runs the programs of the containers on all nodes. Programs that only wait start when a client looks into their container. */
+/**
+ * Runs the programs of the containers on all nodes. Programs that only wait start when a client looks into their
+ * container.
+ */
+
+import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { Clock } from "../../client/component/types.js";
-import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import { FOR_EVER, KILLED, notStartable } from "../course.js";
 import type { PodEvent } from "../events.js";
 import { portOf } from "../ports.js";
 import { allOf, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtime-manager/runtime.js";
-import { type ProbeResult, ask } from "./asking.js";
+import { ask, type ProbeResult } from "./asking.js";
+import { classifyContainer, foreignFolders, runsToCompletion } from "./classify.js";
 import { runHook } from "./hooks.js";
-import { foreignFolders, runsToCompletion, classifyContainer } from "./classify.js";
 import { atMost, PodWork } from "./pod-work.js";
 import { ContainerProgram, type Keeper } from "./program.js";
 import { rivalsOf } from "./rivals.js";
@@ -32,7 +36,10 @@ export interface Runner extends ContainerAccess {
   start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined;
   /** Runs the container's postStart hook. */
   afterStart(runtime: PodRuntime, c: ContainerRuntime): void;
-  /** Stops containers: preStop hooks first, then SIGTERM, sidecars last. The kubelet kills what still runs after the grace period. */
+  /**
+   * Stops containers: preStop hooks first, then SIGTERM, sidecars last. The kubelet kills what still runs after the
+   * grace period.
+   */
   stop(runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void;
   /** Whether the container's program answers the probe. */
   answers(runtime: PodRuntime, c: ContainerRuntime, probe: Probe): boolean;
@@ -45,12 +52,17 @@ export interface Runner extends ContainerAccess {
   stopAll(): void;
 }
 
-/** How long (real time) a first probe waits until the program is idle. A probe that comes too early would fail, and run again only after its period. */
+/**
+ * How long (real time) a first probe waits until the program is idle. A probe that comes too early would fail, and run
+ * again only after its period.
+ */
 const FIRST_PATIENCE_MS = 5_000;
 
 /** Whether no client waits for the container's end, as it restarts or never ends. */
 const isRoutine = (pod: Pod, c: ContainerRuntime): boolean =>
-  c.role !== "init" && ((c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always" || c.course?.run?.seconds === Number.POSITIVE_INFINITY);
+  c.role !== "init" &&
+  ((c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always" ||
+    c.course?.run?.seconds === Number.POSITIVE_INFINITY);
 
 export function createRunner(options: RunnerOptions): Runner {
   const { containers, logs, clock, world, find } = options;
@@ -69,7 +81,11 @@ export function createRunner(options: RunnerOptions): Runner {
     ended(runtime, c, exitCode, reason) {
       if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.course?.outlives) return;
       const { isDeaf: _, ...course } = c.course ?? { stopCode: exitCode };
-      c.course = { ...course, run: { exitCode, reason, seconds: Math.max(0, clock.now() - Date.parse(c.state.startedAt)) / 1000 }, stopCode: exitCode };
+      c.course = {
+        ...course,
+        run: { exitCode, reason, seconds: Math.max(0, clock.now() - Date.parse(c.state.startedAt)) / 1000 },
+        stopCode: exitCode,
+      };
       moved(runtime);
     },
   };
@@ -96,7 +112,8 @@ export function createRunner(options: RunnerOptions): Runner {
       hasStarted = true;
       if (pod.spec?.shareProcessNamespace) isShared.add(runtime);
       // an ephemeral container must find the processes of the container that it targets
-      const seen = c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
+      const seen =
+        c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
       if (seen) void wake(runtime, seen).catch(() => {});
       const policy = pod.spec?.restartPolicy ?? "Always";
       const kept = world.keep(pod, c);
@@ -106,10 +123,21 @@ export function createRunner(options: RunnerOptions): Runner {
       const nature = standIn ? "acts" : classifyContainer(containers, c, pod.spec ?? {}, recipe, foreign);
       if (c.state.kind !== "running") return undefined;
       const since = Date.parse(c.state.startedAt);
-      // The status has whole seconds. A program that starts at once has the present time, also where its container has run since before a restart.
+      // The status has whole seconds. A program that starts at once has the present time, also where its container has
+      // run since before a restart.
       const startedAt = nature === "acts" || clock.now() - since < 1000 ? clock.now() : since;
-      c.program = new ContainerProgram(keeper, runtime, c, { kept, startedAt, isRoutine: isRoutine(pod, c), isOurs: nature !== "none", standIn, foreign });
-      const rivals = nature === "none" ? [] : rivalsOf(runtime, c, { containers, isOnHost: pod.spec?.hostNetwork === true, pods: options.pods });
+      c.program = new ContainerProgram(keeper, runtime, c, {
+        kept,
+        startedAt,
+        isRoutine: isRoutine(pod, c),
+        isOurs: nature !== "none",
+        standIn,
+        foreign,
+      });
+      const rivals =
+        nature === "none"
+          ? []
+          : rivalsOf(runtime, c, { containers, isOnHost: pod.spec?.hostNetwork === true, pods: options.pods });
       const woken = rivals.map(([other, rival]) => wake(other, rival));
       // the first one gets the port
       if (woken.length > 0)
@@ -128,7 +156,8 @@ export function createRunner(options: RunnerOptions): Runner {
         return notStartable(command?.[0] ?? args?.[0] ?? "", code);
       }
       if (nature === "acts") c.course = { ...c.course, run: FOR_EVER, stopCode: KILLED };
-      // a client attaches when it sees the container running, so that a program that ends at once must be reported as ended
+      // a client attaches when it sees the container running, so that a program that ends at once must be reported as
+      // ended
       work.begin(runtime, c.spec.stdin ? c.program.over() : c.program.rest());
       // on a busy machine the program may not listen yet when the kubelet looks at the pod, so the kubelet looks again
       if (Object.values(PROBES).some((type) => c.spec[type])) void c.program.rest().then(() => moved(runtime));
@@ -153,14 +182,17 @@ export function createRunner(options: RunnerOptions): Runner {
       if (probe.exec) return true;
       const hasPort = probe.grpc !== undefined || portOf(spec, probe) !== undefined;
       // a program that mockube lacks might listen on the port
-      const isKnown = program.standIn !== undefined || runtime.containers.every((c) => c.state.kind !== "running" || c.program?.isOurs);
+      const isKnown =
+        program.standIn !== undefined ||
+        runtime.containers.every((c) => c.state.kind !== "running" || c.program?.isOurs);
       return hasPort && isKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
     },
     ask(runtime, c, probe, done) {
       const { program, spec } = c;
       const container = program?.wake();
       if (!container) return;
-      const isFirst = !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
+      const isFirst =
+        !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
       const begun = isFirst ? atMost(container.rest(), FIRST_PATIENCE_MS) : Promise.resolve();
       const answered = begun
         .then(() => ask({ container, containers, spec, ip: runtime.ip ?? "", clock }, probe))

@@ -1,6 +1,7 @@
 /** Stops the programs of containers. Source: kuberuntime_container.go killContainer. */
-import type { Clock } from "../../client/component/types.js";
+
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
+import type { Clock } from "../../client/component/types.js";
 import { endsWell } from "../command.js";
 import { KILLED } from "../course.js";
 import { hookFailed, type PodEvent } from "../events.js";
@@ -20,7 +21,11 @@ interface StopperOptions {
 function hasHook({ program, spec }: ContainerRuntime): boolean {
   const handler = spec.lifecycle?.preStop;
   if (!program?.isOurs || !handler) return false;
-  return program.isAwake || handler.httpGet !== undefined || (handler.exec !== undefined && !endsWell(handler.exec.command ?? []));
+  return (
+    program.isAwake ||
+    handler.httpGet !== undefined ||
+    (handler.exec !== undefined && !endsWell(handler.exec.command ?? []))
+  );
 }
 
 const isBeside = (c: ContainerRuntime): boolean => c.role === "sidecar";
@@ -41,7 +46,10 @@ function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
   };
 }
 
-/** preStop hooks run first, then SIGTERM is sent, to sidecars last. Where these wait for longer than the grace period, they get SIGTERM when it is over. */
+/**
+ * preStop hooks run first, then SIGTERM is sent, to sidecars last. Where these wait for longer than the grace period,
+ * they get SIGTERM when it is over.
+ */
 export function createStopper({ clock, work, hook, moved, tell }: StopperOptions) {
   /** Runs a container's preStop hook. A hook that only waits needs no program. */
   const beforeStop = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
@@ -61,7 +69,9 @@ export function createStopper({ clock, work, hook, moved, tell }: StopperOptions
   };
 
   return (runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void => {
-    const told = containers.filter((c) => c.program?.isOurs && !c.program.stopping && (c.program.isAwake || hasHook(c)));
+    const told = containers.filter(
+      (c) => c.program?.isOurs && !c.program.stopping && (c.program.isAwake || hasHook(c)),
+    );
     if (told.length === 0) return;
     const since = clock.now();
     const grace = withinGrace(clock, graceMs);

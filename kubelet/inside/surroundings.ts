@@ -1,21 +1,30 @@
 /** What a pod's containers can learn about the cluster, read from the kubelet's informers. */
 
+import {
+  CLAIMS,
+  NODES,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+  VOLUMES,
+} from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
-import { CLAIMS, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, VOLUMES } from "../../client/api.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import type { ControllerContext } from "../../client/component/types.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import type { Containers } from "../../containers/container.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
 import { type StoredService, servicesIn } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { lastSync } from "./config-history.js";
-import { validateContainerStart } from "./recipe/validate.js";
 import { recipeOf } from "./recipe/index.js";
-import { validateMountpoints, notMounted } from "./recipe/mount-point.js";
+import { notMounted, validateMountpoints } from "./recipe/mount-point.js";
 import { type StartSnapshot, takeStartSnapshot } from "./recipe/start.js";
+import { validateContainerStart } from "./recipe/validate.js";
 import { createPodTokens } from "./tokens.js";
-import type { KubeletEnvironment, Recipe, PodEnvironment } from "./types.js";
+import type { KubeletEnvironment, PodEnvironment, Recipe } from "./types.js";
 
 export interface RuntimeHelper {
   /** Why a container cannot be created, apart from missing ConfigMaps and Secrets. */
@@ -36,7 +45,14 @@ export interface RuntimeHelper {
 /** Where no programs run, there are no folders. */
 const NOWHERE: KubeletEnvironment = {
   dns: { address: "", domain: "" },
-  folders: { path: () => "", read: () => undefined, holds: () => true, onNode: () => undefined, pods: () => [], remove() {} },
+  folders: {
+    path: () => "",
+    read: () => undefined,
+    holds: () => true,
+    onNode: () => undefined,
+    pods: () => [],
+    remove() {},
+  },
 };
 
 export function createWorld(
@@ -73,7 +89,10 @@ export function createWorld(
     const { nodeName = "", hostNetwork } = pod.spec;
     const hostIP = network.nodeIP(nodeName);
     const podIP = hostNetwork ? hostIP : network.allocate(nodeName, pod.metadata.uid ?? "");
-    return { ...pod, status: { ...pod.status, hostIP, hostIPs: [{ ip: hostIP }], ...(podIP && { podIP, podIPs: [{ ip: podIP }] }) } };
+    return {
+      ...pod,
+      status: { ...pod.status, hostIP, hostIPs: [{ ip: hostIP }], ...(podIP && { podIP, podIPs: [{ ip: podIP }] }) },
+    };
   };
 
   class Around implements PodEnvironment {
@@ -126,7 +145,8 @@ export function createWorld(
     }
   }
 
-  const around = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): Around => new Around({ namespace, name, uid, node: spec.nodeName ?? "" });
+  const around = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): Around =>
+    new Around({ namespace, name, uid, node: spec.nodeName ?? "" });
   return {
     faultOf: (pod, c) => validateContainerStart(pod, c.spec, around(pod)),
     mountFault: (pod, c, containers) => validateMountpoints(pod, c.spec, around(pod), containers),

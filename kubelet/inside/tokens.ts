@@ -1,4 +1,7 @@
-/** The service account tokens in pods' volumes. A token is issued when a container reads it. Source: pkg/kubelet/token/token_manager.go. */
+/**
+ * The service account tokens in pods' volumes. A token is issued when a container reads it. Source:
+ * pkg/kubelet/token/token_manager.go.
+ */
 import type { Pod } from "../../client/api.js";
 
 /** Issues a token for a pod; undefined where the pod or its service account is gone. */

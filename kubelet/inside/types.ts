@@ -1,7 +1,8 @@
 /** Types that are shared by the parts of the kubelet that run programs. */
-import type { Node, PersistentVolume, Pod } from "../../client/api.js";
+
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import type { RunningContainer, ContainerConfig, Containers, Sink, StandIn } from "../../containers/container.js";
+import type { Node, PersistentVolume, Pod } from "../../client/api.js";
+import type { ContainerConfig, Containers, RunningContainer, Sink, StandIn } from "../../containers/container.js";
 import type { Lookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
@@ -41,7 +42,10 @@ export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   readonly token?: IssueToken;
   /** `token` caches and renews the tokens itself, so it is asked at every read. */
   readonly renewsTokens?: boolean;
-  /** Whether the files that the pod's programs need from elsewhere are there; if not, `wake` is called later. Absent: they always are. */
+  /**
+   * Whether the files that the pod's programs need from elsewhere are there; if not, `wake` is called later. Absent:
+   * they always are.
+   */
   isPrepared?(pod: Pod, wake: () => void): boolean;
 }
 
@@ -56,7 +60,10 @@ export interface ContainerAttempt {
 export interface LogWriter {
   readonly stdout: Sink;
   readonly stderr: Sink;
-  /** The program's first output is complete. Until then lines have the container's start time, as a program can start long after its container. */
+  /**
+   * The program's first output is complete. Until then lines have the container's start time, as a program can start
+   * long after its container.
+   */
   arrived(): void;
   /** The container has ended. */
   end(): void;
@@ -75,7 +82,10 @@ export interface InsideOptions {
 
 /** Access to containers for clients. */
 export interface ContainerAccess {
-  /** The running container; its program starts now if needed. Undefined: the container does not run, or mockube lacks its program. */
+  /**
+   * The running container; its program starts now if needed. Undefined: the container does not run, or mockube lacks
+   * its program.
+   */
   container(uid: string, name: string): Promise<RunningContainer | undefined>;
   /** Starts the waiting programs at an address of a pod or a node. False: no pod or node has the address. */
   wakeAddress(address: string): Promise<boolean>;

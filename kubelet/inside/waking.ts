@@ -33,7 +33,8 @@ interface InsideParts {
 }
 
 export function createInside({ pods, find, wake, isShared }: InsideParts): ContainerAccess {
-  const wakeAll = (runtime: PodRuntime) => runtime.containers.map((c) => c.state.kind === "running" && wake(runtime, c));
+  const wakeAll = (runtime: PodRuntime) =>
+    runtime.containers.map((c) => c.state.kind === "running" && wake(runtime, c));
   return {
     async container(uid, name) {
       const runtime = find(uid);

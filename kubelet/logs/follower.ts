@@ -1,4 +1,7 @@
-/** Tells a reader at the end of a log when there is more. Output that comes between its last read and its question is not missed. */
+/**
+ * Tells a reader at the end of a log when there is more. Output that comes between its last read and its question is
+ * not missed.
+ */
 export class LogFollower {
   private hasNews = false;
   private isOver = false;

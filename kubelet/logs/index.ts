@@ -5,7 +5,7 @@ import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { Sink } from "../../containers/container.js";
 import type { ContainerAttempt, LogWriter } from "../inside/types.js";
 import { LogFollower } from "./follower.js";
-import { createFilter, Splitter, type OutputName, stampOf } from "./lines.js";
+import { createFilter, type OutputName, Splitter, stampOf } from "./lines.js";
 import { readLog } from "./reading.js";
 import { fileOf, Segments, segmentsIn } from "./segments.js";
 
@@ -18,7 +18,10 @@ export interface LogChunks extends AsyncIterable<Uint8Array> {
 export interface ContainerLogs {
   /** `startedAt`: the container's start in milliseconds. */
   writer(attempt: ContainerAttempt, startedAt?: number): LogWriter;
-  /** Reads a log as `kubectl logs` shows it. With `follow` it ends with the container. Empty where the container has written nothing. */
+  /**
+   * Reads a log as `kubectl logs` shows it. With `follow` it ends with the container. Empty where the container has
+   * written nothing.
+   */
   read(attempt: ContainerAttempt, options: PodLogOptions): LogChunks;
   /** Reads a log as it is on the disk. */
   file(attempt: ContainerAttempt): LogChunks;
@@ -142,9 +145,13 @@ class OpenLog implements LogWriter {
   }
 }
 
-const streamOf = (stream: string | undefined): OutputName | undefined => (stream === "Stdout" ? "stdout" : stream === "Stderr" ? "stderr" : undefined);
+const streamOf = (stream: string | undefined): OutputName | undefined =>
+  stream === "Stdout" ? "stdout" : stream === "Stderr" ? "stderr" : undefined;
 
-/** Synchronous, because a removal that is still under way would delete the logs that a restored snapshot puts at the same path. */
+/**
+ * Synchronous, because a removal that is still under way would delete the logs that a restored snapshot puts at the
+ * same path.
+ */
 function remove(folder: string): void {
   try {
     rmSync(folder, { recursive: true, force: true });
@@ -156,7 +163,8 @@ function remove(folder: string): void {
 /** `folder`: where the logs are stored. `now`: the clock in milliseconds. */
 export function createLogs({ folder, now }: { readonly folder: string; now(): number }): ContainerLogs {
   const open = new Map<string, OpenLog>();
-  const folderOf = ({ uid, container, restarts }: ContainerAttempt): string => path.join(folder, uid, container, String(restarts));
+  const folderOf = ({ uid, container, restarts }: ContainerAttempt): string =>
+    path.join(folder, uid, container, String(restarts));
   return {
     writer(attempt, startedAt) {
       const at = folderOf(attempt);
@@ -200,7 +208,10 @@ export function createLogs({ folder, now }: { readonly folder: string; now(): nu
     size(attempt) {
       const at = folderOf(attempt);
       open.get(at)?.flush();
-      return segmentsIn(at).reduce((bytes, segment) => bytes + (statSync(fileOf(at, segment), { throwIfNoEntry: false })?.size ?? 0), 0);
+      return segmentsIn(at).reduce(
+        (bytes, segment) => bytes + (statSync(fileOf(at, segment), { throwIfNoEntry: false })?.size ?? 0),
+        0,
+      );
     },
     tail(attempt, lines, bytes) {
       const at = folderOf(attempt);

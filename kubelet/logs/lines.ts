@@ -1,4 +1,7 @@
-/** Formats log lines as containerd does: time, stream, `F` for a full line or `P` for a part of one, text. Source: containerd, internal/cri/io/logger.go. */
+/**
+ * Formats log lines as containerd does: time, stream, `F` for a full line or `P` for a part of one, text. Source:
+ * containerd, internal/cri/io/logger.go.
+ */
 
 export type OutputName = "stdout" | "stderr";
 
@@ -55,7 +58,11 @@ export class Splitter {
     const to = this.size > 0 && from === 0 ? 0 : bytes.lastIndexOf(NEWLINE) + 1;
     const whole = to > from ? wholeLines(bytes.subarray(from, to), `${stampOf(now)} ${this.stream} F `) : undefined;
     const parts = whole
-      ? [Buffer.concat(this.each(bytes.subarray(0, from), now)), whole, Buffer.concat(this.each(bytes.subarray(to), now))]
+      ? [
+          Buffer.concat(this.each(bytes.subarray(0, from), now)),
+          whole,
+          Buffer.concat(this.each(bytes.subarray(to), now)),
+        ]
       : [Buffer.concat(this.each(bytes, now))];
     return parts.filter(({ length }) => length > 0);
   }
@@ -126,7 +133,10 @@ const PIECE = "P".charCodeAt(0);
 const STREAM_AT = STAMP_LENGTH + " std".length;
 const OF_ERROR = "e".charCodeAt(0);
 
-/** Filters full log lines, and returns what is shown of them in the same memory. Source: pkg/kubelet/kuberuntime/logs/logs.go. */
+/**
+ * Filters full log lines, and returns what is shown of them in the same memory. Source:
+ * pkg/kubelet/kuberuntime/logs/logs.go.
+ */
 export function createFilter({ since, stream, timestamps, isRaw }: LogLineOptions): (bytes: Buffer) => Buffer {
   if (isRaw) return (bytes) => bytes;
   let isInside = false;

@@ -1,6 +1,6 @@
 /** Reads a log from its files and, if asked, follows it. The log is never in memory as a whole. */
 import { type FileHandle, open } from "node:fs/promises";
-import { type LogLineOptions, createFilter } from "./lines.js";
+import { createFilter, type LogLineOptions } from "./lines.js";
 import { fileOf, segmentsIn } from "./segments.js";
 
 const CHUNK = 65_536;
@@ -10,7 +10,10 @@ interface LogReadOptions extends LogLineOptions {
   /** How many of the last lines are read; all where absent. */
   readonly tail?: number;
   readonly limitBytes?: number;
-  /** Resolves to true when there is more, or to false at the end of the log. Without it, only the present output is read. */
+  /**
+   * Resolves to true when there is more, or to false at the end of the log. Without it, only the present output is
+   * read.
+   */
   more?(): Promise<boolean>;
   /** Called when the reading of a segment begins. */
   reads?(segment: number): void;
@@ -21,7 +24,11 @@ interface LogPosition {
   readonly position: number;
 }
 
-async function using<T>(folder: string, segment: number, use: (file: FileHandle) => Promise<T>): Promise<T | undefined> {
+async function using<T>(
+  folder: string,
+  segment: number,
+  use: (file: FileHandle) => Promise<T>,
+): Promise<T | undefined> {
   let file: FileHandle | undefined;
   try {
     file = await open(fileOf(folder, segment), "r");
@@ -47,7 +54,11 @@ async function lastLines(folder: string, segments: readonly number[], count: num
       while (end > 0) {
         const from = Math.max(0, end - CHUNK);
         const { bytesRead } = await file.read(chunk, 0, end - from, from);
-        for (let at = chunk.lastIndexOf(NEWLINE, bytesRead - 1); at >= 0; at = at > 0 ? chunk.lastIndexOf(NEWLINE, at - 1) : -1)
+        for (
+          let at = chunk.lastIndexOf(NEWLINE, bytesRead - 1);
+          at >= 0;
+          at = at > 0 ? chunk.lastIndexOf(NEWLINE, at - 1) : -1
+        )
           if (--left === 0) return from + at + 1;
         end = from;
       }
@@ -69,7 +80,10 @@ function endOf(bytes: Buffer, lines: number): { readonly end: number; readonly c
   return { end, count };
 }
 
-/** Where the log ends now. A reader that does not follow stops there, or it would never catch up with a container that writes all the time. */
+/**
+ * Where the log ends now. A reader that does not follow stops there, or it would never catch up with a container that
+ * writes all the time.
+ */
 async function endOfLog(folder: string): Promise<LogPosition> {
   const segment = segmentsIn(folder).at(-1) ?? 0;
   return { segment, position: (await using(folder, segment, async (file) => (await file.stat()).size)) ?? 0 };
@@ -80,7 +94,8 @@ export async function* readLog(folder: string, reading: LogReadOptions): AsyncGe
   const { tail, limitBytes = Number.POSITIVE_INFINITY, more, reads } = reading;
   const filter = createFilter(reading);
   const first = segmentsIn(folder);
-  let { segment, position } = tail === undefined ? { segment: first[0] ?? 0, position: 0 } : await lastLines(folder, first, tail);
+  let { segment, position } =
+    tail === undefined ? { segment: first[0] ?? 0, position: 0 } : await lastLines(folder, first, tail);
   let room = limitBytes;
   // without `follow`, later output of the container is not read. Source: logs.go ReadLogs limitedMode
   let lines = more || tail === undefined ? Number.POSITIVE_INFINITY : tail;

@@ -66,6 +66,7 @@ export class Segments {
   /** Deletes old segments. */
   tidy(): void {
     const oldest = Math.max(this.newest - KEPT_FOR_READERS, Math.min(this.newest - KEPT, this.oldestRead() - 1));
-    for (const segment of segmentsIn(this.folder)) if (segment <= oldest) rmSync(fileOf(this.folder, segment), { force: true });
+    for (const segment of segmentsIn(this.folder))
+      if (segment <= oldest) rmSync(fileOf(this.folder, segment), { force: true });
   }
 }

@@ -1,18 +1,27 @@
 /** Registers nodes and keeps them Ready. Source: pkg/kubelet/kubelet_node_status.go. */
 import { createHash } from "node:crypto";
+import type { Release } from "../../api/kinds/releases/index.js";
 import { NODES, type Node } from "../../client/api.js";
-import { isNodeReady } from "../../client/helpers/nodes.js";
-import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { internalAddress } from "../addresses.js";
-import type { AddressAllocator } from "../network.js";
 import { gatewayOf } from "../inside/http.js";
+import type { AddressAllocator } from "../network.js";
 import { clientAs, ignoreGone } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
-import type { Release } from "../../api/kinds/releases/index.js";
 import { runLeases } from "./lease.js";
-import { changedAllocatable, isGivenUp, isStopped, isUnderPressure, type KubeletPlace, needsStatus, nodeRef, nodeStatus } from "./status.js";
+import {
+  changedAllocatable,
+  isGivenUp,
+  isStopped,
+  isUnderPressure,
+  type KubeletPlace,
+  needsStatus,
+  nodeRef,
+  nodeStatus,
+} from "./status.js";
 
 interface NodesOptions {
   readonly network: AddressAllocator;
@@ -46,7 +55,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     for (const status of ["NodeHasSufficientMemory", "NodeHasNoDiskPressure", "NodeHasSufficientPID", "NodeReady"]) {
       if (status === "NodeReady" && isNodeReady(node)) continue;
       recorder.event(about, "Normal", status, `Node ${name} status is now: ${status}`);
-      if (status === "NodeHasSufficientPID") recorder.event(about, "Normal", "NodeAllocatableEnforced", "Updated Node Allocatable limit across pods");
+      if (status === "NodeHasSufficientPID")
+        recorder.event(about, "Normal", "NodeAllocatableEnforced", "Updated Node Allocatable limit across pods");
     }
   };
 
@@ -64,7 +74,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   /** Takes over the addresses that the node has already. */
   const adopt = ({ metadata: { name = "" }, spec, status }: Node): void => {
     const podCIDR = network.podCIDR(name, spec?.podCIDR);
-    // Processes that share a cluster do not know each other's addresses. The first one of its pods' network belongs to no other node.
+    // Processes that share a cluster do not know each other's addresses. The first one of its pods' network belongs to
+    // no other node.
     const known = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
     if (known) network.adoptNode(name, known);
   };
@@ -74,7 +85,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     adopt(node);
     await resize(node);
     const place = reach?.(name);
-    const due = (current: Node): boolean => !isStopped(current) && (starting.has(name) || needsStatus(current, place, options.release));
+    const due = (current: Node): boolean =>
+      !isStopped(current) && (starting.has(name) || needsStatus(current, place, options.release));
     if (!due(node)) return;
     const facts = {
       ip: network.nodeIP(name),
@@ -83,9 +95,11 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       seed: createHash("sha256").update(`node/${name}`).digest("hex"),
       version: options.release.gitVersion,
     };
-    await clients.of(name).modify("", name, (current) => (due(current) ? { ...current, status: nodeStatus(current, facts) } : undefined), {
-      subresource: "status",
-    });
+    await clients
+      .of(name)
+      .modify("", name, (current) => (due(current) ? { ...current, status: nodeStatus(current, facts) } : undefined), {
+        subresource: "status",
+      });
     starting.delete(name);
     // a move to another process is no start of the kubelet
     if (!reach || !isNodeReady(node)) greet(node);
@@ -105,7 +119,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       // before any pod starts: else its node would get the first free addresses, which are those of another node
       if (reach || internalAddress(node)) adopt(node);
       // The condition is from before a restart, and the new kubelet sees no memory pressure.
-      if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt) starting.add(node.metadata.name ?? "");
+      if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)
+        starting.add(node.metadata.name ?? "");
       leases.update(node.metadata.name ?? "");
     },
     update: (node, old) => {
@@ -116,8 +131,13 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
         leases.update(name);
       }
       if (isStopped(node) && !isStopped(old)) leases.update(name);
-      // Conditions that other clients write, as tests do, stay until the node changes. Only the control plane's mark as unreachable is corrected at once.
-      const isDue = node.metadata.uid !== old.metadata.uid || !node.status?.conditions?.length || isGivenUp(node) || starting.has(name);
+      // Conditions that other clients write, as tests do, stay until the node changes. Only the control plane's mark as
+      // unreachable is corrected at once.
+      const isDue =
+        node.metadata.uid !== old.metadata.uid ||
+        !node.status?.conditions?.length ||
+        isGivenUp(node) ||
+        starting.has(name);
       if (isDue || changedAllocatable(node)) statuses.add(name);
     },
     delete: (node) => {

@@ -1,15 +1,16 @@
 /**
- * Renews the Leases by which clients know that nodes are alive, when a client looks at them (client/component/heartbeats.ts). Source:
- * component-helpers/apimachinery/lease/controller.go.
+ * Renews the Leases by which clients know that nodes are alive, when a client looks at them
+ * (client/component/heartbeats.ts). Source: component-helpers/apimachinery/lease/controller.go.
  */
-import type { Informer, ResourceRef } from "../../client/client.js";
-import type { WithObjectMeta, Node } from "../../client/api.js";
-import { isAlreadyExists, isForbidden, isNotFound, errorMessage } from "../../client/errors.js";
-import { isNodeReady } from "../../client/helpers/nodes.js";
-import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { microTimestamp } from "../../client/helpers/time.js";
-import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
+
 import type * as coordination from "../../api/kinds/schema/api/coordination.v1.js";
+import type { Node, WithObjectMeta } from "../../client/api.js";
+import type { Informer, ResourceRef } from "../../client/client.js";
+import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
+import { errorMessage, isAlreadyExists, isForbidden, isNotFound } from "../../client/errors.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
+import { microTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { clientAs } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
 import { isStopped } from "./status.js";
@@ -52,12 +53,18 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       await client.modify(LEASE_NAMESPACE, name, (lease) => ({ ...lease, spec: { ...lease.spec, renewTime } }));
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      const metadata = { name, namespace: LEASE_NAMESPACE, ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }] };
+      const metadata = {
+        name,
+        namespace: LEASE_NAMESPACE,
+        ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }],
+      };
       const spec = { holderIdentity: name, leaseDurationSeconds: LEASE_SECONDS, renewTime };
-      await client.create(LEASE_NAMESPACE, { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec }).catch((failure: unknown) => {
-        // The namespace does not exist yet, or is being deleted: the next renewal tries again.
-        if (!isAlreadyExists(failure) && !isNotFound(failure) && !isForbidden(failure)) throw failure;
-      });
+      await client
+        .create(LEASE_NAMESPACE, { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec })
+        .catch((failure: unknown) => {
+          // The namespace does not exist yet, or is being deleted: the next renewal tries again.
+          if (!isAlreadyExists(failure) && !isNotFound(failure) && !isForbidden(failure)) throw failure;
+        });
     }
   };
 

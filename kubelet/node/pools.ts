@@ -1,16 +1,20 @@
 /** Node objects for simulated nodes: those of a new cluster, and those that are added later. */
+
+import { BETA_REGION, BETA_ZONE, HOSTNAME, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
+import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
 import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attachable-volumes.js";
-import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { createSubnets } from "../subnets.js";
-import { BETA_REGION, BETA_ZONE, HOSTNAME, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
 import { DEFAULT_CAPACITY } from "./status.js";
 
 /** What nodes of one pool have in common. */
 export interface NodeMachine {
   /** The label `node.kubernetes.io/instance-type`; default mockube.large. */
   readonly machineType?: string;
-  /** What the machine has, such as `{ cpu: 4, memory: "16Gi", "nvidia.com/gpu": 1 }`. What is not named is as on other nodes. */
+  /**
+   * What the machine has, such as `{ cpu: 4, memory: "16Gi", "nvidia.com/gpu": 1 }`. What is not named is as on other
+   * nodes.
+   */
   readonly capacity?: Readonly<Record<string, string | number>>;
   readonly labels?: Readonly<Record<string, string>>;
   readonly taints?: readonly Taint[];
@@ -34,9 +38,14 @@ export const ZONES: readonly string[] = ["local-a", "local-b", "local-c"];
 const regionOf = (zone: string): string => /^(.*\d)[a-z]$|^(.+)-[a-z\d]$/.exec(zone)?.slice(1).find(Boolean) ?? "local";
 
 /** One Node object, as a kubelet registers it. */
-export function nodeOf(name: string, zone: string, { machineType = "mockube.large", capacity, labels, taints }: NodeMachine = {}): Node {
+export function nodeOf(
+  name: string,
+  zone: string,
+  { machineType = "mockube.large", capacity, labels, taints }: NodeMachine = {},
+): Node {
   const region = regionOf(zone);
-  const amounts = capacity && Object.fromEntries(Object.entries(capacity).map(([resource, amount]) => [resource, String(amount)]));
+  const amounts =
+    capacity && Object.fromEntries(Object.entries(capacity).map(([resource, amount]) => [resource, String(amount)]));
   return {
     apiVersion: "v1",
     kind: "Node",
@@ -83,8 +92,11 @@ export const defaultNodes = (count: number, services?: string): Node[] =>
 /** The nodes of all pools. */
 export const nodesOf = (pools: readonly NodePool[]): Node[] =>
   pools.flatMap(({ name, count = 1, zones = ZONES, ...machine }) =>
-    Array.from({ length: count }, (_, i) => nodeOf(`${name}-${i}`, zones[i % zones.length], { ...machine, labels: { [POOL]: name, ...machine.labels } })),
+    Array.from({ length: count }, (_, i) =>
+      nodeOf(`${name}-${i}`, zones[i % zones.length], { ...machine, labels: { [POOL]: name, ...machine.labels } }),
+    ),
   );
 
 /** The nodes of all pools, for a new cluster. */
-export const poolNodes = (pools: readonly NodePool[], services?: string): Node[] => withNetworks(nodesOf(pools), services);
+export const poolNodes = (pools: readonly NodePool[], services?: string): Node[] =>
+  withNetworks(nodesOf(pools), services);

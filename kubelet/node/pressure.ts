@@ -1,7 +1,7 @@
 import { NODES, type Node } from "../../client/api.js";
-import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { timestamp } from "../../client/helpers/time.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { clientAs, ignoreGone } from "../node-clients.js";
 import { isStopped, isUnderPressure, nodeRef, withPressure } from "./status.js";
 
@@ -14,8 +14,8 @@ interface Pressure extends RunningController {
 }
 
 /**
- * Reports the MemoryPressure condition from a node's first eviction until five minutes after the last. Source: pkg/kubelet/eviction/eviction_manager.go,
- * nodestatus/setters.go MemoryPressureCondition.
+ * Reports the MemoryPressure condition from a node's first eviction until five minutes after the last. Source:
+ * pkg/kubelet/eviction/eviction_manager.go, nodestatus/setters.go MemoryPressureCondition.
  */
 export function runPressure(ctx: ControllerContext): Pressure {
   const nodes = ctx.informers.informer<Node>(NODES);
@@ -70,7 +70,9 @@ export function runPressure(ctx: ControllerContext): Pressure {
 
   return {
     evicts(node) {
-      ctx.recorder("kubelet", node).event(nodeRef(node), "Warning", "EvictionThresholdMet", "Attempting to reclaim memory");
+      ctx
+        .recorder("kubelet", node)
+        .event(nodeRef(node), "Warning", "EvictionThresholdMet", "Attempting to reclaim memory");
       until.set(node, ctx.clock.now() + TRANSITION_MS);
       queue.add(node);
     },

@@ -1,13 +1,19 @@
-import type { Node } from "../../client/api.js";
-import { isNodeReady, readyCondition } from "../../client/helpers/nodes.js";
+import { HOSTNAME } from "../../api/kinds/core/node/labels.js";
 import { isExtendedResource } from "../../api/kinds/core/pod/resources.js";
 import type { KubeObject } from "../../api/kinds/object.js";
-import type { NodeAddress, NodeCondition, NodeStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { findRelease, lacks, NEWEST, type Release } from "../../api/kinds/releases/index.js";
-import { HOSTNAME } from "../../api/kinds/core/node/labels.js";
+import type { NodeAddress, NodeCondition, NodeStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Node } from "../../client/api.js";
+import { isNodeReady, readyCondition } from "../../client/helpers/nodes.js";
 
-/** The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go. */
-export const nodeRef = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Node", metadata: { name, uid: name } });
+/**
+ * The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go.
+ */
+export const nodeRef = (name: string): KubeObject => ({
+  apiVersion: "v1",
+  kind: "Node",
+  metadata: { name, uid: name },
+});
 
 /** The capacity of a node whose Node object sets none. */
 export const DEFAULT_CAPACITY: Record<string, string> = {
@@ -48,37 +54,58 @@ interface MachineFacts {
   readonly version: string;
 }
 
-const filled = <T>(value: T | undefined): value is T => typeof value === "object" && value !== null && Object.keys(value).length > 0;
-const uuid = (hex: string): string => `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
+const filled = <T>(value: T | undefined): value is T =>
+  typeof value === "object" && value !== null && Object.keys(value).length > 0;
+const uuid = (hex: string): string =>
+  `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 
 /** What pods can use of the node, also before its first report. */
-export const allocatableOf = ({ status: { allocatable, capacity } = {} }: Pick<Node, "status">): Record<string, string> =>
+export const allocatableOf = ({
+  status: { allocatable, capacity } = {},
+}: Pick<Node, "status">): Record<string, string> =>
   filled(allocatable) ? allocatable : filled(capacity) ? capacity : DEFAULT_CAPACITY;
 
 /**
- * What pods can use after a client has changed the capacity of extended resources, such as `nvidia.com/gpu`; undefined when it is right already. Source:
- * pkg/kubelet/nodestatus/setters.go MachineInfo.
+ * What pods can use after a client has changed the capacity of extended resources, such as `nvidia.com/gpu`; undefined
+ * when it is right already. Source: pkg/kubelet/nodestatus/setters.go MachineInfo.
  */
-export function changedAllocatable({ status: { allocatable, capacity } = {} }: Pick<Node, "status">): Record<string, string> | undefined {
+export function changedAllocatable({
+  status: { allocatable, capacity } = {},
+}: Pick<Node, "status">): Record<string, string> | undefined {
   if (!filled(allocatable) || !filled(capacity)) return undefined;
-  const names = Object.keys({ ...allocatable, ...capacity }).filter((name) => allocatable[name] !== capacity[name] && isExtendedResource(name));
+  const names = Object.keys({ ...allocatable, ...capacity }).filter(
+    (name) => allocatable[name] !== capacity[name] && isExtendedResource(name),
+  );
   if (names.length === 0) return undefined;
   const others = Object.entries(allocatable).filter(([name]) => !names.includes(name));
-  return Object.fromEntries([...others, ...names.flatMap((name) => (capacity[name] === undefined ? [] : [[name, capacity[name]]]))]);
+  return Object.fromEntries([
+    ...others,
+    ...names.flatMap((name) => (capacity[name] === undefined ? [] : [[name, capacity[name]]])),
+  ]);
 }
 
 export const KUBELET_PORT = 10250;
 const internal = (address: string): NodeAddress => ({ type: "InternalIP", address });
 
-/** API servers take the first address of the type that they prefer. A host name would come before it, and they could not look it up. */
+/**
+ * API servers take the first address of the type that they prefer. A host name would come before it, and they could not
+ * look it up.
+ */
 const reachable = ({ address }: KubeletPlace, ip: string): NodeAddress[] => [internal(address), internal(ip)];
 
 /** Whether the node's kubelet is at another place than its status says, as after a move to another process. */
 const hasMoved = ({ status }: Pick<Node, "status">, reach: KubeletPlace | undefined): boolean =>
-  reach !== undefined && (status?.addresses?.[0]?.address !== reach.address || status.daemonEndpoints?.kubeletEndpoint?.Port !== reach.port);
+  reach !== undefined &&
+  (status?.addresses?.[0]?.address !== reach.address || status.daemonEndpoints?.kubeletEndpoint?.Port !== reach.port);
 
-/** The status that a kubelet reports when it registers. Existing capacity, allocatable, addresses and other clients' conditions stay. */
-export function nodeStatus(node: Pick<Node, "metadata" | "status">, facts: MachineFacts): NodeStatus & Required<Pick<NodeStatus, "conditions">> {
+/**
+ * The status that a kubelet reports when it registers. Existing capacity, allocatable, addresses and other clients'
+ * conditions stay.
+ */
+export function nodeStatus(
+  node: Pick<Node, "metadata" | "status">,
+  facts: MachineFacts,
+): NodeStatus & Required<Pick<NodeStatus, "conditions">> {
   const old = node.status ?? {};
   const before: NodeCondition[] = old.conditions ?? [];
   const ours = new Set(HEALTHY.map(([type]) => type));
@@ -140,7 +167,8 @@ function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean
   if (status?.nodeInfo?.osImage !== OS_IMAGE) return false;
   const { kubeletVersion } = status.nodeInfo;
   // a version that a client has written stays
-  const isUpgraded = kubeletVersion !== release.gitVersion && findRelease(kubeletVersion)?.gitVersion === kubeletVersion;
+  const isUpgraded =
+    kubeletVersion !== release.gitVersion && findRelease(kubeletVersion)?.gitVersion === kubeletVersion;
   return isUpgraded || (status.declaredFeatures === undefined && !lacks(release, "NodeDeclaredFeatures"));
 }
 
@@ -153,9 +181,14 @@ export const needsStatus = (node: Pick<Node, "metadata" | "status">, reach?: Kub
   !node.status?.nodeInfo?.kubeletVersion ||
   isOutdated(node, release);
 
-const PRESSED = { status: "True", reason: "KubeletHasInsufficientMemory", message: "kubelet has insufficient memory available" } as const;
+const PRESSED = {
+  status: "True",
+  reason: "KubeletHasInsufficientMemory",
+  message: "kubelet has insufficient memory available",
+} as const;
 
-const memoryOf = (node: Node): NodeCondition | undefined => node.status?.conditions?.find((c) => c.type === "MemoryPressure");
+const memoryOf = (node: Node): NodeCondition | undefined =>
+  node.status?.conditions?.find((c) => c.type === "MemoryPressure");
 
 /** Whether the kubelet has reported memory pressure. */
 export const isUnderPressure = (node: Node): boolean => {
@@ -171,7 +204,13 @@ export function withPressure(node: Node, isPressed: boolean, now: string): Node 
   const since = before?.status === verdict.status ? (before.lastTransitionTime ?? now) : now;
   const said: NodeCondition = { type, ...verdict, lastHeartbeatTime: now, lastTransitionTime: since };
   const conditions: NodeCondition[] = node.status?.conditions ?? [];
-  return { ...node, status: { ...node.status, conditions: before ? conditions.map((c) => (c === before ? said : c)) : [...conditions, said] } };
+  return {
+    ...node,
+    status: {
+      ...node.status,
+      conditions: before ? conditions.map((c) => (c === before ? said : c)) : [...conditions, said],
+    },
+  };
 }
 
 /** Annotation of a Node: with the value "true" its kubelet does not run, and nothing happens on the node. */
@@ -186,4 +225,5 @@ export function isGivenUp(node: Node): boolean {
 }
 
 /** Whether the node's kubelet reports again after it was stopped or unreachable. */
-export const isBack = (node: Node, old: Node): boolean => !isStopped(node) && (isStopped(old) || (isGivenUp(old) && !isGivenUp(node)));
+export const isBack = (node: Node, old: Node): boolean =>
+  !isStopped(node) && (isStopped(old) || (isGivenUp(old) && !isGivenUp(node)));

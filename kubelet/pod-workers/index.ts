@@ -1,10 +1,11 @@
 /** Moves each pod through the steps of its life. Source: pkg/kubelet/pod_workers.go, kubelet.go SyncPod. */
-import type { ResourceClient } from "../../client/client.js";
+
 import { keyOf, type Node, type Pod, splitKey } from "../../client/api.js";
-import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { timestamp } from "../../client/helpers/time.js";
+import type { ResourceClient } from "../../client/client.js";
 import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import type { PodRejection } from "../allocation/admission.js";
 import type { Allocations } from "../allocation/index.js";
 import type { Resizing } from "../allocation/resizing.js";
@@ -48,16 +49,33 @@ interface PodWorkers extends RunningController {
   forget(pod: Pod): void;
 }
 
-/** One queue for the pods of all nodes. A pod takes all steps that are due, has its status written once, and comes back for the next step. */
+/**
+ * One queue for the pods of all nodes. A pod takes all steps that are due, has its status written once, and comes back
+ * for the next step.
+ */
 export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
-  const { pace, shortestStopMs, images, volumes, devices, runtimes, statuses, allocations, resizing, evicts, tell } = options;
+  const { pace, shortestStopMs, images, volumes, devices, runtimes, statuses, allocations, resizing, evicts, tell } =
+    options;
   const { runner } = runtimes;
   const waiting = new WaitingPods();
   const repeated = createSyncs();
 
   const viewOf = (pod: Pod, runtime: PodRuntime): PodView => {
     const behaviour = options.behaviourOn(runtime.node);
-    return { pod, runtime, now: ctx.clock.now(), behaviour, pace, shortestStopMs, images, volumes, devices, runtimes, runner, evicts };
+    return {
+      pod,
+      runtime,
+      now: ctx.clock.now(),
+      behaviour,
+      pace,
+      shortestStopMs,
+      images,
+      volumes,
+      devices,
+      runtimes,
+      runner,
+      evicts,
+    };
   };
 
   /** A rejected pod is Failed at once, and its containers never start. Source: kubelet.go rejectPod. */
@@ -90,14 +108,20 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
   const remove = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
-    // A deletion takes two commits, so without finalizers such a pod may be left over from a restart, fork or snapshot between them.
+    // A deletion takes two commits, so without finalizers such a pod may be left over from a restart, fork or snapshot
+    // between them.
     if (metadata.deletionGracePeriodSeconds === 0 && metadata.finalizers?.length) return;
-    await options.client(node).delete(metadata.namespace ?? "", metadata.name ?? "", { gracePeriodSeconds: 0, preconditions: { uid } });
+    await options
+      .client(node)
+      .delete(metadata.namespace ?? "", metadata.name ?? "", { gracePeriodSeconds: 0, preconditions: { uid } });
   };
 
   const sync = async (pod: Pod, node: Node): Promise<ReconcileResult> => {
     const runtime = runtimes.of(pod);
-    const refusal = runtime.startTime || isPodTerminal(pod) || pod.metadata.deletionTimestamp ? undefined : allocations.admit(pod, node);
+    const refusal =
+      runtime.startTime || isPodTerminal(pod) || pod.metadata.deletionTimestamp
+        ? undefined
+        : allocations.admit(pod, node);
     if (refusal) return reject(pod, runtime, refusal);
     const current = resizing.isDue(pod, runtime) ? resizing.look(pod, runtime) : { pod, events: [] };
     tell(pod, current.events);
@@ -106,7 +130,9 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     waiting.add(keyOf(pod), runtime);
     if (next || !(isPodTerminal(pod) && runtime.terminated)) await statuses.sync(pod, runtime);
     if (next)
-      return Number.isFinite(next.at) ? { requeueAfterMs: next.at - ctx.clock.now(), ...(next.isRoutine() ? { periodic: "periodic" } : {}) } : undefined;
+      return Number.isFinite(next.at)
+        ? { requeueAfterMs: next.at - ctx.clock.now(), ...(next.isRoutine() ? { periodic: "periodic" } : {}) }
+        : undefined;
     if (pod.metadata.deletionTimestamp && runtime.terminated) await remove(pod, runtime);
     return undefined;
   };

@@ -16,7 +16,10 @@ export interface Interrupt {
   apply(): { readonly events: PodEvent[]; readonly silent?: true };
 }
 
-/** Fails a pod: its containers are stopped, and its phase becomes Failed. Source: pod_workers.go, with status_manager.go. */
+/**
+ * Fails a pod: its containers are stopped, and its phase becomes Failed. Source: pod_workers.go, with
+ * status_manager.go.
+ */
 function failPod(view: PodView, failure: NonNullable<PodRuntime["failure"]>): PodEvent[] {
   const running = inStopOrder(view.runtime);
   endPod(view);
@@ -24,24 +27,42 @@ function failPod(view: PodView, failure: NonNullable<PodRuntime["failure"]>): Po
   return running.map((c) => killing(c));
 }
 
-const DEADLINE = { reason: "DeadlineExceeded", message: "Pod was active on the node longer than the specified deadline" } as const;
+const DEADLINE = {
+  reason: "DeadlineExceeded",
+  message: "Pod was active on the node longer than the specified deadline",
+} as const;
 
 /** An interrupt so many seconds after the pod's start. */
-const afterStart = ({ runtime: { startTime } }: PodView, seconds: number | undefined, apply: () => PodEvent[]): Interrupt | undefined =>
-  seconds === undefined || !startTime ? undefined : { at: Date.parse(startTime) + seconds * 1000, apply: () => ({ events: apply() }) };
+const afterStart = (
+  { runtime: { startTime } }: PodView,
+  seconds: number | undefined,
+  apply: () => PodEvent[],
+): Interrupt | undefined =>
+  seconds === undefined || !startTime
+    ? undefined
+    : { at: Date.parse(startTime) + seconds * 1000, apply: () => ({ events: apply() }) };
 
 /** Source: pkg/kubelet/active_deadline.go. */
 const deadline = (view: PodView): Interrupt | undefined =>
-  afterStart(view, view.pod.spec.activeDeadlineSeconds, () => [{ type: "Normal", ...DEADLINE }, ...failPod(view, DEADLINE)]);
+  afterStart(view, view.pod.spec.activeDeadlineSeconds, () => [
+    { type: "Normal", ...DEADLINE },
+    ...failPod(view, DEADLINE),
+  ]);
 
 /** The memory that the eviction message shows as available: less than the 100Mi that the kubelet keeps free. */
 const LEFT = "89364Ki";
 
-/** The message names a simulated usage for each container, which is above its request. Source: pkg/kubelet/eviction/helpers.go evictionMessage. */
+/**
+ * The message names a simulated usage for each container, which is above its request. Source:
+ * pkg/kubelet/eviction/helpers.go evictionMessage.
+ */
 function evictionMessage(view: PodView): string {
   const of = view.runtime.containers
     .filter((c) => c.role !== "init" && c.state.kind === "running")
-    .map((c) => `Container ${c.spec.name} was using 1048576Ki, request is ${c.spec.resources?.requests?.memory ?? "0"}, has larger consumption of memory. `);
+    .map(
+      (c) =>
+        `Container ${c.spec.name} was using 1048576Ki, request is ${c.spec.resources?.requests?.memory ?? "0"}, has larger consumption of memory. `,
+    );
   return `The node was low on resource: memory. Threshold quantity: 100Mi, available: ${LEFT}. ${of.join("")}`;
 }
 
@@ -49,7 +70,10 @@ const eviction = (view: PodView): Interrupt | undefined =>
   afterStart(view, view.behaviour.evictedAfter?.(view.pod), () => {
     const message = evictionMessage(view);
     view.evicts(view.runtime.node);
-    return [{ type: "Warning", reason: "Evicted", message }, ...failPod(view, { reason: "Evicted", message, disruption: true })];
+    return [
+      { type: "Warning", reason: "Evicted", message },
+      ...failPod(view, { reason: "Evicted", message, disruption: true }),
+    ];
   });
 
 /** How often the disk usage of pods is checked: evictionMonitoringPeriod. */
@@ -72,7 +96,9 @@ function storageEviction(view: PodView): Interrupt | undefined {
       for (const program of programs) program.counted();
       const message = view.runtimes.excess(pod, runtime);
       if (message === undefined) return { events: [], silent: true };
-      return { events: [{ type: "Warning", reason: "Evicted", message }, ...failPod(view, { reason: "Evicted", message })] };
+      return {
+        events: [{ type: "Warning", reason: "Evicted", message }, ...failPod(view, { reason: "Evicted", message })],
+      };
     },
   };
 }

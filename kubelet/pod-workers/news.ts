@@ -11,7 +11,13 @@ export const isNews = (pod: Pod, old: Pod): boolean =>
 
 /** Whether a readiness gate of the pod has changed. */
 export const gatesMoved = (pod: Pod, old: Pod): boolean =>
-  (pod.spec.readinessGates ?? []).some(({ conditionType: type }) => podCondition(pod, type)?.status !== podCondition(old, type)?.status);
+  (pod.spec.readinessGates ?? []).some(
+    ({ conditionType: type }) => podCondition(pod, type)?.status !== podCondition(old, type)?.status,
+  );
 
-/** Whether the pod has lost its readiness although its containers are ready. The node controller does this to the pods of an unreachable node. */
-export const isMarkedUnready = (pod: Pod, old: Pod): boolean => isPodReady(old) && !isPodReady(pod) && podCondition(pod, "ContainersReady")?.status === "True";
+/**
+ * Whether the pod has lost its readiness although its containers are ready. The node controller does this to the pods
+ * of an unreachable node.
+ */
+export const isMarkedUnready = (pod: Pod, old: Pod): boolean =>
+  isPodReady(old) && !isPodReady(pod) && podCondition(pod, "ContainersReady")?.status === "True";

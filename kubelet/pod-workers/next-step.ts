@@ -20,7 +20,8 @@ export function sooner(a: Interrupt | undefined, b: Interrupt | undefined): Inte
   return { ...(b.at < a.at ? b : a), isRoutine: a.isRoutine && b.isRoutine };
 }
 
-const endOf = (stage: PodStage, view: PodView): number => Math.max(view.runtime.since + atPace(stage.duration(view), view.pace), stage.notBefore?.(view) ?? 0);
+const endOf = (stage: PodStage, view: PodView): number =>
+  Math.max(view.runtime.since + atPace(stage.duration(view), view.pace), stage.notBefore?.(view) ?? 0);
 
 /** When the pod's present stage ends; undefined where it is in none. */
 export function endOfStage(view: PodView): number | undefined {
@@ -29,7 +30,11 @@ export function endOfStage(view: PodView): number | undefined {
 }
 
 /** `repeated`: events that the kubelet records again while their cause lasts. */
-export function nextStep(view: PodView, interrupt: Interrupt | undefined, repeated: Interrupt | undefined): PodStep | undefined {
+export function nextStep(
+  view: PodView,
+  interrupt: Interrupt | undefined,
+  repeated: Interrupt | undefined,
+): PodStep | undefined {
   const { pod, runtime, now } = view;
   const stage = stageOf(view);
   const first = sooner(interrupt, repeated);
@@ -43,9 +48,13 @@ export function nextStep(view: PodView, interrupt: Interrupt | undefined, repeat
   const interrupting = first && first.at < end ? first : undefined;
   return {
     at: interrupting?.at ?? end,
-    isRoutine: () => (!interrupt || interrupt.isRoutine === true) && (end === Number.POSITIVE_INFINITY || stage?.isRoutine?.(view) === true),
+    isRoutine: () =>
+      (!interrupt || interrupt.isRoutine === true) &&
+      (end === Number.POSITIVE_INFINITY || stage?.isRoutine?.(view) === true),
     apply() {
-      const { events, silent } = interrupting ? interrupting.apply() : { events: stage?.apply(view) ?? [], silent: stage?.silent };
+      const { events, silent } = interrupting
+        ? interrupting.apply()
+        : { events: stage?.apply(view) ?? [], silent: stage?.silent };
       // a probe does not extend the stop of a pod
       if (!interrupting || !pod.metadata.deletionTimestamp) runtime.waitingFor = undefined;
       if (!silent) runtime.dirty = true;

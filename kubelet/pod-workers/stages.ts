@@ -16,8 +16,8 @@ import { MOUNTING } from "../volume-manager/mounting.js";
 import type { PodView } from "./view.js";
 
 /**
- * A stage in a pod's life. The pod is in the first stage of the table that matches. After its duration the stage changes the runtime, from which the status
- * follows. Stages without a duration share one status write.
+ * A stage in a pod's life. The pod is in the first stage of the table that matches. After its duration the stage
+ * changes the runtime, from which the status follows. Stages without a duration share one status write.
  */
 export interface PodStage {
   readonly name: string;

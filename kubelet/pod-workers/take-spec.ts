@@ -1,10 +1,19 @@
 /** Applies changes of a pod's spec to its containers. */
 import type { Pod } from "../../client/api.js";
-import { type ContainerSpec, type ContainerRuntime, newContainer, type PodRuntime } from "../runtime-manager/runtime.js";
+import {
+  type ContainerRuntime,
+  type ContainerSpec,
+  newContainer,
+  type PodRuntime,
+} from "../runtime-manager/runtime.js";
 
-/** Failures of the old image do not delay the new one. Source: kuberuntime_manager.go doBackOff, image_manager.go pullImage, whose keys have the image. */
+/**
+ * Failures of the old image do not delay the new one. Source: kuberuntime_manager.go doBackOff, image_manager.go
+ * pullImage, whose keys have the image.
+ */
 function forgive(c: ContainerRuntime): void {
-  if (c.state.kind === "waiting" && (c.pull ?? c.retryAt) !== undefined) c.state = { kind: "waiting", reason: "ContainerCreating" };
+  if (c.state.kind === "waiting" && (c.pull ?? c.retryAt) !== undefined)
+    c.state = { kind: "waiting", reason: "ContainerCreating" };
   delete c.pull;
   delete c.retryAt;
   delete c.crashes;
@@ -23,7 +32,8 @@ export function takeSpec(pod: Pod, runtime: PodRuntime): void {
     (c as { spec: ContainerSpec }).spec = spec;
   }
   const known = new Set(runtime.ephemeral.map((c) => c.spec.name));
-  for (const spec of ephemeralContainers) if (!known.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
+  for (const spec of ephemeralContainers)
+    if (!known.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
   runtime.generation = pod.metadata.generation;
   runtime.dirty = true;
 }

@@ -1,11 +1,11 @@
 /** Explains why a pod is not Ready or not deleted yet, from what its node knows. Pure; called when a client asks. */
 import type { Node, Pod } from "../../client/api.js";
-import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { isStopped } from "../node/status.js";
-import type { ContainerRuntime, ContainerExit, PodRuntime } from "../runtime-manager/runtime.js";
+import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import type { VolumeFailure } from "../volume-manager/volumes.js";
 
 interface WhyFacts {
@@ -26,10 +26,19 @@ interface WhyFacts {
   readonly due?: number;
 }
 
-const refOf = (pod: Pod): NamedObject => ({ kind: "Pod", namespace: pod.metadata.namespace, name: pod.metadata.name ?? "" });
-const aboutPod = (pod: Pod, state: Phrase, words: Omit<DecisionStatement, "about" | "state">): DecisionStatement => ({ about: refOf(pod), state, ...words });
+const refOf = (pod: Pod): NamedObject => ({
+  kind: "Pod",
+  namespace: pod.metadata.namespace,
+  name: pod.metadata.name ?? "",
+});
+const aboutPod = (pod: Pod, state: Phrase, words: Omit<DecisionStatement, "about" | "state">): DecisionStatement => ({
+  about: refOf(pod),
+  state,
+  ...words,
+});
 const policyOf = ({ spec }: Pod): string => `restartPolicy ${spec.restartPolicy ?? "Always"}`;
-const ended = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase => say`${what} ended with exit code ${exitCode}${reason ? ` (${reason})` : ""}`;
+const ended = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =>
+  say`${what} ended with exit code ${exitCode}${reason ? ` (${reason})` : ""}`;
 
 /** `container`, with its name where the pod has several. */
 function called(c: ContainerRuntime, runtime: PodRuntime): Phrase {
@@ -45,7 +54,10 @@ const remedy = (message: string): Phrase =>
   /not found|non-existent|couldn't find/.test(message) ? say`what is missing is created` : say`the pod is corrected`;
 
 /** Why a container is not ready; undefined when it is. */
-function troubleOf(c: ContainerRuntime, { pod, runtime, due, pullSecrets = [] }: WhyFacts & { runtime: PodRuntime }): FaultRemedy | undefined {
+function troubleOf(
+  c: ContainerRuntime,
+  { pod, runtime, due, pullSecrets = [] }: WhyFacts & { runtime: PodRuntime },
+): FaultRemedy | undefined {
   const name = called(c, runtime);
   const soon = due === undefined ? {} : { next: { what: say`done`, at: due } };
   if (c.state.kind === "waiting") {
@@ -69,7 +81,11 @@ function troubleOf(c: ContainerRuntime, { pod, runtime, due, pullSecrets = [] }:
       };
     }
     if (c.configAt !== undefined && c.state.message)
-      return { because: say`${because}: ${c.state.message}`, unblocks: remedy(c.state.message), next: { what: say`next try`, at: c.configAt } };
+      return {
+        because: say`${because}: ${c.state.message}`,
+        unblocks: remedy(c.state.message),
+        next: { what: say`next try`, at: c.configAt },
+      };
     if (c.retryAt !== undefined) {
       const unblocks = say`the container stays up${c.last ? say` (${ended(say`it`, c.last)})` : ""}`;
       return { because, rule: policyOf(pod), unblocks, next: { what: say`next try`, at: c.retryAt } };
@@ -82,7 +98,12 @@ function troubleOf(c: ContainerRuntime, { pod, runtime, due, pullSecrets = [] }:
     return { because: ended(name, c.state), rule: policyOf(pod), ...next };
   }
   if (c.role === "init")
-    return { because: say`${name} is still running`, rule: say`init containers end before others start`, unblocks: say`it ends well`, ...soon };
+    return {
+      because: say`${name} is still running`,
+      rule: say`init containers end before others start`,
+      unblocks: say`it ends well`,
+      ...soon,
+    };
   const probe = (which: string, field: string): FaultRemedy => ({
     because: say`${name} has not passed its ${which} probe`,
     rule: field,
@@ -111,7 +132,11 @@ function whyTerminating({ pod, runtime, node }: WhyFacts): DecisionStatement[] {
 function unreachable(pod: Pod, node: Node, state: Phrase): DecisionStatement {
   const name = node.metadata.name ?? "";
   const unblocks = say`the node is started again (mockube node start ${name}), or the pod is deleted with --force`;
-  return aboutPod(pod, state, { because: say`its node ${name} does not answer`, waitsFor: [{ kind: "Node", name }], unblocks });
+  return aboutPod(pod, state, {
+    because: say`its node ${name} does not answer`,
+    waitsFor: [{ kind: "Node", name }],
+    unblocks,
+  });
 }
 
 /** Why a node is not Ready. */
@@ -119,18 +144,30 @@ export function whyNode(node: Node): DecisionStatement[] {
   const name = node.metadata.name ?? "";
   if (!isStopped(node)) return [];
   const unblocks = say`somebody starts it: mockube node start ${name}`;
-  return [{ about: { kind: "Node", name }, state: say`is not Ready`, because: say`its kubelet is stopped`, rule: say`an annotation of the node`, unblocks }];
+  return [
+    {
+      about: { kind: "Node", name },
+      state: say`is not Ready`,
+      because: say`its kubelet is stopped`,
+      rule: say`an annotation of the node`,
+      unblocks,
+    },
+  ];
 }
 
 /** The readiness gates of the pod that are not true. */
 const closedGates = (pod: Pod): string[] =>
-  (pod.spec.readinessGates ?? []).map((gate) => gate.conditionType).filter((type) => podCondition(pod, type)?.status !== "True");
+  (pod.spec.readinessGates ?? [])
+    .map((gate) => gate.conditionType)
+    .filter((type) => podCondition(pod, type)?.status !== "True");
 
 /** Explains why a running pod does not have the resources of its spec yet. */
 function notResized(pod: Pod): DecisionStatement[] {
   const held = podCondition(pod, "PodResizePending");
   const unblocks = say`other pods leave its node, or it asks for less`;
-  return held ? [aboutPod(pod, say`is not resized`, { because: verbatim(held.message ?? ""), rule: held.reason, unblocks })] : [];
+  return held
+    ? [aboutPod(pod, say`is not resized`, { because: verbatim(held.message ?? ""), rule: held.reason, unblocks })]
+    : [];
 }
 
 /** `pod` is bound to a node. */
@@ -148,13 +185,21 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
         : pod.status.reason
           ? verbatim(pod.status.reason)
           : say`it has Failed`;
-    const unblocks = pod.metadata.ownerReferences?.length ? say`its controller creates another` : say`it is deleted and created again`;
+    const unblocks = pod.metadata.ownerReferences?.length
+      ? say`its controller creates another`
+      : say`it is deleted and created again`;
     return [aboutPod(pod, say`is over`, { because, rule: policyOf(pod), unblocks })];
   }
   if (!node) {
     const name = pod.spec?.nodeName ?? "";
     return [
-      { about, state, because: say`its node ${name} does not exist`, rule: say`a pod stays on its node`, unblocks: say`the pod is deleted and created again` },
+      {
+        about,
+        state,
+        because: say`its node ${name} does not exist`,
+        rule: say`a pod stays on its node`,
+        unblocks: say`the pod is deleted and created again`,
+      },
     ];
   }
   if (isStopped(node)) return [unreachable(pod, node, state)];
@@ -175,16 +220,33 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
   if (!runtime.mounted && facts.unattached?.length) {
     const waitsFor = facts.unattached.map((name) => ({ kind: "PersistentVolume", name }));
     const because = say`its volumes are not attached to ${node.metadata.name}: ${facts.unattached.join(", ")}`;
-    return [{ about, state, because, rule: say`volumes are attached first`, waitsFor, unblocks: say`they are attached` }];
+    return [
+      { about, state, because, rule: say`volumes are attached first`, waitsFor, unblocks: say`they are attached` },
+    ];
   }
   const since = runtime.since;
   if (!runtime.mounted && facts.faults?.length)
     return facts.faults.map(({ volume, message }) => {
       const next = runtime.mounting && { what: say`next try`, at: runtime.mounting.retryAt };
-      return { about, state, since, because: say`its volume ${volume} cannot be mounted: ${message}`, unblocks: remedy(message), ...(next ? { next } : {}) };
+      return {
+        about,
+        state,
+        since,
+        because: say`its volume ${volume} cannot be mounted: ${message}`,
+        unblocks: remedy(message),
+        ...(next ? { next } : {}),
+      };
     });
   if (!runtime.sandbox && runtime.sandboxRetryAt !== undefined)
-    return [{ about, state, since, because: say`its node has no free pod IP`, next: { what: say`next try`, at: runtime.sandboxRetryAt } }];
+    return [
+      {
+        about,
+        state,
+        since,
+        because: say`its node has no free pod IP`,
+        next: { what: say`next try`, at: runtime.sandboxRetryAt },
+      },
+    ];
   const inits = runtime.containers.filter((c) => c.role !== "main");
   const turn = inits.find((c) => (c.role === "sidecar" ? !c.started : !c.ready));
   const looked = turn ? [turn] : runtime.containers.filter((c) => c.role !== "init");
@@ -192,7 +254,15 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
   if (troubles.length > 0) return troubles.map((words) => ({ about, state, part: true, since, ...words }));
   const gates = closedGates(pod);
   const unblocks = say`a controller or a client sets the condition in its status`;
-  if (gates.length > 0) return [{ about, state, because: say`its gate ${gates.join(", ")} is not True`, rule: "readinessGates", unblocks }];
+  if (gates.length > 0)
+    return [{ about, state, because: say`its gate ${gates.join(", ")} is not True`, rule: "readinessGates", unblocks }];
   if (isPodReady(pod)) return notResized(pod);
-  return [{ about, state, because: say`a client has set this in its status`, unblocks: say`its kubelet updates the status, or a client does` }];
+  return [
+    {
+      about,
+      state,
+      because: say`a client has set this in its status`,
+      unblocks: say`its kubelet updates the status, or a client does`,
+    },
+  ];
 }

@@ -1,11 +1,19 @@
 /** Applies NetworkPolicies to connections between pods, and remembers the blocked ones, so that it can explain them. */
-import type { Informers, ResourceRef } from "../../client/client.js";
+
 import type { Pod } from "../../client/api.js";
-import type { DecisionJournal, NamedObject, DecisionStatement } from "../../client/component/journal.js";
-import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import type { Informers, ResourceRef } from "../../client/client.js";
+import type { DecisionJournal, DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import type { Place } from "../../containers/container.js";
 import { type Addresses, internalAddress } from "../addresses.js";
-import { type NetworkPolicy, type PolicyPeer, type PolicedPod, type PolicyProtocol, type Stopped, findBlockingPolicy } from "./plan.js";
+import {
+  findBlockingPolicy,
+  type NetworkPolicy,
+  type PolicedPod,
+  type PolicyPeer,
+  type PolicyProtocol,
+  type Stopped,
+} from "./plan.js";
 
 export interface Policies {
   /** `as`: the source address that the other side sees. */
@@ -43,7 +51,8 @@ function portOf({ spec }: Pod, name: string, protocol: PolicyProtocol): number |
   return ports.find((port) => port.name === name && (port.protocol ?? "TCP") === protocol)?.containerPort;
 }
 
-const listed = (names: readonly string[]): Phrase => (names.length < 2 ? verbatim(names.join()) : say`${names.slice(0, -1).join(", ")} and ${names.at(-1)}`);
+const listed = (names: readonly string[]): Phrase =>
+  names.length < 2 ? verbatim(names.join()) : say`${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 
 /** Explains a blocked connection for one of its two pods. */
 function statementOf(
@@ -53,14 +62,21 @@ function statementOf(
   about: NamedObject,
 ): DecisionStatement {
   const called = ({ address, pod: one }: PolicyPeer): Phrase =>
-    one ? (one.namespace === about.namespace ? verbatim(one.name) : say`${one.name} of ${one.namespace}`) : verbatim(address);
+    one
+      ? one.namespace === about.namespace
+        ? verbatim(one.name)
+        : say`${one.name} of ${one.namespace}`
+      : verbatim(address);
   const port = say`port ${place.port}${protocol === "TCP" ? "" : ` (${protocol})`}`;
   const isCaller = from.pod?.name === about.name && from.pod.namespace === about.namespace;
   const way = direction === "Egress" ? say`egress of ${pod.name}` : say`ingress of ${pod.name}`;
   return {
     about,
     state: isCaller ? say`does not reach ${called(to)} at ${port}` : say`is not reached by ${called(from)} at ${port}`,
-    because: policies.length > 1 ? say`none of the policies ${listed(policies)} allows this ${way}` : say`the policy ${policies[0]} does not allow this ${way}`,
+    because:
+      policies.length > 1
+        ? say`none of the policies ${listed(policies)} allows this ${way}`
+        : say`the policy ${policies[0]} does not allow this ${way}`,
     rule: "NetworkPolicy",
     unblocks: say`a policy that selects ${pod.name} has an ${direction.toLowerCase()} rule for it`,
     since,
@@ -86,9 +102,12 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     namespace: "kube-system",
     name: "coredns",
     labels: DNS_LABELS,
-    namespaceLabels: namespaces.get("", "kube-system")?.metadata.labels ?? { "kubernetes.io/metadata.name": "kube-system" },
+    namespaceLabels: namespaces.get("", "kube-system")?.metadata.labels ?? {
+      "kubernetes.io/metadata.name": "kube-system",
+    },
     nodeAddress: undefined,
-    port: (name, protocol) => ({ dns: protocol === "UDP" ? 53 : undefined, "dns-tcp": protocol === "TCP" ? 53 : undefined })[name],
+    port: (name, protocol) =>
+      ({ dns: protocol === "UDP" ? 53 : undefined, "dns-tcp": protocol === "TCP" ? 53 : undefined })[name],
   });
   const endAt = (address: string): PolicyPeer => {
     const pod = address === NAME_SERVER.address ? undefined : addresses.pod(address);
@@ -97,7 +116,13 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   const policiesIn = (namespace: string): readonly NetworkPolicy[] => policies.byIndex(BY_NAMESPACE, namespace);
   const judge = ({ from, to, protocol, as }: Omit<TrackedConnection, "since">) => {
     const ends = { from: endAt(from), to: endAt(to.address) };
-    return { ends, why: findBlockingPolicy({ ...ends, port: to.port, protocol, as: as === undefined ? undefined : endAt(as) }, policiesIn) };
+    return {
+      ends,
+      why: findBlockingPolicy(
+        { ...ends, port: to.port, protocol, as: as === undefined ? undefined : endAt(as) },
+        policiesIn,
+      ),
+    };
   };
 
   const stops = [
@@ -106,7 +131,9 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
       if (about.kind !== "Pod") return [];
       return [...stopped.values()].flatMap((kept) => {
         const { ends, why } = judge(kept);
-        const isMeant = [ends.from, ends.to].some(({ pod }) => pod?.name === about.name && pod.namespace === about.namespace);
+        const isMeant = [ends.from, ends.to].some(
+          ({ pod }) => pod?.name === about.name && pod.namespace === about.namespace,
+        );
         return why && isMeant ? [statementOf(why, ends, kept, about)] : [];
       });
     }),

@@ -1,7 +1,11 @@
-/** Decides which connections NetworkPolicies allow. Pure. Source: staging/src/k8s.io/api/networking/v1/types.go, whose comments are the specification. */
-import type { WithObjectMeta } from "../../client/api.js";
+/**
+ * Decides which connections NetworkPolicies allow. Pure. Source: staging/src/k8s.io/api/networking/v1/types.go, whose
+ * comments are the specification.
+ */
+
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type * as networking from "../../api/kinds/schema/api/networking.v1.js";
+import type { WithObjectMeta } from "../../client/api.js";
 import { isWithin } from "../addresses.js";
 
 export type PolicyProtocol = "TCP" | "UDP" | "SCTP";
@@ -52,14 +56,23 @@ const isAbout = ({ policyTypes, egress }: networking.NetworkPolicySpec, directio
 const isIn = ({ cidr, except = [] }: networking.IPBlock, address: string): boolean =>
   isWithin(cidr, address) && !except.some((part) => isWithin(part, address));
 
-function isPeer({ ipBlock, podSelector, namespaceSelector }: networking.NetworkPolicyPeer, namespace: string, { address, pod }: PolicyPeer): boolean {
+function isPeer(
+  { ipBlock, podSelector, namespaceSelector }: networking.NetworkPolicyPeer,
+  namespace: string,
+  { address, pod }: PolicyPeer,
+): boolean {
   if (ipBlock) return isIn(ipBlock, address);
   if (!pod) return false;
-  const isThere = namespaceSelector ? matchesLabelSelector(namespaceSelector, pod.namespaceLabels) : pod.namespace === namespace;
+  const isThere = namespaceSelector
+    ? matchesLabelSelector(namespaceSelector, pod.namespaceLabels)
+    : pod.namespace === namespace;
   return isThere && (!podSelector || matchesLabelSelector(podSelector, pod.labels));
 }
 
-function isPort({ protocol = "TCP", port, endPort }: networking.NetworkPolicyPort, { to, port: wanted, protocol: own }: ConnectionAttempt): boolean {
+function isPort(
+  { protocol = "TCP", port, endPort }: networking.NetworkPolicyPort,
+  { to, port: wanted, protocol: own }: ConnectionAttempt,
+): boolean {
   if (protocol !== own) return false;
   if (port === undefined) return true;
   if (typeof port === "string") return to.pod?.port(port, own) === wanted;
@@ -68,7 +81,9 @@ function isPort({ protocol = "TCP", port, endPort }: networking.NetworkPolicyPor
 
 function lets({ metadata, spec = {} }: NetworkPolicy, direction: Direction, attempt: ConnectionAttempt): boolean {
   const rules =
-    direction === "Ingress" ? spec.ingress?.map(({ from, ports }) => ({ peers: from, ports })) : spec.egress?.map(({ to, ports }) => ({ peers: to, ports }));
+    direction === "Ingress"
+      ? spec.ingress?.map(({ from, ports }) => ({ peers: from, ports }))
+      : spec.egress?.map(({ to, ports }) => ({ peers: to, ports }));
   const other = direction === "Ingress" ? (attempt.as ?? attempt.from) : attempt.to;
   return (rules ?? []).some(
     ({ peers = [], ports = [] }) =>
@@ -78,10 +93,14 @@ function lets({ metadata, spec = {} }: NetworkPolicy, direction: Direction, atte
 }
 
 /**
- * Why a connection is blocked; undefined where it is allowed. The client's egress and the server's ingress must both allow it. Connections of a pod to itself,
- * and between a pod and its node, are always allowed. `policiesIn`: the policies of a namespace.
+ * Why a connection is blocked; undefined where it is allowed. The client's egress and the server's ingress must both
+ * allow it. Connections of a pod to itself, and between a pod and its node, are always allowed. `policiesIn`: the
+ * policies of a namespace.
  */
-export function findBlockingPolicy(attempt: ConnectionAttempt, policiesIn: (namespace: string) => readonly NetworkPolicy[]): Stopped | undefined {
+export function findBlockingPolicy(
+  attempt: ConnectionAttempt,
+  policiesIn: (namespace: string) => readonly NetworkPolicy[],
+): Stopped | undefined {
   const { from, to } = attempt;
   if (from.address === to.address) return undefined;
   for (const [direction, own, other] of [
@@ -90,7 +109,9 @@ export function findBlockingPolicy(attempt: ConnectionAttempt, policiesIn: (name
   ] as const) {
     const { pod } = own;
     if (!pod || pod.nodeAddress === other.address) continue;
-    const selecting = policiesIn(pod.namespace).filter(({ spec = {} }) => isAbout(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels));
+    const selecting = policiesIn(pod.namespace).filter(
+      ({ spec = {} }) => isAbout(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),
+    );
     if (selecting.length === 0 || selecting.some((policy) => lets(policy, direction, attempt))) continue;
     return { direction, pod, policies: selecting.map(({ metadata }) => metadata.name ?? "") };
   }

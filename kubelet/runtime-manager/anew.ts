@@ -1,6 +1,6 @@
 /**
- * Restarts all containers of a pod, init containers first, where a restart rule asks for it. Source: RestartAllContainersOnContainerExits (on in 1.36), in
- * kuberuntime_manager.go computePodActions.
+ * Restarts all containers of a pod, init containers first, where a restart rule asks for it. Source:
+ * RestartAllContainersOnContainerExits (on in 1.36), in kuberuntime_manager.go computePodActions.
  */
 import { timestamp } from "../../client/helpers/time.js";
 import { KILLED } from "../course.js";
@@ -13,9 +13,19 @@ import { type ContainerRuntime, stopContainer } from "./runtime.js";
 const LOOKED_AT_MS = 1000;
 const MESSAGE = "The container is removed because RestartAllContainers in place";
 
-/** Resets a container to the state that the pod's status shows afterwards. Source: kubelet_pods.go convertToAPIContainerStatuses. */
+/**
+ * Resets a container to the state that the pod's status shows afterwards. Source: kubelet_pods.go
+ * convertToAPIContainerStatuses.
+ */
 function remove(c: ContainerRuntime): void {
-  c.last = { exitCode: KILLED, reason: RESTARTING_ALL, message: MESSAGE, startedAt: null, finishedAt: null, containerID: "" };
+  c.last = {
+    exitCode: KILLED,
+    reason: RESTARTING_ALL,
+    message: MESSAGE,
+    startedAt: null,
+    finishedAt: null,
+    containerID: "",
+  };
   c.state = { kind: "waiting", reason: RESTARTING_ALL, message: MESSAGE };
   c.restarts++;
   c.started = false;
@@ -28,7 +38,9 @@ export const ANEW: PodStage = {
   match: ({ runtime }) => needsPodRestart(runtime),
   duration: () => ({ brisk: 1000, real: 2500 }),
   notBefore: ({ runtime }) => {
-    const ends = runtime.containers.filter(restartsAll).map(({ state }) => (state.kind === "terminated" ? Date.parse(state.finishedAt ?? "") : 0));
+    const ends = runtime.containers
+      .filter(restartsAll)
+      .map(({ state }) => (state.kind === "terminated" ? Date.parse(state.finishedAt ?? "") : 0));
     return Math.min(...ends) + LOOKED_AT_MS;
   },
   apply({ runtime, now }): PodEvent[] {

@@ -1,8 +1,11 @@
-/** Knows which containers run on the nodes, and starts and stops them. Source: pkg/kubelet/kuberuntime/kuberuntime_manager.go. */
+/**
+ * Knows which containers run on the nodes, and starts and stops them. Source:
+ * pkg/kubelet/kuberuntime/kuberuntime_manager.go.
+ */
 import type { Pod } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import type { Behaviour } from "../behaviour.js";
-import { validateEnvironment, type Lookup } from "../config.js";
+import { type Lookup, validateEnvironment } from "../config.js";
 import { FOR_EVER } from "../course.js";
 import type { PodEvent } from "../events.js";
 import type { ConfigHistory } from "../inside/config-history.js";
@@ -57,7 +60,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
   /** By the pod's uid. */
   const runtimes = new Map<string, PodRuntime>();
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
-  const runner = inside && createRunner({ ...inside, world, clock: ctx.clock, pods: () => runtimes.values(), find, moved, tell });
+  const runner =
+    inside && createRunner({ ...inside, world, clock: ctx.clock, pods: () => runtimes.values(), find, moved, tell });
 
   /** Restarts the programs of running containers after a restart of mockube. */
   const resume = (pod: Pod, runtime: PodRuntime, { start }: Runner): void => {
@@ -65,7 +69,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     for (const c of allOf(runtime)) {
       if (c.state.kind !== "running") continue;
       const course = behaviour.course(pod, c.spec, c.role);
-      // a container from an earlier version of mockube keeps running without a program, although its command would now end at once
+      // a container from an earlier version of mockube keeps running without a program, although its command would now
+      // end at once
       if (c.course && course.run?.seconds === 0) continue;
       c.course = c.course ? { ...course, run: FOR_EVER } : course;
       start(pod, runtime, c);
@@ -85,11 +90,19 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       return runtime;
     },
     find,
-    environmentFault: (pod, c) => validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? world.faultOf(pod, c),
-    creationFault: (pod, c) => inside && validateSeccompProfile(pod, c.spec, (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined),
+    environmentFault: (pod, c) =>
+      validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? world.faultOf(pod, c),
+    creationFault: (pod, c) =>
+      inside &&
+      validateSeccompProfile(
+        pod,
+        c.spec,
+        (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined,
+      ),
     mountFault: (pod, c) => inside && world.mountFault(pod, c, inside.containers),
     excess: (pod, runtime) => inside && findStorageExcess(pod, runtime, inside),
-    address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) => (hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid)),
+    address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
+      hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),
     forget(pod) {
       const { uid = "" } = pod.metadata;
       const runtime = runtimes.get(uid);

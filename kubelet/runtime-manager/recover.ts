@@ -1,12 +1,16 @@
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
-import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import { heldImage, isOldID } from "../identity.js";
 import { allOf, type ContainerExit, isOfJob, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
 
-/** A container's exit and its probes are timed from these timestamps. One from the future, after the clock was set back, would delay them as long. */
-const notAfter = (now: number, time: string | null | undefined): string | null => (time && Date.parse(time) > now ? timestamp(now) : (time ?? null));
+/**
+ * A container's exit and its probes are timed from these timestamps. One from the future, after the clock was set back,
+ * would delay them as long.
+ */
+const notAfter = (now: number, time: string | null | undefined): string | null =>
+  time && Date.parse(time) > now ? timestamp(now) : (time ?? null);
 
 const exitOf = (t: core.ContainerStateTerminated, now: number): ContainerExit => ({
   exitCode: t.exitCode,
@@ -44,7 +48,8 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
       c.id = s.containerID;
       c.image = heldImage(c.spec.image ?? "");
     }
-    // In an earlier version of mockube, containers outside of Jobs never ended by themselves. Those that still run keep running.
+    // In an earlier version of mockube, containers outside of Jobs never ended by themselves. Those that still run keep
+    // running.
     if (c.id && !isOfJob(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.course = { stopCode: 0 };
     const last = s.lastState?.terminated && exitOf(s.lastState.terminated, now);
     if (last) c.last = last;

@@ -10,9 +10,13 @@ import { endContainer, graceOf, isUntold, stopMs } from "./stopping.js";
 import { isWaiting } from "./turns.js";
 
 /** Whether the spec has another image than the running container. Source: kuberuntime_manager.go containerChanged. */
-const isChanged = (c: ContainerRuntime): boolean => c.state.kind === "running" && c.role !== "init" && c.image?.name !== c.spec.image;
+const isChanged = (c: ContainerRuntime): boolean =>
+  c.state.kind === "running" && c.role !== "init" && c.image?.name !== c.spec.image;
 
-/** Restarts a container with its new image, whatever the restart policy. Source: kuberuntime_manager.go computePodActions. */
+/**
+ * Restarts a container with its new image, whatever the restart policy. Source: kuberuntime_manager.go
+ * computePodActions.
+ */
 function replace(view: PodView, c: ContainerRuntime): PodEvent[] {
   const events = [killing(c, `Container ${c.spec.name} definition changed, will be restarted`)];
   endContainer(view, c);
@@ -49,7 +53,8 @@ export const REPLACING: readonly PodStage[] = [
     duration: (view) => {
       const grace = graceOf(view.pod);
       const changed = view.runtime.containers.filter(isChanged);
-      const at = (pace: Pace, ms: number): number => changed.reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
+      const at = (pace: Pace, ms: number): number =>
+        changed.reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
       return { instant: at("instant", 0), brisk: at("brisk", 300) + 400, real: at("real", 1500) + 1500 };
     },
     apply: (view) => view.runtime.containers.filter(isChanged).flatMap((c) => replace(view, c)),

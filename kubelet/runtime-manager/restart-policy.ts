@@ -1,4 +1,6 @@
-/** Decides whether a container that has ended is restarted, by the restart policy and the container's own rules. Pure. */
+/**
+ * Decides whether a container that has ended is restarted, by the restart policy and the container's own rules. Pure.
+ */
 import type { ContainerRestartRule } from "../../api/kinds/schema/api/core.v1.js";
 import type { ContainerRuntime, PodRuntime } from "./runtime.js";
 
@@ -8,7 +10,10 @@ export const RESTARTING_ALL = "RestartingAllContainers";
 const covers = ({ exitCodes: { operator, values = [] } = {} }: ContainerRestartRule, exitCode: number): boolean =>
   operator === "In" ? values.includes(exitCode) : operator === "NotIn" && !values.includes(exitCode);
 
-/** The first of the container's rules that matches the exit code. Source: pkg/api/v1/pod/util.go FindMatchingContainerRestartRule. */
+/**
+ * The first of the container's rules that matches the exit code. Source: pkg/api/v1/pod/util.go
+ * FindMatchingContainerRestartRule.
+ */
 const ruleFor = ({ spec }: ContainerRuntime, exitCode: number): ContainerRestartRule | undefined =>
   spec.restartPolicyRules?.find((rule) => covers(rule, exitCode));
 
@@ -26,4 +31,5 @@ export const restartsAll = (c: ContainerRuntime): boolean =>
   c.state.kind === "terminated" && !c.again && ruleFor(c, c.state.exitCode)?.action === "RestartAllContainers";
 
 /** Whether the whole pod must still be restarted. */
-export const needsPodRestart = ({ containers, terminated }: PodRuntime): boolean => !terminated && containers.some(restartsAll);
+export const needsPodRestart = ({ containers, terminated }: PodRuntime): boolean =>
+  !terminated && containers.some(restartsAll);

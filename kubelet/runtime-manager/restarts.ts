@@ -1,37 +1,55 @@
-/** Restarts containers that have ended, with a back-off. Source: kuberuntime_manager.go computePodActions, doBackOff. */
+/**
+ * Restarts containers that have ended, with a back-off. Source: kuberuntime_manager.go computePodActions, doBackOff.
+ */
 import { type PodEvent, restartBacksOff } from "../events.js";
 import { atPace, type PacedDuration } from "../pace.js";
 import type { PodView } from "../pod-workers/view.js";
 import { shouldRestartContainer } from "./restart-policy.js";
 import type { ContainerRuntime } from "./runtime.js";
 
-/** After this time without a failure the back-off starts again from the beginning. Source: client-go flowcontrol.Backoff, twice the longest wait. */
+/**
+ * After this time without a failure the back-off starts again from the beginning. Source: client-go
+ * flowcontrol.Backoff, twice the longest wait.
+ */
 const FORGOTTEN_MS = 600_000;
 const LONGEST_SECONDS = 300;
 
 export function findContainersToRestart({ pod, runtime }: PodView): ContainerRuntime[] {
   if (runtime.terminated) return [];
   const policy = pod.spec?.restartPolicy ?? "Always";
-  return runtime.containers.filter((c) => c.state.kind === "terminated" && (c.again || shouldRestartContainer(c, policy, c.state.exitCode)));
+  return runtime.containers.filter(
+    (c) => c.state.kind === "terminated" && (c.again || shouldRestartContainer(c, policy, c.state.exitCode)),
+  );
 }
 
 /** Whether all main containers have ended for good. */
 export const isOver = (view: PodView): boolean =>
-  view.runtime.containers.every((c) => c.role !== "main" || c.state.kind === "terminated") && !findContainersToRestart(view).some((c) => c.role === "main");
+  view.runtime.containers.every((c) => c.role !== "main" || c.state.kind === "terminated") &&
+  !findContainersToRestart(view).some((c) => c.role === "main");
 
 /** Whether an init container has failed for good. */
 export const isStuck = (view: PodView): boolean => {
-  const ended = view.runtime.containers.filter((c) => c.role === "init" && c.state.kind === "terminated" && c.state.exitCode !== 0);
+  const ended = view.runtime.containers.filter(
+    (c) => c.role === "init" && c.state.kind === "terminated" && c.state.exitCode !== 0,
+  );
   return ended.length > 0 && ended.some((c) => !findContainersToRestart(view).includes(c));
 };
 
-/** How long a container is seen as ended before its first restart: the kubelet checks once a second which containers run (PLEG). */
+/**
+ * How long a container is seen as ended before its first restart: the kubelet checks once a second which containers run
+ * (PLEG).
+ */
 const SEEN: PacedDuration = { brisk: 400, real: 1000 };
 
-/** How long a container waits for its restart, in milliseconds: not at all the first time, then 10 s, which double up to 5 min. */
-const waitMs = ({ crashes = 1 }: ContainerRuntime): number => (crashes === 1 ? 0 : 1000 * Math.min(10 * 2 ** (crashes - 2), LONGEST_SECONDS));
+/**
+ * How long a container waits for its restart, in milliseconds: not at all the first time, then 10 s, which double up to
+ * 5 min.
+ */
+const waitMs = ({ crashes = 1 }: ContainerRuntime): number =>
+  crashes === 1 ? 0 : 1000 * Math.min(10 * 2 ** (crashes - 2), LONGEST_SECONDS);
 
-const podName = ({ pod: { metadata }, runtime }: PodView): string => `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
+const podName = ({ pod: { metadata }, runtime }: PodView): string =>
+  `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
 
 /** Decides when a container that has ended starts again. */
 export function backOff(view: PodView, c: ContainerRuntime): PodEvent[] {
@@ -44,8 +62,8 @@ export function backOff(view: PodView, c: ContainerRuntime): PodEvent[] {
 }
 
 /**
- * When the status of a container that has ended becomes CrashLoopBackOff, in milliseconds. At pace `real` that is the pod's next sync: when the back-off ends,
- * or after a minute. Source: pod_workers.go completeWork.
+ * When the status of a container that has ended becomes CrashLoopBackOff, in milliseconds. At pace `real` that is the
+ * pod's next sync: when the back-off ends, or after a minute. Source: pod_workers.go completeWork.
  */
 export function crashLoopsAt({ pace }: Pick<PodView, "pace">, c: ContainerRuntime): number | undefined {
   const wait = waitMs(c);
@@ -64,5 +82,9 @@ export function showCrashLoop(view: PodView, c: ContainerRuntime): void {
   rememberExit(c);
   const seconds = waitMs(c) / 1000;
   const shown = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
-  c.state = { kind: "waiting", reason: "CrashLoopBackOff", message: `back-off ${shown} restarting failed container=${c.spec.name} pod=${podName(view)}` };
+  c.state = {
+    kind: "waiting",
+    reason: "CrashLoopBackOff",
+    message: `back-off ${shown} restarting failed container=${c.spec.name} pod=${podName(view)}`,
+  };
 }

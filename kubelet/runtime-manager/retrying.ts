@@ -9,7 +9,11 @@ import { startPodContainer } from "./starting.js";
 import { earliest, startable } from "./turns.js";
 
 /** Starts waiting containers again when their time has come. `prepare` changes a container before that. */
-const again = (name: string, at: (c: ContainerRuntime) => number | undefined, prepare?: (c: ContainerRuntime, now: number) => void): PodStage => ({
+const again = (
+  name: string,
+  at: (c: ContainerRuntime) => number | undefined,
+  prepare?: (c: ContainerRuntime, now: number) => void,
+): PodStage => ({
   name,
   yields: true,
   match: ({ runtime }) => startable(runtime).some((c) => at(c) !== undefined),
@@ -24,7 +28,8 @@ const again = (name: string, at: (c: ContainerRuntime) => number | undefined, pr
       }),
 });
 
-const newlyEnded = (view: PodView): ContainerRuntime[] => findContainersToRestart(view).filter((c) => c.retryAt === undefined);
+const newlyEnded = (view: PodView): ContainerRuntime[] =>
+  findContainersToRestart(view).filter((c) => c.retryAt === undefined);
 
 export const RETRYING: readonly PodStage[] = [
   {
@@ -40,7 +45,8 @@ export const RETRYING: readonly PodStage[] = [
     duration: () => AT_ONCE,
     notBefore: (view) => earliest(view.runtime.containers, (c) => crashLoopsAt(view, c)),
     apply: (view) => {
-      for (const c of view.runtime.containers) if ((crashLoopsAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) showCrashLoop(view, c);
+      for (const c of view.runtime.containers)
+        if ((crashLoopsAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) showCrashLoop(view, c);
       return [];
     },
   },
@@ -56,13 +62,18 @@ export const RETRYING: readonly PodStage[] = [
   ),
   {
     name: "pull backs off",
-    match: ({ runtime }) => startable(runtime).some((c) => c.state.kind === "waiting" && c.state.reason === "ErrImagePull"),
+    match: ({ runtime }) =>
+      startable(runtime).some((c) => c.state.kind === "waiting" && c.state.reason === "ErrImagePull"),
     duration: () => ({ brisk: 1000, real: 10_000 }),
     apply: ({ runtime }) =>
       startable(runtime).flatMap((c) => {
         if (c.state.kind !== "waiting" || c.state.reason !== "ErrImagePull" || !c.pull) return [];
         const { needed, message } = c.pull;
-        c.state = { kind: "waiting", reason: "ImagePullBackOff", message: `Back-off pulling image "${needed.image}": ErrImagePull: ${message}` };
+        c.state = {
+          kind: "waiting",
+          reason: "ImagePullBackOff",
+          message: `Back-off pulling image "${needed.image}": ErrImagePull: ${message}`,
+        };
         return pullBacksOff(c, needed);
       }),
   },

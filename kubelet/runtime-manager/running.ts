@@ -1,7 +1,7 @@
 /** The stages of running containers: how they become ready, and how they end by themselves. */
 import { timestamp } from "../../client/helpers/time.js";
 import { hookFailed, killing } from "../events.js";
-import { AT_ONCE, type PacedDuration, longest } from "../pace.js";
+import { AT_ONCE, longest, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { isHeldBack, isProbed } from "../prober.js";
@@ -18,30 +18,48 @@ const probed = (c: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): 
 };
 
 const isStarting = (view: PodView, c: ContainerRuntime): boolean =>
-  c.state.kind === "running" && !c.started && c.role !== "init" && c.postStart === undefined && !isProbed(view, c, "startup");
+  c.state.kind === "running" &&
+  !c.started &&
+  c.role !== "init" &&
+  c.postStart === undefined &&
+  !isProbed(view, c, "startup");
 
 /** When a running container ends by itself, in milliseconds. Infinite: never. Undefined: that is not known. */
-function endOf({ pod, behaviour }: PodView, c: ContainerRuntime): { at: number; exitCode: number; reason?: string } | undefined {
+function endOf(
+  { pod, behaviour }: PodView,
+  c: ContainerRuntime,
+): { at: number; exitCode: number; reason?: string } | undefined {
   if (c.state.kind !== "running") return undefined;
   // not known after a restart of the kubelet
   c.course ??= behaviour.course(pod, c.spec, c.role);
   const run = behaviour.run(pod, c);
-  return run && { at: Date.parse(c.state.startedAt) + Math.round(run.seconds * 1000), exitCode: run.exitCode, reason: run.reason };
+  return (
+    run && {
+      at: Date.parse(c.state.startedAt) + Math.round(run.seconds * 1000),
+      exitCode: run.exitCode,
+      reason: run.reason,
+    }
+  );
 }
 
-/** When a container becomes ready, in milliseconds; infinite where it is ready already, never will be, or its readiness probe decides. */
+/**
+ * When a container becomes ready, in milliseconds; infinite where it is ready already, never will be, or its readiness
+ * probe decides.
+ */
 function readyAt(view: PodView, c: ContainerRuntime): number {
-  if (c.role === "init" || c.state.kind !== "running" || !c.started || c.ready || isProbed(view, c, "readiness")) return Number.POSITIVE_INFINITY;
+  if (c.role === "init" || c.state.kind !== "running" || !c.started || c.ready || isProbed(view, c, "readiness"))
+    return Number.POSITIVE_INFINITY;
   const { pod, behaviour } = view;
   return Date.parse(c.state.startedAt) + (behaviour.readyAfter?.(pod, c.spec) ?? 0) * 1000;
 }
 const nextEnd = (view: PodView): number => earliest(allOf(view.runtime), (c) => endOf(view, c)?.at);
 
 /**
- * Whether a program that ran has ended. Clients then see the end and not the start, as with a real kubelet, which checks once a second: kubectl would attach
- * to a container that is gone.
+ * Whether a program that ran has ended. Clients then see the end and not the start, as with a real kubelet, which
+ * checks once a second: kubectl would attach to a container that is gone.
  */
-const isPast = (view: PodView, end: number): boolean => allOf(view.runtime).some((one) => one.program?.isOver && endOf(view, one)?.at === end);
+const isPast = (view: PodView, end: number): boolean =>
+  allOf(view.runtime).some((one) => one.program?.isOver && endOf(view, one)?.at === end);
 const nextReady = (view: PodView): number => earliest(view.runtime.containers, (c) => readyAt(view, c));
 
 /** The stages from the start of containers to their end. */
@@ -49,7 +67,8 @@ export const RUNNING: readonly PodStage[] = [
   {
     name: "started",
     match: (view) => view.runtime.containers.some((c) => isStarting(view, c)),
-    duration: (view) => longest(view.runtime.containers.filter((c) => isStarting(view, c)).map((c) => probed(c, "startupProbe"))),
+    duration: (view) =>
+      longest(view.runtime.containers.filter((c) => isStarting(view, c)).map((c) => probed(c, "startupProbe"))),
     apply: (view) => {
       for (const c of view.runtime.containers) if (isStarting(view, c)) c.started = true;
       return [];
@@ -73,7 +92,8 @@ export const RUNNING: readonly PodStage[] = [
     duration: () => AT_ONCE,
     notBefore: (view) => earliest(view.runtime.containers, (c) => stoppedAt(view, c)),
     apply: (view) => {
-      for (const c of view.runtime.containers) if ((stoppedAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) endContainer(view, c);
+      for (const c of view.runtime.containers)
+        if ((stoppedAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) endContainer(view, c);
       return [];
     },
   },
@@ -98,7 +118,9 @@ export const RUNNING: readonly PodStage[] = [
     },
     duration: (view) => {
       const next = nextReady(view);
-      return longest(view.runtime.containers.filter((c) => readyAt(view, c) === next).map((c) => probed(c, "readinessProbe")));
+      return longest(
+        view.runtime.containers.filter((c) => readyAt(view, c) === next).map((c) => probed(c, "readinessProbe")),
+      );
     },
     notBefore: nextReady,
     apply: (view) => {
@@ -115,7 +137,12 @@ export const RUNNING: readonly PodStage[] = [
     isRoutine: (view) => {
       const next = nextEnd(view);
       const isAgain = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
-      return isAgain && allOf(view.runtime).every((c) => endOf(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.course?.run);
+      return (
+        isAgain &&
+        allOf(view.runtime).every(
+          (c) => endOf(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.course?.run,
+        )
+      );
     },
     apply: (view) => {
       const { runtime } = view;

@@ -1,6 +1,6 @@
-import type { Pod } from "../../client/api.js";
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import type { ContainerCourse } from "../course.js";
 import type { NeededImage } from "../events.js";
 import { containerID, type Held, heldImage } from "../identity.js";
@@ -77,10 +77,18 @@ export interface ContainerRuntime {
   /** When the kubelet checks again for the objects that its environment needs, in milliseconds. */
   configAt?: number;
   /** The failed image pull: the number of failures, and the time of the next try in milliseconds. */
-  pull?: { readonly failures: number; readonly retryAt: number; readonly message: string; readonly needed: NeededImage };
+  pull?: {
+    readonly failures: number;
+    readonly retryAt: number;
+    readonly message: string;
+    readonly needed: NeededImage;
+  };
 }
 
-/** A pod as its node knows it, from which the kubelet makes the status. The kubelet reads the status from the API only after a restart. */
+/**
+ * A pod as its node knows it, from which the kubelet makes the status. The kubelet reads the status from the API only
+ * after a restart.
+ */
 export interface PodRuntime {
   readonly uid: string;
   readonly namespace: string;
@@ -127,17 +135,20 @@ export function statusesOf({ status }: Pod): core.ContainerStatus[] {
 }
 
 /** Whether a Job controls the pod. */
-export const isOfJob = (pod: Pod): boolean => pod.metadata.ownerReferences?.some((ref) => ref.controller === true && ref.kind === "Job") ?? false;
+export const isOfJob = (pod: Pod): boolean =>
+  pod.metadata.ownerReferences?.some((ref) => ref.controller === true && ref.kind === "Job") ?? false;
 
 /** Helm waits for the end of its hooks, and Tekton for the end of its tasks. */
-const isAwaited = ({ metadata }: Pod): boolean => (metadata.annotations?.["helm.sh/hook"] ?? metadata.labels?.["tekton.dev/taskRun"]) !== undefined;
+const isAwaited = ({ metadata }: Pod): boolean =>
+  (metadata.annotations?.["helm.sh/hook"] ?? metadata.labels?.["tekton.dev/taskRun"]) !== undefined;
 
 /** Whether the pod does work that ends. */
-export const isWork = (pod: Pod): boolean => isOfJob(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
+export const isWork = (pod: Pod): boolean =>
+  isOfJob(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
 
 /**
- * A container that has never started. With init containers, all containers first wait as PodInitializing. Source: kubelet_pods.go
- * convertToAPIContainerStatuses.
+ * A container that has never started. With init containers, all containers first wait as PodInitializing. Source:
+ * kubelet_pods.go convertToAPIContainerStatuses.
  */
 export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRuntime["role"]): ContainerRuntime => ({
   spec,
@@ -150,7 +161,8 @@ export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRunti
 
 /** The runtime of a pod that has not started yet. */
 export function newRuntime(pod: Pod, now: number): PodRuntime {
-  const of = (role: ContainerRuntime["role"], specs: readonly ContainerSpec[] = []): ContainerRuntime[] => specs.map((spec) => newContainer(pod, spec, role));
+  const of = (role: ContainerRuntime["role"], specs: readonly ContainerSpec[] = []): ContainerRuntime[] =>
+    specs.map((spec) => newContainer(pod, spec, role));
   const inits: ContainerSpec[] = pod.spec?.initContainers ?? [];
   return {
     uid: pod.metadata.uid ?? "",
@@ -159,7 +171,9 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     node: pod.spec?.nodeName ?? "",
     mounted: false,
     // concat, as a spread would allocate room for sixteen more elements
-    containers: inits.map((c) => newContainer(pod, c, isSidecar(c) ? "sidecar" : "init")).concat(of("main", pod.spec?.containers)),
+    containers: inits
+      .map((c) => newContainer(pod, c, isSidecar(c) ? "sidecar" : "init"))
+      .concat(of("main", pod.spec?.containers)),
     ephemeral: of("ephemeral", pod.spec?.ephemeralContainers),
     since: now,
     dirty: false,
@@ -187,15 +201,27 @@ export function startContainer(runtime: PodRuntime, container: ContainerRuntime,
   delete container.postStart;
 }
 
-/** The running containers in the order in which they stop: sidecars last, in the reverse order of their start. Source: kuberuntime_termination_order.go. */
+/**
+ * The running containers in the order in which they stop: sidecars last, in the reverse order of their start. Source:
+ * kuberuntime_termination_order.go.
+ */
 export const inStopOrder = (runtime: PodRuntime): ContainerRuntime[] => {
   const running = allOf(runtime).filter((c) => c.state.kind === "running");
   const isInit = (c: ContainerRuntime): boolean => c.role === "init" || c.role === "sidecar";
   return [...running.filter((c) => !isInit(c)), ...running.filter(isInit).reverse()];
 };
 
-/** Marks a running container as ended. `reason` and `message` are needed only where the exit code does not explain the end. */
-export function stopContainer(container: ContainerRuntime, exitCode: number, at: string, reason?: string, message?: string): void {
+/**
+ * Marks a running container as ended. `reason` and `message` are needed only where the exit code does not explain the
+ * end.
+ */
+export function stopContainer(
+  container: ContainerRuntime,
+  exitCode: number,
+  at: string,
+  reason?: string,
+  message?: string,
+): void {
   if (container.state.kind !== "running") return;
   const said = container.program?.end(exitCode);
   const words = message ?? said;

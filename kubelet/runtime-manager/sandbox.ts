@@ -1,4 +1,7 @@
-/** Creates a pod's sandbox. Without a pod IP there is no sandbox, so no container starts. Source: kuberuntime_manager.go SyncPod. */
+/**
+ * Creates a pod's sandbox. Without a pod IP there is no sandbox, so no container starts. Source: kuberuntime_manager.go
+ * SyncPod.
+ */
 import { sandboxID } from "../identity.js";
 import type { PodStage } from "../pod-workers/stages.js";
 
@@ -16,7 +19,13 @@ export const SANDBOX: PodStage = {
     if (ip === undefined) {
       runtime.sandboxRetryAt = now + BACK_OFF_MS;
       const cause = `failed to setup network for sandbox "${sandboxID(runtime.uid)}": no IP addresses available for node ${runtime.node}`;
-      return [{ type: "Warning", reason: "FailedCreatePodSandBox", message: `Failed to create pod sandbox: rpc error: code = Unknown desc = ${cause}` }];
+      return [
+        {
+          type: "Warning",
+          reason: "FailedCreatePodSandBox",
+          message: `Failed to create pod sandbox: rpc error: code = Unknown desc = ${cause}`,
+        },
+      ];
     }
     runtime.ip = ip;
     runtime.sandbox = { ip, running: true };

@@ -6,12 +6,18 @@ import type { ContainerSpec } from "./runtime.js";
 const ROOT = "/var/lib/kubelet/seccomp";
 
 /**
- * Why the runtime cannot create a container: the node lacks its seccomp profile. `exists`: whether the node has a file. Sources: helpers.go getSeccompProfile,
- * containerd's internal/cri/sputil and contrib/seccomp WithProfile.
+ * Why the runtime cannot create a container: the node lacks its seccomp profile. `exists`: whether the node has a file.
+ * Sources: helpers.go getSeccompProfile, containerd's internal/cri/sputil and contrib/seccomp WithProfile.
  */
-export function validateSeccompProfile({ spec }: Pod, { securityContext = {} }: ContainerSpec, exists: (path: string) => boolean): string | undefined {
+export function validateSeccompProfile(
+  { spec }: Pod,
+  { securityContext = {} }: ContainerSpec,
+  exists: (path: string) => boolean,
+): string | undefined {
   const { type, localhostProfile = "" } = securityContext.seccompProfile ?? spec.securityContext?.seccompProfile ?? {};
   if (type !== "Localhost" || securityContext.privileged) return undefined;
   const path = posix.join(ROOT, localhostProfile);
-  return exists(path) ? undefined : `failed to create containerd container: cannot load seccomp profile "${path}": open ${path}: no such file or directory`;
+  return exists(path)
+    ? undefined
+    : `failed to create containerd container: cannot load seccomp profile "${path}": open ${path}: no such file or directory`;
 }

@@ -1,11 +1,22 @@
-/** Starts one container: pulls its images, checks its configuration, runs it. Source: kuberuntime_container.go startContainer. */
+/**
+ * Starts one container: pulls its images, checks its configuration, runs it. Source: kuberuntime_container.go
+ * startContainer.
+ */
+
+import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
-import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
-import { created, type NeededImage, creationFailed, notStarted, type PodEvent } from "../events.js";
+import { created, creationFailed, type NeededImage, notStarted, type PodEvent } from "../events.js";
 import type { PodView } from "../pod-workers/view.js";
 import { verifyRunAsNonRoot } from "../user.js";
-import { type ContainerSpec, type ContainerRuntime, NOT_STARTED, START_ERROR, startContainer, stopContainer } from "./runtime.js";
+import {
+  type ContainerRuntime,
+  type ContainerSpec,
+  NOT_STARTED,
+  START_ERROR,
+  startContainer,
+  stopContainer,
+} from "./runtime.js";
 
 /** How often the kubelet retries a failed start: pod_workers.go backOffPeriod. */
 const SYNC_MS = 10_000;
@@ -15,13 +26,20 @@ const NEVER = "1970-01-01T00:00:00Z";
 /** The images of a container, mounted ones first. Source: kuberuntime_manager.go getImageVolumes. */
 function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts = [] }: ContainerSpec): NeededImage[] {
   const mounted = (spec.volumes ?? []).flatMap(({ name, image: source }: Volume): NeededImage[] =>
-    source && volumeMounts.some((mount) => mount.name === name) ? [{ image: source.reference ?? "", imagePullPolicy: source.pullPolicy, isMounted: true }] : [],
+    source && volumeMounts.some((mount) => mount.name === name)
+      ? [{ image: source.reference ?? "", imagePullPolicy: source.pullPolicy, isMounted: true }]
+      : [],
   );
   return [...mounted, { image, imagePullPolicy }];
 }
 
 /** Pulls an image if needed. False: that failed, and the container waits. */
-function ensureImage({ pod, behaviour, now, images }: PodView, c: ContainerRuntime, needed: NeededImage, events: PodEvent[]): boolean {
+function ensureImage(
+  { pod, behaviour, now, images }: PodView,
+  c: ContainerRuntime,
+  needed: NeededImage,
+  events: PodEvent[],
+): boolean {
   const { events: said, fault } = images.ensureImageExists({ pod, container: c, needed, behaviour, now });
   events.push(...said);
   if (!fault) return true;
@@ -40,7 +58,11 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
   const fault = unconfigured ?? view.runtimes.creationFault(pod, c);
   if (fault !== undefined) {
     c.configAt = now + SYNC_MS;
-    c.state = { kind: "waiting", reason: unconfigured === undefined ? "CreateContainerError" : "CreateContainerConfigError", message: fault };
+    c.state = {
+      kind: "waiting",
+      reason: unconfigured === undefined ? "CreateContainerError" : "CreateContainerConfigError",
+      message: fault,
+    };
     return [...events, creationFailed(c, fault)];
   }
   c.course = course;

@@ -1,11 +1,12 @@
 /** Stops containers, and knows how long that takes. Source: kuberuntime_container.go killContainer. */
+
+import { milliseconds } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
-import { milliseconds } from "../../api/machinery/int64.js";
 import { readCommand } from "../command.js";
 import { KILLED } from "../course.js";
 import { killing } from "../events.js";
-import { AT_ONCE, atPace, type PacedDuration, type Pace } from "../pace.js";
+import { AT_ONCE, atPace, type Pace, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { allOf, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
@@ -18,8 +19,10 @@ export const untold = ({ runtime }: PodView): ContainerRuntime[] => inStopOrder(
 export const graceOf = ({ spec }: Pod): number => milliseconds(spec.terminationGracePeriodSeconds ?? 30);
 
 /** Ends a running container as SIGTERM does. */
-export const endContainer = ({ pod, behaviour, now }: Pick<PodView, "pod" | "behaviour" | "now">, c: ContainerRuntime): void =>
-  stopContainer(c, behaviour.stopCode(pod, c) ?? KILLED, timestamp(now));
+export const endContainer = (
+  { pod, behaviour, now }: Pick<PodView, "pod" | "behaviour" | "now">,
+  c: ContainerRuntime,
+): void => stopContainer(c, behaviour.stopCode(pod, c) ?? KILLED, timestamp(now));
 
 /** Ends all containers of a pod for good. */
 export function endPod(view: PodView): void {
@@ -36,35 +39,46 @@ function hookMs({ spec: { lifecycle } }: ContainerRuntime): number {
   return sleep ? milliseconds(sleep.seconds ?? 0) : 1000 * (exec ? readCommand([...(exec.command ?? [])]).seconds : 0);
 }
 
-/** A container has at least this time after SIGTERM, also where its preStop hook has used up the grace period. Source: minimumGracePeriodInSeconds. */
+/**
+ * A container has at least this time after SIGTERM, also where its preStop hook has used up the grace period. Source:
+ * minimumGracePeriodInSeconds.
+ */
 const LEAST_MS = 2000;
 
-/** How long a container takes to stop, in milliseconds. At pace `real`, one that ignores SIGTERM uses its whole grace period. */
+/**
+ * How long a container takes to stop, in milliseconds. At pace `real`, one that ignores SIGTERM uses its whole grace
+ * period.
+ */
 export function stopMs(view: PodView, c: ContainerRuntime, grace: number, pace: Pace, ms: number): number {
   if (c.state.kind !== "running") return 0;
   const code = view.behaviour.stopCode(view.pod, c);
   const stopping = c.program?.stopping;
   const termMs = stopping ? (stopping.termMs ?? grace) : Math.min(grace, hookMs(c));
   const longest = Math.max(grace, termMs + LEAST_MS);
-  if (code === undefined || stopping?.isBusy || (pace === "real" && c.course?.isDeaf && code === KILLED)) return longest;
+  if (code === undefined || stopping?.isBusy || (pace === "real" && c.course?.isDeaf && code === KILLED))
+    return longest;
   return Math.min(longest, termMs + ms);
 }
 
 /** When a container has stopped whose pod keeps running, in milliseconds. */
 export function stoppedAt(view: PodView, c: ContainerRuntime): number | undefined {
   const stopping = c.state.kind === "running" ? c.program?.stopping : undefined;
-  return stopping && stopping.since + stopMs(view, c, stopping.graceMs, view.pace, atPace({ brisk: 300, real: 1500 }, view.pace));
+  return (
+    stopping &&
+    stopping.since + stopMs(view, c, stopping.graceMs, view.pace, atPace({ brisk: 300, real: 1500 }, view.pace))
+  );
 }
 
 /**
- * Pods stop at multiples of this time, so that pods that are deleted together are gone together. kubectl waits for them one by one, and would miss the
- * deletion of a pod whose name is used again at once.
+ * Pods stop at multiples of this time, so that pods that are deleted together are gone together. kubectl waits for them
+ * one by one, and would miss the deletion of a pod whose name is used again at once.
  */
 const GONE_TOGETHER_MS = 100;
 
 const stopTime = (view: PodView): PacedDuration => {
   const grace = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
-  const at = (pace: Pace, ms: number): number => allOf(view.runtime).reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
+  const at = (pace: Pace, ms: number): number =>
+    allOf(view.runtime).reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
   return { instant: at("instant", view.shortestStopMs), brisk: at("brisk", 300), real: at("real", 1500) };
 };
 

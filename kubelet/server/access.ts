@@ -1,6 +1,12 @@
 /** The permission that a request to a kubelet needs. Source: pkg/kubelet/server/auth.go GetRequestAttributes. */
 
-const VERBS: Readonly<Record<string, string>> = { POST: "create", GET: "get", PUT: "update", PATCH: "patch", DELETE: "delete" };
+const VERBS: Readonly<Record<string, string>> = {
+  POST: "create",
+  GET: "get",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
 
 /** Subresources of the node, by the first part of the request's path. Access to one of them is enough. */
 const SUBRESOURCES: Readonly<Record<string, readonly string[]>> = {

@@ -1,4 +1,7 @@
-/** Serves `/configz`: the configuration of a kubelet. Source: k8s.io/kubelet/config/v1beta1 with its defaults, and kubeadm's settings. */
+/**
+ * Serves `/configz`: the configuration of a kubelet. Source: k8s.io/kubelet/config/v1beta1 with its defaults, and
+ * kubeadm's settings.
+ */
 import type { KubeletHost } from "./host.js";
 
 export const configOf = ({ dns }: Pick<KubeletHost, "dns">): object => ({

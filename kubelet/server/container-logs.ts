@@ -25,16 +25,26 @@ function optionsOf(query: URLSearchParams): PodLogOptions {
     const text = query.get(name);
     if (text === null) return [];
     if (!/^-?\d{1,15}$/.test(text)) throw new ContainerLogError(400, UNREADABLE);
-    if (Number(text) < (name === "tailLines" ? 0 : 1)) throw new ContainerLogError(422, '{"message": "Invalid request."}');
+    if (Number(text) < (name === "tailLines" ? 0 : 1))
+      throw new ContainerLogError(422, '{"message": "Invalid request."}');
     return [[name, Number(text)]];
   });
-  const flags = FLAGS.filter((name) => query.has(name)).map((name) => [name, !["false", "0"].includes((query.get(name) ?? "").toLowerCase())]);
+  const flags = FLAGS.filter((name) => query.has(name)).map((name) => [
+    name,
+    !["false", "0"].includes((query.get(name) ?? "").toLowerCase()),
+  ]);
   const texts = ["sinceTime", "stream"].filter((name) => query.get(name)).map((name) => [name, query.get(name)]);
   return Object.fromEntries([...numbers, ...flags, ...texts]);
 }
 
 /** Throws ContainerLogError. */
-export function containerLog(host: KubeletHost, namespace: string, name: string, container: string, query: URLSearchParams): Promise<LogChunks> {
+export function containerLog(
+  host: KubeletHost,
+  namespace: string,
+  name: string,
+  container: string,
+  query: URLSearchParams,
+): Promise<LogChunks> {
   const options = optionsOf(query);
   const pod = host.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   if (!pod) throw new ContainerLogError(404, `pod ${JSON.stringify(name)} does not exist`);

@@ -1,4 +1,7 @@
-/** Adds to `/stats/summary` what pods have on their node's disk. Source: pkg/kubelet/stats/helper.go calcEphemeralStorage. */
+/**
+ * Adds to `/stats/summary` what pods have on their node's disk. Source: pkg/kubelet/stats/helper.go
+ * calcEphemeralStorage.
+ */
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { isOnDisk } from "../inside/storage.js";
@@ -14,8 +17,14 @@ function usageOf(pod: Pod, { disk }: KubeletHost) {
   const containers = statusesOf(pod).map(({ name, restartCount }) => {
     return { name, rootfs: disk.layer(uid, name), logs: disk.log({ uid, container: name, restarts: restartCount }) };
   });
-  const volumes = (pod.spec.volumes ?? []).filter(isOnDisk).map(({ name }) => ({ name, used: disk.emptyDir(pod, name) }));
-  return { containers, volumes, total: sum([...containers.flatMap(({ rootfs, logs }) => [rootfs, logs]), ...volumes.map(({ used }) => used)]) };
+  const volumes = (pod.spec.volumes ?? [])
+    .filter(isOnDisk)
+    .map(({ name }) => ({ name, used: disk.emptyDir(pod, name) }));
+  return {
+    containers,
+    volumes,
+    total: sum([...containers.flatMap(({ rootfs, logs }) => [rootfs, logs]), ...volumes.map(({ used }) => used)]),
+  };
 }
 
 /** A node has one disk, so all parts show its capacity and its free space. Images take no room on it. */
@@ -23,7 +32,12 @@ export function withDisks({ node, pods }: Summary, host: KubeletHost): object {
   const usages = new Map(host.pods.map((pod) => [pod.metadata.uid, usageOf(pod, host)]));
   const capacityBytes = quantityValue(host.node.status?.capacity?.["ephemeral-storage"] ?? "0");
   const total = sum([...usages.values()].map((usage) => usage.total));
-  const fs = (usedBytes = 0) => ({ time: node.cpu.time, availableBytes: Math.max(0, capacityBytes - total), capacityBytes, usedBytes });
+  const fs = (usedBytes = 0) => ({
+    time: node.cpu.time,
+    availableBytes: Math.max(0, capacityBytes - total),
+    capacityBytes,
+    usedBytes,
+  });
   const layers = fs(sum([...usages.values()].flatMap(({ containers }) => containers.map(({ rootfs }) => rootfs))));
   return {
     node: { ...node, fs: fs(total), runtime: { imageFs: layers, containerFs: layers } },
@@ -33,7 +47,10 @@ export function withDisks({ node, pods }: Summary, host: KubeletHost): object {
         const own = usage?.containers.find(({ name }) => name === container.name);
         return { ...container, rootfs: fs(own?.rootfs), logs: fs(own?.logs) };
       });
-      const volume = [...(stats.volume ?? []), ...(usage?.volumes ?? []).map(({ name, used }) => ({ ...fs(used), name }))];
+      const volume = [
+        ...(stats.volume ?? []),
+        ...(usage?.volumes ?? []).map(({ name, used }) => ({ ...fs(used), name })),
+      ];
       return { ...stats, containers, ...(volume.length > 0 ? { volume } : {}), "ephemeral-storage": fs(usage?.total) };
     }),
   };

@@ -1,13 +1,17 @@
 /** Serves `/logs/`: the container logs in the node's /var/log. Sources: pkg/kubelet ServeLogs, net/http FileServer. */
-import type { Pod } from "../../client/api.js";
+
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import type { LogChunks } from "../logs/index.js";
 import type { KubeletHost } from "./host.js";
 
 type LogTreeEntry = Folder | (() => LogChunks);
 interface Folder extends ReadonlyMap<string, LogTreeEntry> {}
 
-const statusesOf = ({ status }: Pod): ContainerStatus[] => [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+const statusesOf = ({ status }: Pod): ContainerStatus[] => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];
 
 function folderOf({ pods, logFile }: KubeletHost): Folder {
   const byPod = new Map<string, Folder>();
@@ -38,7 +42,11 @@ function listing(folder: Folder): string {
   return `<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${links}</pre>\n`;
 }
 
-type LogFileResponse = { readonly page: string } | { readonly file: LogChunks } | { readonly redirect: string } | undefined;
+type LogFileResponse =
+  | { readonly page: string }
+  | { readonly file: LogChunks }
+  | { readonly redirect: string }
+  | undefined;
 
 /** `path`: the part after `/logs/`. */
 export function findLog(host: KubeletHost, path: string): LogFileResponse {

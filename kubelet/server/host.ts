@@ -1,6 +1,6 @@
+import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node, Pod } from "../../client/api.js";
 import type { Clock } from "../../client/component/types.js";
-import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { ContainerAttempt } from "../inside/types.js";
 import type { LogChunks } from "../logs/index.js";
 import type { ContainerKey } from "../serving.js";

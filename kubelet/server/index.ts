@@ -2,12 +2,12 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { LogChunks } from "../logs/index.js";
 import { configOf } from "./config.js";
-import { containerLog, ContainerLogError } from "./container-logs.js";
+import { ContainerLogError, containerLog } from "./container-logs.js";
+import { withDisks } from "./disks.js";
 import { findLog } from "./files.js";
 import type { KubeletHost } from "./host.js";
 import { podsText, runningPodsText } from "./lists.js";
 import { cadvisorMetrics, ownMetrics, resourceMetrics } from "./metrics.js";
-import { withDisks } from "./disks.js";
 import { summaryOf } from "./summary.js";
 
 interface KubeletResponse {
@@ -31,7 +31,11 @@ const CHECKS = ["ping", "log", "syncloop"];
 /** Source: apiserver pkg/server/healthz. */
 function health(check: string | undefined, isVerbose: boolean): KubeletResponse {
   if (check !== undefined && !CHECKS.includes(check)) return NOT_FOUND;
-  return text(isVerbose && check === undefined ? `${CHECKS.map((name) => `[+]${name} ok\n`).join("")}healthz check passed\n` : "ok");
+  return text(
+    isVerbose && check === undefined
+      ? `${CHECKS.map((name) => `[+]${name} ok\n`).join("")}healthz check passed\n`
+      : "ok",
+  );
 }
 
 function logs(host: KubeletHost, path: string): KubeletResponse {
@@ -41,14 +45,21 @@ function logs(host: KubeletHost, path: string): KubeletResponse {
   return "page" in found ? { type: "text/html; charset=utf-8", body: found.page } : { type: TEXT, body: found.file };
 }
 
-type KubeletHandler = (host: KubeletHost, rest: readonly string[], query: URLSearchParams, path: string) => KubeletResponse | Promise<KubeletResponse>;
+type KubeletHandler = (
+  host: KubeletHost,
+  rest: readonly string[],
+  query: URLSearchParams,
+  path: string,
+) => KubeletResponse | Promise<KubeletResponse>;
 
 const ROUTES: Readonly<Record<string, KubeletHandler>> = {
-  healthz: (_, [check, ...more], query) => (more.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose"))),
+  healthz: (_, [check, ...more], query) =>
+    more.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose")),
   pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(podsText(pods))),
   runningpods: ({ pods }) => json(runningPodsText(pods)),
   // go-restful formats JSON with one space
-  stats: (host, [what]) => (what === "summary" ? json(JSON.stringify(withDisks(summaryOf(host), host), null, 1)) : NOT_FOUND),
+  stats: (host, [what]) =>
+    what === "summary" ? json(JSON.stringify(withDisks(summaryOf(host), host), null, 1)) : NOT_FOUND,
   configz: (host) => json(JSON.stringify(configOf(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
   metrics(host, [what]) {
@@ -65,11 +76,19 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
 const ABSENT = ["checkpoint", "debug", "flagz", "statusz"];
 
 /** Splits a request's path, without the empty part after a last slash. */
-export function wordsOf({ url = "/" }: IncomingMessage): { readonly path: string; readonly words: readonly string[]; readonly query: URLSearchParams } {
+export function wordsOf({ url = "/" }: IncomingMessage): {
+  readonly path: string;
+  readonly words: readonly string[];
+  readonly query: URLSearchParams;
+} {
   const at = url.indexOf("?");
   const path = decodeURIComponent(at < 0 ? url : url.slice(0, at));
   const words = path.split("/").slice(1);
-  return { path, words: words.length > 1 && words.at(-1) === "" ? words.slice(0, -1) : words, query: new URLSearchParams(at < 0 ? "" : url.slice(at + 1)) };
+  return {
+    path,
+    words: words.length > 1 && words.at(-1) === "" ? words.slice(0, -1) : words,
+    query: new URLSearchParams(at < 0 ? "" : url.slice(at + 1)),
+  };
 }
 
 async function answer(host: KubeletHost, request: IncomingMessage): Promise<KubeletResponse> {
@@ -104,5 +123,10 @@ async function send(response: ServerResponse, { status = 200, type, body, header
 
 /** Answers a request to the kubelet of a node. */
 export async function answerNode(host: KubeletHost, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  await send(response, await answer(host, request).catch((error: Error) => text(error.message, error instanceof ContainerLogError ? error.status : 500)));
+  await send(
+    response,
+    await answer(host, request).catch((error: Error) =>
+      text(error.message, error instanceof ContainerLogError ? error.status : 500),
+    ),
+  );
 }

@@ -2,13 +2,21 @@
 import type { Pod } from "../../client/api.js";
 import { usageOfContainers } from "../usage.js";
 
-const listOf = (items: readonly object[]): string => `${JSON.stringify({ kind: "PodList", apiVersion: "v1", metadata: {}, items })}\n`;
+const listOf = (items: readonly object[]): string =>
+  `${JSON.stringify({ kind: "PodList", apiVersion: "v1", metadata: {}, items })}\n`;
 
 /** The pod with the annotations that the kubelet adds to its copy. Source: pkg/kubelet/config. */
 function received({ metadata, spec, status }: Pod): object {
   const { ownerReferences, finalizers, managedFields, annotations, ...head } = metadata;
-  const notes = { "kubernetes.io/config.seen": status?.startTime ?? metadata.creationTimestamp, "kubernetes.io/config.source": "api" };
-  return { metadata: { ...head, annotations: { ...annotations, ...notes }, ownerReferences, finalizers, managedFields }, spec, status };
+  const notes = {
+    "kubernetes.io/config.seen": status?.startTime ?? metadata.creationTimestamp,
+    "kubernetes.io/config.source": "api",
+  };
+  return {
+    metadata: { ...head, annotations: { ...annotations, ...notes }, ownerReferences, finalizers, managedFields },
+    spec,
+    status,
+  };
 }
 
 export const podsText = (pods: readonly Pod[]): string => listOf(pods.map(received));
@@ -19,7 +27,9 @@ function running(pod: Pod): object[] {
   if (names.length === 0) return [];
   const { name, namespace, uid } = pod.metadata;
   const all = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
-  const containers = all.filter((one) => names.includes(one.name)).map((one) => ({ name: one.name, image: one.image, resources: {} }));
+  const containers = all
+    .filter((one) => names.includes(one.name))
+    .map((one) => ({ name: one.name, image: one.image, resources: {} }));
   return [{ metadata: { name, namespace, uid }, spec: { containers }, status: {} }];
 }
 

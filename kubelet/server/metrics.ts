@@ -1,7 +1,11 @@
-/** The metrics of a kubelet for Prometheus. Sources: pkg/kubelet/metrics, its collectors/resource_metrics.go, cadvisor's metrics/prometheus.go. */
-import type { Pod } from "../../client/api.js";
-import { type MetricFamily, formatMetrics } from "../../api/kinds/prometheus.js";
+/**
+ * The metrics of a kubelet for Prometheus. Sources: pkg/kubelet/metrics, its collectors/resource_metrics.go, cadvisor's
+ * metrics/prometheus.go.
+ */
+
+import { formatMetrics, type MetricFamily } from "../../api/kinds/prometheus.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
+import type { Pod } from "../../client/api.js";
 import type { KubeletHost } from "./host.js";
 import { type Summary, summaryOf } from "./summary.js";
 import type { VolumeStats } from "./volumes.js";
@@ -9,8 +13,18 @@ import type { VolumeStats } from "./volumes.js";
 const NANO = 1e9;
 const secondsOf = (time: string): number => Date.parse(time) / 1000;
 
-const gauge = (name: string, help: string, samples: MetricFamily["samples"]): MetricFamily => ({ name, help, type: "gauge", samples });
-const counter = (name: string, help: string, samples: MetricFamily["samples"]): MetricFamily => ({ name, help, type: "counter", samples });
+const gauge = (name: string, help: string, samples: MetricFamily["samples"]): MetricFamily => ({
+  name,
+  help,
+  type: "gauge",
+  samples,
+});
+const counter = (name: string, help: string, samples: MetricFamily["samples"]): MetricFamily => ({
+  name,
+  help,
+  type: "counter",
+  samples,
+});
 
 /** Serves `/metrics/resource`. */
 export function resourceMetrics(host: KubeletHost): string {
@@ -18,7 +32,10 @@ export function resourceMetrics(host: KubeletHost): string {
   const time = host.clock.now();
   const ofPods = pods.map((pod) => ({ labels: { pod: pod.podRef.name, namespace: pod.podRef.namespace }, used: pod }));
   const ofContainers = pods.flatMap(({ podRef, containers }) =>
-    containers.map((container) => ({ labels: { container: container.name, pod: podRef.name, namespace: podRef.namespace }, used: container })),
+    containers.map((container) => ({
+      labels: { container: container.name, pod: podRef.name, namespace: podRef.namespace },
+      used: container,
+    })),
   );
   const all = { node: [{ labels: {}, used: node }], pod: ofPods, container: ofContainers };
   const families = Object.entries(all).flatMap(([what, list]): MetricFamily[] => [
@@ -40,7 +57,9 @@ export function resourceMetrics(host: KubeletHost): string {
       "[STABLE] Start time of the container since unix epoch in seconds",
       ofContainers.map(({ labels, used }) => ({ labels, value: secondsOf(used.startTime) })),
     ),
-    gauge("resource_scrape_error", "[STABLE] 1 if there was an error while getting container metrics, 0 otherwise", [{ value: 0 }]),
+    gauge("resource_scrape_error", "[STABLE] 1 if there was an error while getting container metrics, 0 otherwise", [
+      { value: 0 },
+    ]),
   ]);
 }
 
@@ -69,7 +88,11 @@ export function cadvisorMetrics(host: KubeletHost): string {
   const { nodeInfo, capacity } = host.node.status ?? {};
   const none = { cadvisorRevision: "", cadvisorVersion: "", dockerVersion: "" };
   const versions = { ...none, kernelVersion: nodeInfo?.kernelVersion ?? "", osVersion: nodeInfo?.osImage ?? "" };
-  const machine = { boot_id: nodeInfo?.bootID ?? "", machine_id: nodeInfo?.machineID ?? "", system_uuid: nodeInfo?.systemUUID ?? "" };
+  const machine = {
+    boot_id: nodeInfo?.bootID ?? "",
+    machine_id: nodeInfo?.machineID ?? "",
+    system_uuid: nodeInfo?.systemUUID ?? "",
+  };
   const containers = summaryOf(host).pods.flatMap(({ podRef, containers: all }) => {
     const pod = host.pods.find(({ metadata }) => metadata.uid === podRef.uid) as Pod;
     return all.map((used) => ({ used, labels: cadvisorLabels(pod, used.name) }));
@@ -90,7 +113,11 @@ export function cadvisorMetrics(host: KubeletHost): string {
     counter(
       "container_cpu_usage_seconds_total",
       "Cumulative cpu time consumed in seconds.",
-      containers.map(({ labels, used }) => ({ labels: { ...labels, cpu: "total" }, value: used.cpu.usageCoreNanoSeconds / NANO, time })),
+      containers.map(({ labels, used }) => ({
+        labels: { ...labels, cpu: "total" },
+        value: used.cpu.usageCoreNanoSeconds / NANO,
+        time,
+      })),
     ),
     ofContainers("last_seen", "Last time a container was seen by the exporter", () => Math.floor(time / 1000)),
     ofContainers("memory_rss", "Size of RSS in bytes.", ({ used }) => used.memory.rssBytes),
@@ -99,10 +126,20 @@ export function cadvisorMetrics(host: KubeletHost): string {
       "Current memory usage in bytes, including all memory regardless of when it was accessed",
       ({ used }) => used.memory.usageBytes,
     ),
-    ofContainers("memory_working_set_bytes", "Current working set in bytes.", ({ used }) => used.memory.workingSetBytes),
-    ofContainers("start_time_seconds", "Start time of the container since unix epoch in seconds.", ({ used }) => secondsOf(used.startTime)),
-    gauge("machine_cpu_cores", "Number of logical CPU cores.", [{ labels: machine, value: quantityValue(capacity?.cpu ?? "0") }]),
-    gauge("machine_memory_bytes", "Amount of memory installed on the machine.", [{ labels: machine, value: quantityValue(capacity?.memory ?? "0") }]),
+    ofContainers(
+      "memory_working_set_bytes",
+      "Current working set in bytes.",
+      ({ used }) => used.memory.workingSetBytes,
+    ),
+    ofContainers("start_time_seconds", "Start time of the container since unix epoch in seconds.", ({ used }) =>
+      secondsOf(used.startTime),
+    ),
+    gauge("machine_cpu_cores", "Number of logical CPU cores.", [
+      { labels: machine, value: quantityValue(capacity?.cpu ?? "0") },
+    ]),
+    gauge("machine_memory_bytes", "Amount of memory installed on the machine.", [
+      { labels: machine, value: quantityValue(capacity?.memory ?? "0") },
+    ]),
   ]);
 }
 
@@ -111,18 +148,31 @@ export function ownMetrics(host: KubeletHost): string {
   const { pods } = summaryOf(host);
   const running = pods.reduce((sum, { containers }) => sum + containers.length, 0);
   // several pods can use the same volume
-  const volumes = new Map(pods.flatMap(({ volume = [] }) => volume.map((one) => [`${one.pvcRef.namespace}/${one.pvcRef.name}`, one])));
+  const volumes = new Map(
+    pods.flatMap(({ volume = [] }) => volume.map((one) => [`${one.pvcRef.namespace}/${one.pvcRef.name}`, one])),
+  );
   const ofVolumes = (name: string, help: string, value: (of: VolumeStats) => number): MetricFamily =>
     gauge(
       `kubelet_volume_stats_${name}`,
       `[ALPHA] ${help}`,
-      [...volumes.values()].map((of) => ({ labels: { namespace: of.pvcRef.namespace, persistentvolumeclaim: of.pvcRef.name }, value: value(of) })),
+      [...volumes.values()].map((of) => ({
+        labels: { namespace: of.pvcRef.namespace, persistentvolumeclaim: of.pvcRef.name },
+        value: value(of),
+      })),
     );
   return formatMetrics([
-    gauge("kubelet_node_name", "[ALPHA] The node's name. The count is always 1.", [{ labels: { node: host.node.metadata.name ?? "" }, value: 1 }]),
-    gauge("kubelet_running_containers", "[ALPHA] Number of containers currently running", [{ labels: { container_state: "running" }, value: running }]),
+    gauge("kubelet_node_name", "[ALPHA] The node's name. The count is always 1.", [
+      { labels: { node: host.node.metadata.name ?? "" }, value: 1 },
+    ]),
+    gauge("kubelet_running_containers", "[ALPHA] Number of containers currently running", [
+      { labels: { container_state: "running" }, value: running },
+    ]),
     gauge("kubelet_running_pods", "[ALPHA] Number of pods that have a running pod sandbox", [{ value: pods.length }]),
-    counter("kubelet_terminated_containers_total", "[ALPHA] Cumulative number of container terminations.", host.terminations.of(host.node.metadata.name ?? "")),
+    counter(
+      "kubelet_terminated_containers_total",
+      "[ALPHA] Cumulative number of container terminations.",
+      host.terminations.of(host.node.metadata.name ?? ""),
+    ),
     ofVolumes("available_bytes", "Number of available bytes in the volume", ({ availableBytes }) => availableBytes),
     ofVolumes("capacity_bytes", "Capacity in bytes of the volume", ({ capacityBytes }) => capacityBytes),
     ofVolumes("used_bytes", "Number of used bytes in the volume", ({ usedBytes }) => usedBytes),

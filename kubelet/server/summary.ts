@@ -1,9 +1,12 @@
-/** Serves `/stats/summary`: the resource usage of a node and its pods. Source: k8s.io/kubelet/pkg/apis/stats/v1alpha1. */
-import type { Pod } from "../../client/api.js";
-import { quantityValue } from "../../api/machinery/quantity.js";
+/**
+ * Serves `/stats/summary`: the resource usage of a node and its pods. Source: k8s.io/kubelet/pkg/apis/stats/v1alpha1.
+ */
+
 import { formatTime } from "../../api/kinds/time.js";
+import { quantityValue } from "../../api/machinery/quantity.js";
+import type { Pod } from "../../client/api.js";
 import { statusesOf } from "../runtime-manager/runtime.js";
-import { sumOfUsage, type ComputeUsage } from "../usage.js";
+import { type ComputeUsage, sumOfUsage } from "../usage.js";
 import type { KubeletHost } from "./host.js";
 import { type VolumeStats, volumesOf } from "./volumes.js";
 
@@ -46,7 +49,12 @@ function amounts({ cpu, memory }: ComputeUsage, startTime: string, now: number, 
   };
 }
 
-function podStats(pod: Pod, usage: ReadonlyMap<string, ComputeUsage>, now: number, room: KubeletHost["room"]): PodStats | undefined {
+function podStats(
+  pod: Pod,
+  usage: ReadonlyMap<string, ComputeUsage>,
+  now: number,
+  room: KubeletHost["room"],
+): PodStats | undefined {
   if (usage.size === 0) return undefined;
   const { name = "", namespace = "", uid = "", creationTimestamp } = pod.metadata;
   const startTime = pod.status?.startTime ?? creationTimestamp ?? "";
@@ -59,16 +67,32 @@ function podStats(pod: Pod, usage: ReadonlyMap<string, ComputeUsage>, now: numbe
   });
   const volumes = volumesOf(pod, formatTime(now), room);
   const all = amounts(sumOfUsage(usage.values()), startTime, now, undefined);
-  return { podRef: { name, namespace, uid }, startTime, containers, ...all, ...(volumes.length > 0 ? { volume: volumes } : {}) };
+  return {
+    podRef: { name, namespace, uid },
+    startTime,
+    containers,
+    ...all,
+    ...(volumes.length > 0 ? { volume: volumes } : {}),
+  };
 }
 
-export function summaryOf({ node, pods, clock, usage, room }: Pick<KubeletHost, "node" | "pods" | "clock" | "usage" | "room">): Summary {
+export function summaryOf({
+  node,
+  pods,
+  clock,
+  usage,
+  room,
+}: Pick<KubeletHost, "node" | "pods" | "clock" | "usage" | "room">): Summary {
   const now = clock.now();
   const startTime = node.metadata.creationTimestamp ?? formatTime(now);
   const used = new Map(pods.map((pod) => [pod, usage.containers(pod)]));
   const sum = usage.node(node, sumOfUsage([...used.values()].flatMap((containers) => [...containers.values()])));
   return {
-    node: { nodeName: node.metadata.name ?? "", startTime, ...amounts(sum, startTime, now, node.status?.capacity?.memory) },
+    node: {
+      nodeName: node.metadata.name ?? "",
+      startTime,
+      ...amounts(sum, startTime, now, node.status?.capacity?.memory),
+    },
     pods: [...used].flatMap(([pod, containers]) => podStats(pod, containers, now, room) ?? []),
   };
 }

@@ -1,4 +1,7 @@
-/** The usage of the volumes of claims. Source: pkg/kubelet/server/stats parsePodVolumeStats, with pkg/kubelet/metrics/collectors/volume_stats.go. */
+/**
+ * The usage of the volumes of claims. Source: pkg/kubelet/server/stats parsePodVolumeStats, with
+ * pkg/kubelet/metrics/collectors/volume_stats.go.
+ */
 import type { Pod } from "../../client/api.js";
 import { claimOf } from "../volume-manager/volumes.js";
 import type { KubeletHost } from "./host.js";

@@ -1,14 +1,17 @@
 import type { NodeLease } from "../node/lease.js";
 
-/** A process renews its own Lease every ten seconds. If its watch shows no renewal for this long, it is missing those of the others too. */
+/**
+ * A process renews its own Lease every ten seconds. If its watch shows no renewal for this long, it is missing those of
+ * the others too.
+ */
 const STALE_MS = 25_000;
 
 /**
- * When Leases expire: their duration after this process first observed the latest renewal. Their timestamps do not count, because the clocks of the machines may
- * differ. Source: client-go leaderelection.go, observedTime.
+ * When Leases expire: their duration after this process first observed the latest renewal. Their timestamps do not
+ * count, because the clocks of the machines may differ. Source: client-go leaderelection.go, observedTime.
  *
- * Nothing expires while this process is cut off from the API server, and afterwards every Lease has its full duration again. Otherwise the first process to
- * come back from an outage would take the nodes of all others.
+ * Nothing expires while this process is cut off from the API server, and afterwards every Lease has its full duration
+ * again. Otherwise the first process to come back from an outage would take the nodes of all others.
  */
 export class Expiry {
   private readonly seen = new Map<string, { readonly renewTime: string | undefined; readonly at: number }>();

@@ -1,13 +1,14 @@
 /**
- * Several processes share the nodes by their Leases: a process runs a node while it renews its Lease as the holder. Each process also has a Lease of its own, by
- * which the others count it. A node whose Lease has expired is taken over.
+ * Several processes share the nodes by their Leases: a process runs a node while it renews its Lease as the holder.
+ * Each process also has a Lease of its own, by which the others count it. A node whose Lease has expired is taken over.
  */
-import type { Informers, ResourceClient } from "../../client/client.js";
-import { createLimiter } from "../../client/limiter.js";
+
 import { NODES, type Node } from "../../client/api.js";
-import { forEachConcurrently } from "../../client/concurrently.js";
-import { isConflict, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import type { Informers, ResourceClient } from "../../client/client.js";
 import type { Clock, Logger } from "../../client/component/types.js";
+import { forEachConcurrently } from "../../client/concurrently.js";
+import { errorMessage, ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { createLimiter } from "../../client/limiter.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";
 import { Expiry } from "./expiry.js";
@@ -48,7 +49,15 @@ const BY_KIND = "sharing/member";
 const RETRY_MS = 5000;
 const RENEWALS_AT_ONCE = 50;
 
-export function shareByLeases({ informers, leases: client, random, identity, own, isShared, ...around }: SharingOptions): Sharing {
+export function shareByLeases({
+  informers,
+  leases: client,
+  random,
+  identity,
+  own,
+  isShared,
+  ...around
+}: SharingOptions): Sharing {
   const { clock, log } = around;
   const now = (): number => clock.now();
   const nodes = informers.informer<Node>(NODES);
@@ -92,7 +101,9 @@ export function shareByLeases({ informers, leases: client, random, identity, own
     // a process that starts later would count a killed one as alive, until it has observed the expiry itself
     const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isOver(lease));
     await forEachConcurrently(expired, ({ metadata: { name = "", resourceVersion } }) =>
-      client.delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } }).catch(ignoreErrors(isNotFound, isConflict)),
+      client
+        .delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } })
+        .catch(ignoreErrors(isNotFound, isConflict)),
     );
   };
 
@@ -112,7 +123,9 @@ export function shareByLeases({ informers, leases: client, random, identity, own
       held.keep(name, lease, 0);
       await own.add(name);
     }
-    const members = leases.byIndex(BY_KIND, MEMBER).flatMap((lease) => (expiry.isOver(lease) ? [] : (lease.spec?.holderIdentity ?? [])));
+    const members = leases
+      .byIndex(BY_KIND, MEMBER)
+      .flatMap((lease) => (expiry.isOver(lease) ? [] : (lease.spec?.holderIdentity ?? [])));
     const { take, pass } = shareNodes(seen, [...new Set([identity, ...members])], identity);
     await forEachConcurrently(take, async (name) => {
       const node = nodes.get("", name);
@@ -135,7 +148,9 @@ export function shareByLeases({ informers, leases: client, random, identity, own
   });
   const membership = repeat(renewMember, RENEWING_MS, "cannot renew the Lease of this process", around);
   const renewing = repeat(startRenewals, RENEWING_MS, "cannot renew the Leases of nodes", around);
-  const sharing = membership.begun.then(() => repeat(share, SHARING_MS, "cannot share the nodes with other processes", around));
+  const sharing = membership.begun.then(() =>
+    repeat(share, SHARING_MS, "cannot share the nodes with other processes", around),
+  );
   return {
     begun: sharing.then(({ begun }) => begun),
     async stop() {
@@ -149,7 +164,10 @@ export function shareByLeases({ informers, leases: client, random, identity, own
         await forEachConcurrently(names, (name) => held.pass(name, undefined));
       } catch (error) {
         // not in an `error` field, which would keep the line out of the log during an outage
-        log.warn({ reason: errorMessage(error) }, "cannot release the Leases: other processes take the nodes when they expire");
+        log.warn(
+          { reason: errorMessage(error) },
+          "cannot release the Leases: other processes take the nodes when they expire",
+        );
       }
     },
   };

@@ -1,7 +1,11 @@
-/** The Leases of nodes, as one process writes them. Several processes may try at the same time, and one of them succeeds. */
-import type { Informer, ResourceClient } from "../../client/client.js";
+/**
+ * The Leases of nodes, as one process writes them. Several processes may try at the same time, and one of them
+ * succeeds.
+ */
+
 import type { Node } from "../../client/api.js";
-import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import type { Informer, ResourceClient } from "../../client/client.js";
+import { ignoreErrors, isAlreadyExists, isConflict, isNotFound } from "../../client/errors.js";
 import { microTimestamp } from "../../client/helpers/time.js";
 import { LEASE_NAMESPACE, LEASE_SECONDS, type NodeLease } from "../node/lease.js";
 
@@ -23,7 +27,9 @@ interface HeldLease {
 }
 
 const versionOf = ({ metadata }: NodeLease): bigint => BigInt(metadata.resourceVersion ?? "0");
-export const ownedBy = ({ metadata: { name = "", uid = "" } }: Node): object => ({ ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }] });
+export const ownedBy = ({ metadata: { name = "", uid = "" } }: Node): object => ({
+  ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }],
+});
 
 export class HeldLeases {
   private readonly held = new Map<string, HeldLease>();
@@ -62,14 +68,20 @@ export class HeldLeases {
   /** Whether another process has taken the Lease that this one holds. */
   isLost(lease: NodeLease): boolean {
     const known = this.held.get(lease.metadata.name ?? "");
-    return known !== undefined && lease.spec?.holderIdentity !== this.options.identity && versionOf(lease) > versionOf(known.lease);
+    return (
+      known !== undefined &&
+      lease.spec?.holderIdentity !== this.options.identity &&
+      versionOf(lease) > versionOf(known.lease)
+    );
   }
 
   /** Takes a Lease that is free, or makes it. `metadata`: of a new one. False: another process was faster. */
   async take(name: string, metadata: object, inMs?: number): Promise<boolean> {
     const { identity } = this.options;
     const lease = this.find(name);
-    const taken = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(ignoreErrors(isConflict, isAlreadyExists, isNotFound));
+    const taken = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(
+      ignoreErrors(isConflict, isAlreadyExists, isNotFound),
+    );
     if (taken) this.keep(name, taken, inMs);
     return taken !== undefined;
   }
@@ -119,7 +131,9 @@ export class HeldLeases {
   private write(lease: NodeLease, holderIdentity: string | undefined): Promise<NodeLease> {
     const renewTime = microTimestamp(this.options.now());
     const isNews = lease.spec?.holderIdentity !== holderIdentity;
-    const transition = isNews ? { acquireTime: renewTime, leaseTransitions: (lease.spec?.leaseTransitions ?? 0) + 1 } : {};
+    const transition = isNews
+      ? { acquireTime: renewTime, leaseTransitions: (lease.spec?.leaseTransitions ?? 0) + 1 }
+      : {};
     const spec = { ...lease.spec, ...transition, holderIdentity, leaseDurationSeconds: LEASE_SECONDS, renewTime };
     return this.options.client.update(LEASE_NAMESPACE, { ...lease, spec });
   }

@@ -1,6 +1,10 @@
-/** The API as a process sees it that runs only some of the nodes: their Node objects, the pods on them, and all objects of other kinds. */
-import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
+/**
+ * The API as a process sees it that runs only some of the nodes: their Node objects, the pods on them, and all objects
+ * of other kinds.
+ */
+
 import { NODES, type Node, PODS, type Pod } from "../../client/api.js";
+import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
 
 export interface OwnNodes {
   readonly informers: Informers;
@@ -30,7 +34,8 @@ class OwnObjects<T extends Node | Pod> implements Informer<T> {
     });
   }
 
-  private readonly isOwn = (object: T | undefined): object is T => object !== undefined && this.own.has(this.nodeOf(object));
+  private readonly isOwn = (object: T | undefined): object is T =>
+    object !== undefined && this.own.has(this.nodeOf(object));
 
   private tell(old: T | undefined, object: T | undefined): void {
     for (const handler of this.handlers) {
@@ -75,7 +80,8 @@ export function createOwnNodes(all: Informers): OwnNodes {
   const own = new Set<string>();
   const nodes = new OwnObjects<Node>(all.informer(NODES), ({ metadata }) => metadata.name ?? "", own);
   const pods = new OwnObjects<Pod>(all.informer(PODS), ({ spec }) => spec?.nodeName ?? "", own);
-  const partOf = (ref: ResourceRef): unknown => (isSame(ref, NODES) ? nodes : isSame(ref, PODS) ? pods : all.informer(ref));
+  const partOf = (ref: ResourceRef): unknown =>
+    isSame(ref, NODES) ? nodes : isSame(ref, PODS) ? pods : all.informer(ref);
   return {
     informers: { informer: (ref) => partOf(ref) as never, stop: () => all.stop() },
     has: (node) => own.has(node),

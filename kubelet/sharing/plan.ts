@@ -14,7 +14,10 @@ interface SharePlan {
   readonly pass: readonly { readonly node: string; readonly to: string }[];
 }
 
-/** Shares the nodes evenly. `members`: the processes that are alive. Nodes of others, such as those whose process is about to expire, stay as they are. */
+/**
+ * Shares the nodes evenly. `members`: the processes that are alive. Nodes of others, such as those whose process is
+ * about to expire, stay as they are.
+ */
 export function shareNodes(nodes: readonly SharedNode[], members: readonly string[], me: string): SharePlan {
   const held = new Map<string, string[]>(members.map((member) => [member, []]));
   const free: string[] = [];
@@ -27,7 +30,9 @@ export function shareNodes(nodes: readonly SharedNode[], members: readonly strin
   const ranked = [...members].sort((a, b) => count(b) - count(a) || (a < b ? -1 : 1));
   const total = free.length + ranked.reduce((sum, member) => sum + count(member), 0);
   const share = (rank: number): number => Math.floor(total / ranked.length) + (rank < total % ranked.length ? 1 : 0);
-  const lacking = ranked.flatMap((member, rank) => Array<string>(Math.max(0, share(rank) - count(member))).fill(member));
+  const lacking = ranked.flatMap((member, rank) =>
+    Array<string>(Math.max(0, share(rank) - count(member))).fill(member),
+  );
   const spare = ranked.flatMap((member, rank) => [...(held.get(member) ?? [])].sort().slice(share(rank)));
   free.sort();
   const mine = new Set(held.get(me));

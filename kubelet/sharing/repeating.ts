@@ -1,5 +1,5 @@
-import { errorMessage } from "../../client/errors.js";
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
+import { errorMessage } from "../../client/errors.js";
 
 /** Work that is done now and again, never twice at a time. */
 export interface RepeatingWork {
@@ -10,7 +10,12 @@ export interface RepeatingWork {
 }
 
 /** `what`: the message for a failure, after which the work is tried again. */
-export function repeat(work: () => Promise<void>, ms: number, what: string, { clock, log }: { readonly clock: Clock; readonly log: Logger }): RepeatingWork {
+export function repeat(
+  work: () => Promise<void>,
+  ms: number,
+  what: string,
+  { clock, log }: { readonly clock: Clock; readonly log: Logger },
+): RepeatingWork {
   let timer: Timer;
   let isStopped = false;
   const run = (): Promise<void> =>

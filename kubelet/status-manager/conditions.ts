@@ -1,28 +1,46 @@
-import type { Pod } from "../../client/api.js";
 import { couldRestartAll } from "../../api/kinds/core/pod/status.js";
 import type { PodCondition } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { needsPodRestart } from "../runtime-manager/restart-policy.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
 /** Go's zero time, which is null in JSON. The generated types do not allow null. */
 export const NO_TIME = null as unknown as string;
 
-/** The conditions that the kubelet writes, in its order. All others belong to other clients and stay. Source: pkg/kubelet/types PodConditionsByKubelet. */
-export const KUBELET_CONDITIONS = ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled", "AllContainersRestarting"] as const;
+/**
+ * The conditions that the kubelet writes, in its order. All others belong to other clients and stay. Source:
+ * pkg/kubelet/types PodConditionsByKubelet.
+ */
+export const KUBELET_CONDITIONS = [
+  "PodReadyToStartContainers",
+  "Initialized",
+  "Ready",
+  "ContainersReady",
+  "PodScheduled",
+  "AllContainersRestarting",
+] as const;
 
 const DISRUPTION_TARGET = "DisruptionTarget";
 
 type ConditionState = Pick<PodCondition, "status" | "reason" | "message">;
 const TRUE: ConditionState = { status: "True" };
-const because = (reason: string, message?: string): ConditionState => ({ status: "False", reason, ...(message ? { message } : {}) });
+const because = (reason: string, message?: string): ConditionState => ({
+  status: "False",
+  reason,
+  ...(message ? { message } : {}),
+});
 const names = (list: readonly string[]): string => `[${list.join(" ")}]`;
 
 /** Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
 export function initialized(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
   if (runtime.containers.some((c) => c.role === "main" && (c.state.kind !== "waiting" || c.last))) return TRUE;
-  const incomplete = runtime.containers.filter((c) => (c.role === "init" ? !c.ready : c.role === "sidecar" && !c.started)).map((c) => c.spec.name);
-  return incomplete.length > 0 ? because("ContainersNotInitialized", `containers with incomplete status: ${names(incomplete)}`) : TRUE;
+  const incomplete = runtime.containers
+    .filter((c) => (c.role === "init" ? !c.ready : c.role === "sidecar" && !c.started))
+    .map((c) => c.spec.name);
+  return incomplete.length > 0
+    ? because("ContainersNotInitialized", `containers with incomplete status: ${names(incomplete)}`)
+    : TRUE;
 }
 
 /** Source: GenerateContainersReadyCondition. */
@@ -41,7 +59,8 @@ export function ready(pod: Pod, runtime: PodRuntime, phase: string, others: read
   for (const gate of pod.spec.readinessGates ?? []) {
     const found = others.find((c) => c.type === gate.conditionType);
     if (!found) missing.push(`corresponding condition of pod readiness gate "${gate.conditionType}" does not exist.`);
-    else if (found.status !== "True") missing.push(`the status of pod readiness gate "${gate.conditionType}" is not "True", but ${found.status}`);
+    else if (found.status !== "True")
+      missing.push(`the status of pod readiness gate "${gate.conditionType}" is not "True", but ${found.status}`);
   }
   return missing.length > 0 ? because("ReadinessGatesNotReady", missing.join(", ")) : TRUE;
 }
@@ -51,17 +70,23 @@ function allRestarting(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return because("PodCompleted");
   if (phase === "Failed") return because("PodFailed");
   if (!needsPodRestart(runtime)) return { status: "False" };
-  return { status: "True", reason: "RestartAllContainersStarted", message: "container exited with restart policy rule" };
+  return {
+    status: "True",
+    reason: "RestartAllContainersStarted",
+    message: "container exited with restart policy rule",
+  };
 }
 
 /**
- * All conditions of the pod: those of other clients first, then the kubelet's. The transition time changes only with the status. Source: kubelet_pods.go
- * generateAPIPodStatus, status_manager.go mergePodStatus.
+ * All conditions of the pod: those of other clients first, then the kubelet's. The transition time changes only with
+ * the status. Source: kubelet_pods.go generateAPIPodStatus, status_manager.go mergePodStatus.
  */
 export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now: string): PodCondition[] {
   const old: readonly PodCondition[] = pod.status?.conditions ?? [];
   const disrupted = runtime.failure?.disruption ? runtime.failure : undefined;
-  const others = old.filter((c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type) && !(disrupted && c.type === DISRUPTION_TARGET));
+  const others = old.filter(
+    (c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type) && !(disrupted && c.type === DISRUPTION_TARGET),
+  );
   const generation = pod.metadata.generation;
   const make = (type: string, verdict: ConditionState): PodCondition => {
     const before = old.find((c) => c.type === type);
@@ -77,7 +102,9 @@ export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now:
   };
   const conditions = [
     ...others,
-    ...(disrupted ? [make(DISRUPTION_TARGET, { status: "True", reason: "TerminationByKubelet", message: disrupted.message })] : []),
+    ...(disrupted
+      ? [make(DISRUPTION_TARGET, { status: "True", reason: "TerminationByKubelet", message: disrupted.message })]
+      : []),
     make("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" }),
     make("Initialized", initialized(runtime, phase)),
     make("Ready", ready(pod, runtime, phase, others)),

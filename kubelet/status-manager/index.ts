@@ -1,12 +1,13 @@
 /** Writes the status of pods. Source: pkg/kubelet/status/status_manager.go. */
-import type { ResourceClient } from "../../client/client.js";
+
+import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
+import type { ResourceClient } from "../../client/client.js";
 import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { timestamp } from "../../client/helpers/time.js";
-import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
-import { withClaimedDevices } from "../devices/claimed.js";
 import type { PodRejection } from "../allocation/admission.js";
 import type { Resizing } from "../allocation/resizing.js";
+import { withClaimedDevices } from "../devices/claimed.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 import { podStatus, refusedStatus } from "./status.js";
 import type { TerminationCounts } from "./terminations.js";
@@ -29,12 +30,20 @@ export interface StatusManager {
   reject(pod: Pod, runtime: PodRuntime, refusal: PodRejection): Promise<void>;
 }
 
-export function createStatusManager({ client, hostIP, now, resizing, deviceClaim, terminations }: StatusManagerOptions): StatusManager {
+export function createStatusManager({
+  client,
+  hostIP,
+  now,
+  resizing,
+  deviceClaim,
+  terminations,
+}: StatusManagerOptions): StatusManager {
   /** `make` runs again where another client has changed the pod meanwhile. */
   const write = async (pod: Pod, { uid, node }: PodRuntime, make: (current: Pod) => PodStatus): Promise<void> => {
     const { namespace = "", name = "" } = pod.metadata;
     // another pod can have the same name by now
-    const change = (current: Pod): Pod | undefined => (current.metadata.uid === uid ? { ...current, status: make(current) } : undefined);
+    const change = (current: Pod): Pod | undefined =>
+      current.metadata.uid === uid ? { ...current, status: make(current) } : undefined;
     await client(node).modify(namespace, name, change, { subresource: "status" });
   };
   return {
@@ -57,6 +66,7 @@ export function createStatusManager({ client, hostIP, now, resizing, deviceClaim
         throw error;
       }
     },
-    reject: (pod, runtime, refusal) => write(pod, runtime, (current) => refusedStatus(current, refusal, timestamp(now()))),
+    reject: (pod, runtime, refusal) =>
+      write(pod, runtime, (current) => refusedStatus(current, refusal, timestamp(now()))),
   };
 }

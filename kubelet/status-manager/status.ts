@@ -1,9 +1,9 @@
-import type { Pod } from "../../client/api.js";
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import type { ContainerStateTerminated, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import type { PodRejection } from "../allocation/admission.js";
 import { RESTARTING_ALL, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
-import { type ContainerRuntime, type ContainerExit, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
+import { type ContainerExit, type ContainerRuntime, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
 import { userOf } from "../user.js";
 import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
 
@@ -60,13 +60,20 @@ function volumeMounts(c: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"
       name: m.name,
       mountPath: m.mountPath,
       ...(m.readOnly
-        ? { readOnly: true, recursiveReadOnly: m.recursiveReadOnly === "Enabled" || m.recursiveReadOnly === "IfPossible" ? "Enabled" : "Disabled" }
+        ? {
+            readOnly: true,
+            recursiveReadOnly:
+              m.recursiveReadOnly === "Enabled" || m.recursiveReadOnly === "IfPossible" ? "Enabled" : "Disabled",
+          }
         : {}),
     })),
   };
 }
 
-/** The status has the kubelet's error for a container that could not start and is started again. Source: kubelet_pods.go convertToAPIContainerStatuses. */
+/**
+ * The status has the kubelet's error for a container that could not start and is started again. Source: kubelet_pods.go
+ * convertToAPIContainerStatuses.
+ */
 function withStartError(c: ContainerRuntime): ContainerRuntime {
   if (c.state.kind !== "terminated" || c.state.reason !== START_ERROR || c.retryAt === undefined) return c;
   const { kind: _, ...last } = c.state;
@@ -81,7 +88,12 @@ function containerStatus(pod: Pod, known: ContainerRuntime): ContainerStatus {
       ? { running: { startedAt: c.state.startedAt } }
       : c.state.kind === "terminated"
         ? { terminated: exitOf(c.state) }
-        : { waiting: { ...(c.state.reason ? { reason: c.state.reason } : {}), ...(c.state.message ? { message: c.state.message } : {}) } };
+        : {
+            waiting: {
+              ...(c.state.reason ? { reason: c.state.reason } : {}),
+              ...(c.state.message ? { message: c.state.message } : {}),
+            },
+          };
   const user = exists ? userOf(pod, c.spec, c.course?.user) : undefined;
   return {
     name: c.spec.name,
@@ -111,23 +123,37 @@ const exitOf = (e: ContainerExit): ContainerStateTerminated => ({
   ...(e.containerID ? { containerID: e.containerID } : {}),
 });
 
-const byName = (a: ContainerRuntime, b: ContainerRuntime): number => (a.spec.name < b.spec.name ? -1 : a.spec.name > b.spec.name ? 1 : 0);
+const byName = (a: ContainerRuntime, b: ContainerRuntime): number =>
+  a.spec.name < b.spec.name ? -1 : a.spec.name > b.spec.name ? 1 : 0;
 
-/** Fields of a pod's status that other clients write, and that the kubelet keeps. Source: status_manager.go mergePodStatus. */
-const OF_OTHERS = ["resourceClaimStatuses", "extendedResourceClaimStatus", "nodeAllocatableResourceClaimStatuses"] as const;
+/**
+ * Fields of a pod's status that other clients write, and that the kubelet keeps. Source: status_manager.go
+ * mergePodStatus.
+ */
+const OF_OTHERS = [
+  "resourceClaimStatuses",
+  "extendedResourceClaimStatus",
+  "nodeAllocatableResourceClaimStatuses",
+] as const;
 const ofOthers = (status: PodStatus): Partial<PodStatus> =>
   Object.fromEntries(OF_OTHERS.flatMap((name) => (status[name] === undefined ? [] : [[name, status[name]]])));
 
-/** The kubelet reports a container as waiting until its postStart hook is done. Source: kuberuntime_container.go startContainer. */
+/**
+ * The kubelet reports a container as waiting until its postStart hook is done. Source: kuberuntime_container.go
+ * startContainer.
+ */
 function asSeen(runtime: PodRuntime): PodRuntime {
   if (!runtime.containers.some((c) => c.postStart === "open")) return runtime;
-  const state = { kind: "waiting", reason: runtime.containers[0].role === "main" ? "ContainerCreating" : "PodInitializing" } as const;
+  const state = {
+    kind: "waiting",
+    reason: runtime.containers[0].role === "main" ? "ContainerCreating" : "PodInitializing",
+  } as const;
   return { ...runtime, containers: runtime.containers.map((c) => (c.postStart === "open" ? { ...c, state } : c)) };
 }
 
 /**
- * The status that a kubelet reports. `pod` is the object in the API, whose other conditions, terminal phase and transition times stay. `hostIP` is the node's
- * address. Source: kubelet_pods.go generateAPIPodStatus.
+ * The status that a kubelet reports. `pod` is the object in the API, whose other conditions, terminal phase and
+ * transition times stay. `hostIP` is the node's address. Source: kubelet_pods.go generateAPIPodStatus.
  */
 export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: string): PodStatus {
   const runtime = asSeen(known);
@@ -154,18 +180,26 @@ export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: stri
     ...(runtime.startTime ? { startTime: runtime.startTime } : {}),
     ...(inits.length > 0 ? { initContainerStatuses: inits.map((c) => containerStatus(pod, c)) } : {}),
     containerStatuses: mains.map((c) => containerStatus(pod, c)),
-    ...(runtime.ephemeral.length > 0 ? { ephemeralContainerStatuses: [...runtime.ephemeral].sort(byName).map((c) => containerStatus(pod, c)) } : {}),
+    ...(runtime.ephemeral.length > 0
+      ? { ephemeralContainerStatuses: [...runtime.ephemeral].sort(byName).map((c) => containerStatus(pod, c)) }
+      : {}),
     qosClass: old.qosClass ?? "BestEffort",
     ...ofOthers(old),
   };
   // InPlacePodLevelResourcesVerticalScaling (on in 1.36): every pod reports its pod-level resources.
   const [requests, limits] = [podRequirements(pod, "requests"), podRequirements(pod, "limits")];
   if (Object.keys(requests).length > 0) status.allocatedResources = requests;
-  status.resources = { ...(Object.keys(limits).length > 0 ? { limits } : {}), ...(Object.keys(requests).length > 0 ? { requests } : {}) };
+  status.resources = {
+    ...(Object.keys(limits).length > 0 ? { limits } : {}),
+    ...(Object.keys(requests).length > 0 ? { requests } : {}),
+  };
   return status;
 }
 
-/** The status of a pod that its node has rejected. Sources: kubelet.go rejectPod, status_manager.go updateStatusInternal, mergePodStatus. */
+/**
+ * The status of a pod that its node has rejected. Sources: kubelet.go rejectPod, status_manager.go
+ * updateStatusInternal, mergePodStatus.
+ */
 export function refusedStatus(pod: Pod, { reason, message }: PodRejection, now: string): PodStatus {
   const { conditions = [], qosClass, startTime = now, ...old } = pod.status ?? {};
   const others = conditions.filter((c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type));

@@ -1,4 +1,7 @@
-/** Counts the containers that have ended on each node, for the kubelet's metrics. Source: status_manager.go checkAndRecordTerminations. */
+/**
+ * Counts the containers that have ended on each node, for the kubelet's metrics. Source: status_manager.go
+ * checkAndRecordTerminations.
+ */
 import type { MetricFamily } from "../../api/kinds/prometheus.js";
 import type { ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 
@@ -19,14 +22,18 @@ export class TerminationCounts {
   /** Counts the containers that end between two statuses of a pod. */
   note(node: string, before: PodStatus | undefined, after: PodStatus): void {
     for (const [list, type] of Object.entries(LISTS)) {
-      const of = (status: PodStatus | undefined): readonly ContainerStatus[] => status?.[list as keyof typeof LISTS] ?? [];
+      const of = (status: PodStatus | undefined): readonly ContainerStatus[] =>
+        status?.[list as keyof typeof LISTS] ?? [];
       for (const { name, state } of of(after)) {
         const { exitCode, reason = "" } = state?.terminated ?? {};
         if (exitCode === undefined || of(before).some((old) => old.name === name && old.state?.terminated)) continue;
         const counts = this.nodes.get(node) ?? new Map<string, TerminationCount>();
         this.nodes.set(node, counts);
         const key = `${type} ${exitCode} ${reason}`;
-        const count = counts.get(key) ?? { labels: { container_type: type, exit_code: `${exitCode}`, reason }, value: 0 };
+        const count = counts.get(key) ?? {
+          labels: { container_type: type, exit_code: `${exitCode}`, reason },
+          value: 0,
+        };
         count.value++;
         counts.set(key, count);
       }

@@ -1,15 +1,25 @@
 /**
- * Reports the volumes that a node uses, and waits until the controller has attached them. Sources: pkg/kubelet/volumemanager (GetVolumesInUse),
- * pkg/volume/util/operationexecutor GenerateVerifyControllerAttachedVolumeFunc.
+ * Reports the volumes that a node uses, and waits until the controller has attached them. Sources:
+ * pkg/kubelet/volumemanager (GetVolumesInUse), pkg/volume/util/operationexecutor
+ * GenerateVerifyControllerAttachedVolumeFunc.
  */
 
-import type { Client } from "../../client/client.js";
 import type { Node, Pod } from "../../client/api.js";
-import { CLAIMS, CSI_DRIVERS, type CSIDriver, NODES, type PersistentVolume, type PersistentVolumeClaim, PODS, VOLUMES } from "../../client/api.js";
-import { getAttachableVolume, isControllerAttached } from "../../client/helpers/attachable-volumes.js";
-import { isNotFound } from "../../client/errors.js";
-import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import {
+  CLAIMS,
+  CSI_DRIVERS,
+  type CSIDriver,
+  NODES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  VOLUMES,
+} from "../../client/api.js";
+import type { Client } from "../../client/client.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { isNotFound } from "../../client/errors.js";
+import { getAttachableVolume, isControllerAttached } from "../../client/helpers/attachable-volumes.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { isBack, isStopped } from "../node/status.js";
 
 interface AttachmentsOptions {
@@ -30,7 +40,8 @@ interface Attachments extends RunningController {
 }
 
 const BY_NODE = "kubelet/mounts";
-const namesIn = (list: readonly { readonly name: string }[] | undefined): string => (list ?? []).map((v) => v.name).join();
+const namesIn = (list: readonly { readonly name: string }[] | undefined): string =>
+  (list ?? []).map((v) => v.name).join();
 
 /** Reports the volumes in use on all nodes. */
 export function runAttachments(ctx: ControllerContext, options: AttachmentsOptions): Attachments {
@@ -48,7 +59,8 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     const found = new Map<string, string>();
     for (const name of options.claimsOf(pod)) {
       const claim = claims.get(pod.metadata.namespace ?? "", name);
-      const volume = claim?.status?.phase === "Bound" && claim.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
+      const volume =
+        claim?.status?.phase === "Bound" && claim.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
       const attachable = volume && getAttachableVolume(volume, (driver) => drivers.get("", driver));
       if (attachable) found.set(volume.metadata.name ?? "", attachable.uniqueName);
     }
@@ -56,7 +68,9 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
   };
 
   const inUse = (node: string): string[] => [
-    ...new Set(pods.byIndex(BY_NODE, node).flatMap((pod) => (options.isUnmounted(pod) ? [] : [...attachables(pod).values()]))),
+    ...new Set(
+      pods.byIndex(BY_NODE, node).flatMap((pod) => (options.isUnmounted(pod) ? [] : [...attachables(pod).values()])),
+    ),
   ];
 
   const queue = createWorkQueue(ctx, {

@@ -1,13 +1,28 @@
 /**
- * The files on a simulated node's disk, for hostPath volumes. Any path that a Linux system with containerd may have passes every type check. Elsewhere only
- * what pods have created exists.
+ * The files on a simulated node's disk, for hostPath volumes. Any path that a Linux system with containerd may have
+ * passes every type check. Elsewhere only what pods have created exists.
  */
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 
 type HostPathKind = "directory" | "file";
 type HostPath = NonNullable<Volume["hostPath"]>;
 
-const SYSTEM = ["/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/opt/cni", "/proc", "/run", "/sbin", "/sys", "/usr", "/var"];
+const SYSTEM = [
+  "/bin",
+  "/boot",
+  "/dev",
+  "/etc",
+  "/home",
+  "/lib",
+  "/lib64",
+  "/opt/cni",
+  "/proc",
+  "/run",
+  "/sbin",
+  "/sys",
+  "/usr",
+  "/var",
+];
 /** Paths of other container runtimes, which do not exist. */
 const ABSENT = ["/run/docker.sock", "/var/run/docker.sock", "/var/lib/docker", "/run/crio", "/var/run/crio"];
 const ROOTS = new Set(["/", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp"]);
@@ -24,7 +39,8 @@ const WORDS: Readonly<Record<string, string>> = {
 
 const clean = (path: string): string => path.replace(/\/+/g, "/").replace(/(?<=.)\/$/, "");
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
-const isBelow = (path: string, trees: readonly string[]): boolean => trees.some((tree) => path === tree || path.startsWith(`${tree}/`));
+const isBelow = (path: string, trees: readonly string[]): boolean =>
+  trees.some((tree) => path === tree || path.startsWith(`${tree}/`));
 const isSystem = (path: string): boolean => isBelow(path, SYSTEM) && !isBelow(path, ABSENT);
 
 export class NodeDisk {
@@ -38,7 +54,10 @@ export class NodeDisk {
     private readonly create: (path: string, kind: HostPathKind) => void = () => {},
   ) {}
 
-  /** Creates what the hostPath's type asks for, or returns why the path does not fit. Source: pkg/volume/hostpath checkTypeInternal. */
+  /**
+   * Creates what the hostPath's type asks for, or returns why the path does not fit. Source: pkg/volume/hostpath
+   * checkTypeInternal.
+   */
   setUp({ path, type = "" }: HostPath): string | undefined {
     const at = clean(path);
     const word = WORDS[type];
@@ -72,6 +91,7 @@ export class NodeDisk {
 
   private make(path: string, kind: HostPathKind): void {
     this.create(path, kind);
-    for (let at = path; this.kindOf(at) === undefined; at = parentOf(at)) this.made.set(at, at === path ? kind : "directory");
+    for (let at = path; this.kindOf(at) === undefined; at = parentOf(at))
+      this.made.set(at, at === path ? kind : "directory");
   }
 }

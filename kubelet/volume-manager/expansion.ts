@@ -1,15 +1,22 @@
 /**
- * Grows the file system of a volume on its node, once the driver has made the volume larger. Sources: pkg/volume/util/operationexecutor/node_expander.go,
- * operation_generator.go.
+ * Grows the file system of a volume on its node, once the driver has made the volume larger. Sources:
+ * pkg/volume/util/operationexecutor/node_expander.go, operation_generator.go.
  */
 
-import type { Client } from "../../client/client.js";
-import { CLAIMS, keyOf, type PersistentVolume, type PersistentVolumeClaim, type Pod, VOLUMES } from "../../client/api.js";
-import { markNodeResizeInProgress, markResizeFinished, resizeState } from "../../client/helpers/claim-resize.js";
-import { isNotFound } from "../../client/errors.js";
-import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import type { ControllerContext, ReconcileResult, EventRecorder } from "../../client/component/types.js";
 import { compareQuantity } from "../../api/machinery/quantity.js";
+import {
+  CLAIMS,
+  keyOf,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  VOLUMES,
+} from "../../client/api.js";
+import type { Client } from "../../client/client.js";
+import type { ControllerContext, EventRecorder, ReconcileResult } from "../../client/component/types.js";
+import { isNotFound } from "../../client/errors.js";
+import { markNodeResizeInProgress, markResizeFinished, resizeState } from "../../client/helpers/claim-resize.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { atPace, type Pace } from "../pace.js";
 import { claimOf } from "./volumes.js";
 
@@ -18,8 +25,8 @@ const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
 const GROWS = { brisk: 300, real: 1500 };
 
 /**
- * The size to which a node must grow the claim's file system; undefined where it need not. Only CSI volumes grow on the node. Old resizers set no resize
- * status; the size of the PersistentVolume then counts.
+ * The size to which a node must grow the claim's file system; undefined where it need not. Only CSI volumes grow on the
+ * node. Old resizers set no resize status; the size of the PersistentVolume then counts.
  */
 export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
@@ -33,7 +40,8 @@ export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVo
 }
 
 /** Whether the pod mounts the claim as writable. Volumes that are mounted read-only do not grow. */
-const writes = (pod: Pod, name: string): boolean => pod.spec.volumes?.some((v) => claimOf(pod, v) === name && !v.persistentVolumeClaim?.readOnly) === true;
+const writes = (pod: Pod, name: string): boolean =>
+  pod.spec.volumes?.some((v) => claimOf(pod, v) === name && !v.persistentVolumeClaim?.readOnly) === true;
 
 interface ExpansionOptions {
   readonly pace: Pace;
@@ -75,7 +83,9 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
       options
         .client(node)
         .resource<PersistentVolumeClaim>(CLAIMS)
-        .modify(namespace, name, (now) => (now.metadata.uid === claim.metadata.uid ? change(now) : undefined), { subresource: "status" });
+        .modify(namespace, name, (now) => (now.metadata.uid === claim.metadata.uid ? change(now) : undefined), {
+          subresource: "status",
+        });
     const since = begun.get(key);
     if (since === undefined) {
       begun.set(key, ctx.clock.now());
@@ -86,7 +96,12 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const text = `MountVolume.NodeExpandVolume succeeded for volume "${claim.spec.volumeName}" ${node}`;
     const events = options.recorder(node);
     events.event({ apiVersion: "v1", kind: "Pod", ...pod }, "Normal", "FileSystemResizeSuccessful", text);
-    events.event({ apiVersion: "v1", kind: "PersistentVolumeClaim", ...claim }, "Normal", "FileSystemResizeSuccessful", text);
+    events.event(
+      { apiVersion: "v1", kind: "PersistentVolumeClaim", ...claim },
+      "Normal",
+      "FileSystemResizeSuccessful",
+      text,
+    );
     await write((now) => markResizeFinished(now, size));
     begun.delete(key);
     return undefined;
@@ -107,7 +122,12 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
   const look = (claim: PersistentVolumeClaim): void => {
     if (sizeFor(claim)) queue.add(keyOf(claim));
   };
-  const stop = claims.handle({ canWait: true, add: look, update: look, delete: (claim) => void begun.delete(keyOf(claim)) });
+  const stop = claims.handle({
+    canWait: true,
+    add: look,
+    update: look,
+    delete: (claim) => void begun.delete(keyOf(claim)),
+  });
   return {
     holds(pod, name) {
       const { namespace = "" } = pod.metadata;

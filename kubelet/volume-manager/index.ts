@@ -1,5 +1,7 @@
-/** Tells which volumes of a pod are ready, and why others are not. Source: pkg/kubelet/volumemanager/volume_manager.go. */
-import type { Client } from "../../client/client.js";
+/**
+ * Tells which volumes of a pod are ready, and why others are not. Source: pkg/kubelet/volumemanager/volume_manager.go.
+ */
+
 import {
   CLAIMS,
   CSI_DRIVERS,
@@ -12,9 +14,10 @@ import {
   type Pod,
   VOLUMES,
 } from "../../client/api.js";
-import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import type { Client } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
-import { type Lookup, findVolumeFailures } from "../config.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { findVolumeFailures, type Lookup } from "../config.js";
 import { notMounted, type PodEvent } from "../events.js";
 import type { Pace } from "../pace.js";
 import { PerNode } from "../per-node.js";
@@ -22,7 +25,7 @@ import type { PodRuntime } from "../runtime-manager/runtime.js";
 import { runAttachments } from "./attachments.js";
 import { NodeDisk } from "./disk.js";
 import { runExpansion } from "./expansion.js";
-import { type SetUpFailure, setUp, findSetUpFailures } from "./setup.js";
+import { findSetUpFailures, type SetUpFailure, setUp } from "./setup.js";
 import { claimOf, claimsOf, findUnmountableVolumes, usedVolumes, type VolumeFailure } from "./volumes.js";
 
 interface VolumeManagerOptions {
@@ -88,14 +91,17 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
         (path, kind) => options.createOnDisk?.(node, path, kind),
       ),
   );
-  pods.addIndex(BY_CLAIM, (pod) => (pod.spec?.nodeName ? claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : []));
+  pods.addIndex(BY_CLAIM, (pod) =>
+    pod.spec?.nodeName ? claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : [],
+  );
 
   const storageOf = ({ metadata: { namespace = "" }, spec: { nodeName = "" } }: Pod) => ({
     claim: (name: string) => claims.get(namespace, name),
     volume: (name: string) => volumes.get("", name),
     disk: disks.of(nodeName),
   });
-  const findConfigFailures = (pod: Pod): VolumeFailure[] => findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""));
+  const findConfigFailures = (pod: Pod): VolumeFailure[] =>
+    findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""));
   const unprocessedOf = (pod: Pod): VolumeFailure[] => findUnmountableVolumes(pod, storageOf(pod));
 
   const expansion = runExpansion(ctx, {
@@ -113,7 +119,8 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     client,
     claimsOf,
     // A pod that another client has marked as finished may still have its volumes mounted.
-    isUnmounted: (pod) => find(pod.metadata.uid ?? "")?.terminated ?? (isPodTerminal(pod) || pod.metadata.deletionGracePeriodSeconds === 0),
+    isUnmounted: (pod) =>
+      find(pod.metadata.uid ?? "")?.terminated ?? (isPodTerminal(pod) || pod.metadata.deletionGracePeriodSeconds === 0),
     wake,
   });
 
@@ -141,7 +148,9 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     ],
     setUp: (pod) => setUp(pod, storageOf(pod)),
     lackOf: (pod) => ({
-      unbound: claimsOf(pod).filter((name) => claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound"),
+      unbound: claimsOf(pod).filter(
+        (name) => claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound",
+      ),
       unattached: find(pod.metadata.uid ?? "")?.mounted ? [] : attachments.missing(pod),
       faults: findConfigFailures(pod),
     }),

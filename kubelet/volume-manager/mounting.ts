@@ -8,7 +8,9 @@ import type { PodRuntime } from "../runtime-manager/runtime.js";
 import { backedOff } from "../runtime-manager/turns.js";
 import { createFailedMountEvent } from "./volumes.js";
 
-/** A missing pull secret is only a warning, as the image may be public. Source: kubelet_pods.go getPullSecretsForPod. */
+/**
+ * A missing pull secret is only a warning, as the image may be public. Source: kubelet_pods.go getPullSecretsForPod.
+ */
 function withoutSecrets({ images, pod }: PodView): PodEvent[] {
   const missing = images.missingSecrets(pod);
   if (missing.length === 0) return [];
@@ -45,13 +47,16 @@ export const MOUNTING: readonly PodStage[] = [
 
 /** How long the kubelet waits before it first checks the volumes: podAttachAndMountRetryInterval. */
 const FIRST_LOOK_MS = 300;
-/** How often the kubelet checks a pod again, after a failure (backOffPeriod) and without one (resyncInterval). Source: pod_workers.go. */
+/**
+ * How often the kubelet checks a pod again, after a failure (backOffPeriod) and without one (resyncInterval). Source:
+ * pod_workers.go.
+ */
 const BACK_OFF_MS = 10_000;
 const RESYNC_MS = 60_000;
 
 /**
- * Repeats events while their cause lasts: volumes that cannot be mounted, and missing pull secrets. Returns the next time; undefined where there is no such
- * cause.
+ * Repeats events while their cause lasts: volumes that cannot be mounted, and missing pull secrets. Returns the next
+ * time; undefined where there is no such cause.
  */
 export function createSyncs(): (view: PodView) => Interrupt | undefined {
   const looks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
@@ -72,7 +77,10 @@ export function createSyncs(): (view: PodView) => Interrupt | undefined {
         looks.set(runtime, { isMounted, at: now + period });
         if (isMounted) return { events: withoutSecrets(view), silent: true };
         const failed = volumes.faults(pod).map((f) => f.volume);
-        return { events: [createFailedMountEvent(volumes.unprocessed(pod), failed, volumes.unattached(pod))], silent: true };
+        return {
+          events: [createFailedMountEvent(volumes.unprocessed(pod), failed, volumes.unattached(pod))],
+          silent: true,
+        };
       },
     };
   };

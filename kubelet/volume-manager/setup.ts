@@ -1,11 +1,12 @@
 /**
- * Finds volumes that a node cannot set up, as by node affinity, hostPath type or CSI driver. Sources: pkg/volume/util/operationexecutor,
- * pkg/volume/{hostpath,csi}.
+ * Finds volumes that a node cannot set up, as by node affinity, hostPath type or CSI driver. Sources:
+ * pkg/volume/util/operationexecutor, pkg/volume/{hostpath,csi}.
  */
+
+import type { CSIVolumeSource, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { CSIDriver, PersistentVolume, Pod } from "../../client/api.js";
 import { translateToCsi } from "../../client/helpers/attachable-volumes.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
-import type { CSIVolumeSource, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { notMounted, type PodEvent } from "../events.js";
 import type { NodeDisk } from "./disk.js";
 import { claimOf, findFallibleVolumes, type VolumeLookup } from "./volumes.js";
@@ -27,17 +28,22 @@ interface SetUpFacts extends VolumeLookup {
 const resolve = (pod: Pod, v: Volume, { claim, volume }: VolumeLookup): PersistentVolume | undefined =>
   volume(claim(claimOf(pod, v) ?? "")?.spec?.volumeName ?? "");
 
-/** A registered CSIDriver counts as installed on every node. Source: csi_mounter.go SetUpAt, supportsVolumeLifecycleMode. */
+/**
+ * A registered CSIDriver counts as installed on every node. Source: csi_mounter.go SetUpAt,
+ * supportsVolumeLifecycleMode.
+ */
 function validateInlineVolume({ driver: name }: CSIVolumeSource, find: SetUpFacts["driver"]): string | undefined {
   const driver = find(name);
-  if (!driver) return `kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name ${name} not found in the list of registered CSI drivers`;
+  if (!driver)
+    return `kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name ${name} not found in the list of registered CSI drivers`;
   const modes = driver.spec.volumeLifecycleModes ?? ["Persistent"];
   if (modes.includes("Ephemeral")) return undefined;
   const only = modes.map((mode) => JSON.stringify(mode)).join(" ");
   return `kubernetes.io/csi: mounter.SetupAt failed to check volume lifecycle mode: volume mode "Ephemeral" not supported by driver ${name} (only supports [${only}])`;
 }
 
-const hostPathOf = (v: Volume, persistent: PersistentVolume | undefined): Volume["hostPath"] => v.hostPath ?? persistent?.spec.hostPath;
+const hostPathOf = (v: Volume, persistent: PersistentVolume | undefined): Volume["hostPath"] =>
+  v.hostPath ?? persistent?.spec.hostPath;
 
 /** In the order of the pod's volumes. */
 export function findSetUpFailures(pod: Pod, facts: SetUpFacts): SetUpFailure[] {
@@ -58,7 +64,10 @@ export function findSetUpFailures(pod: Pod, facts: SetUpFacts): SetUpFailure[] {
 
 const KUBELET = "/var/lib/kubelet";
 
-/** Creates missing hostPath directories, and returns the events of block devices. Source: operation_generator.go GenerateMapVolumeFunc. */
+/**
+ * Creates missing hostPath directories, and returns the events of block devices. Source: operation_generator.go
+ * GenerateMapVolumeFunc.
+ */
 export function setUp(pod: Pod, facts: Omit<SetUpFacts, "labels" | "driver">): PodEvent[] {
   return findFallibleVolumes(pod).flatMap((v) => {
     const persistent = resolve(pod, v, facts);

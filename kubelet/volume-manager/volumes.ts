@@ -1,9 +1,10 @@
 /**
- * Finds the volumes that a pod needs, and those that its node cannot begin to mount. Pure. Source: pkg/kubelet/volumemanager/populator
- * desired_state_of_world_populator.go.
+ * Finds the volumes that a pod needs, and those that its node cannot begin to mount. Pure. Source:
+ * pkg/kubelet/volumemanager/populator desired_state_of_world_populator.go.
  */
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
+
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
 import type { PodEvent } from "../events.js";
 
 interface VolumeUses {
@@ -29,7 +30,9 @@ const NONE: readonly core.Volume[] = [];
 /** The ConfigMap that every namespace gets just after its creation. Pods do not wait for it. */
 export const ROOT_CA = "kube-root-ca.crt";
 const needs = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): boolean =>
-  (configMap !== undefined && configMap.name !== ROOT_CA) || secret !== undefined || !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
+  (configMap !== undefined && configMap.name !== ROOT_CA) ||
+  secret !== undefined ||
+  !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
 
 const isFallible = (v: core.Volume): boolean =>
   needs(v) || !!v.projected?.sources?.some(needs) || !!(v.persistentVolumeClaim ?? v.ephemeral ?? v.hostPath ?? v.csi);
@@ -53,7 +56,10 @@ export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
 }
 
 /** The claim of a volume. That of an ephemeral volume is named after the pod and the volume. */
-export const claimOf = (pod: Pick<Pod, "metadata">, { name, persistentVolumeClaim, ephemeral }: core.Volume): string | undefined =>
+export const claimOf = (
+  pod: Pick<Pod, "metadata">,
+  { name, persistentVolumeClaim, ephemeral }: core.Volume,
+): string | undefined =>
   persistentVolumeClaim ? persistentVolumeClaim.claimName : ephemeral ? `${pod.metadata.name}-${name}` : undefined;
 
 /** The claims that the pod needs on its node. */
@@ -82,15 +88,27 @@ function validateClaim(name: string, claim: PersistentVolumeClaim | undefined): 
 }
 
 /** Why a claim's volume is not bound to the claim. Source: getPVSpec. */
-function validateBinding(name: string, volume: PersistentVolume | undefined, claimUID: string | undefined): string | undefined {
+function validateBinding(
+  name: string,
+  volume: PersistentVolume | undefined,
+  claimUID: string | undefined,
+): string | undefined {
   if (!volume) return `failed to fetch PV ${name} from API server: persistentvolumes "${name}" not found`;
   const { claimRef } = volume.spec;
-  if (!claimRef) return `found PV object ${name} but it has a nil pv.Spec.ClaimRef indicating it is not yet bound to the claim`;
-  return claimRef.uid === claimUID ? undefined : `found PV object ${name} but its pv.Spec.ClaimRef.UID ${claimRef.uid} does not point to claim.UID ${claimUID}`;
+  if (!claimRef)
+    return `found PV object ${name} but it has a nil pv.Spec.ClaimRef indicating it is not yet bound to the claim`;
+  return claimRef.uid === claimUID
+    ? undefined
+    : `found PV object ${name} but its pv.Spec.ClaimRef.UID ${claimRef.uid} does not point to claim.UID ${claimUID}`;
 }
 
 /** Why a node cannot begin to mount a volume; undefined when it can. Source: createVolumeSpec. */
-function validateVolume(pod: Pod, v: core.Volume, { mounts, devices }: VolumeUses, lookup: VolumeLookup): string | undefined {
+function validateVolume(
+  pod: Pod,
+  v: core.Volume,
+  { mounts, devices }: VolumeUses,
+  lookup: VolumeLookup,
+): string | undefined {
   const name = claimOf(pod, v);
   if (name === undefined) return undefined;
   const { namespace, name: podName, uid } = pod.metadata;
@@ -104,8 +122,10 @@ function validateVolume(pod: Pod, v: core.Volume, { mounts, devices }: VolumeUse
   const unmatched = validateBinding(volumeName, volume, claim.metadata.uid);
   if (unmatched !== undefined) return `error processing PVC ${namespace}/${name}: ${unmatched}`;
   const mode = volume?.spec.volumeMode ?? "Filesystem";
-  if (mounts.has(v.name) && mode !== "Filesystem") return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeMounts`;
-  if (devices.has(v.name) && mode !== "Block") return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeDevices`;
+  if (mounts.has(v.name) && mode !== "Filesystem")
+    return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeMounts`;
+  if (devices.has(v.name) && mode !== "Block")
+    return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeDevices`;
   return undefined;
 }
 
@@ -122,10 +142,14 @@ export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFa
 const listed = (names: Iterable<string>): string => `[${[...new Set(names)].sort().join(" ")}]`;
 
 /**
- * The kubelet's event for volumes that it cannot begin to mount. `unmounted` and `unattached`: other volumes that are not ready yet. Sources:
- * volume_manager.go WaitForAttachAndMount, kubelet.go SyncPod.
+ * The kubelet's event for volumes that it cannot begin to mount. `unmounted` and `unattached`: other volumes that are
+ * not ready yet. Sources: volume_manager.go WaitForAttachAndMount, kubelet.go SyncPod.
  */
-export function createFailedMountEvent(faults: readonly VolumeFailure[], unmounted: readonly string[], unattached: readonly string[]): PodEvent {
+export function createFailedMountEvent(
+  faults: readonly VolumeFailure[],
+  unmounted: readonly string[],
+  unattached: readonly string[],
+): PodEvent {
   const failed = faults.map((f) => f.volume);
   const why = [...new Set(faults.map((f) => f.message))].sort().join("; ");
   const lists = `unmounted volumes=${listed([...failed, ...unmounted, ...unattached])}, unattached volumes=${listed(unattached)}, failed to process volumes=${listed(failed)}`;

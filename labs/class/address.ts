@@ -1,8 +1,8 @@
 /** Where a class listens, and how learners reach it. */
 import { isIP } from "node:net";
 import os from "node:os";
-import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
 import { UserError } from "../../client/user-error.js";
+import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
 
 export interface ClassAddress {
   /** An address of this machine, or one that stands for all its addresses. */
@@ -17,7 +17,8 @@ export const ownAddresses = (): readonly string[] =>
     all.filter(({ internal, family }) => !internal && family === "IPv4").map(({ address }) => address),
   );
 
-const isLoopback = (host: string): boolean => host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
+const isLoopback = (host: string): boolean =>
+  host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 
 /** Whether only this machine can open the links. */
 export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);

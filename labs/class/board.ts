@@ -1,8 +1,9 @@
 /** What the teacher sees and does. */
+
+import { UserError } from "../../client/user-error.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { Board } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
-import { UserError } from "../../client/user-error.js";
 import { inLanguage } from "../engine/format.js";
 import type { Learner } from "./learner.js";
 import type { Lesson } from "./lesson.js";
@@ -25,7 +26,11 @@ export const boardRoutes = ({ token, lesson: { lab, language }, learners, codes,
     minutes: lab.minutes,
     language,
     url: url(),
-    learners: learners.map((learner, i) => ({ ...learner.row(), code: codes[i], page: `/#${visitToken(token, learner.id)}` })),
+    learners: learners.map((learner, i) => ({
+      ...learner.row(),
+      code: codes[i],
+      page: `/#${visitToken(token, learner.id)}`,
+    })),
   }),
   async "POST board/reset"(query) {
     const learner = learners.find(({ id }) => id === query.get("learner"));

@@ -2,18 +2,18 @@
 import { randomBytes } from "node:crypto";
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import type { ClusterOptions } from "../../cluster/index.js";
-import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { createLimiter } from "../../client/limiter.js";
-import { boardToken } from "../../ui/class/tokens.js";
 import { UserError } from "../../client/user-error.js";
+import { urlHost } from "../../cluster/identity/certificate-names.js";
+import type { ClusterOptions } from "../../cluster/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
-import { findAgain, findLab, type Lab, ownLabs, placeOf } from "../engine/format.js";
+import { boardToken } from "../../ui/class/tokens.js";
 import { openPages, type PageServer } from "../../ui/server/server.js";
+import { forget } from "../engine/forget.js";
+import { findAgain, findLab, type Lab, ownLabs, placeOf } from "../engine/format.js";
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
 import { codesOf } from "./codes.js";
-import { forget } from "../engine/forget.js";
 import { type Learner, startLearner } from "./learner.js";
 import type { Lesson } from "./lesson.js";
 import { learnersOf } from "./names.js";
@@ -91,10 +91,16 @@ export async function openClass({
   await makeFolder(folder);
   const known = await readRoster(folder);
   const names = wanted ?? known?.names ?? [];
-  if (names.length === 0) throw new UserError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
+  if (names.length === 0)
+    throw new UserError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
   const all = learnersOf(names);
   const lab = await chooseLab(wantedLab, known, again);
-  const lesson: Lesson = { lab, language, inTurn: createLimiter(CHECKS_AT_ONCE), preparing: createLimiter(PREPARED_AT_ONCE) };
+  const lesson: Lesson = {
+    lab,
+    language,
+    inTurn: createLimiter(CHECKS_AT_ONCE),
+    preparing: createLimiter(PREPARED_AT_ONCE),
+  };
   const ports = await portsFor(all, port, known, address.listen);
 
   const homes = path.join(folder, "homes");
@@ -107,13 +113,24 @@ export async function openClass({
     all.map(async (learner, i) => {
       const own = path.join(folder, "learners", learner.id);
       if (again) await Promise.all([forget(own), rm(path.join(homes, learner.id), { recursive: true, force: true })]);
-      const made = await startLearner({ learner, folder: own, address, port: ports.clusters[i] ?? 0, pace, lesson, link, laptops });
+      const made = await startLearner({
+        learner,
+        folder: own,
+        address,
+        port: ports.clusters[i] ?? 0,
+        pace,
+        lesson,
+        link,
+        laptops,
+      });
       onProgress?.(++ready, all.length);
       return made;
     }),
   );
   const learners = started.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
-  const failed = started.flatMap((one, i) => (one.status === "rejected" ? { name: all[i]?.name ?? "", error: one.reason as Error } : []));
+  const failed = started.flatMap((one, i) =>
+    one.status === "rejected" ? { name: all[i]?.name ?? "", error: one.reason as Error } : [],
+  );
   const stop = async (): Promise<void> => {
     pages?.close();
     await laptops?.close();
@@ -126,9 +143,19 @@ export async function openClass({
     const codes = codesOf(learners.map((learner) => learner.token));
     const routes = boardRoutes({ token, lesson, learners, codes, url });
     const tokens = new Map(codes.map((code, i) => [code, learners[i].token]));
-    pages = await openPages(address.listen, ports.pages, finderOf({ token, board: { routes }, learners, codes: tokens }));
+    pages = await openPages(
+      address.listen,
+      ports.pages,
+      finderOf({ token, board: { routes }, learners, codes: tokens }),
+    );
     const others = known?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
-    await writeRoster(folder, { token, port: pages.port, lab: placeOf(lab), names, ports: [...others, ...learners.map(({ id, port }) => ({ id, port }))] });
+    await writeRoster(folder, {
+      token,
+      port: pages.port,
+      lab: placeOf(lab),
+      names,
+      ports: [...others, ...learners.map(({ id, port }) => ({ id, port }))],
+    });
     return {
       lab,
       url: url(),

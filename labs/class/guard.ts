@@ -1,4 +1,7 @@
-/** Makes guessing codes slow. Right codes cost nothing, so a class behind one address gets in, also with many typing mistakes. */
+/**
+ * Makes guessing codes slow. Right codes cost nothing, so a class behind one address gets in, also with many typing
+ * mistakes.
+ */
 interface Budget {
   /** Wrong tries at once. */
   readonly tries: number;
@@ -26,7 +29,8 @@ export function createCodeGuard(now: () => number = () => performance.now()): Co
     const { tries, eachMs } = budgetOf(address);
     return Math.max(0, (full.get(address) ?? 0) - now() - (tries - 1) * eachMs);
   };
-  const charge = (address: string): void => void full.set(address, Math.max(full.get(address) ?? 0, now()) + budgetOf(address).eachMs);
+  const charge = (address: string): void =>
+    void full.set(address, Math.max(full.get(address) ?? 0, now()) + budgetOf(address).eachMs);
   return {
     waitFor: (address) => Math.max(wait(EVERYWHERE), wait(address)),
     blame(address) {

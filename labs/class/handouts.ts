@@ -1,7 +1,7 @@
 /** What learners get: files in the folder of the class, and lines on the teacher's terminal. */
 import path from "node:path";
-import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { oneLine } from "../../api/kinds/text.js";
+import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { Linked } from "./class.js";
 
 /** A line for each learner: the name, the code and the link. */

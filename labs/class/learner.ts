@@ -1,21 +1,21 @@
 /** One learner: a cluster, the lab in it, and the page that shows both. */
 import path from "node:path";
-import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
+import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
+import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import type { Kit, LearnerRow } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
-import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { pageToken, siteOfCluster } from "../../ui/server/index.js";
+import type { PageSite } from "../../ui/server/server.js";
 import { restartStep } from "../engine/course.js";
 import { type Progress, stepIn } from "../engine/progress.js";
-import { pageToken, siteOfCluster } from "../../ui/server/index.js";
 import { labRoutes } from "../engine/routes.js";
-import type { PageSite } from "../../ui/server/server.js";
 import type { ClassAddress } from "./address.js";
-import type { Laptops } from "./terminal/laptops.js";
 import { count, filesOf, type Lesson, openLesson } from "./lesson.js";
 import type { LearnerName } from "./names.js";
-import { recordCheck, recordVisit, openNotebook, recordStep } from "./notes.js";
+import { openNotebook, recordCheck, recordStep, recordVisit } from "./notes.js";
+import type { Laptops } from "./terminal/laptops.js";
 
 export interface Learner extends LearnerName {
   /** Opens only this learner's page. */
@@ -71,20 +71,34 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   }
 }
 
-async function withLab(cluster: Cluster, token: string, { learner, folder, address, lesson, laptops }: LearnerSeat): Promise<Learner> {
+async function withLab(
+  cluster: Cluster,
+  token: string,
+  { learner, folder, address, lesson, laptops }: LearnerSeat,
+): Promise<Learner> {
   const laptop = laptops?.open({ learner, cluster, files: path.join(lesson.lab.folder, "files") });
   const session = await openLesson(cluster, folder, lesson, laptop?.run);
   const notebook = await openNotebook(path.join(folder, "notes.json"));
   const goesOn = ({ step, begun }: Pick<Progress, "step" | "begun">): void =>
-    notebook.change((notes, now) => recordStep(notes, { step: count(step, lesson.lab.steps.length), begun: count(begun) }, now));
+    notebook.change((notes, now) =>
+      recordStep(notes, { step: count(step, lesson.lab.steps.length), begun: count(begun) }, now),
+    );
   const look = (object: Parameters<typeof stepIn>[0]): void => {
     const found = stepIn(object);
     if (found) goesOn(found);
   };
   const unfollow = cluster.informers.informer(CONFIG_MAPS).handle({ add: look, update: look });
-  const kubeconfig = renderKubeconfig({ server: `https://${urlHost(address.host)}:${cluster.port}`, ca: cluster.ca, token: cluster.token });
+  const kubeconfig = renderKubeconfig({
+    server: `https://${urlHost(address.host)}:${cluster.port}`,
+    ca: cluster.ca,
+    token: cluster.token,
+  });
   const pages = siteOfCluster(cluster, {
-    ...labRoutes({ session, terminal: laptop !== undefined, onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)) }),
+    ...labRoutes({
+      session,
+      terminal: laptop !== undefined,
+      onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)),
+    }),
     "GET kit": async (): Promise<Kit> => ({
       learner: learner.name,
       kubeconfig,

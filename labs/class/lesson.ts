@@ -1,12 +1,12 @@
 /** The lab of a class in the cluster of one learner. */
 import { readdir, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
-import type { Cluster } from "../../cluster/index.js";
-import type { Limiter } from "../../client/limiter.js";
 import { decodeText } from "../../api/kinds/text.js";
-import type { Kit } from "../../ui/class/state.js";
+import type { Limiter } from "../../client/limiter.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { environmentFor } from "../../cluster/identity/environment.js";
+import type { Cluster } from "../../cluster/index.js";
+import type { Kit } from "../../ui/class/state.js";
 import { type Lab, layOut } from "../engine/format.js";
 import { firstStep, isMarked, markStep, type Progress, progressOf } from "../engine/progress.js";
 import { begin, type LabSession } from "../engine/steps.js";
@@ -21,11 +21,13 @@ export interface Lesson {
 }
 
 /** Keeps a number from the cluster within the bounds of the lab, because learners can change it. */
-export const count = (given: number, most = Number.MAX_SAFE_INTEGER): number => Math.min(Math.max(Math.trunc(given) || 0, 0), most);
+export const count = (given: number, most = Number.MAX_SAFE_INTEGER): number =>
+  Math.min(Math.max(Math.trunc(given) || 0, 0), most);
 
 /**
- * Begins the lab if it has not begun, and returns a function that reads the progress. Only numbers are read from the cluster: its learner is an administrator,
- * and could store another lab there, whose commands would run on this machine.
+ * Begins the lab if it has not begun, and returns a function that reads the progress. Only numbers are read from the
+ * cluster: its learner is an administrator, and could store another lab there, whose commands would run on this
+ * machine.
  */
 export async function openLesson(
   cluster: Cluster,

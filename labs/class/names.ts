@@ -9,7 +9,8 @@ export interface LearnerName {
 
 const LONGEST = 60;
 
-export const numbered = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => `learner-${i + 1}`);
+export const numbered = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, i) => `learner-${i + 1}`);
 
 /** One name on each line, with any line ending. */
 export const namesIn = (text: string): readonly string[] =>
@@ -25,8 +26,8 @@ function cellsOf(line: string, separator: string): readonly string[] {
 }
 
 /**
- * The names in a table that a spreadsheet has saved as CSV, with commas, semicolons or tabs. They are in the columns whose headings end with "name", or else in
- * the first column.
+ * The names in a table that a spreadsheet has saved as CSV, with commas, semicolons or tabs. They are in the columns
+ * whose headings end with "name", or else in the first column.
  */
 export function namesInTable(text: string): readonly string[] {
   const lines = namesIn(text);
@@ -34,7 +35,10 @@ export function namesInTable(text: string): readonly string[] {
   const separator = [";", "\t", ","].find((one) => first.includes(one)) ?? ",";
   const rows = lines.map((line) => cellsOf(line, separator));
   const columns = (rows[0] ?? []).flatMap((heading, i) => (/(?:^|[^a-z])name$/i.test(heading) ? [i] : []));
-  const named = columns.length > 0 ? rows.slice(1).map((row) => columns.map((i) => row[i]).join(" ")) : rows.map(([cell = ""]) => cell);
+  const named =
+    columns.length > 0
+      ? rows.slice(1).map((row) => columns.map((i) => row[i]).join(" "))
+      : rows.map(([cell = ""]) => cell);
   return named.map((name) => name.trim()).filter(Boolean);
 }
 
@@ -51,10 +55,13 @@ export function learnersOf(names: readonly string[]): readonly LearnerName[] {
   return names.map((name) => {
     const id = idOf(name);
     if (id === "") throw new UserError(`${JSON.stringify(name)} is no name: it needs a letter or a digit`);
-    if ([...name].length > LONGEST) throw new UserError(`${JSON.stringify(name)} is too long for a name: ${LONGEST} characters are the most`);
+    if ([...name].length > LONGEST)
+      throw new UserError(`${JSON.stringify(name)} is too long for a name: ${LONGEST} characters are the most`);
     const other = known.get(id);
     if (other !== undefined)
-      throw new UserError(`${JSON.stringify(other)} and ${JSON.stringify(name)} are too much alike: each learner needs a name of his own`);
+      throw new UserError(
+        `${JSON.stringify(other)} and ${JSON.stringify(name)} are too much alike: each learner needs a name of his own`,
+      );
     known.set(id, name);
     return { name, id };
   });

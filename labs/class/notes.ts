@@ -1,7 +1,7 @@
 /** What the board shows of a learner. Pure, apart from the file that keeps it. */
 import { readFile } from "node:fs/promises";
-import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { createLimiter } from "../../client/limiter.js";
+import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 
 export interface LearnerNotes extends Pick<LearnerRow, "step" | "missing" | "vain" | "hasCome"> {
@@ -14,10 +14,15 @@ export interface LearnerNotes extends Pick<LearnerRow, "step" | "missing" | "vai
 const nothing = (now: number): LearnerNotes => ({ step: 0, begun: 0, vain: 0, hasCome: false, since: now });
 
 /** The learner has opened the page. */
-export const recordVisit = (notes: LearnerNotes, now: number): LearnerNotes => (notes.hasCome ? notes : { ...notes, hasCome: true, since: now });
+export const recordVisit = (notes: LearnerNotes, now: number): LearnerNotes =>
+  notes.hasCome ? notes : { ...notes, hasCome: true, since: now };
 
 /** The next step has begun, or the same step again. */
-export const recordStep = (notes: LearnerNotes, { step, begun }: Pick<LearnerNotes, "step" | "begun">, now: number): LearnerNotes =>
+export const recordStep = (
+  notes: LearnerNotes,
+  { step, begun }: Pick<LearnerNotes, "step" | "begun">,
+  now: number,
+): LearnerNotes =>
   step === notes.step && begun === notes.begun ? notes : { step, begun, vain: 0, hasCome: notes.hasCome, since: now };
 
 /** Fewer missing things than at the last check count as progress, too. */

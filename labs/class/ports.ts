@@ -20,10 +20,17 @@ const isFree = (host: string, port: number): Promise<boolean> =>
   });
 
 /** A learner keeps the same port. New ports are close together, so that a firewall can open them as one range. */
-export async function portsFor(learners: readonly LearnerName[], wanted: number | undefined, known: Roster | undefined, host: string): Promise<ClassPorts> {
+export async function portsFor(
+  learners: readonly LearnerName[],
+  wanted: number | undefined,
+  known: Roster | undefined,
+  host: string,
+): Promise<ClassPorts> {
   const pages = wanted ?? known?.port ?? FIRST;
   if (pages !== 0 && !(await isFree(host, pages)))
-    throw new UserError(`port ${pages} is in use: perhaps this class runs already. Otherwise choose another with --port (0 takes any free one)`);
+    throw new UserError(
+      `port ${pages} is in use: perhaps this class runs already. Otherwise choose another with --port (0 takes any free one)`,
+    );
   const taken = new Map(known?.ports.map(({ id, port }) => [id, port]));
   const used = new Set(taken.values());
   const clusters: number[] = [];

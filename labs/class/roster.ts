@@ -1,8 +1,11 @@
-/** What stays the same when a class restarts, so that links and kubeconfigs stay valid. Tokens and certificates of the clusters are in their own folders. */
+/**
+ * What stays the same when a class restarts, so that links and kubeconfigs stay valid. Tokens and certificates of the
+ * clusters are in their own folders.
+ */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { UserError } from "../../client/user-error.js";
+import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 
 export interface Roster {
   /** Opens the board. */
@@ -29,8 +32,11 @@ export async function readRoster(folder: string): Promise<Roster | undefined> {
   try {
     return JSON.parse(text) as Roster;
   } catch {
-    throw new UserError(`${file} is damaged. Delete it: learners keep what they have done, but get new links and kubeconfigs`);
+    throw new UserError(
+      `${file} is damaged. Delete it: learners keep what they have done, but get new links and kubeconfigs`,
+    );
   }
 }
 
-export const writeRoster = (folder: string, roster: Roster): Promise<void> => writeFileAtomic(fileOf(folder), `${JSON.stringify(roster, undefined, 2)}\n`);
+export const writeRoster = (folder: string, roster: Roster): Promise<void> =>
+  writeFileAtomic(fileOf(folder), `${JSON.stringify(roster, undefined, 2)}\n`);

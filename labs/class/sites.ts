@@ -1,6 +1,6 @@
 /**
- * Which pages a token opens: the teacher's opens the board and every page, a learner's only the learner's own. Without a token there is the door, which exchanges
- * a code for a token.
+ * Which pages a token opens: the teacher's opens the board and every page, a learner's only the learner's own. Without
+ * a token there is the door, which exchanges a code for a token.
  */
 import { requiredParameter } from "../../server/http/control.js";
 import type { DoorAnswer } from "../../ui/class/state.js";
@@ -23,7 +23,10 @@ export function finderOf({ token, board, learners, codes }: ClassSites): SiteFin
   const guard = createCodeGuard();
   const find = sitesBy([
     [token, () => board],
-    ...learners.flatMap((learner) => [[learner.token, () => learner.site(false)] as const, [visitToken(token, learner.id), () => learner.site(true)] as const]),
+    ...learners.flatMap((learner) => [
+      [learner.token, () => learner.site(false)] as const,
+      [visitToken(token, learner.id), () => learner.site(true)] as const,
+    ]),
   ]);
   const doorFor = (address: string): PageSite => ({
     routes: {

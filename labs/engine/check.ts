@@ -52,7 +52,9 @@ async function lookAt(check: LabCheck, place: CheckContext): Promise<CheckFailur
   if (check.run !== undefined) {
     const { stdout, stderr, isCutOff } = await runCheck(check.run, place);
     const wanted = String(check.prints).trim();
-    return stdout.trim() === wanted && !isCutOff ? undefined : { check, found: `$ ${check.run.trim()}\n${(stdout + stderr).trim()}` };
+    return stdout.trim() === wanted && !isCutOff
+      ? undefined
+      : { check, found: `$ ${check.run.trim()}\n${(stdout + stderr).trim()}` };
   }
   const got = await gotten(check.get ?? "", place);
   if ("error" in got) return { check, found: got.error };
@@ -75,13 +77,19 @@ async function failuresNow({ checks }: StepDefinition, place: CheckContext): Pro
 }
 
 /** The cluster's revision, which grows with every write. */
-const revisionOf = async ({ api }: CheckContext): Promise<string> => (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
+const revisionOf = async ({ api }: CheckContext): Promise<string> =>
+  (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
 
 /**
- * All checks that fail. A cluster needs time to do what the learner asked for, so they are repeated for `patienceMs`, less and less often. `stillMs`: stops
- * earlier when the cluster has not changed for so long.
+ * All checks that fail. A cluster needs time to do what the learner asked for, so they are repeated for `patienceMs`,
+ * less and less often. `stillMs`: stops earlier when the cluster has not changed for so long.
  */
-export async function failuresOf(step: StepDefinition, place: CheckContext, patienceMs: number, stillMs?: number): Promise<readonly CheckFailure[]> {
+export async function failuresOf(
+  step: StepDefinition,
+  place: CheckContext,
+  patienceMs: number,
+  stillMs?: number,
+): Promise<readonly CheckFailure[]> {
   const { desk } = place;
   const deadline = performance.now() + patienceMs;
   let last = { revision: "", since: 0 };

@@ -19,7 +19,8 @@ export interface CommandEnvironment {
   readonly inTurn?: Limiter;
 }
 
-export const inTurnAt = <T>({ inTurn }: CommandEnvironment, work: () => Promise<T>): Promise<T> => (inTurn ? inTurn(work) : work());
+export const inTurnAt = <T>({ inTurn }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
+  inTurn ? inTurn(work) : work();
 
 /** Far more time than any command of a lab needs. */
 export const LIMIT_MS = 60_000;
@@ -55,10 +56,16 @@ function ends(child: ChildProcess): void {
 /** Runs a script until its first command that fails. */
 export function run(script: string, { folder, env }: CommandEnvironment, limitMs = LIMIT_MS): Promise<Ran> {
   return new Promise((resolve, reject) => {
-    const child = spawn("sh", ["-e", "-c", script], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+    const child = spawn("sh", ["-e", "-c", script], {
+      cwd: folder,
+      env,
+      stdio: ["ignore", "pipe", "pipe"],
+      detached: true,
+    });
     begins(child);
     const said = { stdout: "", stderr: "" };
-    for (const name of ["stdout", "stderr"] as const) child[name].setEncoding("utf8").on("data", (piece: string) => (said[name] += piece));
+    for (const name of ["stdout", "stderr"] as const)
+      child[name].setEncoding("utf8").on("data", (piece: string) => (said[name] += piece));
     let isCutOff = false;
     const timer = setTimeout(() => {
       isCutOff = true;

@@ -8,7 +8,7 @@ import { type ExamResult, resultOf } from "./exam.js";
 import { findAgain, type Lab, ownLabs, wordsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 import { backToStep, progressOf, saveProgress } from "./progress.js";
-import { begin, prepare, scoreNow, waitForStep, type LabSession, stepAt } from "./steps.js";
+import { begin, type LabSession, prepare, scoreNow, stepAt, waitForStep } from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
 const PATIENCE_MS = 5000;
@@ -49,13 +49,19 @@ export async function nextHint(session: LabSession): Promise<{ readonly text: st
 export function solutions(session: LabSession): readonly { readonly title: string; readonly commands: string }[] {
   refuseInExam(session);
   const { lab, progress } = session;
-  const steps = lab.steps.map(({ solution }, step) => ({ title: wordsAt(lab, { ...progress, step })?.title ?? "", commands: solution.trim() }));
+  const steps = lab.steps.map(({ solution }, step) => ({
+    title: wordsAt(lab, { ...progress, step })?.title ?? "",
+    commands: solution.trim(),
+  }));
   if (lab.exam) return steps;
   if (!stepAt(session)) throw new UserError(phrasesFor(progress).allDone);
   return [steps[progress.step]];
 }
 
-/** Solves the step for a learner who wants to skip it, because the next steps build on it. `ran`: the commands, if it was not done already. */
+/**
+ * Solves the step for a learner who wants to skip it, because the next steps build on it. `ran`: the commands, if it
+ * was not done already.
+ */
 export async function solveStep(session: LabSession): Promise<{ readonly solved: LabSession; readonly ran?: string }> {
   const step = stepAt(session);
   if (!step || (await waitForStep(session, 0)).length === 0) return { solved: session };
@@ -67,7 +73,8 @@ export async function solveStep(session: LabSession): Promise<{ readonly solved:
 }
 
 /** Whether `next` has nowhere to go. An exam ends only with `finish`, so it stays at its last task. */
-export const isAtEnd = ({ lab, progress }: LabSession): boolean => progress.step >= (lab.exam ? lab.steps.length - 1 : lab.steps.length);
+export const isAtEnd = ({ lab, progress }: LabSession): boolean =>
+  progress.step >= (lab.exam ? lab.steps.length - 1 : lab.steps.length);
 
 /** Goes on to the next step. */
 export const goOn = async (session: LabSession): Promise<LabSession> => {
@@ -99,21 +106,36 @@ export async function finishExam(session: LabSession): Promise<ExamResult> {
   const { api, lab } = session;
   if (!lab.exam) throw new UserError(phrasesFor(session.progress).noExam);
   if (session.progress.score) return resultOf(lab, session.progress);
-  const progress = { ...session.progress, finished: session.progress.finished || Date.now(), score: await scoreNow(session) };
+  const progress = {
+    ...session.progress,
+    finished: session.progress.finished || Date.now(),
+    score: await scoreNow(session),
+  };
   const result = resultOf(lab, progress);
   await saveProgress(api, progress);
   if (result.passed) await markDone(progress);
   return result;
 }
 
-/** Brings the cluster back to the beginning of the step. An exam's task with a namespace of its own leaves the work on other tasks as it is. */
+/**
+ * Brings the cluster back to the beginning of the step. An exam's task with a namespace of its own leaves the work on
+ * other tasks as it is.
+ */
 export async function restartStep(session: LabSession): Promise<LabSession> {
   const { api } = session;
   if (session.lab.exam && stepAt(session)?.namespace) await prepare(session, session.progress.step);
   else await backToStep(api);
   // these may have changed since the step began
   const { lab, desk, language, finished, score } = session.progress;
-  const progress = { ...(await progressOf(api)), lab, desk, language, finished, begun: Date.now(), ...(score ? { score } : {}) };
+  const progress = {
+    ...(await progressOf(api)),
+    lab,
+    desk,
+    language,
+    finished,
+    begun: Date.now(),
+    ...(score ? { score } : {}),
+  };
   await saveProgress(api, progress);
   return { ...session, progress };
 }

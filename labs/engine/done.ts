@@ -1,6 +1,7 @@
 /** Which labs the user has finished: each leaves a file in its state folder. */
-import { writeFile } from "node:fs/promises";
+
 import { existsSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Lab } from "./format.js";
@@ -12,6 +13,7 @@ const FILE = "done";
 export const stateFolder = (lab: Pick<Lab, "name">): string => path.join(homedir(), ".mockube", "labs", lab.name);
 
 /** The learner's files are a folder in the state folder. */
-export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> => writeFile(path.join(path.dirname(desk), FILE), "");
+export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> =>
+  writeFile(path.join(path.dirname(desk), FILE), "");
 
 export const isDone = (lab: Pick<Lab, "name">): boolean => existsSync(path.join(stateFolder(lab), FILE));

@@ -12,7 +12,8 @@ export interface ExamResult extends ExamSummary {
 const MINUTE_MS = 60_000;
 
 /** The minutes that are left in an exam. */
-export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number => Math.max(0, minutes - Math.floor((Date.now() - started) / MINUTE_MS));
+export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number =>
+  Math.max(0, minutes - Math.floor((Date.now() - started) / MINUTE_MS));
 
 /** The result of a finished exam, in the learner's language. */
 export function resultOf(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
@@ -24,7 +25,9 @@ export function resultOf(lab: Lab, { language, started, finished, score = [] }: 
       title: words[i]?.title ?? "",
       points: isSolved ? of : 0,
       of,
-      missing: (failed ?? []).flatMap((check) => checks[check]?.name ?? []).map((name) => words[i]?.missing.get(name) ?? name),
+      missing: (failed ?? [])
+        .flatMap((check) => checks[check]?.name ?? [])
+        .map((name) => words[i]?.missing.get(name) ?? name),
       ...(failed ? {} : { isNotBegun: true as const }),
       ...(!isSolved && lesson ? { lesson } : {}),
     };

@@ -10,16 +10,24 @@ const KEPT = "credentials.json";
 /** What `mockube lab start` makes next to the files of its cluster. */
 const LAB_FOLDERS = ["bin", "files", "shell"];
 
-/** Empties the folder of a cluster, which then starts as new with the same token and certificate authority. Error: StorageError when the cluster runs. */
+/**
+ * Empties the folder of a cluster, which then starts as new with the same token and certificate authority. Error:
+ * StorageError when the cluster runs.
+ */
 export async function forget(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
   const names = await readdir(folder).catch((): string[] => []);
   if (names.includes(STORE)) await mustRest(path.join(folder, STORE));
-  await Promise.all(names.filter((name) => name !== KEPT && isRemoved(name)).map((name) => rm(path.join(folder, name), { recursive: true, force: true })));
+  await Promise.all(
+    names
+      .filter((name) => name !== KEPT && isRemoved(name))
+      .map((name) => rm(path.join(folder, name), { recursive: true, force: true })),
+  );
 }
 
 /** The same for a folder that the user has chosen, which may hold other files, or no lab at all. */
 export async function forgetLab(folder: string): Promise<void> {
-  if ([STORE, KEPT].some((name) => existsSync(path.join(folder, name)))) await forget(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
+  if ([STORE, KEPT].some((name) => existsSync(path.join(folder, name))))
+    await forget(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
 }
 
 /** Throws when the store is in use. A damaged store may be removed. */

@@ -1,12 +1,15 @@
-/** Reads a lab from its folder: lab.yaml has the steps, checks and solutions; en.md and other languages have the texts; files/ has the learner's files. */
+/**
+ * Reads a lab from its folder: lab.yaml has the steps, checks and solutions; en.md and other languages have the texts;
+ * files/ has the learner's files.
+ */
 import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { readTextFile } from "../../cluster/options/text-file.js";
 import { UserError } from "../../client/user-error.js";
-import { type StepWords, type LabWords, wordsOf } from "./words.js";
+import { readTextFile } from "../../cluster/options/text-file.js";
+import { type LabWords, type StepWords, wordsOf } from "./words.js";
 
 /** A condition that must be true when a step is done. */
 export interface LabCheck {
@@ -23,7 +26,10 @@ export interface LabCheck {
 export interface StepDefinition {
   /** Its points in an exam; 1 by default. */
   readonly points?: number;
-  /** The namespace that an exam's task has to itself. mockube makes it, and makes it anew when the learner starts the task again. */
+  /**
+   * The namespace that an exam's task has to itself. mockube makes it, and makes it anew when the learner starts the
+   * task again.
+   */
   readonly namespace?: string;
   /** The lab that teaches what an exam's task asks for. */
   readonly lesson?: string;
@@ -59,7 +65,8 @@ const CHECK = new Set(["name", "get", "holds", "run", "prints"]);
 
 type LabFields = Readonly<Record<string, unknown>>;
 const isText = (value: unknown): value is string => typeof value === "string" && value !== "";
-const isFields = (value: unknown): value is LabFields => typeof value === "object" && value !== null && !Array.isArray(value);
+const isFields = (value: unknown): value is LabFields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The mistakes in the steps, one sentence each. */
 function* mistakesOf(lab: LabFields): Generator<string> {
@@ -74,17 +81,21 @@ function* mistakesOf(lab: LabFields): Generator<string> {
   for (const [i, step] of steps.entries()) {
     const where = `steps[${i}]`;
     if (!isFields(step)) return yield `${where} has fields`;
-    for (const key of Object.keys(step)) if (!STEP.has(key)) yield `${where}.${key} is not known; there are ${[...STEP].join(", ")}`;
+    for (const key of Object.keys(step))
+      if (!STEP.has(key)) yield `${where}.${key} is not known; there are ${[...STEP].join(", ")}`;
     if (step.points !== undefined && !(Number(step.points) > 0)) yield `${where}.points is a number`;
-    if (step.namespace !== undefined && !/^[a-z0-9-]{1,63}$/.test(String(step.namespace))) yield `${where}.namespace is the name of a namespace`;
+    if (step.namespace !== undefined && !/^[a-z0-9-]{1,63}$/.test(String(step.namespace)))
+      yield `${where}.namespace is the name of a namespace`;
     if (!isText(step.solution)) yield `${where}.solution has the commands that solve it`;
     for (const key of ["also", "wrong"])
-      if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isText))) yield `${where}.${key} is a list of commands`;
+      if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isText)))
+        yield `${where}.${key} is a list of commands`;
     if (!Array.isArray(step.checks) || step.checks.length === 0) yield `${where}.checks is a list of checks`;
     for (const [j, check] of (Array.isArray(step.checks) ? step.checks : []).entries()) {
       const at = `${where}.checks[${j}]`;
       if (!isFields(check)) return yield `${at} has fields`;
-      for (const key of Object.keys(check)) if (!CHECK.has(key)) yield `${at}.${key} is not known; there are ${[...CHECK].join(", ")}`;
+      for (const key of Object.keys(check))
+        if (!CHECK.has(key)) yield `${at}.${key} is not known; there are ${[...CHECK].join(", ")}`;
       if (!isText(check.name)) yield `${at}.name is missing`;
       if (isText(check.get) === isText(check.run)) yield `${at} has either get, with holds, or run, with prints`;
       else if (isText(check.get) ? !isText(check.holds) : check.prints === undefined)
@@ -98,7 +109,8 @@ function* missingIn({ steps }: Pick<Lab, "steps">, words: LabWords): Generator<s
   if (words.steps.length !== steps.length) yield `has ${words.steps.length} steps, and lab.yaml ${steps.length}`;
   for (const [i, { checks }] of steps.entries())
     for (const { name } of checks)
-      if (words.steps[i] && !words.steps[i].missing.has(name)) yield `step ${i + 1} does not say what is missing for the check "${name}"`;
+      if (words.steps[i] && !words.steps[i].missing.has(name))
+        yield `step ${i + 1} does not say what is missing for the check "${name}"`;
 }
 
 /** Errors: UserError with all mistakes. */
@@ -108,7 +120,9 @@ export async function readLab(folder: string): Promise<Lab> {
     throw new UserError(message);
   });
   const fields = parse(text) as unknown;
-  const mistakes = isFields(fields) ? [...mistakesOf(fields)].map((mistake) => `lab.yaml: ${mistake}`) : ["lab.yaml: it has no fields"];
+  const mistakes = isFields(fields)
+    ? [...mistakesOf(fields)].map((mistake) => `lab.yaml: ${mistake}`)
+    : ["lab.yaml: it has no fields"];
   const lab = fields as Pick<Lab, "level" | "minutes" | "order" | "exam" | "steps">;
   const words = new Map<string, LabWords>();
   for (const file of (await readdir(folder)).sort()) {
@@ -116,8 +130,11 @@ export async function readLab(folder: string): Promise<Lab> {
     if (language) words.set(language, wordsOf(await readTextFile(path.join(folder, file))));
   }
   if (words.size === 0) mistakes.push("there is no en.md with the words");
-  if (mistakes.length === 0) for (const [language, one] of words) for (const missing of missingIn(lab, one)) mistakes.push(`${language}.md: ${missing}`);
-  if (mistakes.length > 0) throw new UserError([`${folder} is no lab yet:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
+  if (mistakes.length === 0)
+    for (const [language, one] of words)
+      for (const missing of missingIn(lab, one)) mistakes.push(`${language}.md: ${missing}`);
+  if (mistakes.length > 0)
+    throw new UserError([`${folder} is no lab yet:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
   const { level, minutes, order, exam, steps } = lab;
   return { name: path.basename(folder), folder, level, minutes, order, exam, steps, words };
 }
@@ -138,10 +155,15 @@ export async function findLab(name: string): Promise<Lab> {
   throw new UserError(`there is no lab "${name}"; there are ${names.join(", ")}`);
 }
 
-/** How a lab is stored: a built-in lab by its name, because mockube may be reinstalled elsewhere, any other by its folder. */
+/**
+ * How a lab is stored: a built-in lab by its name, because mockube may be reinstalled elsewhere, any other by its
+ * folder.
+ */
 export const placeOf = ({ name, folder }: Lab): string => (path.dirname(folder) === LESSONS ? name : folder);
 
-/** Finds a lab by its stored name or folder. Earlier releases stored a built-in lab's full path, ending in labs/NAME. */
+/**
+ * Finds a lab by its stored name or folder. Earlier releases stored a built-in lab's full path, ending in labs/NAME.
+ */
 export function findAgain(place: string): Promise<Lab> {
   const name = path.basename(place);
   const isOldPath = path.isAbsolute(place) && path.basename(path.dirname(place)) === "labs" && !isLab(place);
@@ -152,7 +174,9 @@ export function findAgain(place: string): Promise<Lab> {
 export async function ownLabs(): Promise<readonly Lab[]> {
   const labs = await Promise.all((await readdir(LESSONS)).sort().map((name) => readLab(path.join(LESSONS, name))));
   const placeIn = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
-  return labs.sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || placeIn(a) - placeIn(b) || a.minutes - b.minutes);
+  return labs.sort(
+    (a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || placeIn(a) - placeIn(b) || a.minutes - b.minutes,
+  );
 }
 
 /** Makes the learner's folder, with the lab's files. */
@@ -168,5 +192,7 @@ export function inLanguage({ words }: Lab, language: string): LabWords {
 }
 
 /** The texts of a step; undefined after the last step. */
-export const wordsAt = (lab: Lab, { language, step }: { readonly language: string; readonly step: number }): StepWords | undefined =>
-  inLanguage(lab, language).steps[step];
+export const wordsAt = (
+  lab: Lab,
+  { language, step }: { readonly language: string; readonly step: number },
+): StepWords | undefined => inLanguage(lab, language).steps[step];

@@ -41,7 +41,9 @@ export function wishOf(text: string): Wish | undefined {
     else return undefined;
   }
   const [type, name] = plain;
-  return !type || plain.length > 2 || plain.some((part) => part === "" || part.includes(",")) ? undefined : { ...wish, type, ...(name ? { name } : {}) };
+  return !type || plain.length > 2 || plain.some((part) => part === "" || part.includes(","))
+    ? undefined
+    : { ...wish, type, ...(name ? { name } : {}) };
 }
 
 const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
@@ -74,5 +76,9 @@ export async function get(api: ClusterApi, text: string): Promise<Got | undefine
   const { code, body } = await api.ask("GET", wish.name ? `${place}/${wish.name}` : `${place}?${selection}`);
   if (code !== 200) return { error: `Error from server (${body.reason}): ${body.message}` };
   // as in kubectl's lists, each object has its kind and apiVersion
-  return { object: wish.name ? body : { ...body, items: body.items.map((item: object) => ({ apiVersion, kind: kind.kind, ...item })) } };
+  return {
+    object: wish.name
+      ? body
+      : { ...body, items: body.items.map((item: object) => ({ apiVersion, kind: kind.kind, ...item })) },
+  };
 }

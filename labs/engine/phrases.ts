@@ -9,19 +9,23 @@ const en = {
   noHint: "there is no hint for this step: see `mockube lab solution`",
   solvedBy: "mockube has solved this step with these commands:",
   cannotSolve: (error: string) => `the solution of this step does not work with what is there: ${error}`,
-  nextLab: (name: string, title: string) => `The next lab of the course is "${title}". Ctrl-D ends this one, then \`mockube lab start ${name}\` begins it.`,
+  nextLab: (name: string, title: string) =>
+    `The next lab of the course is "${title}". Ctrl-D ends this one, then \`mockube lab start ${name}\` begins it.`,
   again: (name: string) => `To begin this lab again: \`mockube lab start ${name} --again\``,
-  isReset: "The step begins again. All containers have started anew: files that were written in them, and not in a volume, are gone.",
+  isReset:
+    "The step begins again. All containers have started anew: files that were written in them, and not in a volume, are gone.",
   noTasks: "the steps of a lab build on each other: `mockube lab next` goes on",
   tasksAre: (count: number) => `the tasks have the numbers 1 to ${count}`,
   noExam: "this is no exam: `mockube lab check` says how far you are",
   inExam: "this is an exam: `mockube lab finish` ends it and counts the points, and then shows what was missing",
-  lastTask: "This was the last task. `mockube lab step NUMBER` goes back to another, and `mockube lab finish` ends the exam and counts your points.",
+  lastTask:
+    "This was the last task. `mockube lab step NUMBER` goes back to another, and `mockube lab finish` ends the exam and counts your points.",
   neverBegun: (numbers: string) => `Tasks that you have not begun: ${numbers}`,
   notBegun: "You did not begin this task.",
   isOver: "the exam is over",
   over: "The exam is over, and this result stays. `mockube lab solution` shows how the tasks could be solved.",
-  examAgain: (name: string) => `To take the exam again: Ctrl-D, then \`mockube lab start ${name} --again\`. This deletes the result and your files.`,
+  examAgain: (name: string) =>
+    `To take the exam again: Ctrl-D, then \`mockube lab start ${name} --again\`. This deletes the result and your files.`,
   practise: "To practise what was missing:",
   passed: "passed",
   notPassed: "not passed",
@@ -40,23 +44,28 @@ const ko: LabPhrases = {
   noHint: "이 단계에는 힌트가 없습니다. `mockube lab solution`을 보세요",
   solvedBy: "mockube가 다음 명령으로 이 단계를 풀었습니다.",
   cannotSolve: (error) => `지금 상태에서는 이 단계의 정답이 동작하지 않습니다: ${error}`,
-  nextLab: (name, title) => `다음 실습은 "${title}"입니다. Ctrl-D로 이 실습을 끝내고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
+  nextLab: (name, title) =>
+    `다음 실습은 "${title}"입니다. Ctrl-D로 이 실습을 끝내고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
   again: (name) => `이 실습을 처음부터 다시 하려면: \`mockube lab start ${name} --again\``,
-  isReset: "단계를 처음부터 다시 시작합니다. 모든 컨테이너도 새로 시작했으므로, 볼륨이 아니라 컨테이너 안에 쓴 파일은 없어졌습니다.",
+  isReset:
+    "단계를 처음부터 다시 시작합니다. 모든 컨테이너도 새로 시작했으므로, 볼륨이 아니라 컨테이너 안에 쓴 파일은 없어졌습니다.",
   noTasks: "실습의 단계는 차례로 이어집니다. `mockube lab next`로 계속하세요",
   tasksAre: (count) => `문제 번호는 1부터 ${count}까지입니다`,
   noExam: "이 실습은 시험이 아닙니다. `mockube lab check`가 어디까지 했는지 알려 줍니다",
   inExam: "지금은 시험 중입니다. `mockube lab finish`가 시험을 끝내고 점수를 계산한 다음, 부족한 점을 보여 줍니다",
-  lastTask: "마지막 문제였습니다. 다른 문제로 돌아가려면 `mockube lab step 번호`를, 시험을 끝내고 점수를 보려면 `mockube lab finish`를 실행하세요.",
+  lastTask:
+    "마지막 문제였습니다. 다른 문제로 돌아가려면 `mockube lab step 번호`를, 시험을 끝내고 점수를 보려면 `mockube lab finish`를 실행하세요.",
   neverBegun: (numbers) => `아직 시작하지 않은 문제: ${numbers}`,
   notBegun: "시작하지 않은 문제입니다.",
   isOver: "시험 끝남",
   over: "시험이 끝났습니다. 이 결과는 바뀌지 않습니다. `mockube lab solution`이 문제의 정답을 보여 줍니다.",
-  examAgain: (name) => `시험을 다시 보려면 Ctrl-D를 누른 다음 \`mockube lab start ${name} --again\` 명령을 실행하세요. 이때 결과와 파일은 삭제됩니다.`,
+  examAgain: (name) =>
+    `시험을 다시 보려면 Ctrl-D를 누른 다음 \`mockube lab start ${name} --again\` 명령을 실행하세요. 이때 결과와 파일은 삭제됩니다.`,
   practise: "부족한 점을 연습하려면:",
   passed: "합격",
   notPassed: "불합격",
-  points: (points, all, took, minutes, pass) => `${all}점 중 ${points}점, ${minutes}분 중 ${took}분; ${pass}% 이상이면 합격입니다`,
+  points: (points, all, took, minutes, pass) =>
+    `${all}점 중 ${points}점, ${minutes}분 중 ${took}분; ${pass}% 이상이면 합격입니다`,
 };
 
 /** English, where there are no phrases in a language. */

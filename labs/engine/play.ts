@@ -1,14 +1,14 @@
 /** Tests a lab by playing its solutions, alternative answers and near misses. */
 import path from "node:path";
-import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { environmentFor } from "../../cluster/identity/environment.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
 import { isDone } from "./check.js";
 import { run } from "./commands.js";
 import { type Lab, layOut } from "./format.js";
 import { backToStep, firstStep } from "./progress.js";
-import { begin, waitForStep, type LabSession } from "./steps.js";
+import { begin, type LabSession, waitForStep } from "./steps.js";
 
 /** The cluster's clock skips waiting times, so these are long times for it. */
 const PATIENCE_MS = 10_000;
@@ -21,13 +21,22 @@ interface PlayOptions {
 }
 
 /** Plays a lab in a new cluster. Returns the problems found in it. */
-export async function playLab(lab: Lab, { patienceMs = PATIENCE_MS, isQuick = false }: PlayOptions = {}): Promise<readonly string[]> {
+export async function playLab(
+  lab: Lab,
+  { patienceMs = PATIENCE_MS, isQuick = false }: PlayOptions = {},
+): Promise<readonly string[]> {
   const { startCluster } = await import("../../cluster/index.js");
   const folder = temporaryFolder();
   const desk = path.join(folder, "files");
   await layOut(lab, desk);
   const kubeconfig = path.join(folder, "kubeconfig");
-  const cluster = await startCluster({ kubeconfig, clock: "skipping", environment: "kind", shortestStopMs: SHORTEST_STOP_MS, requests: false });
+  const cluster = await startCluster({
+    kubeconfig,
+    clock: "skipping",
+    environment: "kind",
+    shortestStopMs: SHORTEST_STOP_MS,
+    requests: false,
+  });
   const problems: string[] = [];
   try {
     // kubectl stores a cache for every cluster
@@ -40,13 +49,15 @@ export async function playLab(lab: Lab, { patienceMs = PATIENCE_MS, isQuick = fa
       if (await isDone(step, session)) report("its checks hold before anything is done");
       for (const commands of isQuick ? [] : (step.wrong ?? [])) {
         await run(commands, session.desk);
-        if ((await waitForStep(session, NEAR_MISS_MS)).length === 0) report(`its checks accept what is wrong: ${commands.trim()}`);
+        if ((await waitForStep(session, NEAR_MISS_MS)).length === 0)
+          report(`its checks accept what is wrong: ${commands.trim()}`);
         await backToStep(api);
       }
       for (const commands of isQuick ? [] : (step.also ?? [])) {
         const { code, stderr } = await run(commands, session.desk);
         const [failure] = await waitForStep(session, patienceMs);
-        if (code !== 0 || failure) report(`it refuses what is right (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`);
+        if (code !== 0 || failure)
+          report(`it refuses what is right (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`);
         await backToStep(api);
       }
       const { code, stderr } = await run(step.solution, session.desk);

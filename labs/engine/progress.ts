@@ -1,4 +1,6 @@
-/** The learner's progress, kept in the cluster itself: it survives a restart, and a snapshot restores it with the rest. */
+/**
+ * The learner's progress, kept in the cluster itself: it survives a restart, and a snapshot restores it with the rest.
+ */
 import type { KubeObject } from "../../api/kinds/object.js";
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
@@ -25,7 +27,10 @@ export interface Progress {
   readonly score?: ExamScore;
 }
 
-/** For each task of an exam, the numbers of the checks that failed when it ended; undefined for a task that was not begun. */
+/**
+ * For each task of an exam, the numbers of the checks that failed when it ended; undefined for a task that was not
+ * begun.
+ */
 export type ExamScore = readonly (readonly number[] | undefined)[];
 
 const NOT_BEGUN = "-";
@@ -53,7 +58,10 @@ const MAX_STEPS = 1000;
 
 export async function progressOf(api: ClusterApi): Promise<Progress> {
   const { code, body } = await api.ask("GET", `${PLACE}/${NAME}`);
-  if (code === 404) throw new UserError("no lab has begun in this cluster: see `mockube lab list`, and begin with `mockube lab start NAME`");
+  if (code === 404)
+    throw new UserError(
+      "no lab has begun in this cluster: see `mockube lab list`, and begin with `mockube lab start NAME`",
+    );
   const { data } = await requireSuccess(Promise.resolve({ code, body }));
   return {
     lab: data.lab,
@@ -75,13 +83,17 @@ export async function progressOf(api: ClusterApi): Promise<Progress> {
 
 /** The step in the object that keeps the progress; undefined for all other objects. */
 export const stepIn = ({ metadata, data }: KubeObject): Pick<Progress, "step" | "begun"> | undefined =>
-  metadata.namespace === "kube-system" && metadata.name === NAME ? { step: Number(data?.step), begun: Number(data?.begun) } : undefined;
+  metadata.namespace === "kube-system" && metadata.name === NAME
+    ? { step: Number(data?.step), begun: Number(data?.begun) }
+    : undefined;
 
 export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {
   const data = Object.fromEntries(Object.entries(progress).map(([name, value]) => [name, String(value)]));
   if (score) data.score = writtenScore(score);
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };
-  await requireSuccess(api.ask("PATCH", `${PLACE}/${NAME}?fieldManager=mockube-lab&force=true`, object, "application/apply-patch+yaml"));
+  await requireSuccess(
+    api.ask("PATCH", `${PLACE}/${NAME}?fieldManager=mockube-lab&force=true`, object, "application/apply-patch+yaml"),
+  );
 }
 
 /** Makes the snapshot to which `reset` returns. */

@@ -1,8 +1,9 @@
 /** The routes of the page for a lab. */
-import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { CheckResult, LabCourse, ExamSummary } from "../../ui/lab/state.js";
+
 import { UserError } from "../../client/user-error.js";
-import { restartStep, checkStep, finishExam, goOn, goTo, nextHint, solutions } from "./course.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
+import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js";
+import { checkStep, finishExam, goOn, goTo, nextHint, restartStep, solutions } from "./course.js";
 import { minutesLeft } from "./exam.js";
 import { inLanguage, type Lab, placeOf, wordsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
@@ -30,7 +31,15 @@ async function courseOf({ lab, progress }: LabSession, { terminal, after }: LabP
     begun: progress.begun,
     steps: lab.steps.length,
     ...(words ? { now: { title: words.title, text: words.text } } : {}),
-    ...(lab.exam ? { exam: { minutesLeft: minutesLeft(lab, progress), finished: progress.finished > 0, tasks: steps.map((one) => one.title) } } : {}),
+    ...(lab.exam
+      ? {
+          exam: {
+            minutesLeft: minutesLeft(lab, progress),
+            finished: progress.finished > 0,
+            tasks: steps.map((one) => one.title),
+          },
+        }
+      : {}),
     ...(next ? { next: { name: next.name, title: inLanguage(next, progress.language).title } } : {}),
     ...(after ? { again: `mockube lab start ${placeOf(lab)} --again` } : {}),
     terminal,
@@ -57,7 +66,8 @@ const solutionText = (session: LabSession): string =>
 
 export function labRoutes(place: LabPlace): ControlRoutes {
   const { session, onChecked } = place;
-  const course = async (change: (one: LabSession) => Promise<LabSession>): Promise<LabCourse> => courseOf(await change(await session()), place);
+  const course = async (change: (one: LabSession) => Promise<LabSession>): Promise<LabCourse> =>
+    courseOf(await change(await session()), place);
   return {
     "GET lab": () => course(async (one) => one),
     "POST lab/check": async () => check(await session(), onChecked),
@@ -65,7 +75,8 @@ export function labRoutes(place: LabPlace): ControlRoutes {
     "GET lab/solution": async () => ({ commands: solutionText(await session()) }),
     "POST lab/next": () =>
       course(async (one) => {
-        if (!one.lab.exam && stepAt(one) && (await checkStep(one)).length > 0) throw new UserError(phrasesFor(one.progress).notDone);
+        if (!one.lab.exam && stepAt(one) && (await checkStep(one)).length > 0)
+          throw new UserError(phrasesFor(one.progress).notDone);
         return goOn(one);
       }),
     "POST lab/step": (query) => course((one) => goTo(one, Number(requiredParameter(query, "number")))),

@@ -46,20 +46,28 @@ export interface RunningLab {
 async function createBin(folder: string, executable: string): Promise<string> {
   const bin = path.join(folder, "bin");
   await makeFolder(bin);
-  await writeFile(path.join(bin, "mockube"), `#!/bin/sh\nexec ${quote(process.execPath)} ${quote(executable)} "$@"\n`, { mode: 0o755 });
+  await writeFile(path.join(bin, "mockube"), `#!/bin/sh\nexec ${quote(process.execPath)} ${quote(executable)} "$@"\n`, {
+    mode: 0o755,
+  });
   return bin;
 }
 
 /** Throws while the lab is running, because its cluster would lose its files. */
 async function discardProgress(folder: string): Promise<void> {
-  const [{ forgetLab }, { StorageError }] = await Promise.all([import("./forget.js"), import("../../storage/index.js")]);
+  const [{ forgetLab }, { StorageError }] = await Promise.all([
+    import("./forget.js"),
+    import("../../storage/index.js"),
+  ]);
   await forgetLab(folder).catch((error: unknown) => {
     throw error instanceof StorageError ? new UserError("this lab is running: end its shell with Ctrl-D first") : error;
   });
 }
 
 /** Starts the lab's cluster and page. A returning learner resumes at the same step. */
-export async function openLab(name: string, { language, isLanguageChosen, again, state, executable }: LabOptions): Promise<RunningLab> {
+export async function openLab(
+  name: string,
+  { language, isLanguageChosen, again, state, executable }: LabOptions,
+): Promise<RunningLab> {
   const lab = await findLab(name);
   const folder = path.resolve(state ?? stateFolder(lab));
   if (again) await discardProgress(folder);
@@ -98,7 +106,11 @@ export async function openLab(name: string, { language, isLanguageChosen, again,
     const shell = await shellFor(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
     const terminals = await terminalsFor(shell, desk);
     page = await openPage(cluster, {
-      more: labRoutes({ session: () => sessionWith(api, env), terminal: terminals !== undefined, after: () => labAfter(lab) }),
+      more: labRoutes({
+        session: () => sessionWith(api, env),
+        terminal: terminals !== undefined,
+        after: () => labAfter(lab),
+      }),
       terminals,
     });
     return { lab, progress, isNew, env: shellEnv, shell, pageUrl: page.url, stop };

@@ -1,6 +1,6 @@
 /** What learners do in a lab, independent of the terminal. */
 import { UserError } from "../../client/user-error.js";
-import { type CheckFailure, failuresOf, type CheckContext } from "./check.js";
+import { type CheckContext, type CheckFailure, failuresOf } from "./check.js";
 import { inTurnAt, run } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
 import { wishOf } from "./get.js";
@@ -17,25 +17,40 @@ export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefine
 /** Runs the commands that prepare a step. The namespace of an exam's task is made anew. */
 export async function prepare({ desk, lab }: LabSession, step: number): Promise<void> {
   const { before = "", namespace } = lab.steps[step] ?? {};
-  const anew = namespace ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n` : "";
+  const anew = namespace
+    ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n`
+    : "";
   if (!anew && !before) return;
   const { code, stderr } = await inTurnAt(desk, () => run(anew + before, desk));
   if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
 }
 
-/** Goes to a step, and makes the snapshot to which `reset` returns. The tasks of an exam are prepared once, however often the learner comes back. */
+/**
+ * Goes to a step, and makes the snapshot to which `reset` returns. The tasks of an exam are prepared once, however
+ * often the learner comes back.
+ */
 export async function begin(session: LabSession, step: number): Promise<LabSession> {
   const { api, lab } = session;
   const { prepared } = session.progress;
   const isPrepared = lab.exam !== undefined && prepared.includes(step);
   if (!isPrepared) await prepare(session, step);
-  const progress = { ...session.progress, step, begun: Date.now(), hints: 0, prepared: isPrepared ? prepared : [...prepared, step] };
+  const progress = {
+    ...session.progress,
+    step,
+    begun: Date.now(),
+    hints: 0,
+    prepared: isPrepared ? prepared : [...prepared, step],
+  };
   await saveProgress(api, progress);
   await markStep(api);
   return { ...session, progress };
 }
 
-export async function waitForStep(session: LabSession, patienceMs: number, stillMs?: number): Promise<readonly CheckFailure[]> {
+export async function waitForStep(
+  session: LabSession,
+  patienceMs: number,
+  stillMs?: number,
+): Promise<readonly CheckFailure[]> {
   const step = stepAt(session);
   return step ? failuresOf(step, session, patienceMs, stillMs) : [];
 }
@@ -45,7 +60,11 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
   const { lab, progress } = session;
   const score: (readonly number[] | undefined)[] = [];
   for (const [i, step] of lab.steps.entries())
-    score.push(progress.prepared.includes(i) ? (await failuresOf(step, session, 0)).map(({ check }) => step.checks.indexOf(check)) : undefined);
+    score.push(
+      progress.prepared.includes(i)
+        ? (await failuresOf(step, session, 0)).map(({ check }) => step.checks.indexOf(check))
+        : undefined,
+    );
   return score;
 }
 
@@ -53,7 +72,11 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
 export async function whyOf({ api, progress }: LabSession, { check }: CheckFailure): Promise<string | undefined> {
   const wish = check.get ? wishOf(check.get) : undefined;
   if (!wish?.name) return undefined;
-  const query = new URLSearchParams({ object: `${wish.type}/${wish.name}`, namespace: wish.namespace ?? api.namespace, language: progress.language });
+  const query = new URLSearchParams({
+    object: `${wish.type}/${wish.name}`,
+    namespace: wish.namespace ?? api.namespace,
+    language: progress.language,
+  });
   const { code, body } = await api.ask("GET", `/mockube/why?${query}`);
   return code === 200 && body.reasons.length > 0 ? body.text : undefined;
 }

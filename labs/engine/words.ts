@@ -1,4 +1,7 @@
-/** The texts of a lab in one language, as Markdown: a title, and a section for each step with its hints and the messages of failing checks. */
+/**
+ * The texts of a lab in one language, as Markdown: a title, and a section for each step with its hints and the messages
+ * of failing checks.
+ */
 export interface StepWords {
   readonly title: string;
   readonly text: string;
@@ -34,14 +37,18 @@ function sectionsOf(text: string): Section[] {
   return sections.map(({ depth, title, lines }) => ({ depth, title, text: lines.join("\n").trim() }));
 }
 
-/** `### Hint`, `### Why` and `### Missing: NAME` are read by the program; other headings of that level belong to the text. */
+/**
+ * `### Hint`, `### Why` and `### Missing: NAME` are read by the program; other headings of that level belong to the
+ * text.
+ */
 export function wordsOf(text: string): LabWords {
   const steps: { title: string; text: string; hints: string[]; why?: string; missing: Map<string, string> }[] = [];
   let [title, intro] = ["", ""];
   for (const section of sectionsOf(text)) {
     const step = steps.at(-1);
     if (section.depth === 1) [title, intro] = [section.title, section.text];
-    else if (section.depth === 2) steps.push({ title: section.title, text: section.text, hints: [], missing: new Map() });
+    else if (section.depth === 2)
+      steps.push({ title: section.title, text: section.text, hints: [], missing: new Map() });
     else if (step) {
       const [, name] = /^Missing: *(.+)$/.exec(section.title) ?? [];
       if (name) step.missing.set(name, section.text);

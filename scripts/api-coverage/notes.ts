@@ -1,6 +1,7 @@
 /**
- * What the registry does not know, by `<group version> <resource>[/<subresource>]`. `inert`: clients can read and write it, and all rules apply, but it has
- * no effect, or only a part of it. `absent`: it is in discovery, but every request for it is refused with 501.
+ * What the registry does not know, by `<group version> <resource>[/<subresource>]`. `inert`: clients can read and write
+ * it, and all rules apply, but it has no effect, or only a part of it. `absent`: it is in discovery, but every request
+ * for it is refused with 501.
  */
 export interface CoverageNote {
   readonly state: "inert" | "absent";

@@ -1,8 +1,12 @@
-/** Generates parts of docs/API_COVERAGE.md from the registry, the list of kube-apiserver's resources, and the notes. Pure. */
-import { NEWEST } from "../../api/kinds/releases/index.js";
+/**
+ * Generates parts of docs/API_COVERAGE.md from the registry, the list of kube-apiserver's resources, and the notes.
+ * Pure.
+ */
+
 import { ALL_VERBS, type Kind } from "../../api/kinds/kind.js";
+import { NEWEST } from "../../api/kinds/releases/index.js";
 import { type UpstreamResource, upstreamResources } from "../../api/kinds/upstream.js";
-import { LEFT_OUT, NOTES, type CoverageNote } from "./notes.js";
+import { type CoverageNote, LEFT_OUT, NOTES } from "./notes.js";
 
 /** A resource of kube-apiserver, and how much of it mockube has. */
 export interface CoverageRow extends UpstreamResource {
@@ -34,7 +38,14 @@ export function rowsOf(kinds: readonly Kind[]): CoverageRow[] {
     const id = `${groupVersion} ${upstream.name}`;
     const verbs = verbsHere(kinds, upstream);
     const served = verbs !== undefined;
-    return { ...upstream, groupVersion, id, served, lacking: upstream.verbs.filter((v) => !verbs?.includes(v)), note: served ? NOTES[id] : undefined };
+    return {
+      ...upstream,
+      groupVersion,
+      id,
+      served,
+      lacking: upstream.verbs.filter((v) => !verbs?.includes(v)),
+      note: served ? NOTES[id] : undefined,
+    };
   });
 }
 
@@ -48,7 +59,8 @@ function verdict(row: CoverageRow): string {
 /** A table whose columns are as wide as their widest cell, so that its source is easy to read. */
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = head.map((cell, i) => Math.max(cell.length, ...rows.map((row) => row[i].length)));
-  const line = (cells: readonly string[]): string => `| ${cells.map((cell, i) => cell.padEnd(widths[i])).join(" | ")} |`;
+  const line = (cells: readonly string[]): string =>
+    `| ${cells.map((cell, i) => cell.padEnd(widths[i])).join(" | ")} |`;
   return [line(head), `| ${widths.map((w) => "-".repeat(w)).join(" | ")} |`, ...rows.map(line)].join("\n");
 }
 
@@ -68,7 +80,10 @@ function resources(rows: readonly CoverageRow[]): string {
 
 function summary(rows: readonly CoverageRow[]): string {
   const count = (of: (row: CoverageRow) => boolean): number => rows.filter(of).length;
-  const [named, kept] = [count((r) => r.note !== undefined && r.note.state !== "inert"), count((r) => r.note?.state === "inert")];
+  const [named, kept] = [
+    count((r) => r.note !== undefined && r.note.state !== "inert"),
+    count((r) => r.note?.state === "inert"),
+  ];
   const no = count((r) => !r.served);
   const groups: [number, string][] = [
     [rows.length - named - kept - no, "work as in kube-apiserver (`yes`)"],
@@ -76,21 +91,30 @@ function summary(rows: readonly CoverageRow[]): string {
     [named, "are in discovery, but requests get an error that names the resource (`refused`)"],
     [no, "are missing (`no`)"],
   ];
-  const lines = groups.filter(([size]) => size > 0).map(([size, what], i, all) => `- ${size} ${what}${i < all.length - 1 ? "," : "."}`);
-  return [`kube-apiserver ${NEWEST.version} serves ${rows.length} resources and subresources by default. In mockube, of these`, "", ...lines].join("\n");
+  const lines = groups
+    .filter(([size]) => size > 0)
+    .map(([size, what], i, all) => `- ${size} ${what}${i < all.length - 1 ? "," : "."}`);
+  return [
+    `kube-apiserver ${NEWEST.version} serves ${rows.length} resources and subresources by default. In mockube, of these`,
+    "",
+    ...lines,
+  ].join("\n");
 }
 
 /** The error for every request on a resource that mockube does not support. Undefined if it does. */
 export function answerTo(row: CoverageRow): { readonly code: number; readonly message: string } | undefined {
   const full = row.group ? `${row.name}.${row.group}` : row.name;
-  if (!row.served) return { code: 404, message: `the server could not find the requested resource: mockube does not serve ${full}` };
+  if (!row.served)
+    return { code: 404, message: `the server could not find the requested resource: mockube does not serve ${full}` };
   return row.note?.state === "absent" ? { code: 501, message: `mockube does not support ${row.name}` } : undefined;
 }
 
 const NONE = "There is none at the moment.";
 
 function kept(rows: readonly CoverageRow[]): string {
-  const cells = rows.filter((r) => r.note?.state === "inert").map((r) => [`${r.name}, ${r.groupVersion}`, r.note?.text ?? ""]);
+  const cells = rows
+    .filter((r) => r.note?.state === "inert")
+    .map((r) => [`${r.name}, ${r.groupVersion}`, r.note?.text ?? ""]);
   return cells.length > 0 ? table(["resource", "what is missing, and why"], cells) : NONE;
 }
 
@@ -104,8 +128,17 @@ function refused(rows: readonly CoverageRow[]): string {
 
 const omitted = (): string => table(["resources", "why"], Object.entries(LEFT_OUT));
 
-const PARTS: Readonly<Record<string, (rows: readonly CoverageRow[]) => string>> = { summary, resources, kept, refused, omitted };
-const marks = (part: string): { readonly start: string; readonly end: string } => ({ start: `<!-- generated: ${part} -->`, end: `<!-- end of ${part} -->` });
+const PARTS: Readonly<Record<string, (rows: readonly CoverageRow[]) => string>> = {
+  summary,
+  resources,
+  kept,
+  refused,
+  omitted,
+};
+const marks = (part: string): { readonly start: string; readonly end: string } => ({
+  start: `<!-- generated: ${part} -->`,
+  end: `<!-- end of ${part} -->`,
+});
 
 /** Returns the document with new generated parts. The text around them stays as it is. */
 export function regenerate(document: string, kinds: readonly Kind[]): string {

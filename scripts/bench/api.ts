@@ -41,11 +41,15 @@ export class BenchApi {
   /** The bytes of a successful answer; throws an Error that quotes any other. */
   async must(method: string, path: string, body?: unknown, type?: string): Promise<Buffer> {
     const reply = await this.ask(method, path, body, type);
-    if (reply.code < 200 || reply.code > 299) throw new Error(`${method} ${path}: ${reply.code} ${reply.body.toString().slice(0, 400)}`);
+    if (reply.code < 200 || reply.code > 299)
+      throw new Error(`${method} ${path}: ${reply.code} ${reply.body.toString().slice(0, 400)}`);
     return reply.body;
   }
 
-  /** Reads a stream on its own connection until the returned function is called. Resolves when the request has been sent. */
+  /**
+   * Reads a stream on its own connection until the returned function is called. Resolves when the request has been
+   * sent.
+   */
   async stream(path: string, onData: (chunk: Buffer) => void): Promise<() => void> {
     const connection = await BenchConnection.open(this.access);
     this.#streams.add(connection);
@@ -58,10 +62,16 @@ export class BenchApi {
   }
 
   /**
-   * Watches one object until `enough` returns true for it; resolves to performance.now() at that event. Rejects after `within` milliseconds. `collection` is
-   * the path of its resource, `version` the resourceVersion to start from.
+   * Watches one object until `enough` returns true for it; resolves to performance.now() at that event. Rejects after
+   * `within` milliseconds. `collection` is the path of its resource, `version` the resourceVersion to start from.
    */
-  until(collection: string, name: string, version: string, enough: (object: BenchDocument) => boolean, within = 120_000): Promise<number> {
+  until(
+    collection: string,
+    name: string,
+    version: string,
+    enough: (object: BenchDocument) => boolean,
+    within = 120_000,
+  ): Promise<number> {
     const path = `${collection}?watch=1&fieldSelector=metadata.name%3D${name}&resourceVersion=${version}`;
     return new Promise((resolve, reject) => {
       let last = "";
@@ -72,7 +82,12 @@ export class BenchApi {
         settle();
       };
       const limit = setTimeout(
-        () => end(() => reject(new Error(`${collection}/${name} did not get there in ${within / 1000} s; last: ${last.slice(-400)}`))),
+        () =>
+          end(() =>
+            reject(
+              new Error(`${collection}/${name} did not get there in ${within / 1000} s; last: ${last.slice(-400)}`),
+            ),
+          ),
         within,
       );
       const onLine = (line: string): void => {

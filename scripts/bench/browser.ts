@@ -6,10 +6,30 @@ import { findProgram } from "./program.js";
 /** The names of the program in different distributions. */
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 /** Stops Chromium from connecting to anything outside this machine. */
-const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic", "--disable-gpu"];
-/** Features that ask servers elsewhere, or hold back pages. Playwright turns them off, too, but Chromium takes only the last list: ours. */
-const UNUSED = ["MediaRouter", "OptimizationHints", "NetworkTimeServiceQuerying", "PreconnectToSearch", "AimEnabled", "HttpsUpgrades", "PaintHolding"];
-/** No test sees the popups of the address bar, but each window would load them, which costs more than a page of ours. */
+const QUIET = [
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+  "--no-first-run",
+  "--disable-quic",
+  "--disable-gpu",
+];
+/**
+ * Features that ask servers elsewhere, or hold back pages. Playwright turns them off, too, but Chromium takes only the
+ * last list: ours.
+ */
+const UNUSED = [
+  "MediaRouter",
+  "OptimizationHints",
+  "NetworkTimeServiceQuerying",
+  "PreconnectToSearch",
+  "AimEnabled",
+  "HttpsUpgrades",
+  "PaintHolding",
+];
+/**
+ * No test sees the popups of the address bar, but each window would load them, which costs more than a page of ours.
+ */
 const POPUPS = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup"];
 
 /** MOCKUBE_CHROMIUM can name a browser that is not on the PATH. */
@@ -18,5 +38,8 @@ export const CHROMIUM = process.env.MOCKUBE_CHROMIUM ?? findProgram(...NAMES);
 export async function openChromium(): Promise<Browser> {
   // import() would read the whole package twice, to find out what it exports
   const { chromium } = createRequire(import.meta.url)("playwright-core") as typeof import("playwright-core");
-  return chromium.launch({ executablePath: CHROMIUM, args: [...QUIET, `--disable-features=${[...UNUSED, ...POPUPS]}`] });
+  return chromium.launch({
+    executablePath: CHROMIUM,
+    args: [...QUIET, `--disable-features=${[...UNUSED, ...POPUPS]}`],
+  });
 }

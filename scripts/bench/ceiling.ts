@@ -6,9 +6,9 @@ import { generateCertificates } from "../../server/auth/ca.js";
 import { driver } from "../../storage/sqlite/driver.js";
 
 /**
- * Measures the ceiling, in a process of its own: Fastify over TLS with an SQLite insert, which is the cost of mockube's two foundations without Kubernetes. A
- * write inserts the bytes it gets and returns them; a get selects them; a list joins them. Prints one line of JSON, { url, ca }, when it listens; ends on
- * SIGTERM.
+ * Measures the ceiling, in a process of its own: Fastify over TLS with an SQLite insert, which is the cost of mockube's
+ * two foundations without Kubernetes. A write inserts the bytes it gets and returns them; a get selects them; a list
+ * joins them. Prints one line of JSON, { url, ca }, when it listens; ends on SIGTERM.
  */
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-ceiling-"));
 const db = driver().open(path.join(folder, "ceiling.db"));
@@ -16,7 +16,9 @@ db.pragma("locking_mode = EXCLUSIVE");
 db.pragma("synchronous = NORMAL");
 db.pragma("page_size = 8192");
 db.pragma("journal_mode = WAL");
-db.exec("CREATE TABLE log (revision INTEGER PRIMARY KEY, key TEXT NOT NULL, value BLOB NOT NULL) STRICT; CREATE INDEX by_key ON log (key, revision)");
+db.exec(
+  "CREATE TABLE log (revision INTEGER PRIMARY KEY, key TEXT NOT NULL, value BLOB NOT NULL) STRICT; CREATE INDEX by_key ON log (key, revision)",
+);
 const insert = db.prepare("INSERT INTO log (key, value) VALUES (?, ?)");
 const select = db.prepare("SELECT value FROM log WHERE key = ? ORDER BY revision DESC LIMIT 1").pluck();
 const all = db.prepare("SELECT value FROM log WHERE key >= ? AND key < ?").pluck();

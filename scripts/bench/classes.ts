@@ -18,7 +18,16 @@ interface StartedClass {
 export async function withClass<T>(learners: number, work: (started: StartedClass) => Promise<T>): Promise<T> {
   const folder = await mkdtemp(path.join(os.tmpdir(), "mockube-bench-"));
   const started = performance.now();
-  const flags = ["--learners", String(learners), "--state", folder, "--port", String(await freePort()), "--pace", "instant"];
+  const flags = [
+    "--learners",
+    String(learners),
+    "--state",
+    folder,
+    "--port",
+    String(await freePort()),
+    "--pace",
+    "instant",
+  ];
   const child = spawn(process.execPath, [CLI, "class", ...flags], { stdio: ["ignore", "pipe", "ignore"] });
   try {
     await new Promise<void>((resolve, reject) => {

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
-import { type RestTransport, createTransport } from "../../client/remote/transport.js";
+import { createTransport, type RestTransport } from "../../client/remote/transport.js";
 
 const JSON_TYPE = "application/json";
 
@@ -12,15 +12,18 @@ export interface BenchReply {
 interface PendingReply {
   resolve(reply: BenchReply): void;
   reject(error: Error): void;
-  /** Called with each part of the body, for watches. The reply then comes at the end of the stream, with an empty body. */
+  /**
+   * Called with each part of the body, for watches. The reply then comes at the end of the stream, with an empty body.
+   */
   readonly onData?: (chunk: Buffer) => void;
 }
 
 const HEAD_END = Buffer.from("\r\n\r\n");
 
 /**
- * One kept-alive HTTP/1.1 connection with one request at a time. Node's own client needs several times the processor time, which on a small machine would slow
- * down the measured server. It reads what API servers send: uncompressed bodies, with a length or in chunks.
+ * One kept-alive HTTP/1.1 connection with one request at a time. Node's own client needs several times the processor
+ * time, which on a small machine would slow down the measured server. It reads what API servers send: uncompressed
+ * bodies, with a length or in chunks.
  */
 export class BenchConnection {
   readonly #socket: Socket;
@@ -36,7 +39,9 @@ export class BenchConnection {
 
   private constructor(socket: Socket, { host }: URL, headers: Awaited<ReturnType<RestTransport["headers"]>>) {
     this.#socket = socket;
-    const lines = Object.entries({ Host: host, ...headers }).flatMap(([name, value]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
+    const lines = Object.entries({ Host: host, ...headers }).flatMap(([name, value]) =>
+      [value].flat().map((one) => `${name}: ${one}\r\n`),
+    );
     this.#head = lines.join("");
     socket.on("data", (chunk: Buffer) => this.#take(chunk));
     socket.on("error", (error) => this.#fail(error));
@@ -53,13 +58,21 @@ export class BenchConnection {
   }
 
   /** Rejects when the connection breaks. An HTTP error is an ordinary reply. */
-  request(method: string, path: string, body?: Buffer, type = JSON_TYPE, onData?: (chunk: Buffer) => void): Promise<BenchReply> {
+  request(
+    method: string,
+    path: string,
+    body?: Buffer,
+    type = JSON_TYPE,
+    onData?: (chunk: Buffer) => void,
+  ): Promise<BenchReply> {
     return new Promise((resolve, reject) => {
       if (this.#socket.destroyed) return reject(new Error("the connection is closed"));
       if (this.#waiting) return reject(new Error("a request is in flight already"));
       this.#waiting = { resolve, reject, onData };
       // without a body, the type is that of the answer
-      const typed = body ? `Accept: ${JSON_TYPE}\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\n` : `Accept: ${type}\r\n`;
+      const typed = body
+        ? `Accept: ${JSON_TYPE}\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\n`
+        : `Accept: ${type}\r\n`;
       const head = `${method} ${path} HTTP/1.1\r\n${this.#head}${typed}\r\n`;
       this.#socket.write(body ? Buffer.concat([Buffer.from(head), body]) : head);
     });

@@ -2,16 +2,23 @@ import type { BenchDocument } from "./api.js";
 
 /** Generates definitions about as large as those of real operators, and objects for them. */
 
-const TEXT = "What is to be done with it, told in so many words that people who read the reference know what to write here, and what follows from it.";
+const TEXT =
+  "What is to be done with it, told in so many words that people who read the reference know what to write here, and what follows from it.";
 /** The levels of nested objects below `spec`, and the objects in each. */
 const DEPTH = 3;
 const BRANCHES = 2;
 
-const described = (what: string, schema: BenchDocument): BenchDocument => ({ description: `${what}. ${TEXT}`, ...schema });
+const described = (what: string, schema: BenchDocument): BenchDocument => ({
+  description: `${what}. ${TEXT}`,
+  ...schema,
+});
 
 /** An object with scalars, a list, a map, a rule and nested objects. */
 function branch(name: string, depth: number): BenchDocument {
-  const below = depth === 0 ? [] : Array.from({ length: BRANCHES }, (_, i) => [`part${i}`, branch(`Part ${i} of ${name}`, depth - 1)]);
+  const below =
+    depth === 0
+      ? []
+      : Array.from({ length: BRANCHES }, (_, i) => [`part${i}`, branch(`Part ${i} of ${name}`, depth - 1)]);
   return described(name, {
     type: "object",
     required: ["mode"],
@@ -23,7 +30,9 @@ function branch(name: string, depth: number): BenchDocument {
       labels: described("The labels", { type: "object", additionalProperties: { type: "string" } }),
       ...Object.fromEntries(below),
     },
-    "x-kubernetes-validations": [{ rule: "self.mode != 'Never' || !has(self.replicas)", message: "who never runs has no replicas" }],
+    "x-kubernetes-validations": [
+      { rule: "self.mode != 'Never' || !has(self.replicas)", message: "who never runs has no replicas" },
+    ],
   });
 }
 
@@ -42,8 +51,15 @@ export const definitions = (first: number, count: number): BenchDocument[] =>
       spec: {
         group,
         scope: "Namespaced",
-        names: { plural: `thing${number}s`, singular: `thing${number}`, kind: `Thing${number}`, listKind: `Thing${number}List` },
-        versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema }, subresources: { status: {} } }],
+        names: {
+          plural: `thing${number}s`,
+          singular: `thing${number}`,
+          kind: `Thing${number}`,
+          listKind: `Thing${number}List`,
+        },
+        versions: [
+          { name: "v1", served: true, storage: true, schema: { openAPIV3Schema }, subresources: { status: {} } },
+        ],
       },
     };
   });
@@ -59,7 +75,14 @@ export const customObject = ({ spec }: BenchDocument, name: string): BenchDocume
   apiVersion: `${spec.group}/${spec.versions[0].name}`,
   kind: spec.names.kind,
   metadata: { name },
-  spec: { mode: "Always", image: IMAGE, replicas: 3, hosts: ["a.example.com", "b.example.com"], labels: LABELS, part0: { mode: "Never" } },
+  spec: {
+    mode: "Always",
+    image: IMAGE,
+    replicas: 3,
+    hosts: ["a.example.com", "b.example.com"],
+    labels: LABELS,
+    part0: { mode: "Never" },
+  },
 });
 
 /** A ConfigMap with the same content. */
@@ -67,5 +90,12 @@ export const sameAsConfigMap = (name: string): BenchDocument => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name },
-  data: { mode: "Always", image: IMAGE, replicas: "3", hosts: "a.example.com,b.example.com", ...LABELS, part0: "mode: Never" },
+  data: {
+    mode: "Always",
+    image: IMAGE,
+    replicas: "3",
+    hosts: "a.example.com,b.example.com",
+    ...LABELS,
+    part0: "mode: Never",
+  },
 });

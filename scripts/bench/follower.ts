@@ -1,4 +1,4 @@
-import { type BenchApi, byLine, type BenchDocument } from "./api.js";
+import { type BenchApi, type BenchDocument, byLine } from "./api.js";
 import { BenchConnection } from "./connection.js";
 
 /** The content of ConfigMaps by name. */
@@ -29,7 +29,13 @@ export class ConfigMapFollower {
         this.#connection = await BenchConnection.open(this.api.access);
         const take = byLine((line) => this.#take(JSON.parse(line)));
         // servers end a watch after some time, and the next one continues at the same revision
-        await this.#connection.request("GET", `${this.list}&watch=1&resourceVersion=${this.#version}`, undefined, undefined, take);
+        await this.#connection.request(
+          "GET",
+          `${this.list}&watch=1&resourceVersion=${this.#version}`,
+          undefined,
+          undefined,
+          take,
+        );
       } catch (error) {
         if (!this.#isOver) this.fault ??= `a watch was cut off: ${(error as Error).message}`;
       }

@@ -14,7 +14,10 @@ export interface Latency {
 }
 
 /** The result of `work`, and the server's processor time for it in milliseconds. */
-export async function withCpu<T>(subject: Pick<MeasuredServer, "cpu">, work: () => Promise<T>): Promise<[result: T, cpuMs: number | undefined]> {
+export async function withCpu<T>(
+  subject: Pick<MeasuredServer, "cpu">,
+  work: () => Promise<T>,
+): Promise<[result: T, cpuMs: number | undefined]> {
   const before = await subject.cpu();
   const result = await work();
   const after = await subject.cpu();
@@ -39,7 +42,10 @@ export async function load(workers: number, total: number, one: (index: number) 
   return { rate: total / seconds, latency: latencyOf(times) };
 }
 
-export const latencyOf = (times: readonly number[]): Latency => ({ p50: quantile(times, 0.5), p99: quantile(times, 0.99) });
+export const latencyOf = (times: readonly number[]): Latency => ({
+  p50: quantile(times, 0.5),
+  p99: quantile(times, 0.99),
+});
 
 /** The value below which this share of the values lies. */
 export function quantile(values: readonly number[], share: number): number {

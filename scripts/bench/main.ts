@@ -27,18 +27,40 @@ function names(text: string): string[] {
 const program = new Command("bench")
   .description("Measures mockube, or any API server, and what bare Fastify and SQLite reach with the same bytes.")
   .option("--target <kubeconfig>", "API server to measure instead of a mockube started for it")
-  .option("--pid <pids>", "processes of the target, separated by commas, whose memory and processor time are measured", counts)
+  .option(
+    "--pid <pids>",
+    "processes of the target, separated by commas, whose memory and processor time are measured",
+    counts,
+  )
   .option("--only <names>", `some of ${NAMES.join(", ")}, separated by commas`, names)
   .option("--json <file>", "write the figures as JSON; - prints them instead of the table")
   .option("--runs <count>", "repetitions of what is a median", positive, 10)
   .option("--workers <count>", "requests in flight", positive, 16)
   .option("--scale <factor>", "factor on the numbers of objects", positive, 1)
-  .option("--minutes <count>", "how long the soak lasts: users come and go while it is measured what remains", positive, 1)
-  .option("--pods <counts>", "with --only scale, which runs only if it is named: how many pods the clusters have, separated by commas", counts)
+  .option(
+    "--minutes <count>",
+    "how long the soak lasts: users come and go while it is measured what remains",
+    positive,
+    1,
+  )
+  .option(
+    "--pods <counts>",
+    "with --only scale, which runs only if it is named: how many pods the clusters have, separated by commas",
+    counts,
+  )
   .option("--no-ceiling", "leave the ceiling out")
-  .option("--beside <folder>", "measure beside kube-apiserver and etcd instead, which lie built in this folder (scripts/bench/go/README.md); needs Go")
-  .option("--coredns <program>", "point this CoreDNS at mockube's API and compare its answers with mockube's own, instead of measuring")
-  .option("--dnsperf <program>", "with --coredns: how many questions a second both answer, and how fast, as this dnsperf sees it")
+  .option(
+    "--beside <folder>",
+    "measure beside kube-apiserver and etcd instead, which lie built in this folder (scripts/bench/go/README.md); needs Go",
+  )
+  .option(
+    "--coredns <program>",
+    "point this CoreDNS at mockube's API and compare its answers with mockube's own, instead of measuring",
+  )
+  .option(
+    "--dnsperf <program>",
+    "with --coredns: how many questions a second both answer, and how fast, as this dnsperf sees it",
+  )
   .option("--seed <number>", "of what is compared", positive, 1)
   .parse();
 const flags = program.opts<{

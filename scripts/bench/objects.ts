@@ -9,7 +9,11 @@ export const pod = (name: string): BenchDocument => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name, labels: { app: "bench", shard: String(name.length) } },
-  spec: { schedulerName: "nobody", terminationGracePeriodSeconds: 0, containers: [{ ...container, resources: { requests: { cpu: "10m", memory: "16Mi" } } }] },
+  spec: {
+    schedulerName: "nobody",
+    terminationGracePeriodSeconds: 0,
+    containers: [{ ...container, resources: { requests: { cpu: "10m", memory: "16Mi" } } }],
+  },
 });
 
 /** A Deployment with one pod, which stops at once. */
@@ -22,11 +26,19 @@ export const deploymentOf = (name: string, replicas: number): BenchDocument => (
   spec: {
     replicas,
     selector: { matchLabels: { app: name } },
-    template: { metadata: { labels: { app: name } }, spec: { terminationGracePeriodSeconds: 0, containers: [container] } },
+    template: {
+      metadata: { labels: { app: name } },
+      spec: { terminationGracePeriodSeconds: 0, containers: [container] },
+    },
   },
 });
 
-export const configMap = (name: string): BenchDocument => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data: { a: "x".repeat(100), b: "1" } });
+export const configMap = (name: string): BenchDocument => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name },
+  data: { a: "x".repeat(100), b: "1" },
+});
 
 export const headlessService: BenchDocument = serviceOf("nginx");
 
@@ -65,13 +77,22 @@ export function statefulSet({ replicas, policy = "OrderedReady", claims, name }:
         metadata: { labels },
         spec: {
           terminationGracePeriodSeconds: 10,
-          containers: [claims ? { ...container, volumeMounts: [{ name: "data", mountPath: "/usr/share/nginx/html" }] } : container],
+          containers: [
+            claims ? { ...container, volumeMounts: [{ name: "data", mountPath: "/usr/share/nginx/html" }] } : container,
+          ],
         },
       },
       ...(claims
         ? {
             volumeClaimTemplates: [
-              { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], storageClassName: "gp2", resources: { requests: { storage: "30Gi" } } } },
+              {
+                metadata: { name: "data" },
+                spec: {
+                  accessModes: ["ReadWriteOnce"],
+                  storageClassName: "gp2",
+                  resources: { requests: { storage: "30Gi" } },
+                },
+              },
             ],
           }
         : {}),
@@ -82,7 +103,11 @@ export function statefulSet({ replicas, policy = "OrderedReady", claims, name }:
 /** Makes a namespace, and waits for its service account. */
 export async function madeNamespace(api: BenchApi, namespace: string): Promise<void> {
   await api.json("POST", "/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
-  for (let tries = 0; (await api.ask("GET", `/api/v1/namespaces/${namespace}/serviceaccounts/default`)).code !== 200; tries++) {
+  for (
+    let tries = 0;
+    (await api.ask("GET", `/api/v1/namespaces/${namespace}/serviceaccounts/default`)).code !== 200;
+    tries++
+  ) {
     if (tries === 500) throw new Error(`namespace ${namespace} got no default service account in 10 s`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }

@@ -22,7 +22,7 @@ import { terminals } from "./measure/terminals.js";
 import { tests } from "./measure/tests.js";
 import { watch } from "./measure/watch.js";
 import { cpuOf, rssOf, startServer } from "./server.js";
-import type { Bench, Figure, Measurement, BenchReport, BenchSettings } from "./types.js";
+import type { Bench, BenchReport, BenchSettings, Figure, Measurement } from "./types.js";
 
 /** In the order of the table. */
 export const MEASUREMENTS: readonly Measurement[] = [
@@ -69,7 +69,10 @@ export interface RunOptions extends BenchSettings {
   onProgress?(name: string): void;
 }
 
-/** Runs the measurements one after the other. If one fails, its figure has no value but a note with the reason, and the others still run. */
+/**
+ * Runs the measurements one after the other. If one fails, its figure has no value but a note with the reason, and the
+ * others still run.
+ */
 export async function run(options: RunOptions): Promise<BenchReport> {
   const { runs, scale, workers, minutes, pods, target } = options;
   const settings: BenchSettings = { runs, scale, workers, minutes, ...(pods ? { pods } : {}) };
@@ -114,18 +117,27 @@ async function restarted(cli: string, fill: Parameters<NonNullable<Bench["restar
   return second.startMs;
 }
 
-const withOwn: (cli: string, nodes: number | undefined, work: Parameters<Bench["withSubject"]>[0]) => Promise<never> = async (cli, nodes, work) => {
-  const server = await startServer(cli, nodes);
-  const api = new BenchApi(server.access);
-  try {
-    return (await work({ api, rss: () => rssOf(server.pid), cpu: () => cpuOf(server.pid), state: server.state })) as never;
-  } finally {
-    api.close();
-    await server.stop();
-  }
-};
+const withOwn: (cli: string, nodes: number | undefined, work: Parameters<Bench["withSubject"]>[0]) => Promise<never> =
+  async (cli, nodes, work) => {
+    const server = await startServer(cli, nodes);
+    const api = new BenchApi(server.access);
+    try {
+      return (await work({
+        api,
+        rss: () => rssOf(server.pid),
+        cpu: () => cpuOf(server.pid),
+        state: server.state,
+      })) as never;
+    } finally {
+      api.close();
+      await server.stop();
+    }
+  };
 
-async function sum(pids: readonly number[], measure: (pid: number) => Promise<number | undefined>): Promise<number | undefined> {
+async function sum(
+  pids: readonly number[],
+  measure: (pid: number) => Promise<number | undefined>,
+): Promise<number | undefined> {
   let total = 0;
   for (const pid of pids) {
     const one = await measure(pid);
@@ -135,11 +147,11 @@ async function sum(pids: readonly number[], measure: (pid: number) => Promise<nu
   return total;
 }
 
-const withTarget: (file: string, pids: readonly number[] | undefined, work: Parameters<Bench["withSubject"]>[0]) => Promise<never> = async (
-  file,
-  pids,
-  work,
-) => {
+const withTarget: (
+  file: string,
+  pids: readonly number[] | undefined,
+  work: Parameters<Bench["withSubject"]>[0],
+) => Promise<never> = async (file, pids, work) => {
   const api = new BenchApi(await readKubeconfig(file));
   try {
     return (await work({

@@ -4,7 +4,7 @@ import net from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { type ServerAccess, readKubeconfig } from "../../client/kubeconfig/server-access.js";
+import { readKubeconfig, type ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { BenchConnection } from "./connection.js";
 
 /** A mockube in its own process, with an empty state folder. */
@@ -26,14 +26,33 @@ const START_LIMIT_MS = 120_000;
 export const REST_MS = 21_000;
 
 /**
- * Starts a server. `cli`: the path of the built cli/main.js; `more`: further flags of `up`. A simulated node takes 1,100 pods. `folder`: the state folder of an
- * earlier server, or "keep" for a new one that is not removed at the end.
+ * Starts a server. `cli`: the path of the built cli/main.js; `more`: further flags of `up`. A simulated node takes
+ * 1,100 pods. `folder`: the state folder of an earlier server, or "keep" for a new one that is not removed at the end.
  */
-export async function startServer(cli: string, nodes = 3, more: readonly string[] = [], folder?: string): Promise<BenchServer> {
+export async function startServer(
+  cli: string,
+  nodes = 3,
+  more: readonly string[] = [],
+  folder?: string,
+): Promise<BenchServer> {
   const isKept = folder === "keep";
   const state = folder === undefined || isKept ? await mkdtemp(path.join(os.tmpdir(), "mockube-bench-")) : folder;
   const port = await freePort();
-  const flags = ["--state", state, "--port", String(port), "--dns-port", "0", "--environment", "eks", "--nodes", String(nodes), "--pace", "instant", ...more];
+  const flags = [
+    "--state",
+    state,
+    "--port",
+    String(port),
+    "--dns-port",
+    "0",
+    "--environment",
+    "eks",
+    "--nodes",
+    String(nodes),
+    "--pace",
+    "instant",
+    ...more,
+  ];
   const started = performance.now();
   const child = spawn(process.execPath, [cli, "up", ...flags], { stdio: ["ignore", "ignore", "pipe"] });
   let complaint = "";

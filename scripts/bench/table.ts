@@ -1,6 +1,6 @@
 import type { UpstreamRatio } from "./beside/compare.js";
 import type { DnsperfReport, UnderLoad } from "./beside/dnsperf.js";
-import type { Figure, BenchReport } from "./types.js";
+import type { BenchReport, Figure } from "./types.js";
 
 const DIGITS = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
 const FINE = new Intl.NumberFormat("en-US", { maximumFractionDigits: 1 });
@@ -31,7 +31,11 @@ export function table(report: BenchReport): string {
   ]);
   const all = [["", "measured", "latency p50 / p99", "server CPU", "ceiling", ""], ...rows];
   const lines = columns(all);
-  return [`${report.target}; Node ${report.node}, ${report.cpus} CPUs, ${report.settings.workers} requests in flight`, "", ...lines].join("\n");
+  return [
+    `${report.target}; Node ${report.node}, ${report.cpus} CPUs, ${report.settings.workers} requests in flight`,
+    "",
+    ...lines,
+  ].join("\n");
 }
 
 /** The comparison of mockube with kube-apiserver and etcd as a text table. */
@@ -45,12 +49,16 @@ export function besideTable(ratios: readonly UpstreamRatio[]): string {
     show(client, unit),
     "",
   ]);
-  return columns([["", "mockube", "kube-apiserver, etcd", "better", "server CPU each", "client alone", ""], ...rows]).join("\n");
+  return columns([
+    ["", "mockube", "kube-apiserver, etcd", "better", "server CPU each", "client alone", ""],
+    ...rows,
+  ]).join("\n");
 }
 
 /** The comparison of mockube's DNS with CoreDNS under load as a text table. */
 export function loadTable(figures: readonly UnderLoad[]): string {
-  const both = (of: (one: DnsperfReport) => string, { mockube, coredns }: UnderLoad): string => `${of(mockube)} / ${of(coredns)}`;
+  const both = (of: (one: DnsperfReport) => string, { mockube, coredns }: UnderLoad): string =>
+    `${of(mockube)} / ${of(coredns)}`;
   const rows = figures.map((figure) => [
     figure.name,
     both(({ perSecond }) => DIGITS.format(perSecond), figure),
@@ -60,10 +68,19 @@ export function loadTable(figures: readonly UnderLoad[]): string {
     both(({ steady }) => steady.p99.toFixed(2), figure),
     `${DIGITS.format(figure.steadyRate)}/s`,
   ]);
-  const head = ["mockube / CoreDNS", "answers a second", "times", "lost", "p99 at full load, ms", "p99 at a steady rate, ms", "of"];
+  const head = [
+    "mockube / CoreDNS",
+    "answers a second",
+    "times",
+    "lost",
+    "p99 at full load, ms",
+    "p99 at a steady rate, ms",
+    "of",
+  ];
   return columns([head, ...rows]).join("\n");
 }
 
 const latency = ({ latency: l }: Figure): string => (l ? `${l.p50.toFixed(1)} / ${l.p99.toFixed(1)} ms` : "");
 
-const cpu = ({ cpuMs, unit }: Figure): string => (cpuMs === undefined ? "" : `${cpuMs.toFixed(cpuMs < 10 ? 3 : 0)} ms${unit === "/s" ? " each" : ""}`);
+const cpu = ({ cpuMs, unit }: Figure): string =>
+  cpuMs === undefined ? "" : `${cpuMs.toFixed(cpuMs < 10 ? 3 : 0)} ms${unit === "/s" ? " each" : ""}`;

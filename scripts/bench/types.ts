@@ -6,7 +6,10 @@ import type { BenchServer } from "./server.js";
 export interface Figure {
   /** A description of what was measured. */
   readonly name: string;
-  /** `ms`: a duration, the median if there are several `runs`; `/s`: a rate; `MB`: 10^6 bytes; `%`: a share of what the name says. */
+  /**
+   * `ms`: a duration, the median if there are several `runs`; `/s`: a rate; `MB`: 10^6 bytes; `%`: a share of what the
+   * name says.
+   */
   readonly unit: "ms" | "/s" | "MB" | "%";
   /** null if it could not be measured; `note` has the reason. */
   readonly value: number | null;
@@ -14,7 +17,10 @@ export interface Figure {
   readonly runs?: readonly number[];
   /** The latency of single requests in milliseconds, for a rate. */
   readonly latency?: Latency;
-  /** The processor time of the server in milliseconds: for one request if the figure is a rate, else in total. Other load on the machine hardly changes it. */
+  /**
+   * The processor time of the server in milliseconds: for one request if the figure is a rate, else in total. Other
+   * load on the machine hardly changes it.
+   */
   readonly cpuMs?: number;
   /** The same figure for Fastify over TLS with an SQLite insert, with the same bytes and the same client. */
   readonly ceiling?: number;
@@ -47,19 +53,26 @@ export interface BenchSettings {
 
 /** What measurements can use. */
 export interface Bench extends BenchSettings {
-  /** Runs against the given API server, or against a new mockube with this many nodes (3), which is stopped afterwards. */
+  /**
+   * Runs against the given API server, or against a new mockube with this many nodes (3), which is stopped afterwards.
+   */
   withSubject<T>(run: (subject: MeasuredServer) => Promise<T>, nodes?: number): Promise<T>;
   /**
-   * Starts a new mockube with an empty state folder and stops it. Resolves to the milliseconds from starting the process to the first 200 on /readyz. Undefined
-   * for a given API server.
+   * Starts a new mockube with an empty state folder and stops it. Resolves to the milliseconds from starting the
+   * process to the first 200 on /readyz. Undefined for a given API server.
    */
   readonly coldStart: (() => Promise<number>) | undefined;
   /**
-   * Starts a new mockube, fills it, stops it, and starts it again with the same folder. Resolves to the milliseconds to the first 200. Undefined for a given
-   * API server.
+   * Starts a new mockube, fills it, stops it, and starts it again with the same folder. Resolves to the milliseconds to
+   * the first 200. Undefined for a given API server.
    */
-  readonly restarted: ((fill: (api: BenchApi, rss: MeasuredServer["rss"]) => Promise<void>) => Promise<number>) | undefined;
-  /** Starts a mockube with this many nodes, and with the state folder of an earlier one, or "keep" for a new one that remains. Undefined for a given API server. */
+  readonly restarted:
+    | ((fill: (api: BenchApi, rss: MeasuredServer["rss"]) => Promise<void>) => Promise<number>)
+    | undefined;
+  /**
+   * Starts a mockube with this many nodes, and with the state folder of an earlier one, or "keep" for a new one that
+   * remains. Undefined for a given API server.
+   */
   readonly start: ((nodes: number, folder: string) => Promise<BenchServer>) | undefined;
   /** Starts the ceiling; undefined if it is not measured. */
   readonly ceiling: (() => Promise<MeasuredServer & { stop(): Promise<void> }>) | undefined;

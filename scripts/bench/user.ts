@@ -1,5 +1,5 @@
 import type { BenchApi, BenchDocument } from "./api.js";
-import { ConfigMapFollower, type ConfigMapContents } from "./follower.js";
+import { type ConfigMapContents, ConfigMapFollower } from "./follower.js";
 import { configMap, deployment, statefulSet } from "./objects.js";
 import { pause } from "./server.js";
 
@@ -12,7 +12,10 @@ const NOTES = 20;
 const WORKLOAD_EVERY = 30;
 const MERGE = "application/merge-patch+json";
 
-/** Simulates a user until the time is over; returns the number of turns. Throws if the cluster or a watch shows another state than the answers did. */
+/**
+ * Simulates a user until the time is over; returns the number of turns. Throws if the cluster or a watch shows another
+ * state than the answers did.
+ */
 export async function simulateUser(api: BenchApi, namespace: string, isOver: () => boolean): Promise<number> {
   const maps = `/api/v1/namespaces/${namespace}/configmaps`;
   // without the config map that every namespace has
@@ -24,11 +27,14 @@ export async function simulateUser(api: BenchApi, namespace: string, isOver: () 
     const { written, turn } = await work(api, namespace, maps, isOver);
     const wanted = serializeContents(written);
     const { items } = await api.json("GET", own);
-    const found = serializeContents(new Map(items.map((object: BenchDocument) => [object.metadata.name, object.data.b])));
+    const found = serializeContents(
+      new Map(items.map((object: BenchDocument) => [object.metadata.name, object.data.b])),
+    );
     if (found !== wanted) throw new Error(`written: ${wanted}; there is ${found}`);
     for (let i = 0; i < 100 && !follower.fault && serializeContents(follower.known) !== wanted; i++) await pause(50);
     if (follower.fault) throw new Error(follower.fault);
-    if (serializeContents(follower.known) !== wanted) throw new Error(`written: ${wanted}; a watch showed ${serializeContents(follower.known)}`);
+    if (serializeContents(follower.known) !== wanted)
+      throw new Error(`written: ${wanted}; a watch showed ${serializeContents(follower.known)}`);
     return turn;
   } finally {
     follower.stop();
@@ -36,7 +42,12 @@ export async function simulateUser(api: BenchApi, namespace: string, isOver: () 
   }
 }
 
-async function work(api: BenchApi, namespace: string, maps: string, isOver: () => boolean): Promise<{ written: ConfigMapContents; turn: number }> {
+async function work(
+  api: BenchApi,
+  namespace: string,
+  maps: string,
+  isOver: () => boolean,
+): Promise<{ written: ConfigMapContents; turn: number }> {
   const lease = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
   const apps = `/apis/apps/v1/namespaces/${namespace}`;
   const written: ConfigMapContents = new Map();
@@ -46,7 +57,12 @@ async function work(api: BenchApi, namespace: string, maps: string, isOver: () =
     written.set(name, b);
   };
   await create("counter", "1");
-  await api.must("POST", lease, { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "leader" }, spec: { holderIdentity: "me" } });
+  await api.must("POST", lease, {
+    apiVersion: "coordination.k8s.io/v1",
+    kind: "Lease",
+    metadata: { name: "leader" },
+    spec: { holderIdentity: "me" },
+  });
   let turn = 1;
   for (; !isOver(); turn++) {
     const began = performance.now();
@@ -56,12 +72,18 @@ async function work(api: BenchApi, namespace: string, maps: string, isOver: () =
     await create(`note-${turn}`, count);
     const old = `note-${turn - NOTES}`;
     if (written.delete(old)) await api.must("DELETE", `${maps}/${old}`);
-    await api.must("PATCH", `${lease}/leader`, { spec: { renewTime: new Date().toISOString().replace("Z", "000Z") } }, MERGE);
+    await api.must(
+      "PATCH",
+      `${lease}/leader`,
+      { spec: { renewTime: new Date().toISOString().replace("Z", "000Z") } },
+      MERGE,
+    );
     await api.must("GET", `/api/v1/namespaces/${namespace}/pods`);
     await api.must("GET", `${maps}/counter`);
     const phase = turn % (2 * WORKLOAD_EVERY);
     if (phase === 0) await api.must("POST", `${apps}/deployments`, deployment("app"));
-    if (phase === WORKLOAD_EVERY - 1) await api.must("POST", `${apps}/statefulsets`, statefulSet({ replicas: 2, claims: true }));
+    if (phase === WORKLOAD_EVERY - 1)
+      await api.must("POST", `${apps}/statefulsets`, statefulSet({ replicas: 2, claims: true }));
     if (phase === WORKLOAD_EVERY) await api.ask("DELETE", `${apps}/deployments/app`);
     if (phase === 2 * WORKLOAD_EVERY - 1) await api.ask("DELETE", `${apps}/statefulsets/web`);
     await pause(Math.max(0, TURN_MS - (performance.now() - began)));
@@ -69,4 +91,5 @@ async function work(api: BenchApi, namespace: string, maps: string, isOver: () =
   return { written, turn };
 }
 
-const serializeContents = (known: ConfigMapContents): string => JSON.stringify([...known].sort(([a], [b]) => (a < b ? -1 : 1)));
+const serializeContents = (known: ConfigMapContents): string =>
+  JSON.stringify([...known].sort(([a], [b]) => (a < b ? -1 : 1)));

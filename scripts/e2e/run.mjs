@@ -46,7 +46,9 @@ function readWords() {
 
 function countOf(values, option) {
   const count = Number(values[option]);
-  return Number.isInteger(count) && count > 0 ? count : stop(`--${option} needs a number above 0, not "${values[option]}"`);
+  return Number.isInteger(count) && count > 0
+    ? count
+    : stop(`--${option} needs a number above 0, not "${values[option]}"`);
 }
 
 /** All names of the program that the options choose. */
@@ -60,7 +62,8 @@ function chosen(program, { list, focus }) {
   const isKnown = Object.hasOwn(LISTS, list);
   if (!isKnown && !existsSync(list)) return stop(`--list: there is neither a list nor a file ${list}`);
   const asked = spawnSync(program, ["--list-tests"], { encoding: "utf8", maxBuffer: 1e9 });
-  if (asked.error || asked.status !== 0) return stop(`${program} does not list its tests: ${asked.error?.message ?? asked.stderr.trim()}`);
+  if (asked.error || asked.status !== 0)
+    return stop(`${program} does not list its tests: ${asked.error?.message ?? asked.stderr.trim()}`);
   const wanted = isKnown
     ? undefined
     : new Set(
@@ -137,7 +140,9 @@ async function runAll(program, kubeconfig, { names, left, verdicts, results, lim
   await work(left.filter(isAlone));
   const counts = new Map();
   for (const name of names) counts.set(verdicts.get(name), (counts.get(verdicts.get(name)) ?? 0) + 1);
-  process.stdout.write(`${names.length} tests: ${[...counts].map(([verdict, count]) => `${count} ${verdict}`).join(", ")}\n`);
+  process.stdout.write(
+    `${names.length} tests: ${[...counts].map(([verdict, count]) => `${count} ${verdict}`).join(", ")}\n`,
+  );
   process.exitCode = ["failed", "late", "broken"].some((verdict) => counts.has(verdict)) ? 1 : 0;
 }
 

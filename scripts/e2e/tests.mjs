@@ -9,11 +9,14 @@ const isOwnStorage = (name) => /\[Driver: (hostPath|hostPathSymlink|emptydir)\]/
 /** The lists by name. `presubmit`: what guards each change of Kubernetes itself, without what `conformance` has. */
 export const LISTS = {
   conformance: isConformance,
-  presubmit: (name) => !isConformance(name) && !SPECIAL.test(name) && (!name.startsWith("[sig-storage]") || isOwnStorage(name)),
+  presubmit: (name) =>
+    !isConformance(name) && !SPECIAL.test(name) && (!name.startsWith("[sig-storage]") || isOwnStorage(name)),
 };
 
 /** The names in the output of `e2e.test --list-tests`, whose lines have the place in the sources first. */
-export const namesIn = (output) => [...new Set([...output.matchAll(/^ +\S+\.go:\d+: (.+?) *$/gm)].map(([, name]) => name))];
+export const namesIn = (output) => [
+  ...new Set([...output.matchAll(/^ +\S+\.go:\d+: (.+?) *$/gm)].map(([, name]) => name)),
+];
 
 /** Whether no other test may run meanwhile. */
 export const isAlone = (name) => name.includes("[Serial]") || name.includes("Preemption");
@@ -24,7 +27,9 @@ export const focusOf = (name) => `${name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}
 /** What became of one test. `why`: the last message about it. */
 export function verdictOf(output, { code, isLate }) {
   const [, passed = "0", failed = "0"] = /(\d+) Passed \| (\d+) Failed/.exec(output) ?? [];
-  const messages = [...output.matchAll(/\[(?:FAILED|TIMEDOUT|PANICKED|INTERRUPTED|SKIPPED)\] (?!in \[)(.*)/g)].map(([, text]) => text.trim());
+  const messages = [...output.matchAll(/\[(?:FAILED|TIMEDOUT|PANICKED|INTERRUPTED|SKIPPED)\] (?!in \[)(.*)/g)].map(
+    ([, text]) => text.trim(),
+  );
   const why = messages.at(-1) ?? output.trim().split("\n").at(-1) ?? "";
   if (isLate || /\[TIMEDOUT\]/.test(output)) return { verdict: "late", why };
   if (failed !== "0") return { verdict: "failed", why };

@@ -1,4 +1,5 @@
-// Writes api/kinds/rbac/policy/table.ts from the output of ./policy on stdin. api/kinds/rbac/policy/parse.ts reads the table and explains its lines.
+// Writes api/kinds/rbac/policy/table.ts from the output of ./policy on stdin. api/kinds/rbac/policy/parse.ts reads the
+// table and explains its lines.
 import { readFileSync, writeFileSync } from "node:fs";
 
 const policy = JSON.parse(readFileSync(0, "utf8"));
@@ -11,7 +12,10 @@ const sorted = (list, what) => {
   if (String([...list].sort()) !== String(list)) throw new Error(`not sorted: ${what} ${list}`);
   return list;
 };
-const flat = (map) => Object.entries(map).flatMap(([namespace, list]) => list.map((o) => ({ ...o, metadata: { ...o.metadata, namespace } })));
+const flat = (map) =>
+  Object.entries(map).flatMap(([namespace, list]) =>
+    list.map((o) => ({ ...o, metadata: { ...o.metadata, namespace } })),
+  );
 const title = ({ metadata: { namespace, name } }) => (namespace ? `${namespace}/${name}` : name);
 
 function verbs(list) {
@@ -31,11 +35,14 @@ function rule({ apiGroups, resources, resourceNames, nonResourceURLs, verbs: lis
 function role(object) {
   const labels = Object.keys(object.metadata.labels).filter((l) => l !== BOOTSTRAPPING);
   const marks = labels.map((l) => ` +${l.slice(AGGREGATE.length)}`);
-  const selectors = (object.aggregationRule?.clusterRoleSelectors ?? []).map((s) => ` <${Object.keys(s.matchLabels)[0].slice(AGGREGATE.length)}`);
+  const selectors = (object.aggregationRule?.clusterRoleSelectors ?? []).map(
+    (s) => ` <${Object.keys(s.matchLabels)[0].slice(AGGREGATE.length)}`,
+  );
   return [`${title(object)}${[...marks, ...selectors].join("")}`, ...(object.rules ?? []).map(rule)].join("\n");
 }
 
-const subject = ({ kind, namespace, name }) => (kind === "ServiceAccount" ? `account ${namespace}/${name}` : `${kind.toLowerCase()} ${name}`);
+const subject = ({ kind, namespace, name }) =>
+  kind === "ServiceAccount" ? `account ${namespace}/${name}` : `${kind.toLowerCase()} ${name}`;
 
 function binding(object) {
   const { roleRef, subjects = [], metadata } = object;

@@ -16,16 +16,20 @@ const text = (...names) => readFileSync(path.join(...names), "utf8");
 const minorOf = (version) => Number(version.split(".")[1]);
 
 /** The folder of a Go module, which is downloaded if it is not there. */
-const folderOf = (module) => JSON.parse(execFileSync("go", ["mod", "download", "-json", module], { cwd: os.tmpdir() })).Dir;
+const folderOf = (module) =>
+  JSON.parse(execFileSync("go", ["mod", "download", "-json", module], { cwd: os.tmpdir() })).Dir;
 
 /** The feature gates that are on by default. */
 function gatesOn(sources, version) {
   const gates = parse(text(sources, "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"));
-  const isOn = ({ versionedSpecs }) => versionedSpecs.findLast((spec) => minorOf(spec.version) <= minorOf(version))?.default;
+  const isOn = ({ versionedSpecs }) =>
+    versionedSpecs.findLast((spec) => minorOf(spec.version) <= minorOf(version))?.default;
   return gates.filter(isOn).map(({ name }) => name);
 }
 
-/** The comment of each field in k8s.io/api, by the Go name of its struct and its JSON name: `core.v1.PodSpec.resources`. */
+/**
+ * The comment of each field in k8s.io/api, by the Go name of its struct and its JSON name: `core.v1.PodSpec.resources`.
+ */
 function commentsOf(version) {
   const api = folderOf(`k8s.io/api@${version.replace("v1.", "v0.")}`);
   const comments = new Map();
@@ -49,11 +53,13 @@ function read(version) {
     definitions: JSON.parse(text(sources, "api/openapi-spec/swagger.json")).definitions,
     gates: gatesOn(sources, version),
     // the texts about Services, up to their first value
-    warnings: [...text(sources, "pkg/api/service/warnings.go").matchAll(/append\(warnings, (?:fmt\.Sprintf\()?"(spec[^"%]+)/g)].map(
-      ([, beginning]) => beginning,
-    ),
+    warnings: [
+      ...text(sources, "pkg/api/service/warnings.go").matchAll(/append\(warnings, (?:fmt\.Sprintf\()?"(spec[^"%]+)/g),
+    ].map(([, beginning]) => beginning),
     resources: groups.flatMap(({ metadata, versions }) =>
-      versions.filter((one) => /^v\d$/.test(one.version)).flatMap((one) => one.resources.map(({ resource }) => `${metadata.name}/${one.version}/${resource}`)),
+      versions
+        .filter((one) => /^v\d$/.test(one.version))
+        .flatMap((one) => one.resources.map(({ resource }) => `${metadata.name}/${one.version}/${resource}`)),
     ),
   };
 }
@@ -72,17 +78,26 @@ function differencesOf(version) {
   const then = read(version);
   const comments = commentsOf(version);
   const has = ({ definitions }, struct, name) => definitions[struct]?.properties?.[name] !== undefined;
-  const known = parse(text(folderOf(`k8s.io/kubernetes@${newest}`), "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"));
-  // a gate that the older version does not have yet guards something that it lacks, unless the gate was made to switch off what had always been there
+  const known = parse(
+    text(folderOf(`k8s.io/kubernetes@${newest}`), "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"),
+  );
+  // a gate that the older version does not have yet guards something that it lacks, unless the gate was made to switch
+  // off what had always been there
   const isNew = (gate) => known.find(({ name }) => name === gate).versionedSpecs[0].version !== "1.0";
   const off = now.gates.filter((gate) => !then.gates.includes(gate) && isNew(gate));
-  const commentOf = (struct, { name, inlineOf = struct }) => comments.get(`${inlineOf.replace("io.k8s.api.", "")}.${name}`);
+  const commentOf = (struct, { name, inlineOf = struct }) =>
+    comments.get(`${inlineOf.replace("io.k8s.api.", "")}.${name}`);
   return {
     gitVersion: version,
     goVersion: `go${then.go}`,
     missingResources: now.resources.filter((resource) => !then.resources.includes(resource)),
-    unknownFields: fieldsWhere((struct, { name }) => struct in then.definitions && has(now, struct, name) && !has(then, struct, name)),
-    disabledFields: fieldsWhere((struct, field) => has(then, struct, field.name) && gatesIn(commentOf(struct, field)).some((gate) => off.includes(gate))),
+    unknownFields: fieldsWhere(
+      (struct, { name }) => struct in then.definitions && has(now, struct, name) && !has(then, struct, name),
+    ),
+    disabledFields: fieldsWhere(
+      (struct, field) =>
+        has(then, struct, field.name) && gatesIn(commentOf(struct, field)).some((gate) => off.includes(gate)),
+    ),
     missingWarnings: now.warnings.filter((warning) => !then.warnings.includes(warning)),
     disabledGates: off,
   };

@@ -1,12 +1,15 @@
-// Writes api/kinds/schema/api/<group>.<version>.ts from api/kinds/schema/facts.json: one interface for each struct, with the fields in Go's order.
-// Run: node scripts/facts/types.mjs
+// Writes api/kinds/schema/api/<group>.<version>.ts from api/kinds/schema/facts.json: one interface for each struct,
+// with the fields in Go's order. Run: node scripts/facts/types.mjs
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
 const schema = new URL("../../api/kinds/schema/", import.meta.url);
 const out = new URL("api/", schema);
 const { structs, version } = JSON.parse(readFileSync(new URL("facts.json", schema), "utf8"));
 
-/** `io.k8s.api.core.v1.Pod` → file `core.v1`, `…meta.v1.ObjectMeta` → `meta.v1`, `…api.networking.v1.Ingress` → `networking.v1`. */
+/**
+ * `io.k8s.api.core.v1.Pod` → file `core.v1`, `…meta.v1.ObjectMeta` → `meta.v1`, `…api.networking.v1.Ingress` →
+ * `networking.v1`.
+ */
 const place = (name) => {
   const parts = name.replace("pod-security-admission.admission.api", "podsecurity").split(".");
   const type = parts.pop();
@@ -60,18 +63,28 @@ for (const name of Object.keys(structs).sort()) {
 
   const struct = structs[name];
   const lines = struct.fields.map((field) => {
-    // Every object has metadata, and Go always writes the spec of a kind. Other fields are only reliable if OpenAPI requires them and Go always writes them.
+    // Every object has metadata, and Go always writes the spec of a kind. Other fields are only reliable if OpenAPI
+    // requires them and Go always writes them.
     const ofKind =
-      struct.gvk && ((field.name === "metadata" && field.type.name === `${META}ObjectMeta`) || (field.name === "spec" && field.type.k === "struct"));
+      struct.gvk &&
+      ((field.name === "metadata" && field.type.name === `${META}ObjectMeta`) ||
+        (field.name === "spec" && field.type.k === "struct"));
     const always = (ofKind || (field.required && !field.omitempty)) && !field.pointer;
     const key = /^[A-Za-z_$][\w$]*$/.test(field.name) ? field.name : JSON.stringify(field.name);
     // A list without omitempty is null if it was never set (`endpoints: null`), unless the server always sets it.
-    const open = (field.type.k === "list" || field.type.k === "map") && !field.omitempty && !["items", "containers", "initContainers"].includes(field.name);
+    const open =
+      (field.type.k === "list" || field.type.k === "map") &&
+      !field.omitempty &&
+      !["items", "containers", "initContainers"].includes(field.name);
     return `  ${key}${always ? "" : "?"}: ${typeOf(field.type)}${open ? " | null" : ""};`;
   });
   const kinds = (struct.gvk ?? []).map((g) => `${g.group ? `${g.group}/` : ""}${g.version} ${g.kind}`);
   if (kinds.length > 0 && kinds.length < 3) target.body.push(`/** ${kinds.join(", ")} */`);
-  target.body.push(lines.length ? `export interface ${type} {\n${lines.join("\n")}\n}\n` : `export type ${type} = Record<string, never>;\n`);
+  target.body.push(
+    lines.length
+      ? `export interface ${type} {\n${lines.join("\n")}\n}\n`
+      : `export type ${type} = Record<string, never>;\n`,
+  );
 }
 
 mkdirSync(out, { recursive: true });

@@ -1,5 +1,5 @@
-import { kindNamed } from "../../api/kinds/resource-name.js";
 import { KINDS } from "../../api/kinds/registry.js";
+import { kindNamed } from "../../api/kinds/resource-name.js";
 
 /** `io.k8s.api.core.v1.Pod` → file `core.v1`, type `Pod`. */
 function place(name: string): { readonly file: string; readonly alias: string; readonly type: string } {
@@ -11,7 +11,9 @@ function place(name: string): { readonly file: string; readonly alias: string; r
 
 /** The text of cluster/calls/kinds-by-name.ts: the types of objects by the names that kubectl accepts. */
 export function wordsText(): string {
-  const words = new Set(KINDS.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]));
+  const words = new Set(
+    KINDS.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]),
+  );
   const imports = new Map<string, string>();
   const lines = [...words].sort().flatMap((word) => {
     const kind = kindNamed(KINDS, word);

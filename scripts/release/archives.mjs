@@ -8,7 +8,8 @@ const TAR_TIME = new Date("1985-10-26T08:15:00Z");
 const ZIP_TIME = new Date(1980, 0, 1);
 const ZIP_UNIX = 3;
 
-const sorted = (files) => [...files].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, content]) => [name, Buffer.from(content)]);
+const sorted = (files) =>
+  [...files].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, content]) => [name, Buffer.from(content)]);
 
 /** The format of npm packages. `files`: content by name. `folder`: the folder that contains them. */
 export async function tarball(files, { folder, isProgram }) {
@@ -20,4 +21,5 @@ export async function tarball(files, { folder, isProgram }) {
 }
 
 /** The format of wheels and Go modules. `files`: content by name. */
-export const zip = (files) => zipSync(Object.fromEntries(sorted(files)), { level: 9, mtime: ZIP_TIME, os: ZIP_UNIX, attrs: 0o100644 << 16 });
+export const zip = (files) =>
+  zipSync(Object.fromEntries(sorted(files)), { level: 9, mtime: ZIP_TIME, os: ZIP_UNIX, attrs: 0o100644 << 16 });

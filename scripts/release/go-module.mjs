@@ -1,12 +1,13 @@
-// Makes the Go module of languages/go. Its path is that of the repository, where `go get` finds it. In a clone the module is called `mockube`, as the go.mod
-// files of its users say.
+// Makes the Go module of languages/go. Its path is that of the repository, where `go get` finds it. In a clone the
+// module is called `mockube`, as the go.mod files of its users say.
 import { zip } from "./archives.mjs";
 
 export const FOLDER = "languages/go";
 
 /** The repository as a Go module path, such as github.com/OWNER/mockube. undefined: Go cannot find it there. */
 export function placeOf(url) {
-  const [, host, folder] = /^(?:\w+:\/\/)?(?:[^@/]+@)?([^:/]+\.[^:/]+)(?::\d+)?[:/]\/*(.+?)(?:\.git)?\/*$/.exec(url) ?? [];
+  const [, host, folder] =
+    /^(?:\w+:\/\/)?(?:[^@/]+@)?([^:/]+\.[^:/]+)(?::\d+)?[:/]\/*(.+?)(?:\.git)?\/*$/.exec(url) ?? [];
   return host && `${host}/${folder}`;
 }
 
@@ -18,7 +19,8 @@ export function makeModule({ go, license, place, version }) {
   const mod = named(go.get("go.mod"), module);
   const files = new Map([[`${module}@v${version}/LICENSE`, license]]);
   // the example is a separate module
-  for (const [name, content] of go) if (!name.startsWith("example/")) files.set(`${module}@v${version}/${name}`, name === "go.mod" ? mod : content);
+  for (const [name, content] of go)
+    if (!name.startsWith("example/")) files.set(`${module}@v${version}/${name}`, name === "go.mod" ? mod : content);
   // proxies may use file systems that ignore case
   const at = `${module.replace(/[A-Z]/g, (letter) => `!${letter.toLowerCase()}`)}/@v`;
   return {

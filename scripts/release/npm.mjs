@@ -1,4 +1,5 @@
-// Makes the npm package. It also works as an archive for users with Node: after unpacking, `node package/dist/cli/main.js up` starts a cluster.
+// Makes the npm package. It also works as an archive for users with Node: after unpacking,
+// `node package/dist/cli/main.js up` starts a cluster.
 import { tarball } from "./archives.mjs";
 
 /** Whether users can run this file of the package. */
@@ -12,7 +13,9 @@ export function publicManifest(text) {
 
 /** Whether an entry of package.json's `files` matches this file. */
 const means = (entry, file) =>
-  new RegExp(`^${entry.replace(/[.+]/g, "\\$&").replace(/\*\*\/|\*/g, (star) => (star === "*" ? "[^/]*" : "(?:.*/)?"))}(?:/|$)`).test(file);
+  new RegExp(
+    `^${entry.replace(/[.+]/g, "\\$&").replace(/\*\*\/|\*/g, (star) => (star === "*" ? "[^/]*" : "(?:.*/)?"))}(?:/|$)`,
+  ).test(file);
 
 /** The files that package.json asks for. */
 export const shipped = (files, manifest) => files.filter((file) => manifest.files.some((entry) => means(entry, file)));

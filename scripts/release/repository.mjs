@@ -1,5 +1,5 @@
-// Makes a git repository with one commit, which contains the built packages. When its tags are in the public repository, `npm install git+URL#vVERSION` and `go
-// get` install from them, and npm has nothing to build.
+// Makes a git repository with one commit, which contains the built packages. When its tags are in the public
+// repository, `npm install git+URL#vVERSION` and `go get` install from them, and npm has nothing to build.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
@@ -17,10 +17,14 @@ function written(files) {
   return folder;
 }
 
-/** `files`: content by name. `like`: a commit of the repository at `root`, whose author and date are used, so that the commit is always the same. */
+/**
+ * `files`: content by name. `like`: a commit of the repository at `root`, whose author and date are used, so that the
+ * commit is always the same.
+ */
 export function makeRepository({ folder, files, root, like, message, tags }) {
   const content = written(files);
-  const git = (args, env) => execFileSync("git", args, { cwd: content, encoding: "utf8", env: { ...process.env, ...env } }).trim();
+  const git = (args, env) =>
+    execFileSync("git", args, { cwd: content, encoding: "utf8", env: { ...process.env, ...env } }).trim();
   const [name, email, date] = git(["-C", root, "log", "-1", "--format=%cn%n%ce%n%cI", like]).split("\n");
   const who = (role) => ({ [`GIT_${role}_NAME`]: name, [`GIT_${role}_EMAIL`]: email, [`GIT_${role}_DATE`]: date });
   const env = { GIT_DIR: folder, GIT_WORK_TREE: content, ...who("AUTHOR"), ...who("COMMITTER") };

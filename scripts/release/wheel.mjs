@@ -1,4 +1,5 @@
-// Makes the wheel of languages/python: the plugin, and the built server, which it starts if no other is there. Python needs no build tools for this.
+// Makes the wheel of languages/python: the plugin, and the built server, which it starts if no other is there. Python
+// needs no build tools for this.
 import { createHash } from "node:crypto";
 import { zip } from "./archives.mjs";
 
@@ -25,7 +26,8 @@ function metadata(project, readme) {
 }
 
 /** Whether `mockube up` needs this file of the npm package. */
-const ofServer = (name) => /^(dist\/|package\.json$|LICENSE$)/.test(name) && !/^dist\/(bench|runners)\/|\.d\.c?ts$/.test(name);
+const ofServer = (name) =>
+  /^(dist\/|package\.json$|LICENSE$)/.test(name) && !/^dist\/(bench|runners)\/|\.d\.c?ts$/.test(name);
 
 /** `python`: the files of languages/python; `server`: those of the npm package. */
 export function makeWheel({ python, server, version }) {

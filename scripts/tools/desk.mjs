@@ -1,4 +1,5 @@
-// What the run of one tool works with: a folder, a cluster, and commands. All that commands print goes into log files in the folder.
+// What the run of one tool works with: a folder, a cluster, and commands. All that commands print goes into log files
+// in the folder.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -51,7 +52,10 @@ class Desk {
 
   /** A need is a program, or a path in the folder of the tools. */
   missing(needs) {
-    const isThere = (need) => (need.includes("/") ? existsSync(this.given(need)) : this.places.some((place) => existsSync(path.join(place, need))));
+    const isThere = (need) =>
+      need.includes("/")
+        ? existsSync(this.given(need))
+        : this.places.some((place) => existsSync(path.join(place, need)));
     return ["kubectl", ...needs].filter((need) => !isThere(need));
   }
 
@@ -73,8 +77,24 @@ class Desk {
   /** The tool gets a home folder of its own, so it finds no other cluster. */
   async start(flags) {
     this.folder = mkdtempSync(path.join(os.tmpdir(), `mockube-tools-${this.name}-`));
-    this.env = { PATH: this.places.join(path.delimiter), HOME: this.folder, KUBECONFIG: this.file("kubeconfig"), LANG: "C.UTF-8", TERM: "xterm-256color" };
-    this.background("mockube", [...MOCKUBE, "up", "--state", this.file("state"), "--port=0", "--dns-port=0", "--kubeconfig", this.env.KUBECONFIG, ...flags]);
+    this.env = {
+      PATH: this.places.join(path.delimiter),
+      HOME: this.folder,
+      KUBECONFIG: this.file("kubeconfig"),
+      LANG: "C.UTF-8",
+      TERM: "xterm-256color",
+    };
+    this.background("mockube", [
+      ...MOCKUBE,
+      "up",
+      "--state",
+      this.file("state"),
+      "--port=0",
+      "--dns-port=0",
+      "--kubeconfig",
+      this.env.KUBECONFIG,
+      ...flags,
+    ]);
     await until(() => readFileSync(this.env.KUBECONFIG));
     this.background("refused", [...MOCKUBE, "requests", "--failed"]);
   }
@@ -101,7 +121,8 @@ class Desk {
     started.child.stdin.end(input);
     const timer = setTimeout(() => started.child.kill("SIGKILL"), LONGEST_MS);
     const code = await started.ended.finally(() => clearTimeout(timer));
-    if ((code === 0) === Boolean(fails)) throw new Error(`${wordsOf(command).join(" ")} ended with ${code}: ${started.output.trim().slice(-1500)}`);
+    if ((code === 0) === Boolean(fails))
+      throw new Error(`${wordsOf(command).join(" ")} ended with ${code}: ${started.output.trim().slice(-1500)}`);
     return fails ? must(started.output, fails) : started.stdout;
   }
 
@@ -115,7 +136,10 @@ class Desk {
   }
 
   apply(objects, options) {
-    return this.run("kubectl apply -f -", { input: JSON.stringify({ apiVersion: "v1", kind: "List", items: [objects].flat() }), ...options });
+    return this.run("kubectl apply -f -", {
+      input: JSON.stringify({ apiVersion: "v1", kind: "List", items: [objects].flat() }),
+      ...options,
+    });
   }
 
   /** Starts a program that must run until it is stopped. */
@@ -133,7 +157,11 @@ class Desk {
 
   /** Runs a program as the container of a workload, and waits until its pod is ready. */
   async operator(namespace, workload, command, { flags = ["--network=pod"], env } = {}) {
-    const started = this.background(path.basename(workload), [...MOCKUBE, "run", workload, "-n", namespace, ...flags, "--", ...wordsOf(command)], env);
+    const started = this.background(
+      path.basename(workload),
+      [...MOCKUBE, "run", workload, "-n", namespace, ...flags, "--", ...wordsOf(command)],
+      env,
+    );
     const [, pod] = /runs as (pod\/\S+)/.exec(await until(() => must(started.output, /runs as pod/)));
     started.ready = () => this.run(`kubectl wait -n ${namespace} ${pod} --for=condition=Ready --timeout=280s`);
     return started;

@@ -1,4 +1,5 @@
-// A run for a client library of Java. Its program stays for all rounds, so that its informer lives as long: each line of its input starts one round.
+// A run for a client library of Java. Its program stays for all rounds, so that its informer lives as long: each line
+// of its input starts one round.
 import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { must, until } from "./desk.mjs";

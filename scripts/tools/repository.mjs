@@ -23,11 +23,16 @@ async function answer(desk, request, response) {
   request.pipe(git.stdin.on("error", () => {}));
   const said = await buffer(git.stdout);
   const end = said.indexOf("\r\n\r\n");
-  const { Status = "200", ...headers } = Object.fromEntries(Array.from(said.toString("latin1", 0, end).split("\r\n"), (line) => line.split(": ")));
+  const { Status = "200", ...headers } = Object.fromEntries(
+    Array.from(said.toString("latin1", 0, end).split("\r\n"), (line) => line.split(": ")),
+  );
   response.writeHead(Number.parseInt(Status, 10), headers).end(said.subarray(end + 4));
 }
 
-/** `url` is the address for a program that runs with `--network pod`. `commit` changes the number of replicas, and returns the new revision. */
+/**
+ * `url` is the address for a program that runs with `--network pod`. `commit` changes the number of replicas, and
+ * returns the new revision.
+ */
 export async function openRepository(desk) {
   const git = (words) => desk.run(`git -C shop -c user.name=tools -c user.email=tools@example.com ${words}`);
   await desk.run("git init -q -b main shop");

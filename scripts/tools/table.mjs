@@ -16,7 +16,9 @@ export function withRows(page, rows) {
   const first = lines.indexOf(HEAD[0]) + HEAD.length;
   if (first < HEAD.length) throw new Error("the page has no table of tools");
   const length = [...lines.slice(first), ""].findIndex((line) => !line.startsWith("|"));
-  const byTitle = new Map([...lines.slice(first, first + length), ...rows.map(lineOf)].map((line) => [titleOf(line), line]));
+  const byTitle = new Map(
+    [...lines.slice(first, first + length), ...rows.map(lineOf)].map((line) => [titleOf(line), line]),
+  );
   const sorted = [...byTitle].sort(([a], [b]) => a.localeCompare(b, "en")).map(([, line]) => line);
   return lines.toSpliced(first, length, ...sorted).join("\n");
 }

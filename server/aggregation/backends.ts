@@ -1,6 +1,6 @@
 /**
- * The servers behind aggregated APIs: how to connect to them, and how the API server authenticates itself and its users. Source: kube-aggregator
- * BuildTransportConfig.
+ * The servers behind aggregated APIs: how to connect to them, and how the API server authenticates itself and its
+ * users. Source: kube-aggregator BuildTransportConfig.
  */
 import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { StoreView } from "../../storage/store.js";
@@ -8,25 +8,33 @@ import type { UserInfo } from "../pipeline/types.js";
 import { ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
 import { canonical, escapedKey, type ProxyHeaders } from "../proxy/headers.js";
 import { dial } from "../webhooks/connections.js";
-import { createServiceResolver, type ServiceRouting, resolveService } from "../webhooks/services.js";
+import { createServiceResolver, resolveService, type ServiceRouting } from "../webhooks/services.js";
 import { type ClientIdentity, TrustCache } from "../webhooks/trust.js";
 
 export type { ClientIdentity as Identity } from "../webhooks/trust.js";
 export type BackendResolver = (spec: APIServiceSpec, user: UserInfo) => ProxyTransport;
 
-/** Sets the headers with the user's name and groups. The client's own headers of these names are removed before. Source: transport SetAuthProxyHeaders. */
+/**
+ * Sets the headers with the user's name and groups. The client's own headers of these names are removed before. Source:
+ * transport SetAuthProxyHeaders.
+ */
 function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, extra = {} }: UserInfo): void {
   headers.set("X-Remote-User", [name]);
   if (uid) headers.set("X-Remote-Uid", [uid]);
   if (groups.length > 0) headers.set("X-Remote-Group", [...groups]);
-  for (const [key, values] of Object.entries(extra)) headers.set(canonical(`X-Remote-Extra-${escapedKey(key)}`), [...values]);
+  for (const [key, values] of Object.entries(extra))
+    headers.set(canonical(`X-Remote-Extra-${escapedKey(key)}`), [...values]);
 }
 
 /**
- * `identity`: the client certificate that shows that the API server may act for its users. The result throws errors with upstream's texts where a service has
- * no endpoint, and UnusableAddress where its caBundle is invalid.
+ * `identity`: the client certificate that shows that the API server may act for its users. The result throws errors
+ * with upstream's texts where a service has no endpoint, and UnusableAddress where its caBundle is invalid.
  */
-export function createBackendResolver(store: StoreView, routing: ServiceRouting | undefined, identity?: () => ClientIdentity | undefined): BackendResolver {
+export function createBackendResolver(
+  store: StoreView,
+  routing: ServiceRouting | undefined,
+  identity?: () => ClientIdentity | undefined,
+): BackendResolver {
   const find = createServiceResolver(store, routing);
   const trusts = new TrustCache(identity);
   return ({ service, caBundle, insecureSkipTLSVerify }, user) => {

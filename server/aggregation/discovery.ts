@@ -1,12 +1,14 @@
 /**
- * The resources of a server behind an aggregated API, in the form of aggregated discovery. Source: kube-aggregator pkg/apiserver/handler_discovery.go
- * fetchFreshDiscoveryForService.
+ * The resources of a server behind an aggregated API, in the form of aggregated discovery. Source: kube-aggregator
+ * pkg/apiserver/handler_discovery.go fetchFreshDiscoveryForService.
  */
 import type { ProxyTransport } from "../proxy/exchange.js";
 import { get } from "./request.js";
 
 const LIST = "as=APIGroupDiscoveryList";
-const ACCEPT = ["v2", "v2beta1"].map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};${LIST}`).join(",");
+const ACCEPT = ["v2", "v2beta1"]
+  .map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};${LIST}`)
+  .join(",");
 
 interface Subresource {
   readonly responseKind?: object;
@@ -50,7 +52,11 @@ function toAggregatedDiscovery(listed: readonly ListedResource[]): readonly obje
   const below = (name: string): object[] =>
     listed
       .filter((one) => one.name.startsWith(`${name}/`))
-      .map((one) => ({ subresource: one.name.slice(name.length + 1), responseKind: kindOf(one), verbs: one.verbs ?? [] }));
+      .map((one) => ({
+        subresource: one.name.slice(name.length + 1),
+        responseKind: kindOf(one),
+        verbs: one.verbs ?? [],
+      }));
   return listed
     .filter((one) => !one.name.includes("/"))
     .map((one) => {
@@ -69,13 +75,22 @@ function toAggregatedDiscovery(listed: readonly ListedResource[]): readonly obje
 }
 
 /** Throws when the server does not answer, or when its answer cannot be read. */
-export async function discover(getTransport: () => ProxyTransport, group: string, version: string): Promise<DiscoveredVersion> {
+export async function discover(
+  getTransport: () => ProxyTransport,
+  group: string,
+  version: string,
+): Promise<DiscoveredVersion> {
   const way = getTransport();
   const all = await get(way, "/apis", ACCEPT);
   if (all.status === 200 && all.type.includes(LIST)) {
     const { items = [] } = JSON.parse(all.body.toString()) as { readonly items?: readonly AggregatedGroup[] };
-    const found = items.find(({ metadata }) => metadata?.name === group)?.versions?.find((one) => one.version === version);
-    const resources = found?.resources?.map((one) => ({ ...withKind(one), ...(one.subresources ? { subresources: one.subresources.map(withKind) } : {}) }));
+    const found = items
+      .find(({ metadata }) => metadata?.name === group)
+      ?.versions?.find((one) => one.version === version);
+    const resources = found?.resources?.map((one) => ({
+      ...withKind(one),
+      ...(one.subresources ? { subresources: one.subresources.map(withKind) } : {}),
+    }));
     return { version, ...(resources ? { resources } : {}) };
   }
   const path = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;

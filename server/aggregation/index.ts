@@ -1,7 +1,10 @@
-/** Aggregated APIs: their requests are passed to a service. Sources: kube-aggregator pkg/apiserver handler_proxy.go, pkg/controllers/status/remote. */
+/**
+ * Aggregated APIs: their requests are passed to a service. Sources: kube-aggregator pkg/apiserver handler_proxy.go,
+ * pkg/controllers/status/remote.
+ */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { AggregatedQuestion } from "../../api/kinds/apiregistration/question.js";
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
+import type { AggregatedQuestion } from "../../api/kinds/apiregistration/question.js";
 import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
 import type { APIServiceSpec, APIServiceStatus } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import { escapePath } from "../../api/machinery/url.js";
@@ -15,12 +18,12 @@ import type { ProxyTransport } from "../proxy/exchange.js";
 import { forward } from "../proxy/forward.js";
 import { upgrade } from "../proxy/upgrade.js";
 import { WebhookConfigError } from "../webhooks/errors.js";
-import { findServiceProgram, type ServiceRouting, resolveService } from "../webhooks/services.js";
+import { findServiceProgram, resolveService, type ServiceRouting } from "../webhooks/services.js";
+import { responseErrorText } from "../webhooks/status.js";
 import { type BackendResolver, createBackendResolver, type Identity } from "./backends.js";
 import { type DiscoveredVersion, discover } from "./discovery.js";
-import { type AggregatedOpenApi, downloadOpenApi } from "./openapi.js";
 import { deleteNamespaceContent, type RemainingContent } from "./namespace-deletion.js";
-import { responseErrorText } from "../webhooks/status.js";
+import { type AggregatedOpenApi, downloadOpenApi } from "./openapi.js";
 import { type AggregatedResponse, get } from "./request.js";
 
 export type { DiscoveredVersion } from "./discovery.js";
@@ -57,7 +60,8 @@ interface AggregatedRequest {
   readonly user: UserInfo;
 }
 
-const isAvailable = ({ conditions = [] }: APIServiceStatus): boolean => conditions.some(({ type, status }) => type === "Available" && status === "True");
+const isAvailable = ({ conditions = [] }: APIServiceStatus): boolean =>
+  conditions.some(({ type, status }) => type === "Available" && status === "True");
 
 /** Source: net/url Values.Encode. */
 function encodedQuery(url: string): string {
@@ -79,7 +83,10 @@ export class Aggregator {
     this.backends = createBackendResolver(options.store, options.reach, options.identity);
   }
 
-  private find(group: string, version: string): { readonly spec: APIServiceSpec; readonly available: boolean } | undefined {
+  private find(
+    group: string,
+    version: string,
+  ): { readonly spec: APIServiceSpec; readonly available: boolean } | undefined {
     const entry = this.options.store.get(storageKey(apiService, "", `${version}.${group}`));
     if (!entry) return undefined;
     const { spec, status = {} } = decodeEntry(entry, apiService);
@@ -100,7 +107,9 @@ export class Aggregator {
     try {
       way = this.backends(found.spec, user);
     } catch (error) {
-      return error instanceof WebhookConfigError ? sendPlainText(reply, 500, error.message) : sendPlainText(reply, 503, "service unavailable");
+      return error instanceof WebhookConfigError
+        ? sendPlainText(reply, 500, error.message)
+        : sendPlainText(reply, 503, "service unavailable");
     }
     const [pathname = ""] = request.url.split("?", 1);
     const path = escapePath(decodeURIComponent(pathname));
@@ -109,7 +118,9 @@ export class Aggregator {
     // every client asks for the resources of a version before anything else
     if (pathname.split("/").filter(Boolean).length === 3) way = { ...way, limitMs: DISCOVERY_MS };
     try {
-      await (connection ? upgrade(call, way, connection, path + query) : forward(call, way, { path, query, prefix: "" }));
+      await (connection
+        ? upgrade(call, way, connection, path + query)
+        : forward(call, way, { path, query, prefix: "" }));
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       await sendPlainText(reply, 503, error.message);
@@ -135,12 +146,19 @@ export class Aggregator {
     if (name === this.options.own && !this.isOutside(rest as APIServiceSpec)) return undefined;
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
     let fault: string | undefined;
-    for (let attempt = 0, began = performance.now(); attempt < ATTEMPTS && performance.now() - began < 5000; attempt++) {
+    for (
+      let attempt = 0, began = performance.now();
+      attempt < ATTEMPTS && performance.now() - began < 5000;
+      attempt++
+    ) {
       try {
         const way = this.backends({ ...rest, group, version }, AGGREGATOR_USER);
         const url = `https://${way.host}${path}`;
         fault = await get(way, path).then(
-          ({ status }) => (status >= 200 && status < 300 ? undefined : `failing or missing response from ${url}: bad status from ${url}: ${status}`),
+          ({ status }) =>
+            status >= 200 && status < 300
+              ? undefined
+              : `failing or missing response from ${url}: bad status from ${url}: ${status}`,
           (error: Error) => `failing or missing response from ${url}: Get "${url}": ${error.message}`,
         );
       } catch (error) {
@@ -160,7 +178,9 @@ export class Aggregator {
     return this.options.store.list(storagePrefix(apiService)).entries.flatMap((entry) => {
       const { metadata, spec, status = {} } = decodeEntry(entry, apiService);
       const { group = "", version = "", ...rest } = spec as APIServiceSpec;
-      return rest.service && metadata.name !== this.options.own && isAvailable(status) ? [{ ...rest, group, version }] : [];
+      return rest.service && metadata.name !== this.options.own && isAvailable(status)
+        ? [{ ...rest, group, version }]
+        : [];
     });
   }
 
@@ -168,7 +188,9 @@ export class Aggregator {
   described(): readonly Promise<AggregatedOpenApi>[] {
     return this.available().map((spec) => {
       const name = `${spec.version}.${spec.group}`;
-      const known = this.documents.get(name) ?? downloadOpenApi(() => this.backends(spec, AGGREGATOR_USER), spec.group, spec.version);
+      const known =
+        this.documents.get(name) ??
+        downloadOpenApi(() => this.backends(spec, AGGREGATOR_USER), spec.group, spec.version);
       this.documents.set(name, known);
       return known;
     });
@@ -179,20 +201,30 @@ export class Aggregator {
     const all = await Promise.all(
       this.available().map(async (spec): Promise<RemainingContent> => {
         const known = await this.discovered(spec.group, spec.version);
-        return known ? deleteNamespaceContent(this.backends(spec, NAMESPACE_CONTROLLER), spec.group, known, namespace) : { remaining: new Map(), errors: [] };
+        return known
+          ? deleteNamespaceContent(this.backends(spec, NAMESPACE_CONTROLLER), spec.group, known, namespace)
+          : { remaining: new Map(), errors: [] };
       }),
     );
-    return { remaining: new Map(all.flatMap(({ remaining }) => [...remaining])), errors: all.flatMap(({ errors }) => errors) };
+    return {
+      remaining: new Map(all.flatMap(({ remaining }) => [...remaining])),
+      errors: all.flatMap(({ errors }) => errors),
+    };
   }
 
-  /** Reads JSON for the HorizontalPodAutoscaler controller. `about` names the resource in errors, which have client-go's text. */
+  /**
+   * Reads JSON for the HorizontalPodAutoscaler controller. `about` names the resource in errors, which have client-go's
+   * text.
+   */
   async read({ group, version, path, query, about }: AggregatedQuestion): Promise<string> {
     const found = this.find(group, version);
     const target = `${escapePath(`/apis/${group}/${version}/${path}`)}${encodedQuery(`?${new URLSearchParams(query)}`)}`;
     const answer = async (): Promise<AggregatedResponse> => {
       if (!found) return emptyResponse(404);
       try {
-        return found.available ? await get(this.backends(found.spec, AUTOSCALER), target, "application/json") : emptyResponse(503);
+        return found.available
+          ? await get(this.backends(found.spec, AUTOSCALER), target, "application/json")
+          : emptyResponse(503);
       } catch {
         // the API server gives its clients the same status
         return emptyResponse(503);

@@ -25,7 +25,12 @@ const bodyOrThrow = ({ status, type, body }: AggregatedResponse): Buffer => {
 };
 
 /** Only resources that can be deleted and listed count. */
-export async function deleteNamespaceContent(transport: ProxyTransport, group: string, { version, resources = [] }: DiscoveredVersion, namespace: string): Promise<RemainingContent> {
+export async function deleteNamespaceContent(
+  transport: ProxyTransport,
+  group: string,
+  { version, resources = [] }: DiscoveredVersion,
+  namespace: string,
+): Promise<RemainingContent> {
   const remaining = new Map<string, number>();
   const errors: string[] = [];
   const isOurs = ({ scope, verbs = [] }: DeletableResource): boolean =>
@@ -35,7 +40,9 @@ export async function deleteNamespaceContent(transport: ProxyTransport, group: s
       const path = `/apis/${group}/${version}/namespaces/${namespace}/${resource}`;
       try {
         bodyOrThrow(await send(transport, "DELETE", path, "application/json"));
-        const { items } = JSON.parse(bodyOrThrow(await send(transport, "GET", path, "application/json")).toString()) as { readonly items?: readonly object[] };
+        const { items } = JSON.parse(
+          bodyOrThrow(await send(transport, "GET", path, "application/json")).toString(),
+        ) as { readonly items?: readonly object[] };
         if (items?.length) remaining.set(`${resource}.${group}`, items.length);
       } catch (error) {
         errors.push((error as Error).message);

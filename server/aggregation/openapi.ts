@@ -1,4 +1,7 @@
-/** The OpenAPI documents of servers behind aggregated APIs. Sources: kube-aggregator pkg/controllers/openapi and openapiv3, the downloaders. */
+/**
+ * The OpenAPI documents of servers behind aggregated APIs. Sources: kube-aggregator pkg/controllers/openapi and
+ * openapiv3, the downloaders.
+ */
 import type { ProxyTransport } from "../proxy/exchange.js";
 import { get } from "./request.js";
 
@@ -13,7 +16,11 @@ export interface AggregatedOpenApi {
 }
 
 /** Empty for a server that has no such documents or does not answer. */
-export async function downloadOpenApi(getTransport: () => ProxyTransport, group: string, version: string): Promise<AggregatedOpenApi> {
+export async function downloadOpenApi(
+  getTransport: () => ProxyTransport,
+  group: string,
+  version: string,
+): Promise<AggregatedOpenApi> {
   const read = async (path: string): Promise<Record<string, unknown> | undefined> => {
     try {
       const { status, body } = await get(getTransport(), path, "application/json");
@@ -22,7 +29,9 @@ export async function downloadOpenApi(getTransport: () => ProxyTransport, group:
       return undefined;
     }
   };
-  const { paths = {} } = ((await read("/openapi/v3")) ?? {}) as { readonly paths?: Record<string, { readonly serverRelativeURL: string }> };
+  const { paths = {} } = ((await read("/openapi/v3")) ?? {}) as {
+    readonly paths?: Record<string, { readonly serverRelativeURL: string }>;
+  };
   let document: Promise<Record<string, unknown> | undefined> | undefined;
   return {
     group,

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { gunzipSync } from "node:zlib";
 import { responseError } from "../proxy/errors.js";
-import { sendProxyRequest, ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
+import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "../proxy/exchange.js";
 import type { ProxyHeaders } from "../proxy/headers.js";
 
 export interface AggregatedResponse {
@@ -11,7 +11,10 @@ export interface AggregatedResponse {
   readonly body: Buffer;
 }
 
-/** Source: the Timeout of the clients in kube-aggregator pkg/controllers/status/remote and pkg/apiserver/handler_discovery.go. */
+/**
+ * Source: the Timeout of the clients in kube-aggregator pkg/controllers/status/remote and
+ * pkg/apiserver/handler_discovery.go.
+ */
 const TIMEOUT_MS = 5000;
 /** The OpenAPI documents of large servers have several megabytes. */
 const MAX_BYTES = 64 * 1024 * 1024;
@@ -29,7 +32,12 @@ async function read(answer: IncomingMessage): Promise<Buffer> {
 }
 
 /** Throws errors with Go's text. */
-export async function send(transport: ProxyTransport, method: "GET" | "DELETE", target: string, accept?: string): Promise<AggregatedResponse> {
+export async function send(
+  transport: ProxyTransport,
+  method: "GET" | "DELETE",
+  target: string,
+  accept?: string,
+): Promise<AggregatedResponse> {
   let end = (): void => {};
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
@@ -47,7 +55,11 @@ export async function send(transport: ProxyTransport, method: "GET" | "DELETE", 
     const { request, answer } = sendProxyRequest(connection, { method, target, headers, isPacked: true });
     request.end();
     const response = (await answer) as IncomingMessage;
-    return { status: response.statusCode ?? 0, type: response.headers["content-type"] ?? "", body: await read(response) };
+    return {
+      status: response.statusCode ?? 0,
+      type: response.headers["content-type"] ?? "",
+      body: await read(response),
+    };
   };
   try {
     return await Promise.race([asked(), late]);
@@ -59,4 +71,5 @@ export async function send(transport: ProxyTransport, method: "GET" | "DELETE", 
   }
 }
 
-export const get = (transport: ProxyTransport, target: string, accept?: string): Promise<AggregatedResponse> => send(transport, "GET", target, accept);
+export const get = (transport: ProxyTransport, target: string, accept?: string): Promise<AggregatedResponse> =>
+  send(transport, "GET", target, accept);

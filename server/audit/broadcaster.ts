@@ -1,10 +1,18 @@
-import { LEVELS, type AuditLevel } from "./policy.js";
-import { type AuditRequest, AuditRecorder, type AuditSink } from "./recorder.js";
+import { type AuditLevel, LEVELS } from "./policy.js";
+import { AuditRecorder, type AuditRequest, type AuditSink } from "./recorder.js";
 
 /** The functions with which a request reports to the audit log. */
 export type RequestAudit = Pick<
   AuditRecorder,
-  "authenticated" | "impersonating" | "authorized" | "annotate" | "logRequestObject" | "logResponseObject" | "started" | "ended" | "wants"
+  | "authenticated"
+  | "impersonating"
+  | "authorized"
+  | "annotate"
+  | "logRequestObject"
+  | "logResponseObject"
+  | "started"
+  | "ended"
+  | "wants"
 >;
 
 /** The current receivers of audit events, each with its own policy. Without receivers, nothing is recorded. */

@@ -1,13 +1,16 @@
-import { escaped, goJson } from "../../api/machinery/go-json.js";
-import { exactText } from "../../api/machinery/exact.js";
-import { quote } from "../../api/machinery/field.js";
 import type { Event } from "../../api/kinds/schema/api/audit.v1.js";
 import type { UserInfo as AuditUser } from "../../api/kinds/schema/api/authentication.v1.js";
+import { exactText } from "../../api/machinery/exact.js";
+import { quote } from "../../api/machinery/field.js";
+import { escaped, goJson } from "../../api/machinery/go-json.js";
 import { parseExactly } from "../codec/json.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { AuditStage } from "./policy.js";
 
-/** An audit event with Go's order of fields. The two objects between `head` and `tail` stay text, because most receivers only write them to a file. */
+/**
+ * An audit event with Go's order of fields. The two objects between `head` and `tail` stay text, because most receivers
+ * only write them to a file.
+ */
 export interface AuditRecord {
   readonly stage: AuditStage;
   readonly head: Omit<Event, "requestObject" | "responseObject" | keyof AuditRecord["tail"]>;
@@ -81,13 +84,18 @@ export function toAuditUser(user: UserInfo): AuditUser {
 }
 
 /** A map with sorted keys, as Go writes it. */
-export const sorted = <T>(map: Readonly<Record<string, T>>): Record<string, T> => Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
+export const sorted = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
+  Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
 
-/** An object, a list or a Table without the managedFields of its objects. Source: pkg/audit request.go copyWithoutManagedFields. */
+/**
+ * An object, a list or a Table without the managedFields of its objects. Source: pkg/audit request.go
+ * copyWithoutManagedFields.
+ */
 export function withoutManagedFields(text: string): string {
   if (!text.includes('"managedFields"')) return text;
   const value = parseExactly(text) as ManagedObject;
-  for (const one of [value, ...(value.items ?? []), ...(value.rows ?? []).map(({ object }) => object)]) delete one?.metadata?.managedFields;
+  for (const one of [value, ...(value.items ?? []), ...(value.rows ?? []).map(({ object }) => object)])
+    delete one?.metadata?.managedFields;
   return escaped(exactText(value));
 }
 

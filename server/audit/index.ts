@@ -5,12 +5,16 @@ import type { AuditSink } from "./recorder.js";
 
 export { AuditBroadcaster, type RequestAudit } from "./broadcaster.js";
 export { type AuditFormat as Format, FORMATS, toAuditEvent } from "./event.js";
-export { checkPolicy, readPolicy } from "./policy-file.js";
 export { type AuditEvent, type AuditPolicy, DEFAULT_POLICY } from "./policy.js";
+export { checkPolicy, readPolicy } from "./policy-file.js";
 export type { AuditSink } from "./recorder.js";
 
 /** `listeners` get an event in the turn in which it happens, before the client gets its answer. They must not throw. */
-export function createAuditSink(policy: AuditPolicy, now: () => number, listeners: readonly ((event: AuditRecord) => void)[]): AuditSink {
+export function createAuditSink(
+  policy: AuditPolicy,
+  now: () => number,
+  listeners: readonly ((event: AuditRecord) => void)[],
+): AuditSink {
   return {
     evaluatePolicy: createPolicyEvaluator(policy),
     now,

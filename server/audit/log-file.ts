@@ -28,8 +28,8 @@ const MEGABYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
 
 /**
- * Opens a file to which lines are appended. Old files are named and kept like kube-apiserver's: `audit-2026-07-01T08-00-00.000.log` (lumberjack). Errors: the
- * operating system's, when the file cannot be written.
+ * Opens a file to which lines are appended. Old files are named and kept like kube-apiserver's:
+ * `audit-2026-07-01T08-00-00.000.log` (lumberjack). Errors: the operating system's, when the file cannot be written.
  */
 export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   const { path: file, mode, maxSize, onError } = options;
@@ -43,7 +43,12 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   }
   // pino's own writer, sonic-boom, writes once at a time and joins the lines that arrive in between
   const { destination } = (await import("pino")).default;
-  const stream = destination({ dest: isFile ? file : 1, sync: mode === "blocking", maxLength: MAX_WAITING_BYTES, mode: 0o600 });
+  const stream = destination({
+    dest: isFile ? file : 1,
+    sync: mode === "blocking",
+    maxLength: MAX_WAITING_BYTES,
+    mode: 0o600,
+  });
   // otherwise a first long line would put the file aside before it is open, and land in the next one
   const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
   let failed = false;
@@ -104,10 +109,14 @@ async function removeOld({ path: file, maxBackup, maxAge }: LogFileOptions, now:
     .map((other) => ({ other, at: timeOf(other.slice(name.length + 1, other.length - ext.length)) }))
     .filter(({ at }) => !Number.isNaN(at))
     .sort((a, b) => b.at - a.at);
-  const spare = old.filter(({ at }, i) => (maxBackup > 0 && i >= maxBackup) || (maxAge > 0 && now - at > maxAge * DAY_MS));
+  const spare = old.filter(
+    ({ at }, i) => (maxBackup > 0 && i >= maxBackup) || (maxAge > 0 && now - at > maxAge * DAY_MS),
+  );
   for (const { other } of spare) await rm(path.join(dir, other), { force: true });
 }
 
 /** Reads the time in a file name: `2026-07-01T08-00-00.000`. */
 const timeOf = (text: string): number =>
-  /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/.test(text) ? Date.parse(`${text.slice(0, 10)}T${text.slice(11).replaceAll("-", ":")}Z`) : Number.NaN;
+  /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/.test(text)
+    ? Date.parse(`${text.slice(0, 10)}T${text.slice(11).replaceAll("-", ":")}Z`)
+    : Number.NaN;

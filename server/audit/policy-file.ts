@@ -1,9 +1,9 @@
-import { type FieldError, invalid, notSupported, required } from "../../api/machinery/field.js";
 import type { GroupResources, Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
 import { builtIn } from "../../api/kinds/schema/schema.js";
+import { type FieldError, invalid, notSupported, required } from "../../api/machinery/field.js";
 import { nameIsDNSSubdomain } from "../../api/machinery/names.js";
 import { aggregate } from "../auth/authorizer.js";
-import { readDocument, createNotRegisteredError } from "../codec/document.js";
+import { createNotRegisteredError, readDocument } from "../codec/document.js";
 import { DecodeError } from "../codec/errors.js";
 import { LEVELS, STAGES } from "./policy.js";
 
@@ -12,8 +12,8 @@ const POLICY = builtIn("io.k8s.apiserver.pkg.apis.audit.v1.Policy");
 const KINDS = ["Policy", "PolicyList", "Event", "EventList"];
 
 /**
- * Reads the policy from the text of a file. Unknown fields are ignored, and `warn` gets a text about them. Throws errors with upstream's text.
- * Source: apiserver pkg/audit/policy reader.go LoadPolicyFromBytes.
+ * Reads the policy from the text of a file. Unknown fields are ignored, and `warn` gets a text about them. Throws
+ * errors with upstream's text. Source: apiserver pkg/audit/policy reader.go LoadPolicyFromBytes.
  */
 export async function readPolicy(text: string, warn: (text: string) => void): Promise<Policy> {
   const policy = await decode(text, warn).catch((error) => {
@@ -25,7 +25,10 @@ export async function readPolicy(text: string, warn: (text: string) => void): Pr
 
 /** Throws the errors of a policy. Source: apiserver pkg/apis/audit/validation. */
 export function checkPolicy({ rules, omitStages }: Policy): void {
-  const errors = [...stageErrors(omitStages, "omitStages"), ...(rules ?? []).flatMap((rule, i) => ruleErrors(rule, `rules[${i}]`))];
+  const errors = [
+    ...stageErrors(omitStages, "omitStages"),
+    ...(rules ?? []).flatMap((rule, i) => ruleErrors(rule, `rules[${i}]`)),
+  ];
   if (errors.length) throw new Error(aggregate(errors.map(({ field, message }) => `${field}: ${message}`)));
   if (!rules?.length) throw new Error("loaded illegal policy with 0 rules");
 }
@@ -36,29 +39,46 @@ async function decode(text: string, warn: (text: string) => void): Promise<Polic
   // without a version, the file is decoded into the internal type
   if (version === "" || (group === GROUP && version === "__internal"))
     throw new Error(`unknown group version field ${GROUP}/__internal, Kind=Policy in policy`);
-  if (group !== GROUP || version !== "v1" || !(kind === "" || KINDS.includes(kind))) throw createNotRegisteredError(document.gvk);
-  if (kind !== "" && kind !== "Policy") throw new DecodeError(`converting (v1.${kind}) to (audit.Policy): unknown conversion`);
+  if (group !== GROUP || version !== "v1" || !(kind === "" || KINDS.includes(kind)))
+    throw createNotRegisteredError(document.gvk);
+  if (kind !== "" && kind !== "Policy")
+    throw new DecodeError(`converting (v1.${kind}) to (audit.Policy): unknown conversion`);
   const { object, strictErrors } = document.decode(POLICY);
-  if (strictErrors.length) warn(`Audit policy contains errors, falling back to lenient decoding: strict decoding error: ${strictErrors.join(", ")}`);
+  if (strictErrors.length)
+    warn(
+      `Audit policy contains errors, falling back to lenient decoding: strict decoding error: ${strictErrors.join(", ")}`,
+    );
   return object as unknown as Policy;
 }
 
 const stageErrors = (stages: readonly string[] = [], field: string): FieldError[] =>
   stages.flatMap((stage, i) =>
-    (STAGES as readonly string[]).includes(stage) ? [] : [invalid(`${field}[${i}]`, stage, `allowed stages are ${STAGES.join(",")}`)],
+    (STAGES as readonly string[]).includes(stage)
+      ? []
+      : [invalid(`${field}[${i}]`, stage, `allowed stages are ${STAGES.join(",")}`)],
   );
 
-function ruleErrors({ level, nonResourceURLs = [], resources = [], namespaces = [], omitStages }: PolicyRule, field: string): FieldError[] {
+function ruleErrors(
+  { level, nonResourceURLs = [], resources = [], namespaces = [], omitStages }: PolicyRule,
+  field: string,
+): FieldError[] {
   const errors: FieldError[] = [];
   if (!level) errors.push(required(`${field}.level`));
   else if (!(LEVELS as readonly string[]).includes(level)) errors.push(notSupported(`${field}.level`, level, LEVELS));
   const urls = `${field}.nonResourceURLs`;
   for (const [i, url] of nonResourceURLs.entries()) {
     if (url === "*") continue;
-    if (!url.startsWith("/")) errors.push(invalid(`${urls}[${i}]`, url, "non-resource URL rules must begin with a '/' character"));
-    if (url.slice(0, -1).includes("*")) errors.push(invalid(`${urls}[${i}]`, url, "non-resource URL wildcards '*' must be the final character of the rule"));
+    if (!url.startsWith("/"))
+      errors.push(invalid(`${urls}[${i}]`, url, "non-resource URL rules must begin with a '/' character"));
+    if (url.slice(0, -1).includes("*"))
+      errors.push(
+        invalid(`${urls}[${i}]`, url, "non-resource URL wildcards '*' must be the final character of the rule"),
+      );
   }
-  errors.push(...resources.flatMap((group) => groupErrors(group, `${field}.resources`)), ...stageErrors(omitStages, `${field}.omitStages`));
+  errors.push(
+    ...resources.flatMap((group) => groupErrors(group, `${field}.resources`)),
+    ...stageErrors(omitStages, `${field}.omitStages`),
+  );
   if (nonResourceURLs.length && (resources.length || namespaces.length))
     errors.push(invalid(urls, nonResourceURLs, "rules cannot apply to both regular resources and non-resource URLs"));
   return errors;

@@ -19,13 +19,25 @@ export interface RequestAuditConfig {
 }
 
 /** The attributes of a request; without a user when the request was refused before authentication. */
-export type AuditAttributes = AuthorizationAttributes | (Omit<AuthorizationAttributes, "user"> & { readonly user: undefined });
+export type AuditAttributes =
+  | AuthorizationAttributes
+  | (Omit<AuthorizationAttributes, "user"> & { readonly user: undefined });
 
 /** The default policy: one event for each request, except for the frequent heartbeats of nodes. */
-export const DEFAULT_POLICY: Policy = { rules: [{ level: "None", namespaces: ["kube-node-lease"] }, { level: "Metadata" }], omitStages: ["RequestReceived"] };
+export const DEFAULT_POLICY: Policy = {
+  rules: [{ level: "None", namespaces: ["kube-node-lease"] }, { level: "Metadata" }],
+  omitStages: ["RequestReceived"],
+};
 
-/** The first rule that matches a request decides; without one it is not recorded. Source: apiserver pkg/audit/policy checker.go. */
-export function createPolicyEvaluator({ rules, omitStages = [], omitManagedFields = false }: Policy): (request: AuditAttributes) => RequestAuditConfig {
+/**
+ * The first rule that matches a request decides; without one it is not recorded. Source: apiserver pkg/audit/policy
+ * checker.go.
+ */
+export function createPolicyEvaluator({
+  rules,
+  omitStages = [],
+  omitManagedFields = false,
+}: Policy): (request: AuditAttributes) => RequestAuditConfig {
   const verdicts = (rules ?? []).map((rule) => ({
     rule,
     verdict: {
@@ -39,29 +51,42 @@ export function createPolicyEvaluator({ rules, omitStages = [], omitManagedField
 }
 
 /** An empty list matches everything. */
-const isNonEmpty = (list: readonly unknown[] | undefined): list is readonly unknown[] => list !== undefined && list.length > 0;
+const isNonEmpty = (list: readonly unknown[] | undefined): list is readonly unknown[] =>
+  list !== undefined && list.length > 0;
 
 function ruleMatches(rule: PolicyRule, request: AuditAttributes): boolean {
   const { user, verb } = request;
   if (isNonEmpty(rule.users) && !(user && rule.users.includes(user.name))) return false;
   if (isNonEmpty(rule.userGroups) && !user?.groups.some((group) => rule.userGroups?.includes(group))) return false;
   if (isNonEmpty(rule.verbs) && !rule.verbs.includes(verb)) return false;
-  if (isNonEmpty(rule.namespaces) || isNonEmpty(rule.resources)) return !isNonResourceRequest(request as AuthorizationAttributes) && ruleMatchesResource(rule, request as ResourceAttributes);
-  if (isNonEmpty(rule.nonResourceURLs)) return "path" in request && rule.nonResourceURLs.some((url) => pathMatches(url, request.path as string));
+  if (isNonEmpty(rule.namespaces) || isNonEmpty(rule.resources))
+    return (
+      !isNonResourceRequest(request as AuthorizationAttributes) &&
+      ruleMatchesResource(rule, request as ResourceAttributes)
+    );
+  if (isNonEmpty(rule.nonResourceURLs))
+    return "path" in request && rule.nonResourceURLs.some((url) => pathMatches(url, request.path as string));
   return true;
 }
 
-const pathMatches = (url: string, path: string): boolean => url === "*" || url === path || (url.endsWith("*") && path.startsWith(url.replace(/\*+$/, "")));
+const pathMatches = (url: string, path: string): boolean =>
+  url === "*" || url === path || (url.endsWith("*") && path.startsWith(url.replace(/\*+$/, "")));
 
 function ruleMatchesResource({ namespaces, resources }: PolicyRule, request: ResourceAttributes): boolean {
   if (isNonEmpty(namespaces) && !namespaces.includes(request.namespace)) return false;
   return !isNonEmpty(resources) || resources.some((group) => groupMatches(group, request));
 }
 
-function groupMatches({ group = "", resources, resourceNames }: GroupResources, { group: asked, resource, subresource, name }: ResourceAttributes): boolean {
+function groupMatches(
+  { group = "", resources, resourceNames }: GroupResources,
+  { group: asked, resource, subresource, name }: ResourceAttributes,
+): boolean {
   if (group !== asked && group !== "*") return false;
   if (!isNonEmpty(resources)) return true;
   if (isNonEmpty(resourceNames) && !resourceNames.includes(name)) return false;
   const whole = subresource ? `${resource}/${subresource}` : resource;
-  return resources.some((one) => one === whole || one === "*" || (subresource !== "" && one === `*/${subresource}`) || one === `${resource}/*`);
+  return resources.some(
+    (one) =>
+      one === whole || one === "*" || (subresource !== "" && one === `*/${subresource}`) || one === `${resource}/*`,
+  );
 }

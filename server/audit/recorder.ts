@@ -3,8 +3,8 @@ import type { Status as ResponseStatus } from "../../api/kinds/schema/api/meta.v
 import type { ResourceAttributes } from "../auth/authorizer.js";
 import type { Status } from "../errors.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { microTime, sorted, type AuditRecord, toAuditUser, withoutManagedFields } from "./event.js";
-import { type AuditAttributes, LEVELS, type AuditLevel, type AuditStage, type RequestAuditConfig } from "./policy.js";
+import { type AuditRecord, microTime, sorted, toAuditUser, withoutManagedFields } from "./event.js";
+import { type AuditAttributes, type AuditLevel, type AuditStage, LEVELS, type RequestAuditConfig } from "./policy.js";
 
 /** Decides which events are recorded, and receives them. */
 export interface AuditSink {
@@ -30,8 +30,8 @@ const LONG_RUNNING_VERBS = new Set(["watch", "proxy"]);
 const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "portforward"]);
 
 /**
- * The audit events of one request. Its stages follow from the request: it arrives, its answer begins, its answer ends. Sources: apiserver pkg/endpoints/filters
- * audit.go and authn_audit.go, pkg/audit request.go and context.go.
+ * The audit events of one request. Its stages follow from the request: it arrives, its answer begins, its answer ends.
+ * Sources: apiserver pkg/endpoints/filters audit.go and authn_audit.go, pkg/audit request.go and context.go.
  */
 export class AuditRecorder implements AuditRecord {
   private readonly received: number;
@@ -78,7 +78,10 @@ export class AuditRecorder implements AuditRecord {
     if (this.state !== "ended" && (!level || this.isLevelEnabled(level))) this.annotations[key] = value;
   }
 
-  /** The decoded object in the request's body. Its metadata fills in what the path leaves open; `text` is called only if the level includes the object. */
+  /**
+   * The decoded object in the request's body. Its metadata fills in what the path leaves open; `text` is called only if
+   * the level includes the object.
+   */
   logRequestObject(
     metadata: { readonly [key in "namespace" | "name" | "uid" | "resourceVersion"]?: string } | undefined,
     text: () => string | undefined,

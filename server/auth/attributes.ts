@@ -5,13 +5,27 @@ import type { ParsedPath } from "../http/request-info.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { AuthorizationAttributes } from "./authorizer.js";
 
-const VERBS: Readonly<Record<string, string>> = { GET: "get", HEAD: "get", POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" };
+const VERBS: Readonly<Record<string, string>> = {
+  GET: "get",
+  HEAD: "get",
+  POST: "create",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
 
 /**
- * The attributes of a request for authorizers. They come from the same path that the dispatcher uses, so both always agree.
+ * The attributes of a request for authorizers. They come from the same path that the dispatcher uses, so both always
+ * agree.
  * Source: apiserver pkg/endpoints/request NewRequestInfo, pkg/endpoints/filters GetAuthorizerAttributes.
  */
-export function getAuthorizerAttributes(user: UserInfo, method: string, pathname: string, parsed: ParsedPath, query: URLSearchParams): AuthorizationAttributes {
+export function getAuthorizerAttributes(
+  user: UserInfo,
+  method: string,
+  pathname: string,
+  parsed: ParsedPath,
+  query: URLSearchParams,
+): AuthorizationAttributes {
   if (parsed.type === "other") return { user, verb: method.toLowerCase(), path: unescaped(pathname) };
   const { group, resource, subresource, watch } = parsed.path;
   let { name, namespace } = parsed.path;

@@ -29,8 +29,9 @@ export interface Authenticator {
   /** The user of a request: anonymous without credentials, undefined (401) with invalid ones. */
   request(asking: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
   /**
-   * The user of a bearer token, for one of these audiences (none: the API server's own). Throws BadCredential, with upstream's message, for an invalid token; a
-   * token that is empty before its first space is anonymous, as in a header.
+   * The user of a bearer token, for one of these audiences (none: the API server's own). Throws BadCredential, with
+   * upstream's message, for an invalid token; a token that is empty before its first space is anonymous, as in a
+   * header.
    */
   token(token: string, audiences: readonly string[]): MaybePromise<TokenAuthResult>;
 }
@@ -42,8 +43,15 @@ export function reject(why: string): never {
   throw new InvalidCredentialsError(why);
 }
 
-/** One way to authenticate a token, such as a table. undefined: the token is unknown here; BadCredential: it is invalid. `audiences` is never empty. */
-export type TokenAuthenticator = (token: string, audiences: readonly string[], note?: AuthenticationRequest["note"]) => MaybePromise<TokenAuthResult | undefined>;
+/**
+ * One way to authenticate a token, such as a table. undefined: the token is unknown here; BadCredential: it is invalid.
+ * `audiences` is never empty.
+ */
+export type TokenAuthenticator = (
+  token: string,
+  audiences: readonly string[],
+  note?: AuthenticationRequest["note"],
+) => MaybePromise<TokenAuthResult | undefined>;
 /** One way to authenticate a whole request, such as by the connection's certificate; returns the same as KnowsToken. */
 export type RequestAuthenticator = (asking: AuthenticationRequest) => MaybePromise<UserInfo | undefined>;
 
@@ -62,10 +70,16 @@ interface AuthenticatorConfig {
 }
 
 /**
- * Combines several ways to authenticate. The first success wins, even if another way refused its credentials: with a valid token, an invalid certificate does
- * not matter. Without a success, one invalid credential is enough for a refusal.
+ * Combines several ways to authenticate. The first success wins, even if another way refused its credentials: with a
+ * valid token, an invalid certificate does not matter. Without a success, one invalid credential is enough for a
+ * refusal.
  */
-export function createAuthenticator({ audiences: own, requests = [], tokens, onFailure }: AuthenticatorConfig): Authenticator {
+export function createAuthenticator({
+  audiences: own,
+  requests = [],
+  tokens,
+  onFailure,
+}: AuthenticatorConfig): Authenticator {
   const userOf = (token: string, note: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
     then(
       firstSuccess(tokens, (knows) => knows(token, own, note)),
@@ -114,7 +128,8 @@ export function createAuthenticator({ audiences: own, requests = [], tokens, onF
 
 const rejectToken = (): never => reject("invalid bearer token");
 /**
- * The token of the API server's own client is never sent to others; in reviews it counts as invalid. Source: apiserver pkg/server AuthorizeClientBearerToken.
+ * The token of the API server's own client is never sent to others; in reviews it counts as invalid. Source: apiserver
+ * pkg/server AuthorizeClientBearerToken.
  */
 const rejectLoopbackToken: TokenAuthenticator = rejectToken;
 
@@ -123,7 +138,8 @@ const AUTHENTICATED = "system:authenticated";
 /** Source: authentication/group AuthenticatedGroupAdder. */
 function addAuthenticatedGroup(user: UserInfo): UserInfo {
   const { name, groups } = user;
-  if (name === ANONYMOUS.name || groups.includes(AUTHENTICATED) || groups.includes("system:unauthenticated")) return user;
+  if (name === ANONYMOUS.name || groups.includes(AUTHENTICATED) || groups.includes("system:unauthenticated"))
+    return user;
   return { ...user, groups: [...groups, AUTHENTICATED] };
 }
 
@@ -132,7 +148,10 @@ function then<A, B>(value: MaybePromise<A>, next: (value: A) => B): MaybePromise
 }
 
 /** Returns undefined instead of throwing BadCredential. */
-function recover<T>(run: () => MaybePromise<T>, onError: (why: string) => void = () => {}): MaybePromise<T | undefined> {
+function recover<T>(
+  run: () => MaybePromise<T>,
+  onError: (why: string) => void = () => {},
+): MaybePromise<T | undefined> {
   const refused = (error: unknown): undefined => {
     onError(failureReason(error));
   };
@@ -150,14 +169,20 @@ function failureReason(error: unknown): string {
 }
 
 /** The first success; without one, throws all reasons together. Source: authentication/request/union. */
-function firstSuccess<W, T>(authenticators: readonly W[], ask: (authenticator: W) => MaybePromise<T | undefined>, from = 0, wrong: string[] = []): MaybePromise<T | undefined> {
+function firstSuccess<W, T>(
+  authenticators: readonly W[],
+  ask: (authenticator: W) => MaybePromise<T | undefined>,
+  from = 0,
+  wrong: string[] = [],
+): MaybePromise<T | undefined> {
   const keep = (error: unknown): undefined => {
     wrong.push(failureReason(error));
   };
   for (let at = from; at < authenticators.length; at++) {
     try {
       const answer = ask(authenticators[at] as W);
-      if (answer instanceof Promise) return answer.catch(keep).then((found) => found ?? firstSuccess(authenticators, ask, at + 1, wrong));
+      if (answer instanceof Promise)
+        return answer.catch(keep).then((found) => found ?? firstSuccess(authenticators, ask, at + 1, wrong));
       if (answer) return answer;
     } catch (error) {
       keep(error);

@@ -62,7 +62,9 @@ export const ALWAYS_ALLOW: Authorizer = {
   }),
 };
 
-/** Allows the privileged group everything before the inner authorizer is asked. Source: pkg/kubeapiserver/authorizer. */
+/**
+ * Allows the privileged group everything before the inner authorizer is asked. Source: pkg/kubeapiserver/authorizer.
+ */
 export const withPrivileged = (inner: Authorizer): Authorizer => ({
   authorize: (attributes) => (isPrivileged(attributes.user) ? ALLOWED : inner.authorize(attributes)),
   rulesFor: (user, namespace) => inner.rulesFor(user, namespace),

@@ -1,6 +1,11 @@
 /** Authenticates bootstrap tokens. Source: plugin/pkg/auth/authenticator/token/bootstrap. */
 import { timingSafeEqual } from "node:crypto";
-import { BOOTSTRAP_NAMESPACE, bootstrapLogin, bootstrapSecretName, parseBootstrapToken } from "../../api/kinds/core/secret/bootstrap-token.js";
+import {
+  BOOTSTRAP_NAMESPACE,
+  bootstrapLogin,
+  bootstrapSecretName,
+  parseBootstrapToken,
+} from "../../api/kinds/core/secret/bootstrap-token.js";
 import type { TokenAuthenticator } from "./authenticator.js";
 import type { ObjectFinder } from "./serviceaccounts/claims.js";
 
@@ -13,7 +18,9 @@ export const bootstrapTokenAuthenticator =
     const login = held && bootstrapLogin(held, now());
     if (!login || login.id !== token.id || !isSame(login.secret, token.secret)) return undefined;
     const audiences = own.filter((audience) => wanted.includes(audience));
-    return audiences.length > 0 ? { user: { name: `system:bootstrap:${token.id}`, groups: login.groups }, audiences } : undefined;
+    return audiences.length > 0
+      ? { user: { name: `system:bootstrap:${token.id}`, groups: login.groups }, audiences }
+      : undefined;
   };
 
 function isSame(one: string, other: string): boolean {

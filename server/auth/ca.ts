@@ -1,7 +1,14 @@
-import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, randomBytes } from "node:crypto";
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomBytes,
+} from "node:crypto";
+import { TAG } from "../../api/kinds/certificates/der.js";
 import { subjectOf, writeSubject } from "../../api/kinds/certificates/subject.js";
 import { element, sequence, TRUE } from "../../api/kinds/certificates/write.js";
-import { TAG } from "../../api/kinds/certificates/der.js";
 import { parseIPSloppy } from "../../api/machinery/ip.js";
 import { type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
 import { BASIC_CONSTRAINTS, certificatePem, issueCertificate, usagesExtensions } from "./sign.js";
@@ -25,7 +32,11 @@ const KEY_ID = "2.5.29.14";
 const named = (name: string) => subjectOf(new Map([[COMMON_NAME, [name]]]));
 
 /** Makes a new authority, and a server certificate for these names and addresses. `now` in milliseconds. */
-export function generateCertificates(names: readonly string[], addresses: readonly string[], now: number): Certificates {
+export function generateCertificates(
+  names: readonly string[],
+  addresses: readonly string[],
+  now: number,
+): Certificates {
   const { key, privateKey, publicKey } = generateKey();
   // RFC 5280, 4.2.1.2: the hash of the public key's bits, which are at the end of the DER text
   const keyId = createHash("sha1")
@@ -37,17 +48,35 @@ export function generateCertificates(names: readonly string[], addresses: readon
 }
 
 /**
- * Renews the authority's certificate for ten years. The key stays the same, so existing certificates stay valid, and clients with the old CA certificate accept
- * new ones.
+ * Renews the authority's certificate for ten years. The key stays the same, so existing certificates stay valid, and
+ * clients with the old CA certificate accept new ones.
  */
-export const renewAuthority = (ca: KeyAndCert, now: number): KeyAndCert => ({ ...ca, cert: createAuthorityCertificate(createPrivateKey(ca.key), parseIssuer(ca), now) });
+export const renewAuthority = (ca: KeyAndCert, now: number): KeyAndCert => ({
+  ...ca,
+  cert: createAuthorityCertificate(createPrivateKey(ca.key), parseIssuer(ca), now),
+});
 
 /** A new key and certificate for the server, from an existing authority. */
-export function issueServerCertificate(ca: KeyAndCert, names: readonly string[], addresses: readonly string[], now: number, issuer?: Issuer): KeyAndCert {
+export function issueServerCertificate(
+  ca: KeyAndCert,
+  names: readonly string[],
+  addresses: readonly string[],
+  now: number,
+  issuer?: Issuer,
+): KeyAndCert {
   const { key, publicKey } = generateKey();
   const ip = addresses.map((address) => Buffer.from(parseIPSloppy(address)?.bytes ?? []));
   const holder = { subject: named("kube-apiserver"), key: publicKey, names: { dns: names, ip, email: [], uri: [] } };
-  return { key, cert: issueCertificate(ca, holder, { usages: ["digital signature", "server auth"], seconds: TEN_YEARS, now, backdateMs: HOUR_MS, issuer }) };
+  return {
+    key,
+    cert: issueCertificate(ca, holder, {
+      usages: ["digital signature", "server auth"],
+      seconds: TEN_YEARS,
+      now,
+      backdateMs: HOUR_MS,
+      issuer,
+    }),
+  };
 }
 
 /** `key`: the private key as PEM. */
@@ -57,7 +86,11 @@ function generateKey(): { readonly key: string; readonly privateKey: KeyObject; 
 }
 
 /** Writes an authority's certificate, as PEM. It is valid from one hour ago, because clocks differ. */
-function createAuthorityCertificate(key: KeyObject, { name, keyId }: Pick<Issuer, "name" | "keyId">, now: number): string {
+function createAuthorityCertificate(
+  key: KeyObject,
+  { name, keyId }: Pick<Issuer, "name" | "keyId">,
+  now: number,
+): string {
   const certificate = writeCertificate(key, name, {
     serial: randomBytes(16),
     notBefore: new Date(now - HOUR_MS),

@@ -1,4 +1,6 @@
-/** Authenticates users by the client certificate of their connection. Source: apiserver pkg/authentication/request/x509. */
+/**
+ * Authenticates users by the client certificate of their connection. Source: apiserver pkg/authentication/request/x509.
+ */
 import { createHash, X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import { type Certificate, readCertificate } from "../../api/kinds/certificates/certificate.js";
@@ -19,7 +21,9 @@ export interface ClientCaBundle {
 
 /** Reads authorities from PEM. Throws when there are none, or when one cannot be read. */
 export function readAuthorities(text: string): ClientCaBundle {
-  const blocks = pemBlocks(Buffer.from(text).toString("base64")).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
+  const blocks = pemBlocks(Buffer.from(text).toString("base64")).filter(
+    ({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders,
+  );
   if (blocks.length === 0) throw new Error("data does not contain any valid RSA or ECDSA certificates");
   const certificates = blocks.map(({ bytes }) => new X509Certificate(bytes));
   return { certificates: certificates.map(readCertificate), pem: certificates.map(String).join("") };
@@ -46,10 +50,13 @@ interface CertificateVerification {
 const FAILURE_CACHE_MS = 1000;
 
 /**
- * Authenticates users by the certificate of their connection. `authorities` returns the same object until they change, `now` is in milliseconds since the
- * epoch.
+ * Authenticates users by the certificate of their connection. `authorities` returns the same object until they change,
+ * `now` is in milliseconds since the epoch.
  */
-export function clientCertificateAuthenticator(authorities: () => ClientCaBundle, now: () => number): RequestAuthenticator {
+export function clientCertificateAuthenticator(
+  authorities: () => ClientCaBundle,
+  now: () => number,
+): RequestAuthenticator {
   const connections = new WeakMap<Socket, ClientCertificate>();
   return ({ socket }) => {
     const certificates = getPeerCertificates(socket);
@@ -70,12 +77,25 @@ export function clientCertificateAuthenticator(authorities: () => ClientCaBundle
   };
 }
 
-function verifyClientCertificate({ certificate, others }: ClientCertificate, authorities: ClientCaBundle, now: number): CertificateVerification {
-  const verdict = verifyChain({ certificate, others, authorities: authorities.certificates, purpose: CLIENT_AUTH, now });
+function verifyClientCertificate(
+  { certificate, others }: ClientCertificate,
+  authorities: ClientCaBundle,
+  now: number,
+): CertificateVerification {
+  const verdict = verifyChain({
+    certificate,
+    others,
+    authorities: authorities.certificates,
+    purpose: CLIENT_AUTH,
+    now,
+  });
   // a certificate can become valid later
   if ("fault" in verdict) return { fault: verdict.fault, authorities, from: now, until: now + FAILURE_CACHE_MS };
   const { chain } = verdict;
-  const [from, until] = [Math.max(...chain.map(({ notBefore }) => notBefore)), Math.min(...chain.map(({ notAfter }) => notAfter))];
+  const [from, until] = [
+    Math.max(...chain.map(({ notBefore }) => notBefore)),
+    Math.min(...chain.map(({ notAfter }) => notAfter)),
+  ];
   return { user: userFromCertificate(certificate), authorities, from, until };
 }
 
@@ -89,7 +109,12 @@ export function userFromCertificate({ raw, attributes }: Certificate): UserInfo 
   if (uids.length > 1) throw new InvalidCredentialsError(`expected 1 UID, but found multiple: [${uids.join(" ")}]`);
   if (uids[0] === "") throw new InvalidCredentialsError("UID cannot be an empty string");
   const id = createHash("sha256").update(raw).digest("hex");
-  return { name: commonName, uid: uids[0], groups: organization, extra: { "authentication.kubernetes.io/credential-id": [`X509SHA256=${id}`] } };
+  return {
+    name: commonName,
+    uid: uids[0],
+    groups: organization,
+    extra: { "authentication.kubernetes.io/credential-id": [`X509SHA256=${id}`] },
+  };
 }
 
 function read([certificate, ...others]: readonly X509Certificate[]): ClientCertificate {

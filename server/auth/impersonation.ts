@@ -1,13 +1,19 @@
 /**
- * Impersonation. The constrained modes (verbs such as impersonate:user-info, with a right on the request itself) are tried before the older verb "impersonate".
- * Source: apiserver pkg/endpoints/filters/impersonation (gate ConstrainedImpersonation, on in 1.36). Upstream caches a success for ten seconds; mockube checks
- * every request.
+ * Impersonation. The constrained modes (verbs such as impersonate:user-info, with a right on the request itself) are
+ * tried before the older verb "impersonate". Source: apiserver pkg/endpoints/filters/impersonation (gate
+ * ConstrainedImpersonation, on in 1.36). Upstream caches a success for ten seconds; mockube checks every request.
  */
 import { quote } from "../../api/machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain, isDomainPrefixedPath } from "../../api/machinery/names.js";
 import { ApiError, badRequest } from "../errors.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { type AuthorizationAttributes, type Authorizer, aggregate, PRIVILEGED_GROUP, type ResourceAttributes } from "./authorizer.js";
+import {
+  type AuthorizationAttributes,
+  type Authorizer,
+  aggregate,
+  PRIVILEGED_GROUP,
+  type ResourceAttributes,
+} from "./authorizer.js";
 import { forbiddenStatusError, NO_SNIFF } from "./forbidden.js";
 
 const AUTHENTICATED = "system:authenticated";
@@ -26,9 +32,13 @@ export function hasImpersonationHeaders(headers: object): boolean {
   return false;
 }
 
-/** The impersonated user. `raw`: names and values of headers in turn, unchanged. Throws a 400 when the user name is missing. */
+/**
+ * The impersonated user. `raw`: names and values of headers in turn, unchanged. Throws a 400 when the user name is
+ * missing.
+ */
 export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefined {
-  const values = (wanted: string): string[] => raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === wanted);
+  const values = (wanted: string): string[] =>
+    raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === wanted);
   const name = values("impersonate-user")[0] ?? "";
   const uid = values("impersonate-uid")[0] ?? "";
   const groups = values("impersonate-group");
@@ -45,7 +55,9 @@ export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefi
   const hasExtra = keys.size > 0;
   if (name) return { name, ...(uid ? { uid } : {}), groups, ...(hasExtra ? { extra } : {}) };
   if (!uid && !groups.length && !hasExtra) return undefined;
-  const error = badRequest(`requested ${goUser(uid, groups, hasExtra ? extra : undefined)} without impersonating a user name`);
+  const error = badRequest(
+    `requested ${goUser(uid, groups, hasExtra ? extra : undefined)} without impersonating a user name`,
+  );
   throw new ApiError(error.status, NO_SNIFF);
 }
 
@@ -59,7 +71,8 @@ function unescaped(key: string): string {
 
 /** A user in Go's %#v. */
 function goUser(uid: string, groups: readonly string[], extra: UserExtra | undefined): string {
-  const list = (values: readonly string[]): string => (values.length ? `[]string{${values.map(quote).join(", ")}}` : "[]string(nil)");
+  const list = (values: readonly string[]): string =>
+    values.length ? `[]string{${values.map(quote).join(", ")}}` : "[]string(nil)";
   const map = extra
     ? `{${Object.keys(extra)
         .sort()
@@ -79,8 +92,15 @@ interface ImpersonationMode {
 const MODES: readonly ImpersonationMode[] = [
   { name: "associated-node", applies: (wanted, requestor) => nameOnly(wanted) && isOwnNode(requestor, wanted.name) },
   { name: "arbitrary-node", applies: (wanted) => nameOnly(wanted) && parseNodeUsername(wanted.name) !== undefined },
-  { name: "serviceaccount", applies: (wanted) => nameOnly(wanted) && splitServiceAccountUsername(wanted.name) !== undefined },
-  { name: "user-info", applies: (wanted) => parseNodeUsername(wanted.name) === undefined && splitServiceAccountUsername(wanted.name) === undefined },
+  {
+    name: "serviceaccount",
+    applies: (wanted) => nameOnly(wanted) && splitServiceAccountUsername(wanted.name) !== undefined,
+  },
+  {
+    name: "user-info",
+    applies: (wanted) =>
+      parseNodeUsername(wanted.name) === undefined && splitServiceAccountUsername(wanted.name) === undefined,
+  },
   { name: "", applies: () => true },
 ];
 
@@ -91,10 +111,12 @@ interface ImpersonatedUser {
 }
 
 /**
- * The impersonation filter of one server. As upstream, it tries the mode that last succeeded for a user first, which matters because the first of several
- * refusals is returned.
+ * The impersonation filter of one server. As upstream, it tries the mode that last succeeded for a user first, which
+ * matters because the first of several refusals is returned.
  */
-export function createImpersonation(authorizer: Authorizer): (attributes: AuthorizationAttributes, wanted: UserInfo) => ImpersonatedUser {
+export function createImpersonation(
+  authorizer: Authorizer,
+): (attributes: AuthorizationAttributes, wanted: UserInfo) => ImpersonatedUser {
   const last = new Map<string, ImpersonationMode>();
   return (attributes, wanted) => {
     const before = last.get(attributes.user.name);
@@ -116,7 +138,12 @@ export function createImpersonation(authorizer: Authorizer): (attributes: Author
 }
 
 /** Checks one mode: returns the impersonated user, or throws a 403. */
-function authorizeImpersonation(authorizer: Authorizer, mode: string, attributes: AuthorizationAttributes, wanted: UserInfo): UserInfo {
+function authorizeImpersonation(
+  authorizer: Authorizer,
+  mode: string,
+  attributes: AuthorizationAttributes,
+  wanted: UserInfo,
+): UserInfo {
   const check = (a: AuthorizationAttributes): void => {
     const { allowed, reason } = authorizer.authorize(a);
     if (!allowed) throw forbiddenStatusError(a, reason);
@@ -146,8 +173,10 @@ function authorizeImpersonation(authorizer: Authorizer, mode: string, attributes
 
   let { groups } = wanted;
   if (node !== undefined) groups = ["system:nodes"];
-  else if (account && !groups.length) groups = ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`];
-  const must = wanted.name === ANONYMOUS ? UNAUTHENTICATED : groups.includes(UNAUTHENTICATED) ? undefined : AUTHENTICATED;
+  else if (account && !groups.length)
+    groups = ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`];
+  const must =
+    wanted.name === ANONYMOUS ? UNAUTHENTICATED : groups.includes(UNAUTHENTICATED) ? undefined : AUTHENTICATED;
   return must && !groups.includes(must) ? { ...wanted, groups: [...groups, must] } : { ...wanted, groups };
 }
 
@@ -167,8 +196,10 @@ function checkGroups(
   check: (a: AuthorizationAttributes) => void,
 ): void {
   if (constrained) {
-    if (groups.includes("")) throw forbiddenStatusError(right(""), "impersonating the empty string group is not allowed");
-    if (groups.includes(PRIVILEGED_GROUP)) throw forbiddenStatusError(right(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
+    if (groups.includes(""))
+      throw forbiddenStatusError(right(""), "impersonating the empty string group is not allowed");
+    if (groups.includes(PRIVILEGED_GROUP))
+      throw forbiddenStatusError(right(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
     if (groups.length >= WILDCARD_CHECK_THRESHOLD && allowed(check, right("*"))) return;
   }
   for (const group of groups) check(right(group));
@@ -184,7 +215,9 @@ function checkExtra(
   if (constrained && entries.length) {
     const fault = validateExtra(entries);
     if (fault) throw forbiddenStatusError(right("", ""), fault);
-    const many = entries.length >= WILDCARD_CHECK_THRESHOLD || entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
+    const many =
+      entries.length >= WILDCARD_CHECK_THRESHOLD ||
+      entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
     if (many && allowed(check, right("*", "*"))) return;
   }
   for (const [key, values] of entries) for (const value of values) check(right(value, key));
@@ -205,7 +238,9 @@ function validateExtra(entries: readonly (readonly [string, readonly string[]])[
 const nameOnly = ({ uid, groups, extra }: UserInfo): boolean => !uid && groups.length === 0 && !extra;
 
 /** Source: serviceaccount.SplitUsername. */
-export function splitServiceAccountUsername(username: string): { readonly namespace: string; readonly name: string } | undefined {
+export function splitServiceAccountUsername(
+  username: string,
+): { readonly namespace: string; readonly name: string } | undefined {
   const parts = username.split(":");
   if (parts.length !== 4 || !username.startsWith("system:serviceaccount:")) return undefined;
   const [, , namespace = "", name = ""] = parts;
@@ -220,5 +255,9 @@ function parseNodeUsername(username: string): string | undefined {
 /** A service account's token may be bound to the node of its pod. */
 function isOwnNode(requestor: UserInfo, username: string): boolean {
   const bound = requestor.extra?.[NODE_KEY];
-  return splitServiceAccountUsername(requestor.name) !== undefined && bound?.length === 1 && parseNodeUsername(username) === bound[0];
+  return (
+    splitServiceAccountUsername(requestor.name) !== undefined &&
+    bound?.length === 1 &&
+    parseNodeUsername(username) === bound[0]
+  );
 }

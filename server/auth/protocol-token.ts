@@ -9,8 +9,8 @@ interface ProtocolToken {
 }
 
 /**
- * The bearer token that a browser's WebSocket sends as a protocol, because it cannot set headers. undefined: there is none; "malformed": the request must be
- * refused. Source: apiserver pkg/authentication/request/websocket.
+ * The bearer token that a browser's WebSocket sends as a protocol, because it cannot set headers. undefined: there is
+ * none; "malformed": the request must be refused. Source: apiserver pkg/authentication/request/websocket.
  */
 export function protocolToken(header: string | undefined): ProtocolToken | "malformed" | undefined {
   const protocols = (header ?? "").split(",").map((protocol) => protocol.trim());

@@ -70,7 +70,9 @@ function keyUsage(bits: number): Buffer {
 /** The extensions for the usages of a certificate. */
 export function usagesExtensions(usages: readonly string[]): CertificateExtension[] {
   const bits = usages.reduce((all, usage) => all | (KEY_USAGES[usage] ?? 0), 0);
-  const extended = EXTENDED_USAGES.filter(([names]) => names.some((name) => usages.includes(name))).map(([, identifier]) => oid(identifier));
+  const extended = EXTENDED_USAGES.filter(([names]) => names.some((name) => usages.includes(name))).map(
+    ([, identifier]) => oid(identifier),
+  );
   return [
     ...(bits ? [{ type: KEY_USAGE, critical: true, value: keyUsage(bits) }] : []),
     ...(extended.length ? [{ type: EXTENDED_KEY_USAGE, value: sequence(extended) }] : []),
@@ -89,10 +91,18 @@ export interface CertificateHolder {
   readonly names?: AlternativeNames;
 }
 
-/** Signs a certificate with an authority; PEM. Sources: pkg/controller/certificates/authority, crypto/x509 buildCertExtensions. */
-export function issueCertificate(ca: KeyAndCert, holder: CertificateHolder, { usages, seconds, now, backdateMs = BACKDATE_MS, issuer: known }: CertificateTemplate): string {
+/**
+ * Signs a certificate with an authority; PEM. Sources: pkg/controller/certificates/authority, crypto/x509
+ * buildCertExtensions.
+ */
+export function issueCertificate(
+  ca: KeyAndCert,
+  holder: CertificateHolder,
+  { usages, seconds, now, backdateMs = BACKDATE_MS, issuer: known }: CertificateTemplate,
+): string {
   const issuer = known ?? parseIssuer(ca);
-  if (issuer.notAfter.getTime() <= now) throw new Error(`the signer has expired: NotAfter=${issuer.notAfter.toISOString()}`);
+  if (issuer.notAfter.getTime() <= now)
+    throw new Error(`the signer has expired: NotAfter=${issuer.notAfter.toISOString()}`);
   const end = now + seconds * 1000 - (seconds < SHORT_SECONDS ? 0 : BACKDATE_MS);
   const subject = writeSubject(holder.subject);
   const names = holder.names && writeNames(holder.names);
@@ -105,7 +115,9 @@ export function issueCertificate(ca: KeyAndCert, holder: CertificateHolder, { us
     extensions: [
       ...usagesExtensions(usages),
       { type: BASIC_CONSTRAINTS, critical: true, value: sequence([]) },
-      ...(issuer.keyId.length && !subject.equals(issuer.name) ? [{ type: AUTHORITY_KEY_ID, value: sequence([context(0, issuer.keyId)]) }] : []),
+      ...(issuer.keyId.length && !subject.equals(issuer.name)
+        ? [{ type: AUTHORITY_KEY_ID, value: sequence([context(0, issuer.keyId)]) }]
+        : []),
       ...(names ? [{ type: ALTERNATIVE_NAMES, critical: subject.equals(NO_SUBJECT), value: names }] : []),
     ],
   });
@@ -113,8 +125,8 @@ export function issueCertificate(ca: KeyAndCert, holder: CertificateHolder, { us
 }
 
 /**
- * Signs a request: subject, key and alternative names are the checked values of the request, encoded again; the terms decide everything else. Argument and
- * result are PEM in base64.
+ * Signs a request: subject, key and alternative names are the checked values of the request, encoded again; the terms
+ * decide everything else. Argument and result are PEM in base64.
  */
 export async function signRequest(ca: KeyAndCert, request: string, terms: CertificateTemplate): Promise<string> {
   const asked = parseCertificateRequest(request);

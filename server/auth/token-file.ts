@@ -12,7 +12,10 @@ export function readTokenFile(content: string | Uint8Array, file: string): Map<s
   const text = typeof content === "string" ? content : textOfFile(content, file);
   const tokens = new Map<string, UserInfo>();
   for (const record of records(text, file)) {
-    if (record.length < 3) throw new Error(`token file '${file}' must have at least 3 columns (token, user name, user uid), found ${record.length}`);
+    if (record.length < 3)
+      throw new Error(
+        `token file '${file}' must have at least 3 columns (token, user name, user uid), found ${record.length}`,
+      );
     const [token, name, uid, groups] = record;
     if (token) tokens.set(token, { name, uid, groups: groups === undefined ? [] : groups.split(",") });
   }

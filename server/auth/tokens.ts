@@ -11,7 +11,10 @@ export const ADMIN: UserInfo = { name: "admin", uid: "admin", groups: ["system:m
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();
 
 /** Authenticates the tokens of a static table. They are valid for these audiences: the API server's. */
-export function staticTokenAuthenticator(tokens: ReadonlyMap<string, UserInfo>, own: readonly string[]): TokenAuthenticator {
+export function staticTokenAuthenticator(
+  tokens: ReadonlyMap<string, UserInfo>,
+  own: readonly string[],
+): TokenAuthenticator {
   const users = [...tokens].map(([token, user]) => ({ digest: digest(token), user }));
   // every request of a connection has the same token, so its hash is cached
   let last: { token: string; user: UserInfo } | undefined;
@@ -28,7 +31,10 @@ export function staticTokenAuthenticator(tokens: ReadonlyMap<string, UserInfo>, 
   };
 }
 
-/** The text after `Bearer ` up to the next space; undefined after two spaces. Source: apiserver pkg/authentication/request/bearertoken. */
+/**
+ * The text after `Bearer ` up to the next space; undefined after two spaces. Source: apiserver
+ * pkg/authentication/request/bearertoken.
+ */
 export function parseBearerToken(header: string): string | undefined {
   const [scheme = "", token = ""] = header.trim().split(" ", 2);
   return scheme.toLowerCase() === "bearer" && token !== "" ? token : undefined;

@@ -14,8 +14,9 @@ const AUTOMANAGED = "kube-aggregator.kubernetes.io/automanaged";
 const API_VERSION = "apiregistration.k8s.io/v1";
 
 /**
- * Registers each built-in group version with an APIService. This runs once at each start; an APIService whose label a user has removed stays unchanged. Source:
- * pkg/controlplane/apiserver/aggregator.go apiServicesToRegister, kube-aggregator pkg/controllers/autoregister.
+ * Registers each built-in group version with an APIService. This runs once at each start; an APIService whose label a
+ * user has removed stays unchanged. Source: pkg/controlplane/apiserver/aggregator.go apiServicesToRegister,
+ * kube-aggregator pkg/controllers/autoregister.
  */
 export async function ensureAPIServices(services: Services): Promise<void> {
   await Promise.all(
@@ -29,10 +30,13 @@ export async function ensureAPIServices(services: Services): Promise<void> {
 }
 
 /**
- * Keeps the APIServices of custom kinds up to date: each is created with the first kind of its group version, deleted with the last, and created again when a
- * user deletes it. Source: pkg/controlplane/controller/crdregistration.
+ * Keeps the APIServices of custom kinds up to date: each is created with the first kind of its group version, deleted
+ * with the last, and created again when a user deletes it. Source: pkg/controlplane/controller/crdregistration.
  */
-export function registerCustomKinds(services: Services, onError: (error: unknown) => void): { settled(): Promise<void>; stop(): void } {
+export function registerCustomKinds(
+  services: Services,
+  onError: (error: unknown) => void,
+): { settled(): Promise<void>; stop(): void } {
   const { kinds, store } = services;
   let work: Promise<void> = Promise.resolve();
   // one after the other, so that each uses the current catalogue
@@ -41,7 +45,8 @@ export function registerCustomKinds(services: Services, onError: (error: unknown
     work = work.then(() => syncAPIService(services, group, version)).catch(onError);
   };
   const unfollow = kinds.follow(({ added, removed }) => {
-    for (const groupVersion of new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`))) look(...split(groupVersion, "/"));
+    for (const groupVersion of new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`)))
+      look(...split(groupVersion, "/"));
   });
   const prefix = storagePrefix(apiService);
   const watcher = store.watch({
@@ -80,13 +85,29 @@ async function syncAPIService(services: Services, group: string, version: string
   const entry = services.store.get(storageKey(apiService, "", name));
   const { metadata } = entry ? decodeEntry(entry, apiService) : { metadata: undefined };
   if (metadata?.labels?.[AUTOMANAGED] !== "true") return;
-  await remove(services, serverContext("kube-apiserver"), { kind: apiService, namespace: "", name, subresource: "" }, { preconditions: { uid: metadata.uid } });
+  await remove(
+    services,
+    serverContext("kube-apiserver"),
+    { kind: apiService, namespace: "", name, subresource: "" },
+    { preconditions: { uid: metadata.uid } },
+  );
 }
 
 /** `managed`: the value of the label that says how long the server keeps the APIService up to date. */
-async function ensure(services: Services, group: string, version: string, priority: Priority, managed: "onstart" | "true"): Promise<void> {
+async function ensure(
+  services: Services,
+  group: string,
+  version: string,
+  priority: Priority,
+  managed: "onstart" | "true",
+): Promise<void> {
   const name = `${version}.${group}`;
-  const spec = { ...(group ? { group } : {}), version, groupPriorityMinimum: priority.group, versionPriority: priority.version };
+  const spec = {
+    ...(group ? { group } : {}),
+    version,
+    groupPriorityMinimum: priority.group,
+    versionPriority: priority.version,
+  };
   const key = storageKey(apiService, "", name);
   const entry = services.store.get(key);
   if (entry) await updateAPIService(services, decodeEntry(entry, apiService), spec);
@@ -94,7 +115,11 @@ async function ensure(services: Services, group: string, version: string, priori
 }
 
 function registration(services: Services, name: string, spec: Record<string, unknown>, managed: string): KubeObject {
-  const fields = [`f:metadata f:labels .`, `f:metadata f:labels f:${AUTOMANAGED}`, ...Object.keys(spec).map((field) => `f:spec f:${field}`)];
+  const fields = [
+    `f:metadata f:labels .`,
+    `f:metadata f:labels f:${AUTOMANAGED}`,
+    ...Object.keys(spec).map((field) => `f:spec f:${field}`),
+  ];
   return {
     metadata: seedMetadata(services, name, {
       labels: { [AUTOMANAGED]: managed },
@@ -106,7 +131,11 @@ function registration(services: Services, name: string, spec: Record<string, unk
 }
 
 async function updateAPIService(services: Services, existing: KubeObject, spec: object): Promise<void> {
-  if (!["true", "onstart"].includes(existing.metadata.labels?.[AUTOMANAGED] ?? "") || semanticEqual(existing.spec, spec)) return;
+  if (
+    !["true", "onstart"].includes(existing.metadata.labels?.[AUTOMANAGED] ?? "") ||
+    semanticEqual(existing.spec, spec)
+  )
+    return;
   const target = { kind: apiService, namespace: "", name: existing.metadata.name as string, subresource: "" };
   await put(services, serverContext("kube-apiserver"), target, { ...existing, spec });
 }

@@ -1,4 +1,10 @@
-import { AUTOUPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS, SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
+import {
+  AUTOUPDATE,
+  MANDATORY_LEVELS,
+  MANDATORY_SCHEMAS,
+  SUGGESTED_LEVELS,
+  SUGGESTED_SCHEMAS,
+} from "../../api/kinds/flowcontrol/bootstrap.js";
 import { danglingCondition } from "../../api/kinds/flowcontrol/dangling.js";
 import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
@@ -12,10 +18,15 @@ const PRODUCER = "api-priority-and-fairness-config-producer-v1";
 const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
 const CONDITION = 'f:status f:conditions k:{"type":"Dangling"}';
 
-/** The flow schemas and priority levels of a new cluster, with the status that their controller would write. Source: pkg/registry/flowcontrol/rest. */
+/**
+ * The flow schemas and priority levels of a new cluster, with the status that their controller would write. Source:
+ * pkg/registry/flowcontrol/rest.
+ */
 export async function ensureFlowControl(services: Services): Promise<void> {
   const write = (kind: Kind, objects: Readonly<Record<string, object>>): Promise<unknown>[] =>
-    Object.entries(objects).map(([name, spec]) => seed(services, storageKey(kind, "", name), bootstrapObject(services, kind, name, spec)));
+    Object.entries(objects).map(([name, spec]) =>
+      seed(services, storageKey(kind, "", name), bootstrapObject(services, kind, name, spec)),
+    );
   await Promise.all([
     ...write(priorityLevelConfiguration, SUGGESTED_LEVELS),
     ...write(priorityLevelConfiguration, MANDATORY_LEVELS),
@@ -34,11 +45,18 @@ function paths(value: unknown, at: string, structs: readonly string[]): string[]
 const OPTIONAL_STRUCTS = ["distinguisherMethod", "limited", "exempt", "limitResponse", "queuing"];
 
 function bootstrapObject(services: Services, kind: Kind, name: string, spec: object): KubeObject {
-  const own = ["f:metadata f:annotations .", `f:metadata f:annotations f:${AUTOUPDATE}`, ...paths(spec, "f:spec", OPTIONAL_STRUCTS)];
+  const own = [
+    "f:metadata f:annotations .",
+    `f:metadata f:annotations f:${AUTOUPDATE}`,
+    ...paths(spec, "f:spec", OPTIONAL_STRUCTS),
+  ];
   const managedFields = [seedManager(services, PRODUCER, API_VERSION, own)];
   const metadata = seedMetadata(services, name, { generation: 1, annotations: { [AUTOUPDATE]: "true" } });
   if (kind !== flowSchema) return { metadata: { ...metadata, managedFields }, spec, status: {} };
-  const fields = [`${CONDITION} .`, ...["lastTransitionTime", "message", "reason", "status", "type"].map((f) => `${CONDITION} f:${f}`)];
+  const fields = [
+    `${CONDITION} .`,
+    ...["lastTransitionTime", "message", "reason", "status", "type"].map((f) => `${CONDITION} f:${f}`),
+  ];
   managedFields.unshift(seedManager(services, CONSUMER, API_VERSION, fields, "Apply"));
   const object: KubeObject = { metadata: { ...metadata, managedFields }, spec };
   return { ...object, status: { conditions: [danglingCondition(object, true, services.now())] } };

@@ -5,7 +5,10 @@ import type { Services } from "../pipeline/types.js";
 
 const NAME = "kube-apiserver-legacy-service-account-token-tracking";
 
-/** Records the day since which the use of tokens in Secrets is tracked: the cluster's first day. Source: pkg/controlplane/controller/legacytokentracking. */
+/**
+ * Records the day since which the use of tokens in Secrets is tracked: the cluster's first day. Source:
+ * pkg/controlplane/controller/legacytokentracking.
+ */
 export async function ensureLegacyTokenTracking(services: Services): Promise<void> {
   const namespace = "kube-system";
   const managedFields = [seedManager(services, "kube-apiserver", "v1", ["f:data .", "f:data f:since"])];

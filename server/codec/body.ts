@@ -1,16 +1,19 @@
-/** Decodes a request body into an object of the kind in the path: it selects the serializer, detects the kind, and throws upstream's errors. */
+/**
+ * Decodes a request body into an object of the kind in the path: it selects the serializer, detects the kind, and
+ * throws upstream's errors.
+ */
 
-import { quote } from "../../api/machinery/field.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { NEWEST, type Release } from "../../api/kinds/releases/index.js";
 import { knownIn } from "../../api/kinds/releases/rules.js";
-import { isRetiredVersion, internalPackage } from "../../api/kinds/retired.js";
+import { internalPackage, isRetiredVersion } from "../../api/kinds/retired.js";
 import { gvkType, schemaOfKind } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
+import { quote } from "../../api/machinery/field.js";
 import { decodeValue, JsonText } from "./decode.js";
 import { DecodeError } from "./errors.js";
-import { NumberText, type ExactJson } from "./json.js";
+import { type ExactJson, NumberText } from "./json.js";
 import { loadOnce } from "./lazy.js";
 import { jsonTypeName } from "./specials.js";
 
@@ -24,7 +27,10 @@ export interface GroupVersionKind {
   readonly kind: string;
 }
 
-/** A decoded body. `strictErrors` are findings for `fieldValidation`; with Strict, `strictMessage` is the whole text of the 400. */
+/**
+ * A decoded body. `strictErrors` are findings for `fieldValidation`; with Strict, `strictMessage` is the whole text of
+ * the 400.
+ */
 interface DecodedBody {
   readonly object: KubeObject;
   readonly strictErrors: readonly string[];
@@ -50,20 +56,37 @@ interface BodyOptions {
 }
 
 /** The expected type for a kind's own resource. */
-export const expectKind = (kind: Kind): ExpectedType => ({ group: kind.group, version: kind.version, kind: kind.kind, schema: kind.schema });
+export const expectKind = (kind: Kind): ExpectedType => ({
+  group: kind.group,
+  version: kind.version,
+  kind: kind.kind,
+  schema: kind.schema,
+});
 
-const ANONYMOUS = 'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
+const ANONYMOUS =
+  'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
-/** apiVersion and kind, which are read before the rest; names match in any case. Source: serializer/json SimpleMetaFactory. */
-export function interpretTypeMeta(text: { entries(): readonly (readonly [string, ExactJson])[] | undefined; readonly value: ExactJson }): GroupVersionKind {
+/**
+ * apiVersion and kind, which are read before the rest; names match in any case. Source: serializer/json
+ * SimpleMetaFactory.
+ */
+export function interpretTypeMeta(text: {
+  entries(): readonly (readonly [string, ExactJson])[] | undefined;
+  readonly value: ExactJson;
+}): GroupVersionKind {
   const found = { apiVersion: "", kind: "" };
   const fail = (what: string): DecodeError => new DecodeError(`couldn't get version/kind; json parse error: ${what}`);
   const entries = text.entries();
-  if (!entries && text.value !== null) throw fail(`json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${ANONYMOUS}`);
+  if (!entries && text.value !== null)
+    throw fail(`json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${ANONYMOUS}`);
   let first: DecodeError | undefined;
   for (const [key, value] of entries ?? []) {
     const field =
-      key.length === 4 && key.toLowerCase() === "kind" ? "kind" : key.length === 10 && key.toLowerCase() === "apiversion" ? "apiVersion" : undefined;
+      key.length === 4 && key.toLowerCase() === "kind"
+        ? "kind"
+        : key.length === 10 && key.toLowerCase() === "apiversion"
+          ? "apiVersion"
+          : undefined;
     if (!field || value === null || value === undefined) continue;
     if (typeof value === "string") found[field] = value;
     else first ??= fail(`json: cannot unmarshal ${jsonTypeName(value)} into Go struct field .${field} of type string`);
@@ -81,7 +104,8 @@ function groupVersion(apiVersion: string): { group: string; version: string } {
 
 function withDefaults(actual: GroupVersionKind, expected: GroupVersionKind): GroupVersionKind {
   const kind = actual.kind || expected.kind;
-  if (!actual.version && (!actual.group || actual.group === expected.group)) return { group: expected.group, version: expected.version, kind };
+  if (!actual.version && (!actual.group || actual.group === expected.group))
+    return { group: expected.group, version: expected.version, kind };
   return { ...actual, kind };
 }
 
@@ -90,7 +114,8 @@ const SCHEMES: Readonly<Record<string, string>> = {
   "apiregistration.k8s.io": "pkg/apiserver/scheme/scheme.go:28",
 };
 
-export const apiVersionText = (gvk: GroupVersionKind): string => (gvk.group ? `${gvk.group}/${gvk.version}` : gvk.version);
+export const apiVersionText = (gvk: GroupVersionKind): string =>
+  gvk.group ? `${gvk.group}/${gvk.version}` : gvk.version;
 
 export const EMPTY_GVK: GroupVersionKind = { group: "", version: "", kind: "" };
 
@@ -103,14 +128,23 @@ function summarizeBody(body: Buffer): string {
 }
 
 /**
- * Decodes a body for a create or an update. Throws DecodeError with the complete message of the 400: an unreadable body, a type error, a wrong kind, strict
- * findings (with `strict`), a wrong API version.
+ * Decodes a body for a create or an update. Throws DecodeError with the complete message of the 400: an unreadable
+ * body, a type error, a wrong kind, strict findings (with `strict`), a wrong API version.
  */
-export async function decodeBody(body: Buffer, expected: ExpectedType, options: BodyOptions = {}): Promise<DecodedBody> {
+export async function decodeBody(
+  body: Buffer,
+  expected: ExpectedType,
+  options: BodyOptions = {},
+): Promise<DecodedBody> {
   let gvk: GroupVersionKind | undefined;
   try {
-    const source = options.protobuf ? await protobufSource(body) : options.yaml ? await yamlSource(body) : jsonSource(body);
-    const missing = (field: string): DecodeError => new DecodeError(`Object '${field}' is missing in '${body.toString("utf8")}'`);
+    const source = options.protobuf
+      ? await protobufSource(body)
+      : options.yaml
+        ? await yamlSource(body)
+        : jsonSource(body);
+    const missing = (field: string): DecodeError =>
+      new DecodeError(`Object '${field}' is missing in '${body.toString("utf8")}'`);
     let decoded: ReturnType<BodySource["decode"]>;
     if (expected.schema.builtIn) {
       gvk = source.gvk(expected);
@@ -126,16 +160,29 @@ export async function decodeBody(body: Buffer, expected: ExpectedType, options: 
     }
     const known = knownIn(options.release ?? NEWEST, expected.schema, decoded.object);
     // protobuf skips unknown fields in silence
-    const strictErrors = [...source.strictErrors, ...decoded.strictErrors, ...(options.protobuf ? [] : known.strictErrors)];
-    if (options.strict && strictErrors.length > 0) throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
+    const strictErrors = [
+      ...source.strictErrors,
+      ...decoded.strictErrors,
+      ...(options.protobuf ? [] : known.strictErrors),
+    ];
+    if (options.strict && strictErrors.length > 0)
+      throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
     const accepted = expected.accepts?.includes(apiVersionText(gvk)) ?? false;
-    if (accepted || (gvk.group === expected.group && gvk.version === expected.version)) return { object: known.object, strictErrors, gvk };
+    if (accepted || (gvk.group === expected.group && gvk.version === expected.version))
+      return { object: known.object, strictErrors, gvk };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    if (!gvk) throw new DecodeError(`the object provided is unrecognized (must be of type ${expected.kind}): ${error.message} (${summarizeBody(body)})`);
-    throw new DecodeError(`${gvk.kind} in version ${quote(gvk.version)} cannot be handled as a ${expected.kind}: ${error.message}`);
+    if (!gvk)
+      throw new DecodeError(
+        `the object provided is unrecognized (must be of type ${expected.kind}): ${error.message} (${summarizeBody(body)})`,
+      );
+    throw new DecodeError(
+      `${gvk.kind} in version ${quote(gvk.version)} cannot be handled as a ${expected.kind}: ${error.message}`,
+    );
   }
-  throw new DecodeError(`the API version in the data (${apiVersionText(gvk)}) does not match the expected API version (${apiVersionText(expected)})`);
+  throw new DecodeError(
+    `the API version in the data (${apiVersionText(gvk)}) does not match the expected API version (${apiVersionText(expected)})`,
+  );
 }
 
 interface BodySource {
@@ -165,16 +212,26 @@ export function jsonSource(body: Buffer): BodySource {
     text = new JsonText(body.toString("utf8"));
   } catch (error) {
     // Upstream reads the type first, so that step reports the error.
-    throw error instanceof DecodeError ? new DecodeError(`couldn't get version/kind; json parse error: ${error.message}`) : error;
+    throw error instanceof DecodeError
+      ? new DecodeError(`couldn't get version/kind; json parse error: ${error.message}`)
+      : error;
   }
-  return { gvk: (expected) => withDefaults(interpretTypeMeta(text), expected), strictErrors: [], decode: (schema) => text.decode(schema) };
+  return {
+    gvk: (expected) => withDefaults(interpretTypeMeta(text), expected),
+    strictErrors: [],
+    decode: (schema) => text.decode(schema),
+  };
 }
 
 export async function yamlSource(body: Buffer): Promise<BodySource> {
   const { yamlToJson, duplicatesMessage } = await yaml();
   const { value, duplicates } = await yamlToJson(body);
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof NumberText);
-  const text = { value: value as ExactJson, entries: () => (isObject ? Object.entries(value as Record<string, ExactJson>) : undefined) };
+  const isObject =
+    typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof NumberText);
+  const text = {
+    value: value as ExactJson,
+    entries: () => (isObject ? Object.entries(value as Record<string, ExactJson>) : undefined),
+  };
   return {
     gvk: (expected) => withDefaults(interpretTypeMeta(text), expected),
     strictErrors: duplicates.length > 0 ? [duplicatesMessage(duplicates)] : [],
@@ -183,36 +240,50 @@ export async function yamlSource(body: Buffer): Promise<BodySource> {
 }
 
 function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchema {
-  if (gvk.group === expected.group && gvk.version === expected.version && gvk.kind === expected.kind) return expected.schema;
+  if (gvk.group === expected.group && gvk.version === expected.version && gvk.kind === expected.kind)
+    return expected.schema;
   const known = schemaOfKind(gvk.group, gvk.version, gvk.kind);
   if (known) return known;
   if (isRetiredVersion(apiVersionText(gvk)) && expected.schema.builtIn) return expected.schema;
   const scheme = SCHEMES[expected.group] ?? "pkg/api/legacyscheme/scheme.go:30";
-  throw new DecodeError(`no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme ${quote(scheme)}`);
+  throw new DecodeError(
+    `no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme ${quote(scheme)}`,
+  );
 }
 
 /** Kinds can be converted when they share the internal type: the same group (or its successor) and name. */
 function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
   const from = internalPackage(gvk.group);
   // each group once had a Scale of its own
-  const same = gvk.kind === expected.kind && (from === internalPackage(expected.group) || from === "extensions" || (gvk.kind === "Scale" && from === "apps"));
-  if (!same) throw new DecodeError(`converting (${gvk.version}.${gvk.kind}) to (${internalPackage(expected.group)}.${expected.kind}): unknown conversion`);
+  const same =
+    gvk.kind === expected.kind &&
+    (from === internalPackage(expected.group) || from === "extensions" || (gvk.kind === "Scale" && from === "apps"));
+  if (!same)
+    throw new DecodeError(
+      `converting (${gvk.version}.${gvk.kind}) to (${internalPackage(expected.group)}.${expected.kind}): unknown conversion`,
+    );
 }
 
 /**
- * Checks that a patch has not changed the type of a document. Returns "internal" for one without an apiVersion: upstream decodes it into its internal type,
- * whose fields have no JSON names. Throws DecodeError. Source: handlers patcher, runtime.DecodeInto.
+ * Checks that a patch has not changed the type of a document. Returns "internal" for one without an apiVersion:
+ * upstream decodes it into its internal type, whose fields have no JSON names. Throws DecodeError. Source: handlers
+ * patcher, runtime.DecodeInto.
  */
 export function checkPatched(value: unknown, expected: ExpectedType): "versioned" | "internal" {
   // a custom object is accepted with any type here; its validation checks the type
   if (!expected.schema.builtIn) return "versioned";
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  const gvk = interpretTypeMeta({ value: value as ExactJson, entries: () => (isObject ? (Object.entries(value) as [string, ExactJson][]) : undefined) });
+  const gvk = interpretTypeMeta({
+    value: value as ExactJson,
+    entries: () => (isObject ? (Object.entries(value) as [string, ExactJson][]) : undefined),
+  });
   if (!gvk.version) return "internal";
   const kind = gvk.kind || expected.kind;
   if (gvk.group === expected.group && gvk.version === expected.version && kind === expected.kind) return "versioned";
   if (!gvkType(gvk.group, gvk.version, kind) && !isRetiredVersion(apiVersionText(gvk)))
-    throw new DecodeError(`no kind ${quote(kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`);
+    throw new DecodeError(
+      `no kind ${quote(kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
+    );
   // another version of the same group is decoded into the same type
   checkConvertible({ ...gvk, kind }, expected);
   return "versioned";

@@ -7,8 +7,8 @@ import { fastDecodeState } from "./plan.js";
 const NONE: ReadonlySet<unknown> = new Set();
 
 /**
- * The object as Go would write it after reading it: a new, canonical object. It shares with `value` only raw parts and the fields whose values are in `kept`,
- * which are canonical already. Throws DecodeError on values of the wrong type.
+ * The object as Go would write it after reading it: a new, canonical object. It shares with `value` only raw parts and
+ * the fields whose values are in `kept`, which are canonical already. Throws DecodeError on values of the wrong type.
  */
 export function canonical(schema: KindSchema, value: unknown, kept: ReadonlySet<unknown> = NONE): unknown {
   if (!schema.builtIn) return canonicalCustom(schema, value as KubeObject, kept);

@@ -1,21 +1,24 @@
 /**
- * Decodes and encodes custom objects. Upstream keeps them as maps, and uses the schema where others have Go structs. `metadata` is the typed ObjectMeta; other
- * fields stay unchanged. Source: apiextensions-apiserver customresource_handler.go unstructuredSchemaCoercer, schema/objectmeta.
+ * Decodes and encodes custom objects. Upstream keeps them as maps, and uses the schema where others have Go structs.
+ * `metadata` is the typed ObjectMeta; other fields stay unchanged. Source: apiextensions-apiserver
+ * customresource_handler.go unstructuredSchemaCoercer, schema/objectmeta.
  */
-import { define } from "../../api/machinery/exact.js";
+
 import { coerceEmbedded } from "../../api/kinds/apiextensions/objects/embedded.js";
 import { prune } from "../../api/kinds/apiextensions/objects/prune.js";
 import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { CustomSchema } from "../../api/kinds/schema/schema.js";
+import { define } from "../../api/machinery/exact.js";
 import { DecodeError } from "./errors.js";
-import { duplicateFields, countKeysDeep, NumberText, toPlainJson, RawText, type ExactJson } from "./json.js";
-import { structDecoder, fastDecodeState } from "./plan.js";
-import { decodeFast, type Decoded, decodeWithErrors } from "./run.js";
+import { countKeysDeep, duplicateFields, type ExactJson, NumberText, RawText, toPlainJson } from "./json.js";
+import { fastDecodeState, structDecoder } from "./plan.js";
+import { type Decoded, decodeFast, decodeWithErrors } from "./run.js";
 
 const objectMeta = structDecoder("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta");
 
 /** Decodes a parsed value as an object of the schema; unknown fields are dropped and reported. Throws DecodeError. */
-export const decodeCustom = (schema: CustomSchema, value: ExactJson): Decoded => decodeInPlace(schema, toPlainJson(value) as KubeObject);
+export const decodeCustom = (schema: CustomSchema, value: ExactJson): Decoded =>
+  decodeInPlace(schema, toPlainJson(value) as KubeObject);
 
 /** The same for an object that is not shared: it is modified. */
 function decodeInPlace({ structural }: CustomSchema, object: KubeObject): Decoded {
@@ -34,23 +37,32 @@ function decodeInPlace({ structural }: CustomSchema, object: KubeObject): Decode
 }
 
 /**
- * The same for the text of a body, which may have duplicate keys. `keys` is negative when the text must be parsed exactly; otherwise the value itself becomes
- * the object.
+ * The same for the text of a body, which may have duplicate keys. `keys` is negative when the text must be parsed
+ * exactly; otherwise the value itself becomes the object.
  */
-export function decodeCustomText(schema: CustomSchema, body: { readonly text: string; readonly value: ExactJson; readonly keys: number }): Decoded {
+export function decodeCustomText(
+  schema: CustomSchema,
+  body: { readonly text: string; readonly value: ExactJson; readonly keys: number },
+): Decoded {
   const twice = body.keys >= 0 && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
-  const { object, strictErrors } = body.keys >= 0 ? decodeInPlace(schema, body.value as KubeObject) : decodeCustom(schema, body.value);
+  const { object, strictErrors } =
+    body.keys >= 0 ? decodeInPlace(schema, body.value as KubeObject) : decodeCustom(schema, body.value);
   return { object, strictErrors: [...twice, ...strictErrors] };
 }
 
 /** The object in its stored form. `kept` are parts that are canonical already. */
 export function canonicalCustom(_schema: CustomSchema, object: KubeObject, kept: ReadonlySet<unknown>): KubeObject {
   const { metadata } = object;
-  return metadata === undefined || kept.has(metadata) ? object : { ...object, metadata: decodeMetadata(metadata).metadata };
+  return metadata === undefined || kept.has(metadata)
+    ? object
+    : { ...object, metadata: decodeMetadata(metadata).metadata };
 }
 
 /** Drops empty lists and maps of the metadata, as Go does when it writes the struct. */
-function decodeMetadata(given: unknown, path = "metadata"): { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] } {
+function decodeMetadata(
+  given: unknown,
+  path = "metadata",
+): { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] } {
   const value = given as ExactJson;
   const { storing } = fastDecodeState;
   fastDecodeState.storing = true;
@@ -64,9 +76,12 @@ function decodeMetadata(given: unknown, path = "metadata"): { readonly metadata:
   }
 }
 
-/** Sorts keys at all levels, because Go holds custom objects as maps. Returns the same value if they are sorted already. */
+/**
+ * Sorts keys at all levels, because Go holds custom objects as maps. Returns the same value if they are sorted already.
+ */
 export function withSortedKeys<T>(value: T): T {
-  if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText) return value;
+  if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)
+    return value;
   if (Array.isArray(value)) {
     let items: unknown[] | undefined;
     for (let i = 0; i < value.length; i++) {
@@ -89,7 +104,8 @@ export function withSortedKeys<T>(value: T): T {
     return out ?? value;
   }
   const out: Record<string, unknown> = {};
-  for (const key of Object.keys(value).sort()) define(out, key, withSortedKeys((value as Record<string, unknown>)[key]));
+  for (const key of Object.keys(value).sort())
+    define(out, key, withSortedKeys((value as Record<string, unknown>)[key]));
   return out as T;
 }
 

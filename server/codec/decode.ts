@@ -3,9 +3,9 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import { type BuiltInSchema, compiled, type KindSchema } from "../../api/kinds/schema/schema.js";
 import { compact, RawText } from "../../api/machinery/exact.js";
 import { decodeCustom, decodeCustomText } from "./custom.js";
-import { JsonEntries, countKeysDeep, parseExactly, toPlainJson, countJsonKeys, type ExactJson } from "./json.js";
-import { structDecoder, fastDecodeState } from "./plan.js";
-import { decodeFast, type Decoded, decodeWithErrors } from "./run.js";
+import { countJsonKeys, countKeysDeep, type ExactJson, JsonEntries, parseExactly, toPlainJson } from "./json.js";
+import { fastDecodeState, structDecoder } from "./plan.js";
+import { type Decoded, decodeFast, decodeWithErrors } from "./run.js";
 
 export type { Decoded } from "./run.js";
 
@@ -14,8 +14,8 @@ const decoderFor = compiled((schema: BuiltInSchema) => structDecoder(schema.name
 const isStruct = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
- * Decodes a parsed value (the result of a patch, an object of a controller) into a canonical object of the struct. `value` is not modified, but raw parts
- * (RawExtension, FieldsV1) are shared with it.
+ * Decodes a parsed value (the result of a patch, an object of a controller) into a canonical object of the struct.
+ * `value` is not modified, but raw parts (RawExtension, FieldsV1) are shared with it.
  * Throws DecodeError (`json: cannot unmarshal …`, `quantities must match …`).
  */
 export function decodeValue(schema: KindSchema, value: unknown): Decoded {
@@ -30,12 +30,16 @@ export function decodeValue(schema: KindSchema, value: unknown): Decoded {
 export function decodeLoosely(schema: KindSchema, value: unknown): KubeObject {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson).object;
   const decoder = decoderFor(schema);
-  return (decodeFast(decoder, value as ExactJson, false) ?? decodeWithErrors(decoder, value as ExactJson).object) as KubeObject;
+  return (decodeFast(decoder, value as ExactJson, false) ??
+    decodeWithErrors(decoder, value as ExactJson).object) as KubeObject;
 }
 
 /** JSON text, parsed once: with JSON.parse where this loses nothing. */
 export class JsonText {
-  /** The result of JSON.parse; or the exact value (with `Entries` and `NumberText`) when JSON.parse would lose a part of it or has failed. */
+  /**
+   * The result of JSON.parse; or the exact value (with `Entries` and `NumberText`) when JSON.parse would lose a part of
+   * it or has failed.
+   */
   readonly value: ExactJson;
   /** The number of keys in the text, -1 when `value` is exact. */
   readonly keys: number;
@@ -60,7 +64,8 @@ export class JsonText {
     const decoder = decoderFor(schema);
     if (this.keys >= 0) {
       const object = decodeFast(decoder, this.value, true);
-      if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys) return { object: object as KubeObject, strictErrors: [] };
+      if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys)
+        return { object: object as KubeObject, strictErrors: [] };
       // if the numbers of keys are equal, there are no duplicate keys
       return decodeWithErrors(decoder, countKeysDeep(this.value) === this.keys ? this.value : parseExactly(this.text));
     }
@@ -70,7 +75,9 @@ export class JsonText {
   /** The entries of the top-level object in order, duplicates included; undefined when it is not an object. */
   entries(): readonly (readonly [string, ExactJson])[] | undefined {
     if (!isStruct(this.value)) return undefined;
-    return this.value instanceof JsonEntries ? this.value.list : Object.entries(this.value as Record<string, ExactJson>);
+    return this.value instanceof JsonEntries
+      ? this.value.list
+      : Object.entries(this.value as Record<string, ExactJson>);
   }
 
   /** The value as plain JSON; of duplicate keys the last one counts. */

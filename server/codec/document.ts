@@ -1,6 +1,6 @@
-import { quote } from "../../api/machinery/field.js";
 import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
-import { apiVersionText, type GroupVersionKind, jsonSource, EMPTY_GVK, yamlSource } from "./body.js";
+import { quote } from "../../api/machinery/field.js";
+import { apiVersionText, EMPTY_GVK, type GroupVersionKind, jsonSource, yamlSource } from "./body.js";
 import { DecodeError } from "./errors.js";
 import type { Decoded } from "./run.js";
 
@@ -27,4 +27,6 @@ export async function readDocument(text: string): Promise<ConfigDocument> {
 
 /** The error for an unknown type. Source: apimachinery runtime notRegisteredErr. */
 export const createNotRegisteredError = (gvk: GroupVersionKind): DecodeError =>
-  new DecodeError(`no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`);
+  new DecodeError(
+    `no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
+  );

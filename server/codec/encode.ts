@@ -37,7 +37,10 @@ function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
   return prefix;
 }
 
-/** Puts `{"kind":"Pod","apiVersion":"v1",` before the stored bytes of built-in kinds. Custom objects have these fields in the order of maps. */
+/**
+ * Puts `{"kind":"Pod","apiVersion":"v1",` before the stored bytes of built-in kinds. Custom objects have these fields
+ * in the order of maps.
+ */
 export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): Buffer {
   const prefix = typeMetaPrefix(apiVersion, kind);
   const empty = bytes.length <= 2;
@@ -63,11 +66,14 @@ const COMMA = Buffer.from(",");
 const END = Buffer.from("]}\n");
 
 /**
- * The bytes of a list without its items, which are added in their stored form; `metadata` is the ListMeta in Go's order. An empty list has `"items":[]`. Ends
- * with a newline.
+ * The bytes of a list without its items, which are added in their stored form; `metadata` is the ListMeta in Go's
+ * order. An empty list has `"items":[]`. Ends with a newline.
  */
 export const listFrame = (apiVersion: string, listKind: string, metadata: object): ListFrame => ({
-  head: Buffer.concat([typeMetaPrefix(apiVersion, listKind), Buffer.from(`,"metadata":${stringify(metadata)},"items":[`)]),
+  head: Buffer.concat([
+    typeMetaPrefix(apiVersion, listKind),
+    Buffer.from(`,"metadata":${stringify(metadata)},"items":[`),
+  ]),
   separator: COMMA,
   tail: END,
 });

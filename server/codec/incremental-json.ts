@@ -1,6 +1,7 @@
 /**
- * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the text before is not read again: both values
- * share it. For pods, this takes half of the time of JSON.parse, and less than a third of the memory. The values must not be modified.
+ * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the
+ * text before is not read again: both values share it. For pods, this takes half of the time of JSON.parse, and less
+ * than a third of the memory. The values must not be modified.
  */
 import { define } from "../../api/machinery/exact.js";
 
@@ -22,7 +23,9 @@ class ParsedValueNode {
 /** The number of strings that are remembered. */
 const STRING_CACHE_SIZE = 251;
 
-const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [...'"\\,:[]{}'].map((sign) => sign.charCodeAt(0));
+const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [...'"\\,:[]{}'].map(
+  (sign) => sign.charCodeAt(0),
+);
 
 const toDataView = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
 
@@ -58,7 +61,10 @@ export class IncrementalJsonParser {
     }
   }
 
-  /** Reads the next value, which is new, into the part at the same place of the text before, where that begins at `from`. */
+  /**
+   * Reads the next value, which is new, into the part at the same place of the text before, where that begins at
+   * `from`.
+   */
   #value(part: ParsedValueNode, from: number): void {
     const start = this.#at;
     const first = this.#bytes[start];
@@ -124,7 +130,10 @@ export class IncrementalJsonParser {
     return from + length + 1;
   }
 
-  /** Whether the next bytes are those at `from` in the text before. The byte after them counts, too, because a number can go on. */
+  /**
+   * Whether the next bytes are those at `from` in the text before. The byte after them counts, too, because a number
+   * can go on.
+   */
   #repeats(from: number, length: number): boolean {
     const shift = from - this.#at;
     if (shift !== this.#shift || this.#sameUntil < this.#at) this.#compare(shift);
@@ -149,15 +158,22 @@ export class IncrementalJsonParser {
     let end = start + 1;
     if (bytes[start] === QUOTE) {
       let hash = 0;
-      for (let byte = bytes[end]; byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH; byte = bytes[++end])
+      for (
+        let byte = bytes[end];
+        byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH;
+        byte = bytes[++end]
+      )
         hash = (hash * 31 + byte) & 0xffffff;
       if (bytes[end] === QUOTE) {
         this.#at = end + 1;
         return this.#ascii(start + 1, end, hash % STRING_CACHE_SIZE);
       }
-      for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1) if (end >= bytes.length) throw new SyntaxError("no end of the string");
+      for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1)
+        if (end >= bytes.length) throw new SyntaxError("no end of the string");
       end++;
-    } else while (end < bytes.length && bytes[end] !== COMMA && bytes[end] !== CLOSE_LIST && bytes[end] !== CLOSE_OBJECT) end++;
+    } else
+      while (end < bytes.length && bytes[end] !== COMMA && bytes[end] !== CLOSE_LIST && bytes[end] !== CLOSE_OBJECT)
+        end++;
     this.#at = end;
     return JSON.parse(bytes.toString(undefined, start, end));
   }
@@ -167,7 +183,8 @@ export class IncrementalJsonParser {
     const bytes = this.#bytes;
     const known = this.#recent[slot];
     let same = 0;
-    if (known.length === end - start) while (same < known.length && known.charCodeAt(same) === bytes[start + same]) same++;
+    if (known.length === end - start)
+      while (same < known.length && known.charCodeAt(same) === bytes[start + same]) same++;
     if (same !== known.length || same !== end - start) this.#recent[slot] = bytes.toString("latin1", start, end);
     return this.#recent[slot];
   }

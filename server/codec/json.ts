@@ -1,9 +1,9 @@
 /**
- * JSON text as Go reads it. Most text goes through JSON.parse. It hides duplicate keys, the spelling of numbers and Go's syntax errors: the fast `survey` finds
- * text with these, and the slower `parseExactly` reads it.
+ * JSON text as Go reads it. Most text goes through JSON.parse. It hides duplicate keys, the spelling of numbers and
+ * Go's syntax errors: the fast `survey` finds text with these, and the slower `parseExactly` reads it.
  */
 
-import { compact, define, ExactEntries as AnyEntries, NumberText, RawText } from "../../api/machinery/exact.js";
+import { ExactEntries as AnyEntries, compact, define, NumberText, RawText } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { DecodeError } from "./errors.js";
 
@@ -12,14 +12,24 @@ export { NumberText, RawText };
 export class JsonEntries extends AnyEntries<ExactJson> {}
 
 /** An exact JSON value. A bigint is an integer that a double cannot hold. */
-export type ExactJson = string | number | bigint | boolean | null | NumberText | RawText | JsonEntries | ExactJson[] | { [key: string]: ExactJson };
+export type ExactJson =
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | NumberText
+  | RawText
+  | JsonEntries
+  | ExactJson[]
+  | { [key: string]: ExactJson };
 
 /** Go's limit on nesting. */
 const MAX_DEPTH = 10_000;
 
 /**
- * Deeper values stay text: code that walks documents recursively (decoding, patches, comparisons) must not exhaust the stack. An overflow while a regular
- * expression is compiled would even end the process.
+ * Deeper values stay text: code that walks documents recursively (decoding, patches, comparisons) must not exhaust the
+ * stack. An overflow while a regular expression is compiled would even end the process.
  */
 export const WALKED_DEPTH = 500;
 
@@ -69,14 +79,27 @@ export function countJsonKeys(text: string): number {
 function quoteByte(byte: number): string {
   if (byte === 0x27) return "'\\''";
   if (byte === 0x22) return "'\"'";
-  const named: Record<number, string> = { 7: "\\a", 8: "\\b", 9: "\\t", 10: "\\n", 11: "\\v", 12: "\\f", 13: "\\r", 92: "\\\\" };
+  const named: Record<number, string> = {
+    7: "\\a",
+    8: "\\b",
+    9: "\\t",
+    10: "\\n",
+    11: "\\v",
+    12: "\\f",
+    13: "\\r",
+    92: "\\\\",
+  };
   if (named[byte]) return `'${named[byte]}'`;
   if (byte < 0x20 || byte === 0x7f) return `'\\x${byte.toString(16).padStart(2, "0")}'`;
   if ((byte >= 0x80 && byte <= 0xa0) || byte === 0xad) return `'\\u${byte.toString(16).padStart(4, "0")}'`;
   return `'${String.fromCharCode(byte)}'`;
 }
 
-const LITERALS: Readonly<Record<string, readonly [string, boolean | null]>> = { t: ["true", true], f: ["false", false], n: ["null", null] };
+const LITERALS: Readonly<Record<string, readonly [string, boolean | null]>> = {
+  t: ["true", true],
+  f: ["false", false],
+  n: ["null", null],
+};
 
 /** An object or list that is being read. */
 interface JsonContainer {
@@ -98,7 +121,10 @@ class JsonScanner {
   syntax(context: string): DecodeError {
     const { text, at } = this;
     // Go's scanner adds a space at the end of the text, and reports an unfinished token there (scanner.eof)
-    if (at >= text.length) return new DecodeError(/^in |decimal/.test(context) ? `invalid character ' ' ${context}` : "unexpected end of JSON input");
+    if (at >= text.length)
+      return new DecodeError(
+        /^in |decimal/.test(context) ? `invalid character ' ' ${context}` : "unexpected end of JSON input",
+      );
     // Go reads bytes, so its error shows the first byte of a character beyond ASCII.
     const byte = Buffer.from(String.fromCodePoint(text.codePointAt(at) as number))[0] as number;
     return new DecodeError(`invalid character ${quoteByte(byte)} ${context}`);
@@ -106,7 +132,8 @@ class JsonScanner {
 
   space(): void {
     const { text } = this;
-    for (let c = text.charCodeAt(this.at); c === 32 || c === 10 || c === 13 || c === 9; c = text.charCodeAt(this.at)) this.at++;
+    for (let c = text.charCodeAt(this.at); c === 32 || c === 10 || c === 13 || c === 9; c = text.charCodeAt(this.at))
+      this.at++;
   }
 
   string(): string {
@@ -127,15 +154,19 @@ class JsonScanner {
       if (c !== "\\") continue;
       escaped = true;
       this.at++;
-      if (this.at >= text.length || !'bfnrt\\/"u'.includes(text[this.at] as string)) throw this.syntax("in string escape code");
+      if (this.at >= text.length || !'bfnrt\\/"u'.includes(text[this.at] as string))
+        throw this.syntax("in string escape code");
       if (text[this.at] !== "u") continue;
       for (let i = 0; i < 4; i++) {
         this.at++;
-        if (this.at >= text.length || !/[0-9a-fA-F]/.test(text[this.at] as string)) throw this.syntax("in \\u hexadecimal character escape");
+        if (this.at >= text.length || !/[0-9a-fA-F]/.test(text[this.at] as string))
+          throw this.syntax("in \\u hexadecimal character escape");
       }
     }
     this.at++;
-    return escaped ? (JSON.parse(text.slice(start, this.at)) as string).replace(/[\ud800-\udfff]/gu, "\ufffd") : text.slice(start + 1, this.at - 1);
+    return escaped
+      ? (JSON.parse(text.slice(start, this.at)) as string).replace(/[\ud800-\udfff]/gu, "\ufffd")
+      : text.slice(start + 1, this.at - 1);
   }
 
   private digits(context: string): void {
@@ -204,7 +235,8 @@ export function parseExactly(text: string): ExactJson {
     const { entries, items, start } = open.pop() as JsonContainer;
     scan.at++;
     const depth = open.length + 1;
-    if (depth > WALKED_DEPTH) place(depth === WALKED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.at))) : null);
+    if (depth > WALKED_DEPTH)
+      place(depth === WALKED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.at))) : null);
     else place(entries ? objectFromEntries(entries) : items);
   };
   const key = (top: JsonContainer): void => {
@@ -243,13 +275,17 @@ export function parseExactly(text: string): ExactJson {
         if (top.entries) key(top);
         break;
       }
-      if (text[scan.at] !== (top.entries ? "}" : "]")) throw scan.syntax(top.entries ? "after object key:value pair" : "after array element");
+      if (text[scan.at] !== (top.entries ? "}" : "]"))
+        throw scan.syntax(top.entries ? "after object key:value pair" : "after array element");
       close();
     }
   }
 }
 
-/** Parses JSON where duplicate keys do not matter (patches, reviews): the last one counts. Throws DecodeError with Go's message. */
+/**
+ * Parses JSON where duplicate keys do not matter (patches, reviews): the last one counts. Throws DecodeError with Go's
+ * message.
+ */
 export function parseJson(text: string): unknown {
   try {
     const value: unknown = JSON.parse(text);
@@ -261,11 +297,13 @@ export function parseJson(text: string): unknown {
 }
 
 /**
- * Parses a patch: like `parseJson`, but numbers keep their spelling where JavaScript would change it. In Go `1.0` is not an integer, and values of a merge or a
- * JSON patch stay text until the patched document is decoded.
+ * Parses a patch: like `parseJson`, but numbers keep their spelling where JavaScript would change it. In Go `1.0` is
+ * not an integer, and values of a merge or a JSON patch stay text until the patched document is decoded.
  */
 export function parsePatch(text: string): unknown {
-  return /\d[.eE]|\d{16}/.test(text) ? toPlainJson(parseExactly(text), (number) => String(toGoNumber(number)) !== number.text) : parseJson(text);
+  return /\d[.eE]|\d{16}/.test(text)
+    ? toPlainJson(parseExactly(text), (number) => String(toGoNumber(number)) !== number.text)
+    : parseJson(text);
 }
 
 /** The first number in a patch that is too large for a float; Go refuses it for a value of any type. */
@@ -284,7 +322,11 @@ export function nestsTooDeep(value: unknown): boolean {
   let level: unknown[] = [value];
   for (let depth = 0; level.length > 0; depth++) {
     if (depth > WALKED_DEPTH * 2) return true;
-    level = level.flatMap((item) => (typeof item === "object" && item !== null ? Object.values(item).filter((v) => typeof v === "object" && v !== null) : []));
+    level = level.flatMap((item) =>
+      typeof item === "object" && item !== null
+        ? Object.values(item).filter((v) => typeof v === "object" && v !== null)
+        : [],
+    );
   }
   return false;
 }
@@ -311,12 +353,16 @@ export function toGoNumber({ value, whole }: NumberText): number | bigint {
   return whole === undefined || Number.isSafeInteger(value) || whole < -INT64 || whole >= INT64 ? value : whole;
 }
 
-/** An exact value as JSON.parse would return it, except for large integers, numbers for which `keep` returns true, and values that are nested too deep. */
+/**
+ * An exact value as JSON.parse would return it, except for large integers, numbers for which `keep` returns true, and
+ * values that are nested too deep.
+ */
 export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boolean): unknown {
   if (value === null || typeof value !== "object" || value instanceof RawText) return value;
   if (value instanceof NumberText) return keep?.(value) ? value : toGoNumber(value);
   if (Array.isArray(value)) return value.map((item) => toPlainJson(item, keep));
-  if (value instanceof JsonEntries) return Object.fromEntries(value.list.map(([key, item]) => [key, toPlainJson(item, keep)]));
+  if (value instanceof JsonEntries)
+    return Object.fromEntries(value.list.map(([key, item]) => [key, toPlainJson(item, keep)]));
   const out: Record<string, unknown> = {};
   for (const key in value) define(out, key, toPlainJson(value[key] as ExactJson, keep));
   return out;
@@ -332,8 +378,8 @@ export function countKeysDeep(value: unknown): number {
 }
 
 /**
- * The errors of strict decoding for valid JSON: `duplicate field "metadata.labels.a"`, each once. `value`: the parsed text, if it is known. Source:
- * sigs.k8s.io/json UnmarshalStrict.
+ * The errors of strict decoding for valid JSON: `duplicate field "metadata.labels.a"`, each once. `value`: the parsed
+ * text, if it is known. Source: sigs.k8s.io/json UnmarshalStrict.
  */
 export function duplicateFields(text: string, value?: unknown): string[] {
   const keys = countJsonKeys(text);

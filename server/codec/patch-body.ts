@@ -1,7 +1,8 @@
 /** The parsed body of a patch, cached because a patch may be applied several times: its decision can be repeated. */
 import { duplicateFields, parsePatch } from "./json.js";
 
-const decodeUtf8 = (body: Uint8Array): string => Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString("utf8");
+const decodeUtf8 = (body: Uint8Array): string =>
+  Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString("utf8");
 
 /** Caches the result or the error for each body. The body and the result must not be modified. */
 function memoizeByBody<T>(read: (text: string, body: Uint8Array) => T): (body: Uint8Array) => T {

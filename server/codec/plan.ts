@@ -1,13 +1,14 @@
 /**
  * Decoders compiled from the schema facts, one for each struct: they return a JSON value as Go would write it.
- * Without a `Track` a decoder is fast: a value of the wrong type throws `RETRY`, and unknown fields are only counted. With one it continues after errors, as Go
- * does, and collects them. Callers begin without one.
+ * Without a `Track` a decoder is fast: a value of the wrong type throws `RETRY`, and unknown fields are only counted.
+ * With one it continues after errors, as Go does, and collects them. Callers begin without one.
  */
-import { define } from "../../api/machinery/exact.js";
+
 import { bareName, goType, isStoredAsJson, mustStruct } from "../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
-import { JsonEntries, NumberText, RawText, type ExactJson } from "./json.js";
-import { canonicalBase64, READERS, InvalidSpecialValue, SPECIAL_ZERO, jsonTypeName } from "./specials.js";
+import { define } from "../../api/machinery/exact.js";
+import { type ExactJson, JsonEntries, NumberText, RawText } from "./json.js";
+import { canonicalBase64, InvalidSpecialValue, jsonTypeName, READERS, SPECIAL_ZERO } from "./specials.js";
 import { DecodeTracker } from "./tracker.js";
 
 /** Thrown in blind mode for a value of the wrong type. */
@@ -17,7 +18,13 @@ export const RETRY = new Error("decode again with a track");
  * The counts of the current blind run. Runs are synchronous and not nested, so no two of them share these variables.
  * `keys` counts keys (only when `counting`), `unknown` the unknown ones. `storing`: the result will be stored.
  */
-export const fastDecodeState: { counting: boolean; keys: number; unknown: number; storing: boolean; kept: ReadonlySet<unknown> | undefined } = {
+export const fastDecodeState: {
+  counting: boolean;
+  keys: number;
+  unknown: number;
+  storing: boolean;
+  kept: ReadonlySet<unknown> | undefined;
+} = {
   counting: false,
   keys: 0,
   unknown: 0,
@@ -54,7 +61,9 @@ interface StructPlan {
 const BITS = 32;
 
 const requiredSlotMask = (slots: readonly FieldSlot[]): number | undefined =>
-  slots.length > BITS ? undefined : slots.reduce((bits, { write }, i) => (write === "always" ? bits | (1 << i) : bits), 0);
+  slots.length > BITS
+    ? undefined
+    : slots.reduce((bits, { write }, i) => (write === "always" ? bits | (1 << i) : bits), 0);
 
 const plans = new Map<string, StructPlan>();
 
@@ -63,7 +72,13 @@ function getStructPlan(name: string): StructPlan {
   if (!plan) {
     const fact = mustStruct(name);
     const slots = fact.fields.map((field) => compileSlot(field, isStoredAsJson(name)));
-    plan = { go: fact.go, type: goType({ k: "struct", name }), slots, index: new Map(slots.map((slot, i) => [slot.name, i])), always: requiredSlotMask(slots) };
+    plan = {
+      go: fact.go,
+      type: goType({ k: "struct", name }),
+      slots,
+      index: new Map(slots.map((slot, i) => [slot.name, i])),
+      always: requiredSlotMask(slots),
+    };
     plans.set(name, plan);
   }
   return plan;
@@ -120,8 +135,8 @@ export function structDecoder(name: string): Decoder {
 }
 
 /**
- * Empty lists and maps stay until the object is stored, because defaults, validation, errors and field managers distinguish them from missing ones. Storage
- * drops them, unless it `keepsEmpty`.
+ * Empty lists and maps stay until the object is stored, because defaults, validation, errors and field managers
+ * distinguish them from missing ones. Storage drops them, unless it `keepsEmpty`.
  */
 function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
   switch (type.k) {
@@ -156,9 +171,11 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
   const go = goType(type);
   switch (type.name) {
     case "string":
-      return (value, track) => (typeof value === "string" ? value : value === null ? undefined : typeMismatch(value, go, track));
+      return (value, track) =>
+        typeof value === "string" ? value : value === null ? undefined : typeMismatch(value, go, track);
     case "bool":
-      return (value, track) => (typeof value === "boolean" ? value : value === null ? undefined : typeMismatch(value, go, track));
+      return (value, track) =>
+        typeof value === "boolean" ? value : value === null ? undefined : typeMismatch(value, go, track);
     case "float64":
       return (value, track) => {
         if (typeof value === "number" || typeof value === "bigint") return Number(value);
@@ -197,7 +214,8 @@ function bytesDecoder(go: string): Decoder {
     }
     if (value === null) return undefined;
     // Go reads a list of numbers as bytes
-    if (Array.isArray(value)) return Buffer.from(value.map((item) => (byte(item, track) as number | undefined) ?? 0)).toString("base64");
+    if (Array.isArray(value))
+      return Buffer.from(value.map((item) => (byte(item, track) as number | undefined) ?? 0)).toString("base64");
     return typeMismatch(value, go, track);
   };
 }
@@ -292,12 +310,19 @@ function specialDecoder(name: GoSpecial): Decoder {
 }
 
 /**
- * The three types that are a schema or another value. Their unmarshallers begin a new decoding: unknown fields inside are not reported, and the path in type
- * errors begins again below the outer field. Source: apiextensions/v1 marshal.go.
+ * The three types that are a schema or another value. Their unmarshallers begin a new decoding: unknown fields inside
+ * are not reported, and the path in type errors begins again below the outer field. Source: apiextensions/v1
+ * marshal.go.
  */
 function schemaOrDecoder(name: GoSpecial): Decoder {
   const schema = structDecoder("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps");
-  const schemas = listDecoder({ k: "list", of: { k: "struct", name: "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps" } }, false);
+  const schemas = listDecoder(
+    {
+      k: "list",
+      of: { k: "struct", name: "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps" },
+    },
+    false,
+  );
   const strings = listDecoder({ k: "list", of: { k: "scalar", name: "string" } }, false);
   const inner = (decode: Decoder, value: ExactJson, track: DecodeTracker | undefined): unknown => {
     if (!track) {
@@ -318,7 +343,8 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
       if (!track) throw RETRY;
       return track.abort("boolean or JSON schema expected");
     }
-    if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText) return undefined;
+    if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText)
+      return undefined;
     if (!Array.isArray(value)) return inner(schema, value, track);
     return inner(name === "JSONSchemaPropsOrArray" ? schemas : strings, value, track);
   };
@@ -393,14 +419,20 @@ function trackedFields(plan: StructPlan, value: object, track: DecodeTracker, re
 const isNoObject = (value: ExactJson): value is Exclude<ExactJson, { [key: string]: ExactJson } | JsonEntries | null> =>
   typeof value !== "object" || Array.isArray(value) || value instanceof NumberText || value instanceof RawText;
 
-const isObject = (value: ExactJson): value is { [key: string]: ExactJson } => value !== null && !isNoObject(value) && !(value instanceof JsonEntries);
+const isObject = (value: ExactJson): value is { [key: string]: ExactJson } =>
+  value !== null && !isNoObject(value) && !(value instanceof JsonEntries);
 
-/** The result when Go reads a second value into the first: structs and list items keep fields that the second one omits, maps get additional entries. */
+/**
+ * The result when Go reads a second value into the first: structs and list items keep fields that the second one omits,
+ * maps get additional entries.
+ */
 function overlay(type: TypeRef, pointer: boolean | undefined, first: ExactJson, second: ExactJson): ExactJson {
   if (second === null) {
     const keeps =
       !pointer &&
-      (type.k === "struct" || (type.k === "scalar" && type.name !== "bytes") || (type.k === "special" && /^(RawExtension|FieldsV1|JSON)$/.test(type.name)));
+      (type.k === "struct" ||
+        (type.k === "scalar" && type.name !== "bytes") ||
+        (type.k === "special" && /^(RawExtension|FieldsV1|JSON)$/.test(type.name)));
     return keeps ? first : null;
   }
   if (type.k === "list" && Array.isArray(first) && Array.isArray(second)) {

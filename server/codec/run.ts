@@ -2,7 +2,7 @@
 import type { KubeObject } from "../../api/kinds/object.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
-import { type Decoder, RETRY, fastDecodeState } from "./plan.js";
+import { type Decoder, fastDecodeState, RETRY } from "./plan.js";
 import { DecodeTracker } from "./tracker.js";
 
 /** The canonical object, and the errors of strict decoding, with upstream's text and order. */

@@ -1,10 +1,10 @@
 /** Types with a JSON form of their own: their accepted values, canonical forms and errors. */
 
-import { define, exactText } from "../../api/machinery/exact.js";
-import { canonicalQuantity } from "../../api/machinery/quantity.js";
 import type { GoSpecial } from "../../api/kinds/schema/types.js";
 import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../api/kinds/time.js";
-import { JsonEntries, NumberText, toPlainJson, RawText, type ExactJson } from "./json.js";
+import { define, exactText } from "../../api/machinery/exact.js";
+import { canonicalQuantity } from "../../api/machinery/quantity.js";
+import { type ExactJson, JsonEntries, NumberText, RawText, toPlainJson } from "./json.js";
 import type { TypeMismatch } from "./tracker.js";
 
 /** Why a special type refuses a value: a message, or a type mismatch that still needs its context. */
@@ -22,7 +22,8 @@ export function jsonTypeName(value: unknown, withNumber = false): string {
   return Array.isArray(value) || (value instanceof RawText && value.isArray) ? "array" : "object";
 }
 
-const typeMismatch = (value: ExactJson, type: string, withNumber = false): InvalidSpecialValue => new InvalidSpecialValue({ value: jsonTypeName(value, withNumber), type, field: [] });
+const typeMismatch = (value: ExactJson, type: string, withNumber = false): InvalidSpecialValue =>
+  new InvalidSpecialValue({ value: jsonTypeName(value, withNumber), type, field: [] });
 
 function guarded<T>(read: () => T): T | InvalidSpecialValue {
   try {
@@ -38,7 +39,9 @@ function quantity(value: ExactJson): unknown {
     const text = value.trim();
     return guarded(() => canonicalQuantity(text));
   }
-  return guarded(() => canonicalQuantity(value instanceof NumberText ? value.text : typeof value === "object" ? "{" : String(value)));
+  return guarded(() =>
+    canonicalQuantity(value instanceof NumberText ? value.text : typeof value === "object" ? "{" : String(value)),
+  );
 }
 
 function intOrString(value: ExactJson): unknown {
@@ -51,7 +54,8 @@ function intOrString(value: ExactJson): unknown {
 /** Sorts map keys at all levels, as Go does for a value in an `interface{}`. */
 export function sortedDeep(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortedDeep);
-  if (value === null || typeof value !== "object" || value instanceof RawText || value instanceof NumberText) return value;
+  if (value === null || typeof value !== "object" || value instanceof RawText || value instanceof NumberText)
+    return value;
   const out: Record<string, unknown> = {};
   for (const key of Object.keys(value).sort()) define(out, key, sortedDeep((value as Record<string, unknown>)[key]));
   return out;
@@ -71,7 +75,8 @@ function isPlain(value: ExactJson): boolean {
 }
 
 /** The unchanged value of a free-form field. */
-const raw = (value: ExactJson): unknown => (isPlain(value) ? value : value instanceof RawText ? value : new RawText(exactText(value)));
+const raw = (value: ExactJson): unknown =>
+  isPlain(value) ? value : value instanceof RawText ? value : new RawText(exactText(value));
 
 /** Managed fields that JSON.parse could have made. */
 export const plainFields = new WeakSet<object>();
@@ -86,11 +91,17 @@ function fields(value: ExactJson): unknown {
 
 type SpecialDecoder = (value: ExactJson) => unknown;
 
-/** The readers of all special types except the three with schemas, which the plans read themselves. Never called with null. undefined is the zero value. */
+/**
+ * The readers of all special types except the three with schemas, which the plans read themselves. Never called with
+ * null. undefined is the zero value.
+ */
 export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${string}`>, SpecialDecoder>> = {
-  Time: (value) => (typeof value === "string" ? guarded(() => canonicalTime(value) ?? undefined) : typeMismatch(value, "string")),
-  MicroTime: (value) => (typeof value === "string" ? guarded(() => canonicalMicroTime(value) ?? undefined) : typeMismatch(value, "string")),
-  Duration: (value) => (typeof value === "string" ? guarded(() => formatDuration(parseDuration(value))) : typeMismatch(value, "string")),
+  Time: (value) =>
+    typeof value === "string" ? guarded(() => canonicalTime(value) ?? undefined) : typeMismatch(value, "string"),
+  MicroTime: (value) =>
+    typeof value === "string" ? guarded(() => canonicalMicroTime(value) ?? undefined) : typeMismatch(value, "string"),
+  Duration: (value) =>
+    typeof value === "string" ? guarded(() => formatDuration(parseDuration(value))) : typeMismatch(value, "string"),
   Quantity: quantity,
   IntOrString: intOrString,
   RawExtension: raw,
@@ -117,7 +128,10 @@ export const SPECIAL_ZERO: Readonly<Record<GoSpecial, unknown>> = {
 /** Base64 that is canonical already: unused bits are zero. */
 const CANONICAL_BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$/;
 
-/** Go's base64 (standard alphabet, newlines ignored): the canonical text, or the position of the error. Source: encoding/base64 decodeQuantum. */
+/**
+ * Go's base64 (standard alphabet, newlines ignored): the canonical text, or the position of the error. Source:
+ * encoding/base64 decodeQuantum.
+ */
 export function canonicalBase64(text: string): string | InvalidSpecialValue {
   if (CANONICAL_BASE64.test(text)) return text;
   const src = Buffer.from(text);

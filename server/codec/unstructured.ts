@@ -1,18 +1,19 @@
 /**
- * Converts an untyped object (the result of a strategic merge) to a struct, with the errors of apimachinery's unstructured converter: it stops at the first
- * value of the wrong type, in the order of the struct's fields, and sorts the unknown fields. Source: pkg/runtime/converter.go.
+ * Converts an untyped object (the result of a strategic merge) to a struct, with the errors of apimachinery's
+ * unstructured converter: it stops at the first value of the wrong type, in the order of the struct's fields, and sorts
+ * the unknown fields. Source: pkg/runtime/converter.go.
  */
 
-import { NumberText, RawText } from "../../api/machinery/exact.js";
 import { dropUnknown } from "../../api/kinds/apiextensions/objects/prune.js";
 import { fieldsOf, goType, mustStruct } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import type { TypeRef } from "../../api/kinds/schema/types.js";
+import { NumberText, RawText } from "../../api/machinery/exact.js";
 import { decodeCustom } from "./custom.js";
 import { type Decoded, decodeLoosely, decodeValue } from "./decode.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
-import { canonicalBase64, getOwnValue, READERS, InvalidSpecialValue } from "./specials.js";
+import { canonicalBase64, getOwnValue, InvalidSpecialValue, READERS } from "./specials.js";
 
 /** Like `decodeValue`, with the converter's errors. `value` has the types of JSON.parse. */
 export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
@@ -44,7 +45,8 @@ function kindOf(value: unknown): string {
 }
 
 /** A number as Go holds it: an int64 as a bigint, a float as a number. */
-const whole = ({ whole: exact, value }: NumberText): bigint | number => (exact !== undefined && BigInt.asIntN(64, exact) === exact ? exact : value);
+const whole = ({ whole: exact, value }: NumberText): bigint | number =>
+  exact !== undefined && BigInt.asIntN(64, exact) === exact ? exact : value;
 
 /** The value with numbers in the struct's types; the same value when nothing changes. */
 function struct(name: string, value: unknown, path: string, unknown: string[]): unknown {
@@ -82,11 +84,15 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
       return struct(type.name, value, path, unknown);
     case "list":
       if (kind !== "slice") throw new DecodeError(`cannot restore slice from ${kind}`);
-      return value instanceof RawText ? value : (value as unknown[]).map((item, i) => check(type.of, item, `${path}[${i}]`, unknown));
+      return value instanceof RawText
+        ? value
+        : (value as unknown[]).map((item, i) => check(type.of, item, `${path}[${i}]`, unknown));
     case "map":
       if (kind !== "map") throw new DecodeError(`cannot restore map from ${kind}`);
       if (value instanceof RawText) return value;
-      return Object.fromEntries(Object.entries(value as object).map(([key, item]) => [key, check(type.of, item, path, unknown)]));
+      return Object.fromEntries(
+        Object.entries(value as object).map(([key, item]) => [key, check(type.of, item, path, unknown)]),
+      );
   }
 }
 
@@ -103,7 +109,8 @@ function wrapped(value: number | bigint, type: string): number | bigint {
 
 function scalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): unknown {
   if (type.name === "bytes") {
-    if (kind === "slice" && Array.isArray(value)) return value.map((item) => (item === null ? 0 : scalar({ k: "scalar", name: "uint8" }, item, kindOf(item))));
+    if (kind === "slice" && Array.isArray(value))
+      return value.map((item) => (item === null ? 0 : scalar({ k: "scalar", name: "uint8" }, item, kindOf(item))));
     if (kind !== "string") throw new DecodeError(`cannot restore slice from ${kind}`);
     const text = canonicalBase64(value as string);
     if (text instanceof InvalidSpecialValue) throw new DecodeError(`error decoding from json: ${text.why as string}`);

@@ -1,5 +1,6 @@
 /**
- * Writes JSON values as YAML text, as sigs.k8s.io/yaml does: block style, keys in natural order, lists at their key's indentation, lines folded after column
+ * Writes JSON values as YAML text, as sigs.k8s.io/yaml does: block style, keys in natural order, lists at their key's
+ * indentation, lines folded after column
  * 80. Source: go.yaml.in/yaml/v2 encode.go, sorter.go, emitterc.go.
  */
 import { ExactEntries, NumberText } from "../../api/machinery/exact.js";
@@ -9,13 +10,20 @@ const WIDTH = 80;
 /** A longer key gets its own line after a question mark. */
 const MAX_SIMPLE_KEY = 128;
 
-const isBreak = (c: string | undefined): boolean => c === "\n" || c === "\r" || c === "\u0085" || c === "\u2028" || c === "\u2029";
-const isBlankOrEnd = (c: string | undefined): boolean => c === undefined || c === " " || c === "\t" || c === "\0" || isBreak(c);
+const isBreak = (c: string | undefined): boolean =>
+  c === "\n" || c === "\r" || c === "\u0085" || c === "\u2028" || c === "\u2029";
+const isBlankOrEnd = (c: string | undefined): boolean =>
+  c === undefined || c === " " || c === "\t" || c === "\0" || isBreak(c);
 
 /** Whether a character needs no escape; characters beyond the basic plane do. */
 function isPrintable(c: string): boolean {
   const code = c.codePointAt(0) as number;
-  return code === 0x0a || (code >= 0x20 && code <= 0x7e) || (code >= 0xa0 && code <= 0xd7ff) || (code >= 0xe000 && code <= 0xfffd && code !== 0xfeff);
+  return (
+    code === 0x0a ||
+    (code >= 0x20 && code <= 0x7e) ||
+    (code >= 0xa0 && code <= 0xd7ff) ||
+    (code >= 0xe000 && code <= 0xfffd && code !== 0xfeff)
+  );
 }
 
 /** The styles in which a string can be written. */
@@ -81,7 +89,11 @@ function escapeOf(c: string): string {
   if (known) return `\\${known}`;
   const code = c.codePointAt(0) as number;
   const hex = code.toString(16).toUpperCase();
-  return code <= 0xff ? `\\x${hex.padStart(2, "0")}` : code <= 0xffff ? `\\u${hex.padStart(4, "0")}` : `\\U${hex.padStart(8, "0")}`;
+  return code <= 0xff
+    ? `\\x${hex.padStart(2, "0")}`
+    : code <= 0xffff
+      ? `\\u${hex.padStart(4, "0")}`
+      : `\\U${hex.padStart(8, "0")}`;
 }
 
 type Style = "plain" | "single" | "double" | "literal";
@@ -132,7 +144,8 @@ class Emitter {
 
   node(value: unknown, place: YamlPosition): void {
     if (Array.isArray(value)) this.sequence(value, place);
-    else if (value !== null && typeof value === "object" && !(value instanceof NumberText)) this.mapping(entriesOf(value), place);
+    else if (value !== null && typeof value === "object" && !(value instanceof NumberText))
+      this.mapping(entriesOf(value), place);
     else if (typeof value === "string") this.string(value, place);
     else this.scalar([...plainText(value)], "plain", place);
   }
@@ -271,7 +284,8 @@ class Emitter {
   }
 }
 
-const entriesOf = (object: object): ReadonlyMap<string, unknown> => new Map(object instanceof ExactEntries ? object.list : Object.entries(object));
+const entriesOf = (object: object): ReadonlyMap<string, unknown> =>
+  new Map(object instanceof ExactEntries ? object.list : Object.entries(object));
 
 function plainText(value: unknown): string {
   if (value === null || value === undefined) return "null";

@@ -10,13 +10,23 @@ export const wordValue = (text: string): boolean | null | undefined => WORDS.get
 
 const INT64 = 2n ** 63n;
 
-/** An integer as strconv.ParseInt with base 0 reads it (0x, 0o, 0b and the old 0777), int64 or uint64; undefined for other text. */
+/**
+ * An integer as strconv.ParseInt with base 0 reads it (0x, 0o, 0b and the old 0777), int64 or uint64; undefined for
+ * other text.
+ */
 export function wholeNumber(text: string): bigint | undefined {
   // at most the digits of 64 bits, because parsing a million digits takes long
-  const match = /^([-+]?)(?:0[xX]0*([0-9a-fA-F]{1,16})|0[oO]?0*([0-7]{1,22})|0[bB]0*([01]{1,64})|(0|[1-9]\d{0,19}))$/.exec(text);
+  const match =
+    /^([-+]?)(?:0[xX]0*([0-9a-fA-F]{1,16})|0[oO]?0*([0-7]{1,22})|0[bB]0*([01]{1,64})|(0|[1-9]\d{0,19}))$/.exec(text);
   if (!match) return undefined;
   const [, sign, hex, octal, binary, decimal] = match;
-  const size = hex ? BigInt(`0x${hex}`) : octal ? BigInt(`0o${octal}`) : binary ? BigInt(`0b${binary}`) : BigInt(decimal as string);
+  const size = hex
+    ? BigInt(`0x${hex}`)
+    : octal
+      ? BigInt(`0o${octal}`)
+      : binary
+        ? BigInt(`0b${binary}`)
+        : BigInt(decimal as string);
   const value = sign === "-" ? -size : size;
   return value >= -INT64 && value < (sign === "" ? INT64 * 2n : INT64) ? value : undefined;
 }
@@ -31,7 +41,9 @@ const DATE =
 export function isTimestamp(text: string): boolean {
   const match = DATE.exec(text);
   if (!match) return false;
-  const [year, month, day, h1, m1, s1, zh, zm, h2, m2, s2] = match.slice(1).map((part) => (part === undefined ? undefined : Number(part))) as number[];
+  const [year, month, day, h1, m1, s1, zh, zm, h2, m2, s2] = match
+    .slice(1)
+    .map((part) => (part === undefined ? undefined : Number(part))) as number[];
   const [hour = 0, minute = 0, second = 0] = [h1 ?? h2, m1 ?? m2, s1 ?? s2];
   if (hour > 23 || minute > 59 || second > 59 || (zh ?? 0) > 24 || (zm ?? 0) > 60) return false;
   return (

@@ -1,14 +1,27 @@
 /** Reads and writes YAML as sigs.k8s.io/yaml (on go.yaml.in/yaml/v2) does. */
-import { JsonEntries, countKeysDeep, NumberText, parseExactly, toPlainJson, RawText, countJsonKeys, type ExactJson } from "./json.js";
+import {
+  countJsonKeys,
+  countKeysDeep,
+  type ExactJson,
+  JsonEntries,
+  NumberText,
+  parseExactly,
+  RawText,
+  toPlainJson,
+} from "./json.js";
 import { sortedDeep } from "./specials.js";
 import { readYaml, type YamlJson } from "./yaml/read.js";
 import { decodeSource } from "./yaml/source.js";
 import { emitYaml } from "./yaml-out.js";
 
 /** The text of yaml.v2 for several findings in one error. */
-export const duplicatesMessage = (duplicates: readonly string[]): string => `yaml: unmarshal errors:\n  ${duplicates.join("\n  ")}`;
+export const duplicatesMessage = (duplicates: readonly string[]): string =>
+  `yaml: unmarshal errors:\n  ${duplicates.join("\n  ")}`;
 
-/** Reads JSON text, which is also YAML and parses much faster. Undefined for other text, and for JSON that YAML reads differently. */
+/**
+ * Reads JSON text, which is also YAML and parses much faster. Undefined for other text, and for JSON that YAML reads
+ * differently.
+ */
 function jsonInYaml(text: string): YamlJson | undefined {
   try {
     const value: unknown = JSON.parse(text);
@@ -25,8 +38,8 @@ function jsonInYaml(text: string): YamlJson | undefined {
 }
 
 /**
- * Whether YAML reads an exact JSON value differently: because of duplicate keys, a number that is too large for a float (it becomes a string), or one that only
- * fits a uint64.
+ * Whether YAML reads an exact JSON value differently: because of duplicate keys, a number that is too large for a float
+ * (it becomes a string), or one that only fits a uint64.
  */
 function needsYaml(value: ExactJson): boolean {
   if (value instanceof NumberText) return !Number.isFinite(value.value) || (value.whole ?? 0n) >= 2n ** 63n;

@@ -1,11 +1,11 @@
 /** Connections through a proxy. Source: Go's net/http Transport.dialConn. */
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
-import { type FindProxy, proxyFromEnvironment, type EgressTarget } from "./rules.js";
-import { socksHandshake } from "./socks.js";
 import { ProxyResponseReader } from "./reader.js";
+import { type EgressTarget, type FindProxy, proxyFromEnvironment } from "./rules.js";
+import { socksHandshake } from "./socks.js";
 
-export { type FindProxy, proxyFromEnvironment, type EgressTarget as Target };
+export { type EgressTarget as Target, type FindProxy, proxyFromEnvironment };
 
 /** The proxy's own address, and whether the connection to it uses TLS. */
 export interface ProxyEndpoint {
@@ -20,12 +20,16 @@ const MAX_HEAD_BYTES = 64 * 1024;
 
 const isSocks = ({ protocol }: URL): boolean => protocol.startsWith("socks5");
 const bare = (host: string): string => host.replace(/^\[|\]$/g, "");
-export const hostPort = ({ host, port }: { readonly host: string; readonly port: number }): string => `${host.includes(":") ? `[${host}]` : host}:${port}`;
+export const hostPort = ({ host, port }: { readonly host: string; readonly port: number }): string =>
+  `${host.includes(":") ? `[${host}]` : host}:${port}`;
 
 /** The proxy's address in errors, without the password. */
 const proxyText = ({ protocol, host }: URL): string => `${protocol}//${host}`;
 
-/** Whether the proxy forwards a request instead of opening a tunnel: it does so for requests without TLS, which must name the whole URL. */
+/**
+ * Whether the proxy forwards a request instead of opening a tunnel: it does so for requests without TLS, which must
+ * name the whole URL.
+ */
 export const isForwarded = (proxy: URL | undefined, { protocol }: Pick<EgressTarget, "protocol">): boolean =>
   proxy !== undefined && protocol === "http:" && !isSocks(proxy);
 
@@ -44,13 +48,22 @@ function plain(text: string): string {
 }
 
 /**
- * Connects to `target` through `proxy`, as if directly. For forwarded requests it connects only to the proxy. `open` connects to the proxy. Throws errors with
- * Go's text.
+ * Connects to `target` through `proxy`, as if directly. For forwarded requests it connects only to the proxy. `open`
+ * connects to the proxy. Throws errors with Go's text.
  */
-export async function connectThrough(proxy: URL, target: EgressTarget, open: (hop: ProxyEndpoint) => Promise<Duplex>): Promise<Duplex> {
+export async function connectThrough(
+  proxy: URL,
+  target: EgressTarget,
+  open: (hop: ProxyEndpoint) => Promise<Duplex>,
+): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = proxy;
-  if (!Object.hasOwn(PORTS, protocol)) throw new Error(`the proxy ${proxyText(proxy)} is not supported: it must have http, https or socks5`);
-  const hop = { host: bare(hostname), port: Number(port) || (PORTS[protocol] as number), isSecure: protocol === "https:" };
+  if (!Object.hasOwn(PORTS, protocol))
+    throw new Error(`the proxy ${proxyText(proxy)} is not supported: it must have http, https or socks5`);
+  const hop = {
+    host: bare(hostname),
+    port: Number(port) || (PORTS[protocol] as number),
+    isSecure: protocol === "https:",
+  };
   const socket = await open(hop).catch((error: Error) => {
     throw new Error(`proxyconnect tcp: ${error.message}`);
   });
@@ -59,7 +72,12 @@ export async function connectThrough(proxy: URL, target: EgressTarget, open: (ho
   try {
     if (!isSocks(proxy)) await requestTunnel(socket, reader, proxy, hostPort(target));
     else
-      await socksHandshake(socket, reader, target, username ? { name: plain(username), password: plain(password) } : undefined).catch((error: Error) => {
+      await socksHandshake(
+        socket,
+        reader,
+        target,
+        username ? { name: plain(username), password: plain(password) } : undefined,
+      ).catch((error: Error) => {
         throw new Error(`socks connect tcp ${hostPort(hop)}->${hostPort(target)}: ${error.message}`);
       });
     reader.release();

@@ -1,4 +1,7 @@
-/** Finds the proxy for a request by the environment variables. Source: golang.org/x/net/http/httpproxy proxy.go, which Go's ProxyFromEnvironment uses. */
+/**
+ * Finds the proxy for a request by the environment variables. Source: golang.org/x/net/http/httpproxy proxy.go, which
+ * Go's ProxyFromEnvironment uses.
+ */
 import { domainToASCII } from "node:url";
 import { cidrContains, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../../api/machinery/ip.js";
 
@@ -24,7 +27,8 @@ export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
     const proxy = proxies[protocol];
     if (!proxy) return undefined;
     // in a CGI program, HTTP_PROXY contains the client's header `Proxy`
-    if (protocol === "http:" && env.REQUEST_METHOD) throw new Error("refusing to use HTTP_PROXY value in CGI environment; see golang.org/s/cgihttpproxy");
+    if (protocol === "http:" && env.REQUEST_METHOD)
+      throw new Error("refusing to use HTTP_PROXY value in CGI environment; see golang.org/s/cgihttpproxy");
     const ip = parseHostAddress(host);
     if (host === "localhost" || (ip && isLoopback(ip))) return undefined;
     const name = ascii(host).toLowerCase().trim();
@@ -58,7 +62,8 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
   if (host === "") return undefined;
   const isPort = (port: string): boolean => only === "" || only === port;
   const own = parseHostAddress(host);
-  if (own) return (_host, port, ip) => ip !== undefined && own.bytes.every((byte, i) => byte === ip.bytes[i]) && isPort(port);
+  if (own)
+    return (_host, port, ip) => ip !== undefined && own.bytes.every((byte, i) => byte === ip.bytes[i]) && isPort(port);
   const domain = host.replace(/^\*\./, ".");
   const end = ascii(domain.startsWith(".") ? domain : `.${domain}`);
   const isItself = (name: string): boolean => !domain.startsWith(".") && name === end.slice(1);
@@ -70,7 +75,8 @@ const parseHostAddress = (host: string): ParsedIP | undefined => {
   return ip?.leadingZeros ? undefined : ip;
 };
 
-const isLoopback = ({ bytes, is4 }: ParsedIP): boolean => (is4 ? bytes[12] === 127 : bytes.every((byte, i) => byte === (i === 15 ? 1 : 0)));
+const isLoopback = ({ bytes, is4 }: ParsedIP): boolean =>
+  is4 ? bytes[12] === 127 : bytes.every((byte, i) => byte === (i === 15 ? 1 : 0));
 
 /** Names in other scripts are compared in their DNS form. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII is meant

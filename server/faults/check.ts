@@ -15,19 +15,31 @@ export const HOW_OFTEN = ["times", "skip", "chance"] as const;
 
 export const invalidFault = (what: string): Error => badRequest(what);
 
-export const oneOf = (list: readonly string[]): string => (list.length > 1 ? `${list.slice(0, -1).join(", ")} or ${list.at(-1)}` : (list[0] ?? ""));
+export const oneOf = (list: readonly string[]): string =>
+  list.length > 1 ? `${list.slice(0, -1).join(", ")} or ${list.at(-1)}` : (list[0] ?? "");
 
 /** The options that are set. Throws for an unknown one. */
 export function checkOptionNames(options: object, allowed: readonly string[]): Readonly<Record<string, unknown>> {
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   for (const name of Object.keys(given))
-    if (!allowed.includes(name)) throw invalidFault(`there is no option ${name}, only ${oneOf(allowed)}${didYouMean(name, allowed).replace(/^ /, ". ")}`);
+    if (!allowed.includes(name))
+      throw invalidFault(
+        `there is no option ${name}, only ${oneOf(allowed)}${didYouMean(name, allowed).replace(/^ /, ". ")}`,
+      );
   return given;
 }
 
 export function checkInteger(name: string, value: unknown, least: number, most?: number): void {
-  if (value === undefined || (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= (most ?? Number.POSITIVE_INFINITY))) return;
-  throw invalidFault(`${name} must be a whole number, ${most === undefined ? `${least} or more` : `from ${least} to ${most}`}`);
+  if (
+    value === undefined ||
+    (Number.isSafeInteger(value) &&
+      (value as number) >= least &&
+      (value as number) <= (most ?? Number.POSITIVE_INFINITY))
+  )
+    return;
+  throw invalidFault(
+    `${name} must be a whole number, ${most === undefined ? `${least} or more` : `from ${least} to ${most}`}`,
+  );
 }
 
 export function checkStrings(given: Readonly<Record<string, unknown>>, names: readonly string[]): void {
@@ -42,5 +54,6 @@ export function checkStrings(given: Readonly<Record<string, unknown>>, names: re
 export function checkFrequency({ times, skip, chance }: HowOften): void {
   checkInteger("times", times, 1);
   checkInteger("skip", skip, 0);
-  if (chance !== undefined && !(typeof chance === "number" && chance >= 0 && chance <= 1)) throw invalidFault("chance must be a number from 0 to 1");
+  if (chance !== undefined && !(typeof chance === "number" && chance >= 0 && chance <= 1))
+    throw invalidFault("chance must be a number from 0 to 1");
 }

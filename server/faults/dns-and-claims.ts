@@ -1,5 +1,13 @@
 /** Faults that do not hit requests: unanswered DNS names, and claims without a volume. */
-import { checkFrequency, checkStrings, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, invalidFault } from "./check.js";
+import {
+  checkFrequency,
+  checkOptionNames,
+  checkStrings,
+  HOW_OFTEN,
+  type HowOften,
+  invalidFault,
+  oneOf,
+} from "./check.js";
 import type { FaultRule } from "./faults.js";
 import type { OnlyFault } from "./options.js";
 import { compilePattern } from "./pattern.js";
@@ -9,7 +17,10 @@ import type { OneOrMore } from "./selection.js";
 export interface NameFaultOptions<How extends string = string> extends HowOften, OnlyFault<"dns"> {
   /** The response code; "silent": no answer. */
   readonly dns: How;
-  /** The name in the query: `db.shop.svc.cluster.local`. A star may be at the beginning or at the end. Default: all names. */
+  /**
+   * The name in the query: `db.shop.svc.cluster.local`. A star may be at the beginning or at the end. Default: all
+   * names.
+   */
   readonly name?: OneOrMore<string>;
 }
 
@@ -22,7 +33,10 @@ export interface ClaimFaultOptions extends HowOften, OnlyFault<"claim"> {
   readonly message?: string;
 }
 
-const anyOf = (wanted: OneOrMore<string> | undefined, compile: (text: string) => (text: string) => boolean): ((text: string) => boolean) => {
+const anyOf = (
+  wanted: OneOrMore<string> | undefined,
+  compile: (text: string) => (text: string) => boolean,
+): ((text: string) => boolean) => {
   if (wanted === undefined) return () => true;
   const patterns = [wanted].flat().map(compile);
   return (text) => patterns.some((fits) => fits(text));
@@ -36,7 +50,10 @@ function namePattern(text: string): (name: string) => boolean {
 }
 
 /** Throws a 400 with the allowed values: those in `possible`. */
-export function nameRule<How extends string>(fault: NameFaultOptions<How>, possible: readonly How[]): FaultRule<string, How> {
+export function nameRule<How extends string>(
+  fault: NameFaultOptions<How>,
+  possible: readonly How[],
+): FaultRule<string, How> {
   const given = checkOptionNames(fault, ["dns", "name", ...HOW_OFTEN]);
   if (!possible.includes(fault.dns)) throw invalidFault(`dns must be ${oneOf(possible)}`);
   checkStrings(given, ["name"]);
@@ -56,5 +73,9 @@ export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, s
   if ("message" in given && typeof given.message !== "string") throw invalidFault("message must be a text");
   checkFrequency(fault);
   const [name, namespace] = [anyOf(fault.claim, compilePattern), anyOf(fault.namespace, compilePattern)];
-  return { ...fault, effect: fault.message ?? "there is no room for another volume", matches: (claim) => name(claim.name) && namespace(claim.namespace) };
+  return {
+    ...fault,
+    effect: fault.message ?? "there is no room for another volume",
+    matches: (claim) => name(claim.name) && namespace(claim.namespace),
+  };
 }

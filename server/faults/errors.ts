@@ -41,15 +41,28 @@ const REASONS: Readonly<Record<number, string>> = {
 };
 
 /** The error for the client. */
-export function createFaultError({ error: code, reason, message, retryAfter }: ErrorFault, about: Selectable): ApiError | PlainTextError {
+export function createFaultError(
+  { error: code, reason, message, retryAfter }: ErrorFault,
+  about: Selectable,
+): ApiError | PlainTextError {
   if (reason === undefined && message === undefined) {
     // Source: apiserver pkg/server/filters priority-and-fairness.go tooManyRequests
-    if (code === 429) return { code, text: "Too many requests, please try again later.\n", headers: { "retry-after": String(retryAfter ?? 1) } };
+    if (code === 429)
+      return {
+        code,
+        text: "Too many requests, please try again later.\n",
+        headers: { "retry-after": String(retryAfter ?? 1) },
+      };
     const known = defaultError(code, about);
     if (known) return retryAfter === undefined ? known : withRetry(known, retryAfter);
   }
   const details: StatusDetails | undefined = retryAfter === undefined ? undefined : { retryAfterSeconds: retryAfter };
-  return customError(code, reason ?? REASONS[code] ?? "", message ?? `the server answered with the code ${code}, because a fault of mockube says so`, details);
+  return customError(
+    code,
+    reason ?? REASONS[code] ?? "",
+    message ?? `the server answered with the code ${code}, because a fault of mockube says so`,
+    details,
+  );
 }
 
 function defaultError(code: number, { verb, group, resource, name }: Selectable): ApiError | undefined {
@@ -68,7 +81,9 @@ function defaultError(code: number, { verb, group, resource, name }: Selectable)
       return bareError("etcdserver: request timed out");
     case 503:
       // Source: apiserver pkg/server/filters waitgroup.go
-      return new ApiError(customError(503, "ServiceUnavailable", "apiserver is shutting down").status, { "retry-after": "1" });
+      return new ApiError(customError(503, "ServiceUnavailable", "apiserver is shutting down").status, {
+        "retry-after": "1",
+      });
     case 504:
       return timeout("request did not complete within requested timeout - context deadline exceeded");
     default:
@@ -77,4 +92,7 @@ function defaultError(code: number, { verb, group, resource, name }: Selectable)
 }
 
 const withRetry = ({ status }: ApiError, seconds: number): ApiError =>
-  new ApiError({ ...status, details: { ...status.details, retryAfterSeconds: seconds } }, { "retry-after": String(seconds) });
+  new ApiError(
+    { ...status, details: { ...status.details, retryAfterSeconds: seconds } },
+    { "retry-after": String(seconds) },
+  );

@@ -30,7 +30,8 @@ interface FaultEntry<Target, Effect> extends HitCount {
   hits: number;
 }
 
-const isExhausted = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boolean => times !== undefined && hits >= times;
+const isExhausted = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boolean =>
+  times !== undefined && hits >= times;
 
 /** The faults of one cluster, in the order in which they were added. The first match wins. */
 export class Faults<Target, Effect> {

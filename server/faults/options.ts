@@ -1,6 +1,14 @@
 /** The fault types, and the options and validation of those that hit requests. */
 import { parseDuration } from "../../api/kinds/time.js";
-import { checkFrequency, checkInteger, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, invalidFault } from "./check.js";
+import {
+  checkFrequency,
+  checkInteger,
+  checkOptionNames,
+  HOW_OFTEN,
+  type HowOften,
+  invalidFault,
+  oneOf,
+} from "./check.js";
 import type { ServedKinds } from "./resources.js";
 import { checkSelection, type RequestSelection, type RequestVerb, SELECTION, VERBS } from "./selection.js";
 
@@ -26,8 +34,16 @@ const TYPES = {
   error: { type: "number", usage: "error=CODE (retryAfterSeconds, message, reason)", request: { deferrable: true } },
   reset: { type: "boolean", usage: "reset=true", request: { deferrable: true } },
   delay: { type: "duration", usage: "delay=2s, or delayMs=2000", request: { deferrable: true } },
-  watch: { type: "text", usage: "watch=cut|gone|silent", request: { values: ["cut", "gone", "silent"], verbs: ["watch"] } },
-  stale: { type: "text", usage: "stale=cached|all", request: { values: ["cached", "all"], verbs: ["get", "list", "watch"] } },
+  watch: {
+    type: "text",
+    usage: "watch=cut|gone|silent",
+    request: { values: ["cut", "gone", "silent"], verbs: ["watch"] },
+  },
+  stale: {
+    type: "text",
+    usage: "stale=cached|all",
+    request: { values: ["cached", "all"], verbs: ["get", "list", "watch"] },
+  },
   dns: { type: "text", usage: "dns=SERVFAIL|NXDOMAIN|REFUSED|silent name=db.default.svc.cluster.local" },
   claim: { type: "list", usage: "claim=data-db-0" },
   node: { type: "text", usage: "node=node-1" },
@@ -59,10 +75,15 @@ export const FAULT_OPTION_TYPES: ReadonlyMap<string, OptionType> = new Map<strin
 type Without<K extends string> = { readonly [key in K]?: undefined };
 
 /** Forbids the options that select other fault types. */
-export type OnlyFault<Name extends FaultTypeName> = Without<Exclude<FaultTypeName, Name> | ("delay" extends Name ? never : "delayMs")>;
+export type OnlyFault<Name extends FaultTypeName> = Without<
+  Exclude<FaultTypeName, Name> | ("delay" extends Name ? never : "delayMs")
+>;
 
 interface When {
-  /** The delay before anything else: milliseconds, or a text such as `2s`. It passes in real time, like the timeouts of clients. */
+  /**
+   * The delay before anything else: milliseconds, or a text such as `2s`. It passes in real time, like the timeouts of
+   * clients.
+   */
   readonly delay?: number | string;
   /** The same in milliseconds. */
   readonly delayMs?: number;
@@ -71,8 +92,8 @@ interface When {
 }
 
 /**
- * The client gets an error. A code without a message has kube-apiserver's text; 429, 503 and 504 are those of an API server that is overloaded, shuts down, or
- * waits for etcd.
+ * The client gets an error. A code without a message has kube-apiserver's text; 429, 503 and 504 are those of an API
+ * server that is overloaded, shuts down, or waits for etcd.
  */
 export interface ErrorFault extends When, OnlyFault<"error" | "delay"> {
   readonly error: number;
@@ -92,25 +113,31 @@ interface ResetFault extends When, NoError, OnlyFault<"reset" | "delay"> {
 }
 
 /** The answer is delayed, but otherwise right. */
-type DelayFault = When & NoError & OnlyFault<"delay"> & ({ readonly delay: number | string } | { readonly delayMs: number });
+type DelayFault = When &
+  NoError &
+  OnlyFault<"delay"> &
+  ({ readonly delay: number | string } | { readonly delayMs: number });
 
 /**
- * Hits watches, including open ones: "cut" closes the connection, "gone" ends the watch with a 410, "silent" holds back events and bookmarks until the fault
- * ends.
+ * Hits watches, including open ones: "cut" closes the connection, "gone" ends the watch with a 410, "silent" holds back
+ * events and bookmarks until the fault ends.
  */
 interface WatchFault extends NoError, Without<"committed">, OnlyFault<"watch"> {
   readonly watch: "cut" | "gone" | "silent";
 }
 
 /**
- * Reads return the state at the time when the fault was added, like an API server whose watch cache has stopped. New watches begin at this state, and get no
- * events until the fault ends. "cached": only reads that allow old data, with a `resourceVersion` such as 0. "all": every read, which no real API server does.
+ * Reads return the state at the time when the fault was added, like an API server whose watch cache has stopped. New
+ * watches begin at this state, and get no events until the fault ends. "cached": only reads that allow old data, with a
+ * `resourceVersion` such as 0. "all": every read, which no real API server does.
  */
 interface StaleFault extends NoError, Without<"committed">, OnlyFault<"stale"> {
   readonly stale: "cached" | "all";
 }
 
-export type RequestFault = RequestSelection & HowOften & (ErrorFault | ResetFault | DelayFault | WatchFault | StaleFault);
+export type RequestFault = RequestSelection &
+  HowOften &
+  (ErrorFault | ResetFault | DelayFault | WatchFault | StaleFault);
 
 const OF_ERRORS = ["reason", "message", "retryAfter"] as const;
 const ALL = [...SELECTION, ...HOW_OFTEN, ...REQUEST_FAULT_TYPES, ...OF_ERRORS, "committed", ...OTHER_FAULT_TYPES];
@@ -137,7 +164,8 @@ export function withoutUnits<F extends object>(fault: F): F {
 export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   const given = checkOptionNames(fault, ALL);
   const effects = typesOf(fault);
-  if (effects.length === 0) throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
+  if (effects.length === 0)
+    throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
   const isDeferrable = effects.every((name) => DEFERRABLE.includes(name));
   const [one, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
   if (other) throw invalidFault(`${one} and ${other} do not go together`);
@@ -151,12 +179,16 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
     if (type === "boolean" && given[name] !== true) throw invalidFault(`${name} must be true`);
     if (values && !values.includes(given[name] as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
   }
-  if ("committed" in given && typeof given.committed !== "boolean") throw invalidFault("committed must be true or false");
-  for (const name of OF_ERRORS) if (name in given && !("error" in given)) throw invalidFault(`${name} goes with error only`);
-  for (const name of ["reason", "message"]) if (name in given && typeof given[name] !== "string") throw invalidFault(`${name} must be a text`);
+  if ("committed" in given && typeof given.committed !== "boolean")
+    throw invalidFault("committed must be true or false");
+  for (const name of OF_ERRORS)
+    if (name in given && !("error" in given)) throw invalidFault(`${name} goes with error only`);
+  for (const name of ["reason", "message"])
+    if (name in given && typeof given[name] !== "string") throw invalidFault(`${name} must be a text`);
   if ("committed" in given && !isDeferrable) throw invalidFault(`committed goes with ${oneOf(DEFERRABLE)} only`);
   const possible = possibleVerbs(fault);
-  for (const verb of [fault.verb ?? []].flat()) if (!possible.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
+  for (const verb of [fault.verb ?? []].flat())
+    if (!possible.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
 }
 
 /** Returns milliseconds. */
@@ -167,12 +199,14 @@ export function parseDelay(delay: number | string): number {
   } catch {
     // the error is thrown below
   }
-  if (!(ms >= 0 && ms <= LONGEST_MS)) throw invalidFault("delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most");
+  if (!(ms >= 0 && ms <= LONGEST_MS))
+    throw invalidFault("delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most");
   return ms;
 }
 
 /** The types that a fault has: one, and possibly `delay`. */
-export const typesOf = (fault: RequestFault): FaultTypeName[] => REQUEST_FAULT_TYPES.filter((name) => fault[name] !== undefined);
+export const typesOf = (fault: RequestFault): FaultTypeName[] =>
+  REQUEST_FAULT_TYPES.filter((name) => fault[name] !== undefined);
 
 function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
   const limited = typesOf(fault).flatMap((name) => FAULT_TYPES[name].request?.verbs ?? []);

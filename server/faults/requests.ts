@@ -1,7 +1,7 @@
-import { type FaultHit, type HitCount, Faults, type FaultRule } from "./faults.js";
-import { FAULT_TYPES, type RequestFault, typesOf, defaultVerbs } from "./options.js";
+import { type FaultHit, type FaultRule, Faults, type HitCount } from "./faults.js";
+import { defaultVerbs, FAULT_TYPES, type RequestFault, typesOf } from "./options.js";
 import type { ServedKinds } from "./resources.js";
-import { type Selectable, compileRequestSelection } from "./selection.js";
+import { compileRequestSelection, type Selectable } from "./selection.js";
 
 /** A request that a fault may hit. */
 export interface FaultTarget extends Selectable {
@@ -82,7 +82,10 @@ function compileFaultRule(fault: RequestFault, revision: number, known: ServedKi
     skip,
     chance,
     effect: { fault, revision },
-    matches: (asked) => (!asked.own || (user !== undefined && stale === undefined)) && (stale !== "cached" || asked.cached === true) && fits(asked),
+    matches: (asked) =>
+      (!asked.own || (user !== undefined && stale === undefined)) &&
+      (stale !== "cached" || asked.cached === true) &&
+      fits(asked),
   };
 }
 

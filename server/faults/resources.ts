@@ -1,8 +1,11 @@
-/** Finds the resources that a selection means: kubectl's names, as the cluster knows them at the time of each request. Pure. */
+/**
+ * Finds the resources that a selection means: kubectl's names, as the cluster knows them at the time of each request.
+ * Pure.
+ */
 import type { Kind } from "../../api/kinds/kind.js";
 import { didYouMean, nearest, slipOf } from "../../api/kinds/nearest.js";
 import { kindNamed } from "../../api/kinds/resource-name.js";
-import { oneOf, invalidFault } from "./check.js";
+import { invalidFault, oneOf } from "./check.js";
 import { compilePattern } from "./pattern.js";
 
 /** The kinds that a cluster serves. A change makes a new list. */
@@ -39,7 +42,10 @@ function matchPlural(word: string): ResourceMatcher {
   return (request) => resource(request.resource) && group(request.group);
 }
 
-/** The resource that kubectl would find for the word. A word without a group matches the resource of this name in every group, as its plural does. */
+/**
+ * The resource that kubectl would find for the word. A word without a group matches the resource of this name in every
+ * group, as its plural does.
+ */
 function matchKubectlName(word: string, known: ServedKinds): ResourceMatcher {
   const behind = splitGroup(word)[1]?.toLowerCase();
   let seen: readonly Kind[] | undefined;
@@ -50,7 +56,10 @@ function matchKubectlName(word: string, known: ServedKinds): ResourceMatcher {
       kind = kindNamed(seen, word);
     }
     if (kind?.resource !== resource) return false;
-    return behind === undefined || (group === kind.group && (behind === kind.group || version === undefined || version === kind.version));
+    return (
+      behind === undefined ||
+      (group === kind.group && (behind === kind.group || version === undefined || version === kind.version))
+    );
   };
 }
 
@@ -82,7 +91,8 @@ function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined 
   const found = group.includes(".") ? slipOf(name, namesOf(beside)) : nearest(name, namesOf(beside));
   if (found !== undefined) return withGroup(found, group);
   const named = own.filter(({ resource, singular }) => [resource, singular].includes(name));
-  const alike = named.find((kind) => slipOf(group, [kind.group]) !== undefined) ?? (group.includes(".") ? undefined : named[0]);
+  const alike =
+    named.find((kind) => slipOf(group, [kind.group]) !== undefined) ?? (group.includes(".") ? undefined : named[0]);
   return alike && withGroup(name, alike.group);
 }
 
@@ -92,10 +102,15 @@ function checkResourceName(word: string, all: readonly Kind[]): void {
   const meant = suggestBuiltIn(all, word);
   if (meant === undefined) return;
   const custom = word.includes(".") ? "" : ` A kind that is defined later is named with its group: ${word}.example.com`;
-  throw invalidFault(`the server doesn't have a resource type ${JSON.stringify(word)}. Did you mean ${JSON.stringify(meant)}?${custom}`);
+  throw invalidFault(
+    `the server doesn't have a resource type ${JSON.stringify(word)}. Did you mean ${JSON.stringify(meant)}?${custom}`,
+  );
 }
 
-/** Throws a 400 for a misspelled built-in kind, and for a subresource that it does not have: no request would ever match. */
+/**
+ * Throws a 400 for a misspelled built-in kind, and for a subresource that it does not have: no request would ever
+ * match.
+ */
 export function checkResource(text: string, { all }: ServedKinds): void {
   const [word, below] = splitSubresource(text);
   checkResourceName(word, all);
@@ -116,5 +131,6 @@ export function checkResource(text: string, { all }: ServedKinds): void {
 export function checkSubresource(text: string, { all }: ServedKinds): void {
   const names = new Set(all.flatMap(subresourcesOf));
   const meant = text === "" || text.endsWith("*") || names.has(text) ? undefined : slipOf(text, names);
-  if (meant !== undefined) throw invalidFault(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(meant)}?`);
+  if (meant !== undefined)
+    throw invalidFault(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(meant)}?`);
 }

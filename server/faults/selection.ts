@@ -1,17 +1,28 @@
 import type { ResourceAttributes } from "../auth/authorizer.js";
-import { checkStrings, oneOf, invalidFault } from "./check.js";
+import { checkStrings, invalidFault, oneOf } from "./check.js";
 import { compilePattern } from "./pattern.js";
-import { type RequestedResource, checkResource, checkSubresource, type ServedKinds, compileResourceMatcher } from "./resources.js";
+import {
+  checkResource,
+  checkSubresource,
+  compileResourceMatcher,
+  type RequestedResource,
+  type ServedKinds,
+} from "./resources.js";
 
 export const VERBS = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"] as const;
 export type RequestVerb = (typeof VERBS)[number];
 
 export type OneOrMore<T> = T | readonly T[];
 
-/** Selects requests. A missing option matches all. A star at the end matches any rest: `system:serviceaccount:shop:*`. */
+/**
+ * Selects requests. A missing option matches all. A star at the end matches any rest: `system:serviceaccount:shop:*`.
+ */
 export interface RequestSelection {
   readonly verb?: OneOrMore<RequestVerb>;
-  /** Names as in kubectl: `pods`, `po`, `Pod`, `deployment.apps`, `pods/status`. They are looked up at each request, because a kind may be defined later. */
+  /**
+   * Names as in kubectl: `pods`, `po`, `Pod`, `deployment.apps`, `pods/status`. They are looked up at each request,
+   * because a kind may be defined later.
+   */
   readonly resource?: OneOrMore<string>;
   /** `status`, `scale`, …; "" is the object itself. Default: the object and all of its subresources. */
   readonly subresource?: OneOrMore<string>;
@@ -26,18 +37,23 @@ export const SELECTION = ["verb", "resource", "subresource", "namespace", "name"
 /** Throws a 400 with the allowed values. Other options are ignored here. */
 export function checkSelection(selection: RequestSelection, known: ServedKinds): void {
   checkStrings(selection as Readonly<Record<string, unknown>>, SELECTION);
-  for (const verb of [selection.verb ?? []].flat()) if (!VERBS.includes(verb)) throw invalidFault(`there is no verb ${verb}, only ${oneOf(VERBS)}`);
+  for (const verb of [selection.verb ?? []].flat())
+    if (!VERBS.includes(verb)) throw invalidFault(`there is no verb ${verb}, only ${oneOf(VERBS)}`);
   for (const resource of [selection.resource ?? []].flat()) checkResource(resource, known);
   for (const subresource of [selection.subresource ?? []].flat()) checkSubresource(subresource, known);
 }
 
 /** The parts of a request that a selection needs. */
-export type Selectable = Pick<ResourceAttributes, "verb" | "namespace" | "name"> & RequestedResource & { readonly user: string };
+export type Selectable = Pick<ResourceAttributes, "verb" | "namespace" | "name"> &
+  RequestedResource & { readonly user: string };
 
 type RequestMatcher = (request: Selectable) => boolean;
 
 /** Compiles a selection. */
-export function compileRequestSelection({ verb, resource, subresource, namespace, name, user }: RequestSelection, known: ServedKinds): RequestMatcher {
+export function compileRequestSelection(
+  { verb, resource, subresource, namespace, name, user }: RequestSelection,
+  known: ServedKinds,
+): RequestMatcher {
   const tests: RequestMatcher[] = [];
   const add = (wanted: OneOrMore<string> | undefined, part: (request: Selectable) => string): void => {
     if (wanted === undefined) return;

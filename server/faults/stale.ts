@@ -1,12 +1,24 @@
-import { FutureRevisionError, type StoreListOptions, type ListResult, type Store, type Watcher } from "../../storage/store.js";
+import {
+  FutureRevisionError,
+  type ListResult,
+  type Store,
+  type StoreListOptions,
+  type Watcher,
+} from "../../storage/store.js";
 
 /** A store whose reads stay at one revision. */
 interface StaleStore extends Store {
-  /** Continues its watches: they get the events that they missed. Throws CompactedError when these are no longer available. */
+  /**
+   * Continues its watches: they get the events that they missed. Throws CompactedError when these are no longer
+   * available.
+   */
   resume(): void;
 }
 
-/** A store whose reads and watches stay at a revision, or at the oldest one that is available. Writes go to the current state. */
+/**
+ * A store whose reads and watches stay at a revision, or at the oldest one that is available. Writes go to the current
+ * state.
+ */
 export function createStaleStore(store: Store, revision: number): StaleStore {
   const waiting = new Set<() => void>();
   const now = (): number => Math.max(revision, store.compacted);

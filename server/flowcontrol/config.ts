@@ -6,8 +6,8 @@ import type { Kind } from "../../api/kinds/kind.js";
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { KeyValue } from "../../storage/store.js";
 import { decodeEntry } from "../pipeline/objects.js";
-import { type FlowRule, compileFlowRules } from "./rules.js";
-import { allocate, type SeatBounds, computeSeatBounds, type SeatDemand } from "./shares.js";
+import { compileFlowRules, type FlowRule } from "./rules.js";
+import { allocate, computeSeatBounds, type SeatBounds, type SeatDemand } from "./shares.js";
 
 export interface FlowSchemaConfig {
   readonly name: string;
@@ -41,7 +41,11 @@ interface FlowObject<S> {
 }
 
 /** The objects of a kind. Mandatory ones are included even if they are not stored. */
-function objectsOf<S>(entries: readonly KeyValue[], kind: Kind, mandatory: Readonly<Record<string, S>>): FlowObject<S>[] {
+function objectsOf<S>(
+  entries: readonly KeyValue[],
+  kind: Kind,
+  mandatory: Readonly<Record<string, S>>,
+): FlowObject<S>[] {
   const found = entries.map((entry): FlowObject<S> => {
     const { metadata, spec } = decodeEntry(entry, kind);
     return { name: metadata.name ?? "", uid: metadata.uid ?? "", spec: spec as S };
@@ -53,7 +57,10 @@ function objectsOf<S>(entries: readonly KeyValue[], kind: Kind, mandatory: Reado
 const NOTHING: SeatDemand = { peak: 0, smoothed: 0 };
 
 /** Computes the seats of each level. `wants`: by name; a missing level wants none. */
-export function computeSeats(levels: FlowConfig["levels"], wants: ReadonlyMap<string, SeatDemand>): Map<string, number> {
+export function computeSeats(
+  levels: FlowConfig["levels"],
+  wants: ReadonlyMap<string, SeatDemand>,
+): Map<string, number> {
   const all = [...levels.values()];
   const limited = all.filter(({ spec }) => spec.type !== "Exempt");
   const exempt = all.find(({ spec }) => spec.type === "Exempt")?.bounds ?? { nominal: 0, least: 0, most: 0 };
@@ -70,25 +77,32 @@ export function computeSeats(levels: FlowConfig["levels"], wants: ReadonlyMap<st
 function digest(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[]): FlowConfig {
   const known = objectsOf<PriorityLevelConfigurationSpec>(levelEntries, priorityLevelConfiguration, MANDATORY_LEVELS);
   const bounds = computeSeatBounds(known.map(({ spec }) => spec));
-  const levels = new Map(known.map((one, i): [string, LevelConfig] => [one.name, { ...one, bounds: bounds[i] as SeatBounds }]));
+  const levels = new Map(
+    known.map((one, i): [string, LevelConfig] => [one.name, { ...one, bounds: bounds[i] as SeatBounds }]),
+  );
   const sorted = objectsOf<FlowSchemaSpec>(schemas, flowSchema, MANDATORY_SCHEMAS)
     .flatMap(({ name, uid, spec }): FlowSchemaConfig[] => {
       const level = levels.get(spec.priorityLevelConfiguration.name);
       const { matchingPrecedence: precedence = 0, distinguisherMethod } = spec;
-      return level ? [{ name, uid, precedence, rules: compileFlowRules(spec), method: distinguisherMethod?.type, level }] : [];
+      return level
+        ? [{ name, uid, precedence, rules: compileFlowRules(spec), method: distinguisherMethod?.type, level }]
+        : [];
     })
     .sort((a, b) => a.precedence - b.precedence || (a.name < b.name ? -1 : 1));
   return { schemas: sorted, levels, idle: computeSeats(levels, new Map()) };
 }
 
-/** The result for each set of entries, by the first of them: forks have the same entries, and most never change them. */
+/**
+ * The result for each set of entries, by the first of them: forks have the same entries, and most never change them.
+ */
 const digested = new WeakMap<KeyValue, { readonly entries: readonly KeyValue[]; readonly config: FlowConfig }>();
 
 export function getFlowConfig(schemas: readonly KeyValue[], levels: readonly KeyValue[]): FlowConfig {
   const entries = [...schemas, ...levels];
   const [first] = entries;
   const known = first && digested.get(first);
-  if (known?.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i])) return known.config;
+  if (known?.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i]))
+    return known.config;
   const config = digest(schemas, levels);
   if (first) digested.set(first, { entries, config });
   return config;

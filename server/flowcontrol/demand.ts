@@ -1,4 +1,7 @@
-/** The seats that a level needed over time. Sources: apiserver pkg/util/flowcontrol fairqueuing/integrator.go, apf_controller.go seatDemandStats. */
+/**
+ * The seats that a level needed over time. Sources: apiserver pkg/util/flowcontrol fairqueuing/integrator.go,
+ * apf_controller.go seatDemandStats.
+ */
 import type { SeatDemand } from "./shares.js";
 
 /** The weight of the past for each period of ten seconds: it falls to a half in five minutes. */

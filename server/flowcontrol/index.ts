@@ -1,6 +1,6 @@
 /**
- * Priority and fairness: finds the flow schema and priority level of a request, and decides whether it may begin. Source: apiserver pkg/util/flowcontrol
- * apf_controller.go.
+ * Priority and fairness: finds the flow schema and priority level of a request, and decides whether it may begin.
+ * Source: apiserver pkg/util/flowcontrol apf_controller.go.
  */
 import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
@@ -9,9 +9,9 @@ import type { Store } from "../../storage/store.js";
 import type { AuthorizationAttributes } from "../auth/authorizer.js";
 import type { StreamClock } from "../http/watch-stream.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { type FlowConfig, getFlowConfig, type LevelConfig, type FlowSchemaConfig, computeSeats } from "./config.js";
+import { computeSeats, type FlowConfig, type FlowSchemaConfig, getFlowConfig, type LevelConfig } from "./config.js";
 import { PriorityLevel } from "./level.js";
-import { matchesSubject, isCovered, type FlowRule } from "./rules.js";
+import { type FlowRule, isCovered, matchesSubject } from "./rules.js";
 
 export type { FlowSchemaConfig as Schema } from "./config.js";
 
@@ -27,7 +27,10 @@ interface FlowCandidate {
 export class FlowControl {
   /** undefined: not read since the last change. */
   private known: FlowConfig | undefined;
-  private readonly users = new Map<string, { readonly groups: readonly string[]; readonly candidates: readonly FlowCandidate[] }>();
+  private readonly users = new Map<
+    string,
+    { readonly groups: readonly string[]; readonly candidates: readonly FlowCandidate[] }
+  >();
   /** Only levels that requests have used. */
   private readonly levels = new Map<string, PriorityLevel>();
   private following = false;
@@ -42,7 +45,8 @@ export class FlowControl {
   /** The flow schema of a request. `about` is called only if needed: most schemas match all requests of a user. */
   classify(user: UserInfo, about: () => AuthorizationAttributes): FlowSchemaConfig {
     const { schemas } = this.config;
-    for (const { schema, rule } of this.rulesFor(user, schemas)) if (rule.isForAll || isCovered(rule, about())) return schema;
+    for (const { schema, rule } of this.rulesFor(user, schemas))
+      if (rule.isForAll || isCovered(rule, about())) return schema;
     return schemas.find(({ name }) => name === "catch-all") as FlowSchemaConfig;
   }
 
@@ -75,8 +79,11 @@ export class FlowControl {
   private rulesFor(user: UserInfo, schemas: readonly FlowSchemaConfig[]): readonly FlowCandidate[] {
     const { name, groups } = user;
     const known = this.users.get(name);
-    if (known?.groups.length === groups.length && known.groups.every((group, i) => group === groups[i])) return known.candidates;
-    const all = schemas.flatMap((schema) => schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })));
+    if (known?.groups.length === groups.length && known.groups.every((group, i) => group === groups[i]))
+      return known.candidates;
+    const all = schemas.flatMap((schema) =>
+      schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })),
+    );
     const last = all.findIndex(({ rule }) => rule.isForAll);
     const candidates = last < 0 ? all : all.slice(0, last + 1);
     if (this.users.size >= MAX_CACHED_USERS) this.users.clear();

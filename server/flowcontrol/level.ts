@@ -1,12 +1,13 @@
 /**
- * The seats and queues of a priority level. Only requests that wait for a webhook or another server hold a seat: all others are answered one after the other,
- * however many come. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
+ * The seats and queues of a priority level. Only requests that wait for a webhook or another server hold a seat: all
+ * others are answered one after the other, however many come. Source: apiserver
+ * pkg/util/flowcontrol/fairqueuing/queueset.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { StreamClock } from "../http/watch-stream.js";
 import { Demand } from "./demand.js";
-import { dealHand } from "./shuffle-sharding.js";
 import { RetryAfter } from "./retry-after.js";
+import { dealHand } from "./shuffle-sharding.js";
 
 /** A 429. Upstream returns it outside of the API, as plain text. */
 export class TooManyRequests extends Error {
@@ -126,7 +127,10 @@ export class PriorityLevel {
     this.dispatch();
   }
 
-  /** Made when the first request needs them, which is rare. Waiting requests stay in their queue, even if the number of queues is reduced. */
+  /**
+   * Made when the first request needs them, which is rare. Waiting requests stay in their queue, even if the number of
+   * queues is reduced.
+   */
   get queues(): readonly FlowQueue[] {
     const { made } = this;
     const wanted = this.queuing?.queues ?? 0;
@@ -143,7 +147,10 @@ export class PriorityLevel {
     return !this.queuing && held === 0;
   }
 
-  /** Takes a seat, or waits for one in a queue. `onWait` gets a function that ends the wait early. Throws TooManyRequests. */
+  /**
+   * Takes a seat, or waits for one in a queue. `onWait` gets a function that ends the wait early. Throws
+   * TooManyRequests.
+   */
   async take(flow: RequestFlow, longestMs: number, onWait?: (giveUp: () => void) => void): Promise<FlowSeat> {
     this.onDemand();
     const now = this.clock.now();
@@ -154,7 +161,8 @@ export class PriorityLevel {
     }
     this.advance(now);
     const queue = this.choose(flow);
-    if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0)) throw this.rejectionError(flow);
+    if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0))
+      throw this.rejectionError(flow);
     if (queue.waiting.length + queue.seated.size === 0) queue.next = this.progress;
     return new Promise((resolve, reject) => {
       let timer: unknown;
@@ -201,7 +209,9 @@ export class PriorityLevel {
   /** Lets waiting requests continue, as far as there are seats. */
   private dispatch(): void {
     while (this.counts.waiting > 0 && this.counts.held < this.limit) {
-      const queue = this.queues.filter((one) => one.waiting.length > 0).reduce((a, b) => (this.turnOf(b) < this.turnOf(a) ? b : a));
+      const queue = this.queues
+        .filter((one) => one.waiting.length > 0)
+        .reduce((a, b) => (this.turnOf(b) < this.turnOf(a) ? b : a));
       const waiter = queue.waiting.shift() as QueuedRequest;
       queue.next = Math.max(queue.next, waiter.arrived) + ESTIMATED_DURATION_MS;
       this.counts.waiting--;

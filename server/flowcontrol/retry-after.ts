@@ -1,4 +1,7 @@
-/** The time in the header Retry-After of refused requests. Source: apiserver pkg/util/flowcontrol/dropped_requests_tracker.go. */
+/**
+ * The time in the header Retry-After of refused requests. Source: apiserver
+ * pkg/util/flowcontrol/dropped_requests_tracker.go.
+ */
 
 const LONGEST = 32;
 

@@ -1,6 +1,17 @@
 /** Matches requests with flow schemas. Source: apiserver pkg/util/flowcontrol/rule.go. */
-import type { FlowSchemaSpec, NonResourcePolicyRule, PolicyRulesWithSubjects, ResourcePolicyRule, Subject } from "../../api/kinds/schema/api/flowcontrol.v1.js";
-import { type AuthorizationAttributes, isNonResourceRequest, type NonResourceAuthAttributes, type ResourceAttributes } from "../auth/authorizer.js";
+import type {
+  FlowSchemaSpec,
+  NonResourcePolicyRule,
+  PolicyRulesWithSubjects,
+  ResourcePolicyRule,
+  Subject,
+} from "../../api/kinds/schema/api/flowcontrol.v1.js";
+import {
+  type AuthorizationAttributes,
+  isNonResourceRequest,
+  type NonResourceAuthAttributes,
+  type ResourceAttributes,
+} from "../auth/authorizer.js";
 import type { UserInfo } from "../pipeline/types.js";
 
 /** `isForAll`: the rule matches all requests of its subjects, so their attributes are not needed. */
@@ -10,18 +21,21 @@ export interface FlowRule extends PolicyRulesWithSubjects {
 
 /** Validation ensures that a wildcard is the only item. */
 const isAny = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
-const has = (list: readonly string[] | null | undefined, wanted: string): boolean => isAny(list) || list?.includes(wanted) === true;
+const has = (list: readonly string[] | null | undefined, wanted: string): boolean =>
+  isAny(list) || list?.includes(wanted) === true;
 
 export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
   rules.map((rule) => ({
     ...rule,
     isForAll:
-      rule.resourceRules?.some((one) => one.clusterScope === true && [one.verbs, one.apiGroups, one.resources, one.namespaces].every(isAny)) === true &&
-      rule.nonResourceRules?.some((one) => isAny(one.verbs) && isAny(one.nonResourceURLs)) === true,
+      rule.resourceRules?.some(
+        (one) => one.clusterScope === true && [one.verbs, one.apiGroups, one.resources, one.namespaces].every(isAny),
+      ) === true && rule.nonResourceRules?.some((one) => isAny(one.verbs) && isAny(one.nonResourceURLs)) === true,
   }));
 
 /** Whether a rule has the user as a subject. */
-export const matchesSubject = ({ subjects }: FlowRule, user: UserInfo): boolean => subjects?.some((subject) => isSubject(subject, user)) === true;
+export const matchesSubject = ({ subjects }: FlowRule, user: UserInfo): boolean =>
+  subjects?.some((subject) => isSubject(subject, user)) === true;
 
 function isSubject({ kind, user, group, serviceAccount }: Subject, { name, groups }: UserInfo): boolean {
   switch (kind) {
@@ -40,10 +54,18 @@ function isSubject({ kind, user, group, serviceAccount }: Subject, { name, group
 }
 
 /** Whether the rule covers the request's attributes. */
-export const isCovered = ({ resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects, about: AuthorizationAttributes): boolean =>
-  isNonResourceRequest(about) ? nonResourceRules.some((rule) => coversPath(rule, about)) : resourceRules.some((rule) => coversResource(rule, about));
+export const isCovered = (
+  { resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects,
+  about: AuthorizationAttributes,
+): boolean =>
+  isNonResourceRequest(about)
+    ? nonResourceRules.some((rule) => coversPath(rule, about))
+    : resourceRules.some((rule) => coversResource(rule, about));
 
-function coversResource(rule: ResourcePolicyRule, { verb, group, resource, subresource, namespace }: ResourceAttributes): boolean {
+function coversResource(
+  rule: ResourcePolicyRule,
+  { verb, group, resource, subresource, namespace }: ResourceAttributes,
+): boolean {
   return (
     has(rule.verbs, verb) &&
     has(rule.resources, subresource ? `${resource}/${subresource}` : resource) &&
@@ -52,7 +74,10 @@ function coversResource(rule: ResourcePolicyRule, { verb, group, resource, subre
   );
 }
 
-function coversPath({ verbs, nonResourceURLs }: NonResourcePolicyRule, { verb, path }: NonResourceAuthAttributes): boolean {
+function coversPath(
+  { verbs, nonResourceURLs }: NonResourcePolicyRule,
+  { verb, path }: NonResourceAuthAttributes,
+): boolean {
   const isBelow = (url: string): boolean => {
     const folder = url.replace(/\*$/, "");
     return path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);

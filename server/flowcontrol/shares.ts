@@ -1,6 +1,6 @@
 /**
- * The number of concurrent requests of each priority level. Sources: apiserver pkg/util/flowcontrol apf_controller.go finishQueueSetReconfigsLocked and
- * updateBorrowingLocked, conc_alloc.go.
+ * The number of concurrent requests of each priority level. Sources: apiserver pkg/util/flowcontrol apf_controller.go
+ * finishQueueSetReconfigsLocked and updateBorrowingLocked, conc_alloc.go.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 
@@ -24,9 +24,13 @@ export interface SeatDemand {
   readonly smoothed: number;
 }
 
-const sharesOf = ({ limited, exempt }: PriorityLevelConfigurationSpec): number => limited?.nominalConcurrencyShares ?? exempt?.nominalConcurrencyShares ?? 0;
+const sharesOf = ({ limited, exempt }: PriorityLevelConfigurationSpec): number =>
+  limited?.nominalConcurrencyShares ?? exempt?.nominalConcurrencyShares ?? 0;
 
-export function computeSeatBounds(levels: readonly PriorityLevelConfigurationSpec[], seats = SERVER_SEATS): SeatBounds[] {
+export function computeSeatBounds(
+  levels: readonly PriorityLevelConfigurationSpec[],
+  seats = SERVER_SEATS,
+): SeatBounds[] {
   const sum = levels.reduce((shares, level) => shares + sharesOf(level), 0);
   return levels.map((level) => {
     const { lendablePercent = 0 } = level.limited ?? level.exempt ?? {};
@@ -38,14 +42,20 @@ export function computeSeatBounds(levels: readonly PriorityLevelConfigurationSpe
 }
 
 /** The current seats of levels with type Limited. The exempt level first gets all the seats that it wants. */
-export function allocate(levels: readonly (SeatBounds & SeatDemand)[], exempt: SeatBounds & Pick<SeatDemand, "peak">): number[] {
+export function allocate(
+  levels: readonly (SeatBounds & SeatDemand)[],
+  exempt: SeatBounds & Pick<SeatDemand, "peak">,
+): number[] {
   const total = levels.reduce((sum, { nominal }) => sum + nominal, exempt.nominal);
   const wanted = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
   const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
   const leasts = levels.map(({ least }) => least);
   const [rest, least, most] = [total - Math.max(exempt.least, exempt.peak), sumOf(leasts), sumOf(wanted)];
   if (rest <= least) return leasts;
-  if (rest <= most) return levels.map((level, i) => level.least + Math.round((((wanted[i] as number) - level.least) * (rest - least)) / (most - least)));
+  if (rest <= most)
+    return levels.map(
+      (level, i) => level.least + Math.round((((wanted[i] as number) - level.least) * (rest - least)) / (most - least)),
+    );
   const bounded = levels.map((level, i) => {
     const lower = wanted[i] as number;
     return { lower, upper: level.most, target: Math.max(lower, level.smoothed, 0.001) };
@@ -61,7 +71,8 @@ interface Bounded {
 
 /** Divides a sum: all get the same multiple of their target, within their bounds. */
 function fairShares(sum: number, all: readonly Bounded[]): number[] {
-  const share = (multiple: number): number[] => all.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
+  const share = (multiple: number): number[] =>
+    all.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
   const total = (multiple: number): number => share(multiple).reduce((a, b) => a + b, 0);
   // between two of these marks, the total grows linearly
   const marks = all.flatMap(({ lower, upper, target }) => [lower / target, upper / target]).sort((a, b) => a - b);

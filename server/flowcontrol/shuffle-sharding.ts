@@ -1,4 +1,7 @@
-/** The queues that a flow may use: a few of many, so that a flow that fills its own leaves room for most others. Source: apiserver pkg/util/shufflesharding. */
+/**
+ * The queues that a flow may use: a few of many, so that a flow that fills its own leaves room for most others. Source:
+ * apiserver pkg/util/shufflesharding.
+ */
 import { createHash } from "node:crypto";
 
 /** Chooses `size` different queues. */
@@ -10,5 +13,7 @@ export function dealHand(schema: string, flow: string, queues: number, size: num
     rest /= BigInt(left);
   }
   // each was drawn from the remaining ones
-  return drawn.map((one, at) => drawn.slice(0, at).reduceRight((card, before) => (card >= before ? card + 1 : card), one));
+  return drawn.map((one, at) =>
+    drawn.slice(0, at).reduceRight((card, before) => (card >= before ? card + 1 : card), one),
+  );
 }

@@ -27,14 +27,18 @@ function parseClause(part: string): AcceptClause | undefined {
 
 const wildcards = (c: AcceptClause): number => Number(c.type === "*") + Number(c.subtype === "*");
 
-/** The clauses of an Accept header, best first: by weight, then the less general; invalid clauses are ignored. Source: goautoneg.ParseAccept. */
+/**
+ * The clauses of an Accept header, best first: by weight, then the less general; invalid clauses are ignored. Source:
+ * goautoneg.ParseAccept.
+ */
 export function parseAccept(header: string): AcceptClause[] {
   const clauses = header.split(",").flatMap((part) => parseClause(part) ?? []);
   return clauses.sort((a, b) => b.q - a.q || wildcards(a) - wildcards(b));
 }
 
 /**
- * Whether the router accepts a request for a handler with these types: by name or with a wildcard, without parameters. Source: go-restful Route.matchesAccept.
+ * Whether the router accepts a request for a handler with these types: by name or with a wildcard, without parameters.
+ * Source: go-restful Route.matchesAccept.
  */
 export function routeAccepts(header: string | undefined, produces: readonly string[]): boolean {
   // client-go accepts all types after its favourite

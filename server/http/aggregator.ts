@@ -1,8 +1,8 @@
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
 import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../api/kinds/apiregistration/priorities.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { storagePrefix } from "../../api/kinds/kind.js";
 import { type ApiGroup, compareVersions } from "../../api/kinds/groups.js";
+import { storagePrefix } from "../../api/kinds/kind.js";
 import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { Store } from "../../storage/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
@@ -16,11 +16,12 @@ interface RegisteredVersion {
 
 const FIRST: Priority = { group: Number.MAX_SAFE_INTEGER, version: 1 };
 
-const priorityOf = (group: string, version: string): Priority => builtInPriority(group, version) ?? (group === apiService.group ? FIRST : CUSTOM_PRIORITY);
+const priorityOf = (group: string, version: string): Priority =>
+  builtInPriority(group, version) ?? (group === apiService.group ? FIRST : CUSTOM_PRIORITY);
 
 /**
- * The built-in groups and those of APIServices, the highest priority first. The aggregated form has only available versions, and sorts groups of the same
- * priority in another way.
+ * The built-in groups and those of APIServices, the highest priority first. The aggregated form has only available
+ * versions, and sorts groups of the same priority in another way.
  */
 export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plain" | "aggregated"): ApiGroup[] {
   const groups = new Map<string, RegisteredVersion[]>();
@@ -29,9 +30,11 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
     if (known) known.push({ version, priority });
     else groups.set(group, [{ version, priority }]);
   };
-  for (const { name, versions } of kinds.groups) for (const version of versions) add(name, version, priorityOf(name, version));
+  for (const { name, versions } of kinds.groups)
+    for (const version of versions) add(name, version, priorityOf(name, version));
   for (const entry of store.list(storagePrefix(apiService)).entries) {
-    const { group, version, groupPriorityMinimum, versionPriority, service } = decodeEntry(entry, apiService).spec as APIServiceSpec;
+    const { group, version, groupPriorityMinimum, versionPriority, service } = decodeEntry(entry, apiService)
+      .spec as APIServiceSpec;
     if (!group || !version || kinds.hasVersion(group, version) || (form === "aggregated" && !service)) continue;
     add(group, version, { group: groupPriorityMinimum, version: versionPriority });
   }
@@ -45,6 +48,8 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
     .sort((a, b) => b.rank - a.rank || (a.tie < b.tie ? -1 : 1))
     .map(({ name, versions }) => ({
       name,
-      versions: versions.sort((a, b) => b.priority.version - a.priority.version || compareVersions(a.version, b.version)).map((v) => v.version),
+      versions: versions
+        .sort((a, b) => b.priority.version - a.priority.version || compareVersions(a.version, b.version))
+        .map((v) => v.version),
     }));
 }

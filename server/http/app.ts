@@ -1,11 +1,17 @@
 import { type IncomingMessage, METHODS as NODE_METHODS } from "node:http";
-import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest, type FastifyServerOptions } from "fastify";
+import Fastify, {
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+  type FastifyServerOptions,
+} from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { storageKey } from "../../api/kinds/kind.js";
+import { serves } from "../../api/kinds/releases/index.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { isUpstreamResource } from "../../api/kinds/upstream.js";
-import { storageKey } from "../../api/kinds/kind.js";
-import type { KeyValue } from "../../storage/store.js";
 import { StorageError } from "../../storage/errors.js";
+import type { KeyValue } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
 import type { AuditBroadcaster } from "../audit/broadcaster.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
@@ -13,19 +19,26 @@ import type { Authenticator, MaybePromise } from "../auth/authenticator.js";
 import { type AuthorizationAttributes, isPrivileged } from "../auth/authorizer.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
 import { createImpersonation, hasImpersonationHeaders, parseImpersonatedUser } from "../auth/impersonation.js";
-import type { ServerMetrics } from "../metrics/index.js";
-import { ApiError, badRequest, bareError, internalError, methodNotSupported, type Status, unauthorized } from "../errors.js";
+import {
+  ApiError,
+  badRequest,
+  bareError,
+  internalError,
+  methodNotSupported,
+  type Status,
+  unauthorized,
+} from "../errors.js";
 import type { RequestFaults } from "../faults/requests.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
-import { needsMeasuring, loadSizeMeasurer } from "../pipeline/size-limit.js";
+import type { ServerMetrics } from "../metrics/index.js";
+import { loadSizeMeasurer, needsMeasuring } from "../pipeline/size-limit.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
-import type { StreamingRuntime } from "../streams/pods.js";
-import { serves } from "../../api/kinds/releases/index.js";
-import { auditId, startAudit } from "./audit.js";
-import { MAX_REQUEST_HEADER_BYTES, configureConnections, handleClientError } from "./connection.js";
-import type { ReplicaPool } from "../replica/index.js";
 import { isExpensiveWrite } from "../replica/cost.js";
+import type { ReplicaPool } from "../replica/index.js";
+import type { StreamingRuntime } from "../streams/pods.js";
+import { auditId, startAudit } from "./audit.js";
+import { configureConnections, handleClientError, MAX_REQUEST_HEADER_BYTES } from "./connection.js";
 import { dispatch } from "./dispatch.js";
 import { serveWithFaults } from "./fault-injection.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
@@ -33,13 +46,13 @@ import { resourceError } from "./handlers/routing.js";
 import { type NegotiatedMediaType, negotiate } from "./negotiate.js";
 import type { NonResourceHandler } from "./non-resource.js";
 import { plainNotFound } from "./plain-text.js";
+import { type ApiRequest, applyFlowControl, sendTooManyRequests } from "./priority-and-fairness.js";
 import { booleanParameter, parseQuery } from "./query.js";
 import { hasBody, receiveBody } from "./receive-body.js";
 import { type ParsedPath, parsePath, type ResourcePath } from "./request-info.js";
 import { sendStatus } from "./respond.js";
-import { trackClientCertificates, type TlsOptions, tlsSettings } from "./tls.js";
+import { type TlsOptions, tlsSettings, trackClientCertificates } from "./tls.js";
 import { getUpgradeConnection, routeUpgrades } from "./upgrade.js";
-import { type ApiRequest, applyFlowControl, sendTooManyRequests } from "./priority-and-fairness.js";
 import type { StreamClock } from "./watch-stream.js";
 
 export interface AppOptions {
@@ -90,8 +103,16 @@ export function createServerContext(options: AppOptions): ServerContext {
   const streams = new Set<() => void>();
   return {
     options,
-    server: { services: options.services, clock: options.clock, streams, pods: options.pods, faults: options.faults, counts: options.serverMetrics?.requests },
-    authorizeRequest: options.serverMetrics?.instrumentAuthorizer(createRequestAuthorizer(options)) ?? createRequestAuthorizer(options),
+    server: {
+      services: options.services,
+      clock: options.clock,
+      streams,
+      pods: options.pods,
+      faults: options.faults,
+      counts: options.serverMetrics?.requests,
+    },
+    authorizeRequest:
+      options.serverMetrics?.instrumentAuthorizer(createRequestAuthorizer(options)) ?? createRequestAuthorizer(options),
     closeStreams: () => {
       for (const stop of streams) stop();
     },
@@ -102,7 +123,10 @@ export function createServerContext(options: AppOptions): ServerContext {
 export function createApp(options: AppOptions): FastifyInstance & { closeStreams(): void } {
   const context = createServerContext(options);
   const { tls } = options;
-  const app = createRoutes(() => context, tls ? { https: { ...tlsSettings(tls), ...HTTP_SERVER_OPTIONS } } : { http: HTTP_SERVER_OPTIONS });
+  const app = createRoutes(
+    () => context,
+    tls ? { https: { ...tlsSettings(tls), ...HTTP_SERVER_OPTIONS } } : { http: HTTP_SERVER_OPTIONS },
+  );
   configureConnections(app.server);
   if (tls) trackClientCertificates(app.server, tls);
   routeUpgrades(app.server, app.routing);
@@ -114,7 +138,10 @@ export function createApp(options: AppOptions): FastifyInstance & { closeStreams
  * go. `getContext` selects the API server for a request. A request passes through authentication, impersonation, flow
  * control, authorization, reading the body, and dispatch. Every error ends in `sendError`.
  */
-export function createRoutes(getContext: (request: IncomingMessage) => ServerContext, serverOptions: { https: object } | { http: object }): FastifyInstance {
+export function createRoutes(
+  getContext: (request: IncomingMessage) => ServerContext,
+  serverOptions: { https: object } | { http: object },
+): FastifyInstance {
   const settings: FastifyServerOptions & { https?: object; http?: object } = {
     exposeHeadRoutes: false,
     logger: false,
@@ -126,7 +153,9 @@ export function createRoutes(getContext: (request: IncomingMessage) => ServerCon
       querystringParser: () => NO_QUERY,
       // the response of Go's net/http to a path with an invalid escape
       onBadUrl: (_path, _request, response) => {
-        response.writeHead(400, { "content-type": "text/plain; charset=utf-8", connection: "close" }).end("400 Bad Request");
+        response
+          .writeHead(400, { "content-type": "text/plain; charset=utf-8", connection: "close" })
+          .end("400 Bad Request");
       },
     },
     clientErrorHandler: handleClientError,
@@ -135,8 +164,10 @@ export function createRoutes(getContext: (request: IncomingMessage) => ServerCon
   const app = Fastify(settings) as FastifyInstance;
   app.decorateRequest("audit", undefined);
   app.decorateRequest("flowControl", undefined);
-  for (const method of app.supportedMethods) if (NODE_METHODS.includes(method)) app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
-  const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => handleRequest(getContext(request.raw), request, reply);
+  for (const method of app.supportedMethods)
+    if (NODE_METHODS.includes(method)) app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
+  const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> =>
+    handleRequest(getContext(request.raw), request, reply);
   app.route({ method: [...METHODS], url: "/*", handler });
   // methods that Fastify does not route at all
   app.setNotFoundHandler(handler);
@@ -147,7 +178,11 @@ export function createRoutes(getContext: (request: IncomingMessage) => ServerCon
   return app;
 }
 
-async function handleRequest(context: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+async function handleRequest(
+  context: ServerContext,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
   const id = auditId(request);
   reply.header("audit-id", id).header("cache-control", "no-cache, private");
   const { audit } = context.options;
@@ -178,13 +213,17 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
   const impersonate = createImpersonation(authorizer);
   return (requestor, apiRequest) => {
     const { request, pathname, parsed, query } = apiRequest;
-    const impersonated = hasImpersonationHeaders(request.headers) ? parseImpersonatedUser(request.raw.rawHeaders) : undefined;
+    const impersonated = hasImpersonationHeaders(request.headers)
+      ? parseImpersonatedUser(request.raw.rawHeaders)
+      : undefined;
     let cached: AuthorizationAttributes | undefined;
     const getAttributes = (): AuthorizationAttributes => {
       cached ??= getAuthorizerAttributes(requestor, request.method, pathname, parsed, query);
       return cached;
     };
-    const { user, constraint } = impersonated ? impersonate(getAttributes(), impersonated) : { user: requestor, constraint: undefined };
+    const { user, constraint } = impersonated
+      ? impersonate(getAttributes(), impersonated)
+      : { user: requestor, constraint: undefined };
     if (constraint !== undefined) request.audit?.impersonating(user, constraint);
     const authorize = (): UserInfo => {
       // most requests come from privileged users and need no attributes
@@ -210,7 +249,11 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
 function checkTimeout(query: URLSearchParams, parsed: ParsedPath): void {
   const timeout = query.get("timeout");
   if (!timeout) return;
-  if (parsed.type === "resource" && (parsed.path.watch || parsed.path.subresource === "proxy" || booleanParameter(query, "watch") === true)) return;
+  if (
+    parsed.type === "resource" &&
+    (parsed.path.watch || parsed.path.subresource === "proxy" || booleanParameter(query, "watch") === true)
+  )
+    return;
   try {
     parseDuration(timeout);
   } catch (error) {
@@ -237,7 +280,9 @@ async function authenticateAndAuthorize(
   const parsed = parsePath(pathname);
   checkTimeout(query, parsed);
   const { audit, raw } = request;
-  const authenticated = authenticator.request(audit ? { headers: raw.headers, socket: raw.socket, note: (key, value) => audit.annotate(key, value) } : raw);
+  const authenticated = authenticator.request(
+    audit ? { headers: raw.headers, socket: raw.socket, note: (key, value) => audit.annotate(key, value) } : raw,
+  );
   const requestor = authenticated instanceof Promise ? await authenticated : authenticated;
   if (!requestor) throw unauthorized();
   request.audit?.authenticated(requestor);
@@ -253,19 +298,24 @@ async function routeRequest(
 ): Promise<void> {
   const { options } = context;
   const { flowControl } = request;
-  const server = flowControl ? { ...context.server, services: { ...context.server.services, waitExternal: flowControl.waitExternal } } : context.server;
+  const server = flowControl
+    ? { ...context.server, services: { ...context.server.services, waitExternal: flowControl.waitExternal } }
+    : context.server;
   const { kinds } = options.services;
   const [head, ...rest] = parsed.type === "other" ? parsed.parts : ["apis", parsed.path.group, parsed.path.version];
   const [group = "", version = ""] = rest;
   const served = kinds.hasVersion(group, version);
   if (!served && head === "apis" && rest.length === 2 && options.aggregator.has(group, version)) {
-    const forward = (): Promise<void> => options.aggregator.serve(group, version, { request, reply, user, open: server.streams });
+    const forward = (): Promise<void> =>
+      options.aggregator.serve(group, version, { request, reply, user, open: server.streams });
     return flowControl ? flowControl.waitExternal(forward) : forward();
   }
-  if (parsed.type === "other") return options.nonResource({ pathname, parts: parsed.parts, query, request, reply, user, open: server.streams });
+  if (parsed.type === "other")
+    return options.nonResource({ pathname, parts: parsed.parts, query, request, reply, user, open: server.streams });
   const { resource } = parsed.path;
   if (!kinds.hasGroup(group)) {
-    if (isUpstreamResource(group, version, resource) && serves(kinds.release, parsed.path)) throw resourceError(parsed.path, resource);
+    if (isUpstreamResource(group, version, resource) && serves(kinds.release, parsed.path))
+      throw resourceError(parsed.path, resource);
     return plainNotFound(reply);
   }
   if (!kinds.hasOwn(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);
@@ -275,7 +325,8 @@ async function routeRequest(
   const { faults, replicas } = options;
   const apiRequest: ResourceRequest = { user, path: parsed.path, query, request, reply };
   const run = (dispatchServices: DispatchServices): Promise<void> => {
-    if (!replicas || !isExpensiveWrite(request, () => findStoredEntry(options.services, parsed.path))) return dispatch(dispatchServices, apiRequest);
+    if (!replicas || !isExpensiveWrite(request, () => findStoredEntry(options.services, parsed.path)))
+      return dispatch(dispatchServices, apiRequest);
     const forward = (): Promise<void> => replicas.serve(request, reply, user, query);
     return flowControl ? flowControl.waitExternal(forward) : forward();
   };
@@ -283,7 +334,10 @@ async function routeRequest(
 }
 
 /** The stored entry of the object that a path names. */
-function findStoredEntry({ kinds, store }: Services, { group, version, resource, namespace, name }: ResourcePath): KeyValue | undefined {
+function findStoredEntry(
+  { kinds, store }: Services,
+  { group, version, resource, namespace, name }: ResourcePath,
+): KeyValue | undefined {
   const kind = name ? kinds.find(group, version, resource) : undefined;
   return kind && store.get(storageKey(kind, namespace, name));
 }
@@ -292,12 +346,24 @@ function findStoredEntry({ kinds, store }: Services, { group, version, resource,
  * Whether a custom kind serves this path. Upstream responds to other paths with a plain 404, not a Status. Source:
  * customresource_handler.go ServeHTTP.
  */
-function isCustomPath(kinds: KindCatalogue, { group, version, resource, name, namespace }: ResourcePath, method: string): boolean {
+function isCustomPath(
+  kinds: KindCatalogue,
+  { group, version, resource, name, namespace }: ResourcePath,
+  method: string,
+): boolean {
   const kind = kinds.find(group, version, resource);
-  return kind !== undefined && (kind.namespaced ? namespace !== "" || (["GET", "HEAD"].includes(method) && name === "") : namespace === "");
+  return (
+    kind !== undefined &&
+    (kind.namespaced ? namespace !== "" || (["GET", "HEAD"].includes(method) && name === "") : namespace === "")
+  );
 }
 
-async function sendError(options: AppOptions, error: unknown, request: FastifyRequest, reply: FastifyReply): Promise<void> {
+async function sendError(
+  options: AppOptions,
+  error: unknown,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<void> {
   if (error instanceof TooManyRequests) return sendTooManyRequests(reply, error);
   const apiError = error instanceof ApiError ? error : translateStorageError(error);
   if (!apiError) options.onInternalError?.(error, request);
@@ -311,7 +377,9 @@ async function sendError(options: AppOptions, error: unknown, request: FastifyRe
 
 /** Converts a storage error to the API error that etcd would cause. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */
 const translateStorageError = (error: unknown): ApiError | undefined =>
-  error instanceof StorageError && error.code === "full" ? bareError("etcdserver: mvcc: database space exceeded") : undefined;
+  error instanceof StorageError && error.code === "full"
+    ? bareError("etcdserver: mvcc: database space exceeded")
+    : undefined;
 
 /** The media type for an error response, or undefined if the client accepts none that is supported. */
 function tryNegotiate(request: FastifyRequest): NegotiatedMediaType | undefined {

@@ -3,17 +3,17 @@ import { randomUUID } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { compact } from "../../api/machinery/exact.js";
-import { escaped, goJson } from "../../api/machinery/go-json.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
+import { compact } from "../../api/machinery/exact.js";
+import { escaped, goJson } from "../../api/machinery/go-json.js";
 import type { AuditBroadcaster, RequestAudit } from "../audit/broadcaster.js";
 import type { AuditRequest } from "../audit/recorder.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
-import type { UserInfo } from "../pipeline/types.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { canonicalize, copyToEdit } from "../pipeline/objects.js";
+import type { UserInfo } from "../pipeline/types.js";
 import { parseQuery } from "./query.js";
 import { parsePath } from "./request-info.js";
 
@@ -25,15 +25,22 @@ declare module "fastify" {
 }
 
 /** The client may say what a request is called. Source: endpoints/filters audit_init.go. */
-export const auditId = ({ headers }: FastifyRequest): string => (headers["audit-id"] as string | undefined) || randomUUID();
+export const auditId = ({ headers }: FastifyRequest): string =>
+  (headers["audit-id"] as string | undefined) || randomUUID();
 
 /** Node reads the bytes of headers as Latin 1. */
-const utf8 = (header: string): string => (/[\x80-\xff]/.test(header) ? Buffer.from(header, "latin1").toString("utf8") : header);
+const utf8 = (header: string): string =>
+  /[\x80-\xff]/.test(header) ? Buffer.from(header, "latin1").toString("utf8") : header;
 
 /** Source: audit.LogRequestMetadata. */
 const MAX_USER_AGENT_LENGTH = 1024;
 
-export function startAudit(auditLog: Pick<AuditBroadcaster, "record">, auditID: string, request: FastifyRequest, reply: FastifyReply): RequestAudit {
+export function startAudit(
+  auditLog: Pick<AuditBroadcaster, "record">,
+  auditID: string,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): RequestAudit {
   const { url, method, headers, raw } = request;
   const agent = utf8(headers["user-agent"] ?? "");
   const auditRequest: AuditRequest = {
@@ -48,11 +55,21 @@ export function startAudit(auditLog: Pick<AuditBroadcaster, "record">, auditID: 
   return recording;
 }
 
-function getAuditAttributes(user: UserInfo | undefined, method: string, url: string): ReturnType<AuditRequest["getAttributes"]> {
+function getAuditAttributes(
+  user: UserInfo | undefined,
+  method: string,
+  url: string,
+): ReturnType<AuditRequest["getAttributes"]> {
   const at = url.indexOf("?");
   const pathname = at < 0 ? url : url.slice(0, at);
   const parsed = parsePath(pathname);
-  const attributes = getAuthorizerAttributes(user as UserInfo, method, pathname, parsed, parseQuery(at < 0 ? "" : url.slice(at + 1)));
+  const attributes = getAuthorizerAttributes(
+    user as UserInfo,
+    method,
+    pathname,
+    parsed,
+    parseQuery(at < 0 ? "" : url.slice(at + 1)),
+  );
   return { attributes, version: parsed.type === "resource" ? parsed.path.version : "" };
 }
 
@@ -101,7 +118,10 @@ export function auditObject(request: FastifyRequest, kind: Kind, object: KubeObj
   request.audit?.logRequestObject(object.metadata, () => {
     const given = copyToEdit(object);
     kind.defaults?.(given);
-    const shown = canonicalize({ ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema }, given);
+    const shown = canonicalize(
+      { ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema },
+      given,
+    );
     return goJson(kind.schema.builtIn ? shown : withSortedKeys(shown));
   });
   return object;
@@ -111,11 +131,15 @@ const INTERNAL_OPTIONS = { kind: "DeleteOptions", apiVersion: "meta.k8s.io/__int
 
 /** Tells the audit log the options in the body of a DELETE, which upstream reads into its internal type. */
 export function auditOptions<T extends object | undefined>(request: FastifyRequest, options: T): T {
-  if (options) request.audit?.logRequestObject(undefined, () => goJson({ ...INTERNAL_OPTIONS, ...options, ...INTERNAL_OPTIONS }));
+  if (options)
+    request.audit?.logRequestObject(undefined, () => goJson({ ...INTERNAL_OPTIONS, ...options, ...INTERNAL_OPTIONS }));
   return options;
 }
 
-/** Tells the audit log a patch, as it came if it is JSON. Upstream loses the whole event of any other patch; here YAML is told as JSON. */
+/**
+ * Tells the audit log a patch, as it came if it is JSON. Upstream loses the whole event of any other patch; here YAML
+ * is told as JSON.
+ */
 export function auditPatch(request: FastifyRequest, read: unknown): void {
   request.audit?.logRequestObject(undefined, () => {
     const text = (request.body as Buffer | undefined)?.toString("utf8") ?? "";

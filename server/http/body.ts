@@ -1,13 +1,13 @@
 import type { FastifyRequest } from "fastify";
-import { quote } from "../../api/machinery/field.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/index.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import { builtIn, type KindSchema } from "../../api/kinds/schema/schema.js";
-import { decodeBody as decode, type GroupVersionKind, jsonSource, EMPTY_GVK, yamlSource } from "../codec/body.js";
+import { quote } from "../../api/machinery/field.js";
+import { decodeBody as decode, EMPTY_GVK, type GroupVersionKind, jsonSource, yamlSource } from "../codec/body.js";
 import { DecodeError } from "../codec/errors.js";
-import { toPlainJson, type ExactJson } from "../codec/json.js";
+import { type ExactJson, toPlainJson } from "../codec/json.js";
 import { loadOnce } from "../codec/lazy.js";
 import { badRequest, unsupportedMediaType } from "../errors.js";
 import { checkTypeMeta } from "../pipeline/type-meta.js";
@@ -33,7 +33,9 @@ const DELETE_OPTIONS = {
 
 const bodyBytes = (request: FastifyRequest): Buffer => (request.body as Buffer | undefined) ?? Buffer.alloc(0);
 
-/** The format of the body, JSON by default. Throws a 415 for other types. Source: negotiation.NegotiateInputSerializer. */
+/**
+ * The format of the body, JSON by default. Throws a 415 for other types. Source: negotiation.NegotiateInputSerializer.
+ */
 function negotiateBodyFormat(request: FastifyRequest): BodyFormat {
   const given = getContentType(request);
   const form = given === "" ? "json" : (FORMS.get(given) ?? FORMS.get(parseMediaType(given) ?? ""));
@@ -52,8 +54,8 @@ async function withBadRequestErrors<T>(run: () => Promise<T>): Promise<T> {
 }
 
 /**
- * The object in the body of a create or an update, decoded with `schema` (undefined: that of the kind in the body). `fieldValidation` decides whether findings
- * are refused, become warnings or are ignored.
+ * The object in the body of a create or an update, decoded with `schema` (undefined: that of the kind in the body).
+ * `fieldValidation` decides whether findings are refused, become warnings or are ignored.
  */
 export async function decodeBody(
   request: FastifyRequest,
@@ -64,14 +66,26 @@ export async function decodeBody(
 ): Promise<KubeObject> {
   const form = negotiateBodyFormat(request);
   const { group, version } = kind;
-  const expected = { group, version, kind: kind.kind, accepts, schema: schema ?? schemaOfKind(group, version, kind.kind) ?? kind.schema };
+  const expected = {
+    group,
+    version,
+    kind: kind.kind,
+    accepts,
+    schema: schema ?? schemaOfKind(group, version, kind.kind) ?? kind.schema,
+  };
   const { object, strictErrors } = await withBadRequestErrors(() =>
-    decode(bodyBytes(request), expected, { yaml: form === "yaml", protobuf: form === "protobuf", strict: ctx.fieldValidation === "Strict", release }),
+    decode(bodyBytes(request), expected, {
+      yaml: form === "yaml",
+      protobuf: form === "protobuf",
+      strict: ctx.fieldValidation === "Strict",
+      release,
+    }),
   );
   object.metadata ??= {};
   if (!expected.schema.builtIn) checkTypeMeta(kind, object);
   const fault = kind.conversionFault?.(object);
-  if (fault !== undefined) throw badRequest(`${kind.kind} in version ${quote(kind.version)} cannot be handled as a ${kind.kind}: ${fault}`);
+  if (fault !== undefined)
+    throw badRequest(`${kind.kind} in version ${quote(kind.version)} cannot be handled as a ${kind.kind}: ${fault}`);
   if (ctx.fieldValidation === "Warn") for (const finding of strictErrors) ctx.warn(finding);
   return object;
 }
@@ -98,24 +112,32 @@ export async function decodeDeleteOptions(request: FastifyRequest): Promise<Reco
 function checkDeleteOptions({ group, version, kind }: GroupVersionKind): void {
   if (kind === "" || kind === DELETE_OPTIONS.kind) return;
   const given = quote(version ? apiVersionOf({ group, version }) : "meta.k8s.io/v1");
-  throw new DecodeError(`no kind ${quote(kind)} is registered for version ${given} in scheme "pkg/runtime/scheme.go:111"`);
+  throw new DecodeError(
+    `no kind ${quote(kind)} is registered for version ${given} in scheme "pkg/runtime/scheme.go:111"`,
+  );
 }
 
 const CONVERTING = "error converting YAML to JSON: ";
 
 /** The body of an apply patch, YAML or JSON, as a value, and its duplicate keys. */
-export async function decodeApply(request: FastifyRequest): Promise<{ body: unknown; strictErrors: readonly string[] }> {
+export async function decodeApply(
+  request: FastifyRequest,
+): Promise<{ body: unknown; strictErrors: readonly string[] }> {
   const { yamlToJson } = await yamlCodec();
   try {
     const { value, duplicates } = await yamlToJson(bodyBytes(request));
     if (value !== null && (typeof value !== "object" || Array.isArray(value))) {
       const what = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
-      throw new DecodeError(`error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${what} into Go value of type map[string]interface {}`);
+      throw new DecodeError(
+        `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${what} into Go value of type map[string]interface {}`,
+      );
     }
     return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicates };
   } catch (error) {
     if (error instanceof DecodeError)
-      throw badRequest(`error decoding YAML: ${/^(yaml: |unsupported map key|json: unsupported value)/.test(error.message) ? CONVERTING : ""}${error.message}`);
+      throw badRequest(
+        `error decoding YAML: ${/^(yaml: |unsupported map key|json: unsupported value)/.test(error.message) ? CONVERTING : ""}${error.message}`,
+      );
     throw error;
   }
 }

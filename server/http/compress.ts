@@ -3,7 +3,10 @@ import { gzip } from "node:zlib";
 /** Larger answers are compressed for clients that accept it. Source: responsewriters defaultGzipThresholdBytes. */
 export const GZIP_THRESHOLD = 128 * 1024;
 
-/** Whether a client accepts gzip: upstream looks for the exact word among the encodings, so one with a weight does not count. */
+/**
+ * Whether a client accepts gzip: upstream looks for the exact word among the encodings, so one with a weight does not
+ * count.
+ */
 export const acceptsGzip = (header: string | string[] | undefined): boolean =>
   String(header ?? "")
     .split(",")
@@ -12,5 +15,7 @@ export const acceptsGzip = (header: string | string[] | undefined): boolean =>
 /** Level 1, the fastest, as upstream. It runs in Node's thread pool, so the event loop can serve other requests. */
 export const compress = (bytes: Buffer): Promise<Buffer> =>
   new Promise((resolve, reject) =>
-    gzip(bytes, { level: 1, chunkSize: Math.max(64 * 1024, bytes.length >> 2) }, (error, packed) => (error ? reject(error) : resolve(packed))),
+    gzip(bytes, { level: 1, chunkSize: Math.max(64 * 1024, bytes.length >> 2) }, (error, packed) =>
+      error ? reject(error) : resolve(packed),
+    ),
   );

@@ -1,13 +1,13 @@
 /**
- * Long lists, compressed. The items are divided into groups; each group is compressed once, and kept as long as its entries exist. When a client lists again
- * after a few writes, only the changed groups are compressed.
+ * Long lists, compressed. The items are divided into groups; each group is compressed once, and kept as long as its
+ * entries exist. When a client lists again after a few writes, only the changed groups are compressed.
  */
 
 import { Readable } from "node:stream";
 import type { KeyValue } from "../../storage/store.js";
 import type { ListFrame } from "../codec/encode.js";
-import { joinGzipParts, type GzipPart, compressPart, storedPart } from "./gzip-parts.js";
 import { forEachYielding } from "../cooperative-tasks.js";
+import { compressPart, type GzipPart, joinGzipParts, storedPart } from "./gzip-parts.js";
 
 /** The parts of a list before they are joined. */
 export interface ListParts extends ListFrame {
@@ -20,10 +20,13 @@ export interface ListParts extends ListFrame {
 
 /** The items' bytes with the separators. */
 const encodeItems = ({ separator, item }: ListParts, entries: readonly KeyValue[]): Buffer[] =>
-  separator.length === 0 ? entries.map(item) : entries.flatMap((entry, i) => (i > 0 ? [separator, item(entry)] : [item(entry)]));
+  separator.length === 0
+    ? entries.map(item)
+    : entries.flatMap((entry, i) => (i > 0 ? [separator, item(entry)] : [item(entry)]));
 
 /** The whole list, uncompressed. */
-export const joinList = (list: ListParts): Buffer => Buffer.concat([list.head, ...encodeItems(list, list.entries), list.tail]);
+export const joinList = (list: ListParts): Buffer =>
+  Buffer.concat([list.head, ...encodeItems(list, list.entries), list.tail]);
 
 /** Each piece waits for a turn of the event loop, and these are long in a busy cluster. */
 const CHUNK_BYTES = 512 * 1024;
@@ -65,7 +68,10 @@ interface CompressedEntries {
 /** By the first entry of a group. */
 const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
 
-/** A group ends at a key whose hash has this many zeros at its end, so that an added or removed item changes no other group; or when the group is long. */
+/**
+ * A group ends at a key whose hash has this many zeros at its end, so that an added or removed item changes no other
+ * group; or when the group is long.
+ */
 const MASK = 63;
 const MAX_ITEMS = 256;
 
@@ -110,7 +116,8 @@ function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<G
     groups.set(first, forms);
   }
   const known = forms.get(list.form);
-  if (known && known.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i])) return known.part;
+  if (known && known.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i]))
+    return known.part;
   const part = compressPart(Buffer.concat(encodeItems(list, entries)));
   forms.set(list.form, { entries, part });
   // a part that could not be compressed is tried again

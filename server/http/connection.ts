@@ -2,7 +2,10 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 
-/** The maximum length of the request line and all headers. Source: net/http DefaultMaxHeaderBytes, and the 4 KiB that initialReadLimitSize adds. */
+/**
+ * The maximum length of the request line and all headers. Source: net/http DefaultMaxHeaderBytes, and the 4 KiB that
+ * initialReadLimitSize adds.
+ */
 export const MAX_REQUEST_HEADER_BYTES = 1024 * 1024 + 4096;
 const RESET_AFTER_MS = 500;
 
@@ -11,7 +14,8 @@ export function handleClientError(error: Error, socket: Socket): void {
   const { code } = error as { code?: string };
   // each further piece of data causes this error again
   if (code === "ECONNRESET" || socket.destroyed || socket.writableEnded) return;
-  // Clients open connections that they may never use. They would take any data on such a connection for the answer to their next request.
+  // Clients open connections that they may never use. They would take any data on such a connection for the answer to
+  // their next request.
   if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
     socket.destroy();
     return;
@@ -21,7 +25,10 @@ export function handleClientError(error: Error, socket: Socket): void {
   destroyLater(socket);
 }
 
-/** If the connection closed at once, a client that still sends would lose the answer. Source: net/http rstAvoidanceDelay. */
+/**
+ * If the connection closed at once, a client that still sends would lose the answer. Source: net/http
+ * rstAvoidanceDelay.
+ */
 function destroyLater(socket: Socket): void {
   setTimeout(() => socket.destroy(), RESET_AFTER_MS).unref();
 }
@@ -38,8 +45,9 @@ export function closeGracefully(socket: Socket): void {
 const leaveRunning = (): void => {};
 
 /**
- * Keeps the HTTP parser running while an answer is being sent. Node would pause it, but a paused TLS socket still delivers decrypted data, which a paused
- * parser refuses with a 400 (HPE_PAUSED). `opened`: the event after which HTTP uses the connection.
+ * Keeps the HTTP parser running while an answer is being sent. Node would pause it, but a paused TLS socket still
+ * delivers decrypted data, which a paused parser refuses with a 400 (HPE_PAUSED). `opened`: the event after which HTTP
+ * uses the connection.
  */
 export function keepParsing(server: Server, opened: "secureConnection" | "connection" = "secureConnection"): void {
   server.on(opened, (socket: { parser?: { pause?: () => void } }) => {
@@ -47,7 +55,10 @@ export function keepParsing(server: Server, opened: "secureConnection" | "connec
   });
 }
 
-/** Prepares a server for the clients of an API server: the number of headers is not limited, only their length, as in net/http. */
+/**
+ * Prepares a server for the clients of an API server: the number of headers is not limited, only their length, as in
+ * net/http.
+ */
 export function configureConnections(server: Server, opened?: "secureConnection" | "connection"): void {
   // the default is 2,000, and Node drops further headers
   server.maxHeadersCount = 0;

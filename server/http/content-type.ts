@@ -7,7 +7,9 @@ const TOKEN = "[!#$%&'*+\\-.^_`|~0-9A-Za-z]+";
 const TYPE = new RegExp(`^${TOKEN}(?:/${TOKEN})?$`);
 const PARAMETER = new RegExp(`^\\s*;\\s*(${TOKEN})\\s*=\\s*(?:${TOKEN}|"(?:[^"\\\\]|\\\\.)*")`);
 
-/** The media type in a Content-Type header, in lower case; undefined when it is invalid. Source: mime.ParseMediaType. */
+/**
+ * The media type in a Content-Type header, in lower case; undefined when it is invalid. Source: mime.ParseMediaType.
+ */
 export function parseMediaType(header: string): string | undefined {
   const [base = ""] = header.split(";");
   const type = base.trim().toLowerCase();

@@ -4,7 +4,10 @@ import type { NonResourceRequest } from "./non-resource.js";
 import { sendRawJson } from "./respond.js";
 import { getUpgradeConnection } from "./upgrade.js";
 
-/** The answer of a route that keeps the connection for bytes of its own. The client asks for that with the header `Upgrade`. */
+/**
+ * The answer of a route that keeps the connection for bytes of its own. The client asks for that with the header
+ * `Upgrade`.
+ */
 export class ConnectionHijack {
   constructor(readonly take: (connection: Duplex) => void) {}
 }
@@ -26,8 +29,8 @@ function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: 
 }
 
 /**
- * A command for mockube itself; returns the JSON of the answer, or lines of JSON until the client disconnects. Throws ApiErrors. `body`: unchanged, empty where
- * there is none.
+ * A command for mockube itself; returns the JSON of the answer, or lines of JSON until the client disconnects. Throws
+ * ApiErrors. `body`: unchanged, empty where there is none.
  */
 type ControlRoute = (query: URLSearchParams, body: Buffer) => object | Promise<object> | Readable;
 
@@ -35,8 +38,8 @@ type ControlRoute = (query: URLSearchParams, body: Buffer) => object | Promise<o
 export type ControlRoutes = Readonly<Record<string, ControlRoute>>;
 
 /**
- * Serves `/mockube/`: commands that the Kubernetes API does not have. The cluster's own roles allow them only to administrators, like all non-resource paths;
- * arguments are in the query, so that curl is enough.
+ * Serves `/mockube/`: commands that the Kubernetes API does not have. The cluster's own roles allow them only to
+ * administrators, like all non-resource paths; arguments are in the query, so that curl is enough.
  */
 export async function serveControl(routes: ControlRoutes, call: NonResourceRequest): Promise<void> {
   const { parts, query, request, reply } = call;

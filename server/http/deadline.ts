@@ -21,5 +21,8 @@ export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
   const given = query.get("timeout");
   const ms = (given && parseDuration(given)) || Number.POSITIVE_INFINITY;
   if (ms < MAX_TIMEOUT_MS) return { until: performance.now() + ms, over: () => new ApiError(TIMEOUT_STATUS) };
-  return { until: performance.now() + MAX_TIMEOUT_MS, over: () => timeout("request did not complete within requested timeout - context deadline exceeded") };
+  return {
+    until: performance.now() + MAX_TIMEOUT_MS,
+    over: () => timeout("request did not complete within requested timeout - context deadline exceeded"),
+  };
 }

@@ -20,12 +20,14 @@ function subresourcesOf(kind: Kind): DiscoverySubresource[] {
     if (view) subs.push({ name, kind: kind.kind, group: "", version: "", verbs: view.verbs });
   }
   if (kind.scale) subs.push({ name: "scale", kind: "Scale", group: "autoscaling", version: "v1", verbs: VIEW_VERBS });
-  for (const c of kind.connect ?? []) subs.push({ name: c.name, kind: c.kind, group: c.group ?? "", version: c.version ?? "", verbs: c.verbs });
+  for (const c of kind.connect ?? [])
+    subs.push({ name: c.name, kind: c.kind, group: c.group ?? "", version: c.version ?? "", verbs: c.verbs });
   // those of custom kinds have a fixed order: status, scale
   return kind.schema.builtIn ? subs.sort((a, b) => (a.name < b.name ? -1 : 1)) : subs;
 }
 
-const sortByResource = (kinds: readonly Kind[]): Kind[] => [...kinds].sort((a, b) => (a.resource < b.resource ? -1 : 1));
+const sortByResource = (kinds: readonly Kind[]): Kind[] =>
+  [...kinds].sort((a, b) => (a.resource < b.resource ? -1 : 1));
 const verbsOf = (kind: Kind): readonly string[] => kind.verbs ?? ALL_VERBS;
 
 /** A hash of the storage version, which aggregators compare. Source: discovery.StorageVersionHash. */
@@ -63,7 +65,8 @@ export function resourceList(group: string, version: string, kinds: readonly Kin
   return { kind: "APIResourceList", ...(group ? { apiVersion: "v1" } : {}), groupVersion, resources };
 }
 
-const versionsOf = (group: ApiGroup) => group.versions.map((version) => ({ groupVersion: `${group.name}/${version}`, version }));
+const versionsOf = (group: ApiGroup) =>
+  group.versions.map((version) => ({ groupVersion: `${group.name}/${version}`, version }));
 
 /** `/apis/apps`: metav1.APIGroup. */
 export const apiGroup = (group: ApiGroup): object => ({
@@ -78,7 +81,9 @@ export const apiGroup = (group: ApiGroup): object => ({
 export const apiGroupList = (groups: readonly ApiGroup[]): object => ({
   kind: "APIGroupList",
   apiVersion: "v1",
-  groups: groups.filter((g) => g.name).map((g) => ({ name: g.name, versions: versionsOf(g), preferredVersion: versionsOf(g)[0] })),
+  groups: groups
+    .filter((g) => g.name)
+    .map((g) => ({ name: g.name, versions: versionsOf(g), preferredVersion: versionsOf(g)[0] })),
 });
 
 /** `/api`: metav1.APIVersions. */
@@ -88,7 +93,10 @@ export const apiVersions = (address: string): object => ({
   serverAddressByClientCIDRs: [{ clientCIDR: "0.0.0.0/0", serverAddress: address }],
 });
 
-/** `/api` or `/apis` in the aggregated form: apidiscovery.k8s.io/v2 APIGroupDiscoveryList. `remote`: the resources of aggregated APIs, by `GROUP/VERSION`. */
+/**
+ * `/api` or `/apis` in the aggregated form: apidiscovery.k8s.io/v2 APIGroupDiscoveryList. `remote`: the resources of
+ * aggregated APIs, by `GROUP/VERSION`.
+ */
 export function aggregateDiscovery(
   groups: readonly ApiGroup[],
   kinds: readonly Kind[],
@@ -98,7 +106,8 @@ export function aggregateDiscovery(
     metadata: group.name ? { name: group.name } : {},
     versions: group.versions.map((version) => {
       const own = kinds.filter((k) => k.group === group.name && k.version === version);
-      if (own.length > 0) return { version, resources: sortByResource(own).map(describeResource), freshness: "Current" };
+      if (own.length > 0)
+        return { version, resources: sortByResource(own).map(describeResource), freshness: "Current" };
       const other = remote.get(`${group.name}/${version}`);
       return other ? { ...other, freshness: "Current" } : { version, freshness: "Stale" };
     }),

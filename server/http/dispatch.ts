@@ -59,7 +59,8 @@ function findHandler(call: ResourceCall): ResourceHandler {
   routing.checkNamespace(call);
   const verb = OBJECT_VERBS[method];
   if (!path.subresource) return HANDLERS[checkVerb(call, verb, kind.verbs)];
-  if (path.subresource === "scale" && kind.scale) return SCALE_HANDLERS[checkVerb(call, verb, SCALE_VERBS) as ScaleVerb];
+  if (path.subresource === "scale" && kind.scale)
+    return SCALE_HANDLERS[checkVerb(call, verb, SCALE_VERBS) as ScaleVerb];
   const view = getSubresourceView(kind, path.subresource);
   return view ? HANDLERS[checkVerb(call, verb, view.verbs)] : connectObject;
 }
@@ -68,7 +69,8 @@ function findHandler(call: ResourceCall): ResourceHandler {
 function findCollectionVerb(call: ResourceCall): Verb {
   const { kind, path, routing } = call;
   const verb = checkVerb(call, routing.collectionVerb(call.method), kind.verbs);
-  if ((verb === "create" || verb === "deletecollection") && kind.namespaced && !path.inNamespace) throw routing.methodError(call);
+  if ((verb === "create" || verb === "deletecollection") && kind.namespaced && !path.inNamespace)
+    throw routing.methodError(call);
   return verb;
 }
 

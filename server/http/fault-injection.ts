@@ -4,9 +4,16 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
 import type { ResourceAttributes } from "../auth/authorizer.js";
-import { parseDelay, type ErrorFault } from "../faults/options.js";
 import { createFaultError } from "../faults/errors.js";
-import { type ChosenHit, describeHit, FAULT_ANNOTATION, type FaultTarget, type OpenWatch, type RequestFaults } from "../faults/requests.js";
+import { type ErrorFault, parseDelay } from "../faults/options.js";
+import {
+  type ChosenHit,
+  describeHit,
+  FAULT_ANNOTATION,
+  type FaultTarget,
+  type OpenWatch,
+  type RequestFaults,
+} from "../faults/requests.js";
 import { createStaleStore } from "../faults/stale.js";
 import type { RequestContext } from "../pipeline/types.js";
 import { auditObject } from "./audit.js";
@@ -25,7 +32,10 @@ export async function serveWithFaults(
 ): Promise<void> {
   const { path, request, reply } = resourceRequest;
   const described = getFaultTarget(resourceRequest);
-  const kind = described.verb === "create" && described.name === "" ? server.services.kinds.find(path.group, path.version, path.resource) : undefined;
+  const kind =
+    described.verb === "create" && described.name === ""
+      ? server.services.kinds.find(path.group, path.version, path.resource)
+      : undefined;
   const about = kind ? { ...described, name: await readName(request, kind) } : described;
   const chosen = faults.choose(about);
   if (!chosen) return serve(server);
@@ -63,10 +73,14 @@ const DECODE_ONLY_CONTEXT: RequestContext = {
   warn: () => {},
 };
 
-/** The name in the body of a create. The audit log is told of the object here, because the request may get no further. */
+/**
+ * The name in the body of a create. The audit log is told of the object here, because the request may get no further.
+ */
 async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
   try {
-    return auditObject(request, kind, await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT)).metadata.name ?? "";
+    return (
+      auditObject(request, kind, await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT)).metadata.name ?? ""
+    );
   } catch {
     // what is wrong with it is said when it is served
     return "";
@@ -75,15 +89,29 @@ async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
 
 /** Describes a request by what faults are chosen by. */
 export function getFaultTarget({ user, path, query, request }: ResourceRequest): FaultTarget {
-  const attributes = getAuthorizerAttributes(user, request.method, "", { type: "resource", path }, query) as ResourceAttributes;
-  // Source: the semantics of resourceVersion for get, list and watch; who wants the initial events of no version wants those of now
-  const cached = Boolean(query.get("resourceVersion")) || (attributes.verb === "watch" && booleanParameter(query, "sendInitialEvents") !== true);
+  const attributes = getAuthorizerAttributes(
+    user,
+    request.method,
+    "",
+    { type: "resource", path },
+    query,
+  ) as ResourceAttributes;
+  // Source: the semantics of resourceVersion for get, list and watch; who wants the initial events of no version wants
+  // those of now
+  const cached =
+    Boolean(query.get("resourceVersion")) ||
+    (attributes.verb === "watch" && booleanParameter(query, "sendInitialEvents") !== true);
   return { ...attributes, version: path.version, user: user.name, cached };
 }
 
-/** Who watches on from a version hears nothing; a new watch gets the state that it begins with, or its client would not even start. */
-export const isSilentFromStart = (hit: ChosenHit | undefined, { resourceVersion, sendInitialEvents }: ListQuery): boolean =>
-  hit?.effect.fault.watch === "silent" && !sendInitialEvents && !["", "0"].includes(resourceVersion);
+/**
+ * Who watches on from a version hears nothing; a new watch gets the state that it begins with, or its client would not
+ * even start.
+ */
+export const isSilentFromStart = (
+  hit: ChosenHit | undefined,
+  { resourceVersion, sendInitialEvents }: ListQuery,
+): boolean => hit?.effect.fault.watch === "silent" && !sendInitialEvents && !["", "0"].includes(resourceVersion);
 
 /** Follows a watch that has begun, so that faults can hit it from now on. Returns how to say that it has ended. */
 export function registerWatch(
@@ -129,14 +157,19 @@ export function registerWatch(
 }
 
 /** Writes the fault into the audit log. */
-export const annotateFault = (request: FastifyRequest, chosen: ChosenHit): void => request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
+export const annotateFault = (request: FastifyRequest, chosen: ChosenHit): void =>
+  request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
 
 interface BufferedResponse {
   send(): void;
 }
 
 /** Lets a request be served, and keeps its answer back. What was refused anyway is no matter of the fault. */
-async function bufferResponse(reply: FastifyReply, serve: () => Promise<void>, chosen: ChosenHit): Promise<BufferedResponse | undefined> {
+async function bufferResponse(
+  reply: FastifyReply,
+  serve: () => Promise<void>,
+  chosen: ChosenHit,
+): Promise<BufferedResponse | undefined> {
   const { send } = reply;
   const headers = new Set(Object.keys(reply.getHeaders()));
   let body: { readonly payload: unknown } | undefined;
@@ -195,7 +228,9 @@ function sendFaultError(fault: ErrorFault, about: FaultTarget, reply: FastifyRep
 
 /** A TCP reset. Node has it for plain sockets only; below TLS there is one. */
 function resetConnection(socket: Socket): void {
-  const { _handle: handle } = socket as Socket & { readonly _handle?: { readonly _parent?: { reset?(done: () => void): void } } };
+  const { _handle: handle } = socket as Socket & {
+    readonly _handle?: { readonly _parent?: { reset?(done: () => void): void } };
+  };
   if (!handle?._parent) return void socket.resetAndDestroy();
   handle._parent.reset?.(() => {});
   socket.destroy();

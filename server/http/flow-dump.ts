@@ -1,14 +1,18 @@
-/** `/debug/api_priority_and_fairness/`: the waiting requests. Source: apiserver pkg/util/flowcontrol/apf_controller_debug.go. */
+/**
+ * `/debug/api_priority_and_fairness/`: the waiting requests. Source: apiserver
+ * pkg/util/flowcontrol/apf_controller_debug.go.
+ */
 import type { FlowControl } from "../flowcontrol/index.js";
-import type { PriorityLevel, FlowSeat, FlowRequest } from "../flowcontrol/level.js";
-import { plainNotFound } from "./plain-text.js";
+import type { FlowRequest, FlowSeat, PriorityLevel } from "../flowcontrol/level.js";
 import type { NonResourceRequest } from "./non-resource.js";
+import { plainNotFound } from "./plain-text.js";
 
 type DumpRow = readonly (string | number | boolean)[];
 
 const LEVELS =
   "PriorityLevelName ActiveQueues IsIdle IsQuiescing WaitingRequests ExecutingRequests DispatchedRequests RejectedRequests TimedoutRequests CancelledRequests";
-const QUEUES = "PriorityLevelName Index PendingRequests ExecutingRequests SeatsInUse NextDispatchR InitialSeatsSum MaxSeatsSum TotalWorkSum";
+const QUEUES =
+  "PriorityLevelName Index PendingRequests ExecutingRequests SeatsInUse NextDispatchR InitialSeatsSum MaxSeatsSum TotalWorkSum";
 // the fifth column has upstream's spelling
 const REQUESTS =
   "PriorityLevelName FlowSchemaName QueueIndex RequestIndexInQueue FlowDistingsher ArriveTime InitialSeats FinalSeats AdditionalLatency StartTime";
@@ -18,7 +22,11 @@ const DETAILS = "UserName Verb APIPath Namespace Name APIVersion Resource SubRes
 function formatTable(rows: readonly DumpRow[]): string {
   const cells = rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? `${cell},` : String(cell))));
   const widths = (cells[0] ?? []).map((_, at) => Math.max(8, ...cells.map((row) => (row[at] as string).length + 1)));
-  return cells.map((row) => `${row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] as number) : cell)).join("")}\n`).join("");
+  return cells
+    .map(
+      (row) => `${row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] as number) : cell)).join("")}\n`,
+    )
+    .join("");
 }
 
 const seatSeconds = (ms: number): string => `${(ms / 1000).toFixed(8)}ss`;
@@ -28,7 +36,18 @@ const WORK_MS = 3;
 function priorityLevelRow(level: PriorityLevel, isKnown: boolean): DumpRow {
   const { held, waiting, passed, refused, cancelled } = level.counts;
   const active = level.queues.filter((queue) => queue.waiting.length > 0).length;
-  return [level.name, active, level.isIdle, !isKnown, waiting, held, Math.max(0, passed - refused), refused, 0, cancelled];
+  return [
+    level.name,
+    active,
+    level.isIdle,
+    !isKnown,
+    waiting,
+    held,
+    Math.max(0, passed - refused),
+    refused,
+    0,
+    cancelled,
+  ];
 }
 
 const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
@@ -62,18 +81,27 @@ function requestRows({ name, queues, seated }: PriorityLevel, isLong: boolean): 
   ];
   const running = (queue: number) => (seat: FlowSeat) => row(queue, -1, seat, time(seat.began));
   return [
-    ...queues.flatMap((queue, i) => [...queue.waiting.map((one, at) => row(i, at, one, "0001-01-01T00:00:00Z")), ...[...queue.seated].map(running(i))]),
+    ...queues.flatMap((queue, i) => [
+      ...queue.waiting.map((one, at) => row(i, at, one, "0001-01-01T00:00:00Z")),
+      ...[...queue.seated].map(running(i)),
+    ]),
     ...[...seated].map(running(-1)),
   ];
 }
 
-export async function serveFlowControlDump(flows: FlowControl, { parts, query, reply }: NonResourceRequest): Promise<void> {
+export async function serveFlowControlDump(
+  flows: FlowControl,
+  { parts, query, reply }: NonResourceRequest,
+): Promise<void> {
   const isLong = Boolean(query.get("includeRequestDetails"));
   const levels = flows.all;
   const rows: Readonly<Record<string, () => [string, DumpRow[]]>> = {
     dump_priority_levels: () => [LEVELS, levels.map((level) => priorityLevelRow(level, flows.isKnown(level)))],
     dump_queues: () => [QUEUES, levels.flatMap(queueRows)],
-    dump_requests: () => [isLong ? `${REQUESTS} ${DETAILS}` : REQUESTS, levels.flatMap((level) => requestRows(level, isLong))],
+    dump_requests: () => [
+      isLong ? `${REQUESTS} ${DETAILS}` : REQUESTS,
+      levels.flatMap((level) => requestRows(level, isLong)),
+    ],
   };
   const wanted = parts.length === 3 ? rows[parts[2] as string] : undefined;
   if (!wanted) return plainNotFound(reply);

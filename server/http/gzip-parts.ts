@@ -1,6 +1,6 @@
 /**
- * Builds a gzip stream from parts that are compressed separately, so that an unchanged part need not be compressed again. The stream has a single member, which
- * every client can read; formats: RFC 1951 (deflate), RFC 1952 (gzip).
+ * Builds a gzip stream from parts that are compressed separately, so that an unchanged part need not be compressed
+ * again. The stream has a single member, which every client can read; formats: RFC 1951 (deflate), RFC 1952 (gzip).
  */
 import * as zlib from "node:zlib";
 
@@ -16,8 +16,10 @@ export interface GzipPart {
 /** Compresses at level 1 in Node's pool of threads. */
 export const compressPart = (bytes: Buffer): Promise<GzipPart> =>
   new Promise((resolve, reject) =>
-    zlib.deflateRaw(bytes, { level: 1, finishFlush: zlib.constants.Z_SYNC_FLUSH, chunkSize: Math.max(16 * 1024, bytes.length >> 2) }, (error, packed) =>
-      error ? reject(error) : resolve({ packed, crc: crc32(bytes), length: bytes.length }),
+    zlib.deflateRaw(
+      bytes,
+      { level: 1, finishFlush: zlib.constants.Z_SYNC_FLUSH, chunkSize: Math.max(16 * 1024, bytes.length >> 2) },
+      (error, packed) => (error ? reject(error) : resolve({ packed, crc: crc32(bytes), length: bytes.length })),
     ),
   );
 
@@ -76,7 +78,8 @@ const POWERS: number[] = [];
 /** The CRC of two joined texts, from their own CRCs. Source: the algebra of zlib's crc32_combine. */
 function combineCrc32(first: number, second: number, secondLength: number): number {
   let shifted = first;
-  for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2)) if (rest & 1) shifted = multiply(POWERS[k] as number, shifted);
+  for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2))
+    if (rest & 1) shifted = multiply(POWERS[k] as number, shifted);
   return (shifted ^ second) >>> 0;
 }
 

@@ -1,21 +1,43 @@
-/** `/healthz`, `/livez`, `/readyz`, a path for each of their checks, and `/metrics/slis`, which counts them. Source: apiserver pkg/server/healthz. */
+/**
+ * `/healthz`, `/livez`, `/readyz`, a path for each of their checks, and `/metrics/slis`, which counts them. Source:
+ * apiserver pkg/server/healthz.
+ */
 import { quote } from "../../api/machinery/field.js";
 import { goFloat } from "../codec/yaml-scalar.js";
-import { sendPlainText, plainNotFound } from "./plain-text.js";
 import type { NonResourceRequest } from "./non-resource.js";
+import { plainNotFound, sendPlainText } from "./plain-text.js";
 
 /** The hooks that must finish before a server is ready, in upstream's order. */
 const HOOKS = [
-  ..."start-apiserver-admission-initializer generic-apiserver-start-informers priority-and-fairness-config-consumer priority-and-fairness-filter".split(" "),
-  ..."storage-object-count-tracker-hook start-apiextensions-informers start-apiextensions-controllers crd-informer-synced".split(" "),
-  ..."start-system-namespaces-controller peer-endpoint-reconciler-controller start-cluster-authentication-info-controller".split(" "),
-  ..."start-kube-apiserver-identity-lease-controller start-kube-apiserver-identity-lease-garbage-collector storage-readiness".split(" "),
-  ..."start-legacy-token-tracking-controller start-service-ip-repair-controllers rbac/bootstrap-roles scheduling/bootstrap-system-priority-classes".split(" "),
-  ..."priority-and-fairness-config-producer bootstrap-controller start-kubernetes-service-cidr-controller start-kube-aggregator-informers".split(" "),
-  ..."apiservice-status-local-available-controller apiservice-status-remote-available-controller apiservice-registration-controller".split(" "),
+  ..."start-apiserver-admission-initializer generic-apiserver-start-informers priority-and-fairness-config-consumer priority-and-fairness-filter".split(
+    " ",
+  ),
+  ..."storage-object-count-tracker-hook start-apiextensions-informers start-apiextensions-controllers crd-informer-synced".split(
+    " ",
+  ),
+  ..."start-system-namespaces-controller peer-endpoint-reconciler-controller start-cluster-authentication-info-controller".split(
+    " ",
+  ),
+  ..."start-kube-apiserver-identity-lease-controller start-kube-apiserver-identity-lease-garbage-collector storage-readiness".split(
+    " ",
+  ),
+  ..."start-legacy-token-tracking-controller start-service-ip-repair-controllers rbac/bootstrap-roles scheduling/bootstrap-system-priority-classes".split(
+    " ",
+  ),
+  ..."priority-and-fairness-config-producer bootstrap-controller start-kubernetes-service-cidr-controller start-kube-aggregator-informers".split(
+    " ",
+  ),
+  ..."apiservice-status-local-available-controller apiservice-status-remote-available-controller apiservice-registration-controller".split(
+    " ",
+  ),
   ..."apiservice-discovery-controller kube-apiserver-autoregistration".split(" "),
 ].map((name) => `poststarthook/${name}`);
-const COMMON = [...HOOKS, "autoregister-completion", "poststarthook/apiservice-openapi-controller", "poststarthook/apiservice-openapiv3-controller"];
+const COMMON = [
+  ...HOOKS,
+  "autoregister-completion",
+  "poststarthook/apiservice-openapi-controller",
+  "poststarthook/apiservice-openapiv3-controller",
+];
 const ALIVE = ["ping", "log", "loopback-serving-certificate", "etcd", ...COMMON];
 
 const CHECKS: Readonly<Record<string, readonly string[]>> = {
@@ -26,11 +48,14 @@ const CHECKS: Readonly<Record<string, readonly string[]>> = {
 
 /** Hooks for the objects that a cluster creates at its start; until then these checks fail. */
 const BOOTSTRAP_HOOKS = new Set(
-  ["rbac/bootstrap-roles", "scheduling/bootstrap-system-priority-classes", "bootstrap-controller"].map((name) => `poststarthook/${name}`),
+  ["rbac/bootstrap-roles", "scheduling/bootstrap-system-priority-classes", "bootstrap-controller"].map(
+    (name) => `poststarthook/${name}`,
+  ),
 );
 
 /** All paths of the checks, for the list at `/`. */
-export const healthPaths = (): string[] => Object.entries(CHECKS).flatMap(([type, names]) => [`/${type}`, ...names.map((name) => `/${type}/${name}`)]);
+export const healthPaths = (): string[] =>
+  Object.entries(CHECKS).flatMap(([type, names]) => [`/${type}`, ...names.map((name) => `/${type}/${name}`)]);
 
 /** The health of one server. */
 export class ServerHealth {
@@ -70,12 +95,15 @@ export class ServerHealth {
       healthy &&= ok;
       lines += ok ? `[+]${name} ok\n` : `[-]${name} failed: reason withheld\n`;
     }
-    if (unknown.length) lines += `warn: some health checks cannot be excluded: no matches for ${unknown.map((name) => quote(name)).join(",")}\n`;
+    if (unknown.length)
+      lines += `warn: some health checks cannot be excluded: no matches for ${unknown.map((name) => quote(name)).join(",")}\n`;
     reply
       .code(healthy ? 200 : 500)
       .header("content-type", "text/plain; charset=utf-8")
       .header("x-content-type-options", "nosniff")
-      .send(healthy ? (query.has("verbose") ? `${lines}${type} check passed\n` : "ok") : `${lines}${type} check failed\n`);
+      .send(
+        healthy ? (query.has("verbose") ? `${lines}${type} check passed\n` : "ok") : `${lines}${type} check failed\n`,
+      );
   }
 
   private observe(name: string, type: string, ok: boolean): void {
@@ -93,14 +121,23 @@ export class ServerHealth {
       reply.header("content-type", "text/plain; charset=utf-8").send("metrics reset\n");
       return;
     }
-    const all = [...this.results].map(([key, result]) => ({ ...result, name: key.split(" ")[0], type: key.split(" ")[1] }));
+    const all = [...this.results].map(([key, result]) => ({
+      ...result,
+      name: key.split(" ")[0],
+      type: key.split(" ")[1],
+    }));
     all.sort((a, b) => (a.name === b.name ? (a.type < b.type ? -1 : 1) : a.name < b.name ? -1 : 1));
-    const gauges = all.map(({ name, type, last }) => `kubernetes_healthcheck{name="${name}",type="${type}"} ${last ? 1 : 0}`);
+    const gauges = all.map(
+      ({ name, type, last }) => `kubernetes_healthcheck{name="${name}",type="${type}"} ${last ? 1 : 0}`,
+    );
     const counters = [...new Set(all.map(({ name }) => name))].flatMap((name) =>
       (["error", "success"] as const).flatMap((status) =>
         all
           .filter((each) => each.name === name && each[status] > 0)
-          .map((each) => `kubernetes_healthchecks_total{name="${name}",status="${status}",type="${each.type}"} ${each[status]}`),
+          .map(
+            (each) =>
+              `kubernetes_healthchecks_total{name="${name}",status="${status}",type="${each.type}"} ${each[status]}`,
+          ),
       ),
     );
     const family = (name: string, type: string, help: string, lines: readonly string[]): string =>
@@ -110,11 +147,24 @@ export class ServerHealth {
       .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
       .header("process-start-time-unix", String(Math.floor(since)))
       .send(
-        family("kubernetes_healthcheck", "gauge", "[STABLE] This metric records the result of a single healthcheck.", gauges) +
-          family("kubernetes_healthchecks_total", "counter", "[STABLE] This metric records the results of all healthcheck.", counters) +
-          family("process_start_time_seconds", "gauge", "[ALPHA] Start time of the process since unix epoch in seconds.", [
-            `process_start_time_seconds ${goFloat(since)}`,
-          ]),
+        family(
+          "kubernetes_healthcheck",
+          "gauge",
+          "[STABLE] This metric records the result of a single healthcheck.",
+          gauges,
+        ) +
+          family(
+            "kubernetes_healthchecks_total",
+            "counter",
+            "[STABLE] This metric records the results of all healthcheck.",
+            counters,
+          ) +
+          family(
+            "process_start_time_seconds",
+            "gauge",
+            "[ALPHA] Start time of the process since unix epoch in seconds.",
+            [`process_start_time_seconds ${goFloat(since)}`],
+          ),
       );
   }
 }

@@ -41,18 +41,28 @@ interface EndpointRestrictions {
 const cache = new Map<string, NegotiatedMediaType[]>();
 const MOST_HEADERS = 256;
 
-const restrictionsKey = ({ transforms = true, protobuf = true, tables = true, routed = true, watchable = false, plain = false }: EndpointRestrictions): number =>
+const restrictionsKey = ({
+  transforms = true,
+  protobuf = true,
+  tables = true,
+  routed = true,
+  watchable = false,
+  plain = false,
+}: EndpointRestrictions): number =>
   +transforms + 2 * +protobuf + 4 * +tables + 8 * +routed + 16 * +watchable + 32 * +plain;
 
 const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
-/** The router's error when no handler of the path has the requested types. Source: go-restful RouterJSR311.detectRoute. */
+/**
+ * The router's error when no handler of the path has the requested types. Source: go-restful RouterJSR311.detectRoute.
+ */
 export const routeNotAcceptable = (produces: readonly string[]): ApiError =>
   customError(406, "NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${produces.join(", ")}`, {});
 
 /**
- * Negotiates the form of an answer. Throws a 406 when nothing matches: with the router's text when no clause names a type of the path, with the negotiator's
- * text when only the parameters do not match. Source: negotiation.NegotiateMediaTypeOptions.
+ * Negotiates the form of an answer. Throws a 406 when nothing matches: with the router's text when no clause names a
+ * type of the path, with the negotiator's text when only the parameters do not match. Source:
+ * negotiation.NegotiateMediaTypeOptions.
  */
 export function negotiate(header: string | undefined, options: EndpointRestrictions = {}): NegotiatedMediaType {
   if (!header) return { mediaType: "application/json" };
@@ -78,7 +88,10 @@ function matchAny({ type, subtype }: AcceptClause): readonly MediaType[] {
 }
 
 /** Source: negotiation.acceptMediaTypeOptions, RequestScope.AllowsMediaTypeTransform: a Table is JSON or YAML. */
-function find(header: string, { transforms = true, protobuf = true, tables = true }: EndpointRestrictions): NegotiatedMediaType | undefined {
+function find(
+  header: string,
+  { transforms = true, protobuf = true, tables = true }: EndpointRestrictions,
+): NegotiatedMediaType | undefined {
   for (const clause of parseAccept(header)) {
     for (const mediaType of matchAny(clause)) {
       const { as, g, v, stream, sv } = clause.params;
@@ -98,8 +111,9 @@ function find(header: string, { transforms = true, protobuf = true, tables = tru
 }
 
 /**
- * The form of the aggregated discovery document that a client prefers; undefined when it prefers the plain document or an unknown form. v2beta1 no longer
- * exists (AggregatedDiscoveryRemoveBetaType). Source: apiserver pkg/endpoints/discovery/aggregated WrappedHandler.
+ * The form of the aggregated discovery document that a client prefers; undefined when it prefers the plain document or
+ * an unknown form. v2beta1 no longer exists (AggregatedDiscoveryRemoveBetaType). Source: apiserver
+ * pkg/endpoints/discovery/aggregated WrappedHandler.
  */
 export function negotiateAggregated(header: string | undefined): NegotiatedMediaType | undefined {
   if (!header?.includes("APIGroupDiscoveryList")) return undefined;

@@ -2,25 +2,25 @@ import { createHash } from "node:crypto";
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { goJson } from "../../api/machinery/go-json.js";
 import type { ApiGroup } from "../../api/kinds/groups.js";
 import { lacks } from "../../api/kinds/releases/index.js";
+import { goJson } from "../../api/machinery/go-json.js";
 import type { Aggregator, DiscoveredVersion } from "../aggregation/index.js";
 import type { OpenIdDocuments } from "../auth/serviceaccounts/discovery.js";
-import type { ServerMetrics } from "../metrics/index.js";
 import { methodNotSupported, unknownResource } from "../errors.js";
 import type { FlowControl } from "../flowcontrol/index.js";
+import type { ServerMetrics } from "../metrics/index.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import { routeAccepts } from "./accept.js";
 import { registeredGroups } from "./aggregator.js";
-import { plainNotFound } from "./plain-text.js";
 import { type ControlRoutes, serveControl } from "./control.js";
 import { aggregateDiscovery, apiGroup, apiGroupList, apiVersions, resourceList } from "./discovery.js";
 import { serveFlowControlDump } from "./flow-dump.js";
-import { ServerHealth, healthPaths } from "./health.js";
+import { healthPaths, ServerHealth } from "./health.js";
 import { type NegotiatedMediaType, negotiate, negotiateAggregated, routeNotAcceptable } from "./negotiate.js";
 import { openApiHandler } from "./openapi.js";
-import { pprofHandler, type ProfileRecorder } from "./pprof/index.js";
+import { plainNotFound } from "./plain-text.js";
+import { type ProfileRecorder, pprofHandler } from "./pprof/index.js";
 import { sendRawJson, sendValue } from "./respond.js";
 import { versionInfo } from "./version.js";
 import { ZPages } from "./zpages.js";
@@ -36,7 +36,9 @@ export interface NonResourceRequest {
   readonly open: Set<() => void>;
 }
 
-/** Serves all paths outside of the resources: `/`, `/version`, health, discovery, OpenAPI. Answers unknown ones with a 404. */
+/**
+ * Serves all paths outside of the resources: `/`, `/version`, health, discovery, OpenAPI. Answers unknown ones with a 404.
+ */
 export type NonResourceHandler = (request: NonResourceRequest) => Promise<void>;
 
 const JSON_ONLY = ["application/json"];
@@ -49,7 +51,10 @@ export interface NonResourceOptions {
   readonly services: Pick<Services, "kinds" | "store" | "now">;
   readonly aggregator: Aggregator;
   readonly flows: FlowControl;
-  /** The server's address for clients, such as `127.0.0.1:6443`. `socket`: the client's connection; clients within this process have another address. */
+  /**
+   * The server's address for clients, such as `127.0.0.1:6443`. `socket`: the client's connection; clients within this
+   * process have another address.
+   */
   address(socket?: Socket): string;
   /** Whether the cluster has started: then readyz answers 200. */
   ready(): boolean;
@@ -114,7 +119,12 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
       case "openapi":
         return openapi(call);
       case ".well-known":
-        return openId(call, "openid-configuration", options.openId?.(call.request.raw.socket)?.configuration, JSON_ONLY);
+        return openId(
+          call,
+          "openid-configuration",
+          options.openId?.(call.request.raw.socket)?.configuration,
+          JSON_ONLY,
+        );
       case "openid":
         return openId(call, "v1/jwks", options.openId?.(call.request.raw.socket)?.keys, KEY_SET);
       case "":
@@ -130,8 +140,16 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
   };
 }
 
-/** A document of the issuer of service account tokens. Clients may cache it for an hour. Source: pkg/routes/openidmetadata.go. */
-async function openId({ parts, request, reply }: NonResourceRequest, path: string, document: string | undefined, types: readonly string[]): Promise<void> {
+/**
+ * A document of the issuer of service account tokens. Clients may cache it for an hour. Source:
+ * pkg/routes/openidmetadata.go.
+ */
+async function openId(
+  { parts, request, reply }: NonResourceRequest,
+  path: string,
+  document: string | undefined,
+  types: readonly string[],
+): Promise<void> {
   if (document === undefined || parts.slice(1).join("/") !== path) return plainNotFound(reply);
   if (request.method !== "GET") throw methodNotSupported();
   if (!routeAccepts(request.headers.accept, types)) throw routeNotAcceptable(types);
@@ -163,7 +181,9 @@ async function serveDiscovery(
     const accepted = negotiate(accept, { transforms: false, routed });
     return sendValue(
       reply,
-      head === "api" ? apiVersions(options.address(request.raw.socket)) : apiGroupList(registeredGroups(kinds, store, "plain")),
+      head === "api"
+        ? apiVersions(options.address(request.raw.socket))
+        : apiGroupList(registeredGroups(kinds, store, "plain")),
       accepted,
     );
   }
@@ -182,9 +202,15 @@ async function serveDiscovery(
 }
 
 /** The resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
-async function discoverAggregated(aggregator: Aggregator, kinds: KindCatalogue, groups: readonly ApiGroup[]): Promise<ReadonlyMap<string, DiscoveredVersion>> {
+async function discoverAggregated(
+  aggregator: Aggregator,
+  kinds: KindCatalogue,
+  groups: readonly ApiGroup[],
+): Promise<ReadonlyMap<string, DiscoveredVersion>> {
   const found = new Map<string, DiscoveredVersion>();
-  const others = groups.flatMap(({ name, versions }) => versions.filter((version) => !kinds.hasVersion(name, version)).map((version) => ({ name, version })));
+  const others = groups.flatMap(({ name, versions }) =>
+    versions.filter((version) => !kinds.hasVersion(name, version)).map((version) => ({ name, version })),
+  );
   await Promise.all(
     others.map(async ({ name, version }) => {
       const one = await aggregator.discovered(name, version);
@@ -195,7 +221,8 @@ async function discoverAggregated(aggregator: Aggregator, kinds: KindCatalogue, 
 }
 
 /**
- * The ETag is the hash of the JSON that Go would write, for every form of the answer. Source: apiserver pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
+ * The ETag is the hash of the JSON that Go would write, for every form of the answer. Source: apiserver
+ * pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
  */
 async function sendAggregated(
   { request, reply }: NonResourceRequest,
@@ -219,5 +246,14 @@ function listRootPaths(options: NonResourceOptions): string[] {
   if (options.openId?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
   if (!lacks(options.services.kinds.release, "ComponentFlagz")) paths.push("/flagz");
   if (!lacks(options.services.kinds.release, "ComponentStatusz")) paths.push("/statusz");
-  return [...paths, ...healthPaths(), "/metrics", "/metrics/slis", "/openapi/v2", "/openapi/v3", "/openapi/v3/", "/version"].sort();
+  return [
+    ...paths,
+    ...healthPaths(),
+    "/metrics",
+    "/metrics/slis",
+    "/openapi/v2",
+    "/openapi/v3",
+    "/openapi/v3/",
+    "/version",
+  ].sort();
 }

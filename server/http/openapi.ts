@@ -1,11 +1,11 @@
 import { setImmediate } from "node:timers/promises";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Kind } from "../../api/kinds/kind.js";
-import type { Aggregator, AggregatedOpenApi } from "../aggregation/index.js";
-import { plainNotFound } from "./plain-text.js";
+import type { AggregatedOpenApi, Aggregator } from "../aggregation/index.js";
 import type { NonResourceHandler } from "./non-resource.js";
 import type { OpenApiDocuments } from "./openapi/documents.js";
 import type { RenderedDocument } from "./openapi/rendered.js";
+import { plainNotFound } from "./plain-text.js";
 
 /** The v2 document, including aggregated APIs. */
 interface MergedOpenApi {
@@ -18,15 +18,22 @@ interface MergedOpenApi {
 const documentsByKinds = new WeakMap<readonly Kind[], OpenApiDocuments>();
 
 /**
- * Serves /openapi/v2 and /openapi/v3. The documents are made from the kinds at the first request that needs them; until then none of this code is loaded. After
- * a change of the catalogue, only the documents of changed kinds are made again. Documents of aggregated APIs are added.
+ * Serves /openapi/v2 and /openapi/v3. The documents are made from the kinds at the first request that needs them; until
+ * then none of this code is loaded. After a change of the catalogue, only the documents of changed kinds are made
+ * again. Documents of aggregated APIs are added.
  */
-export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregator, "described" | "serve">): NonResourceHandler {
+export function openApiHandler(
+  kinds: KindCatalogue,
+  aggregator?: Pick<Aggregator, "described" | "serve">,
+): NonResourceHandler {
   let known: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
   let merged: MergedOpenApi | undefined;
   const withOthers = (own: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> => {
     if (others.length === 0) return Promise.resolve(own);
-    const isSame = merged?.own === own && merged.others.length === others.length && others.every((one, i) => merged?.others[i] === one);
+    const isSame =
+      merged?.own === own &&
+      merged.others.length === others.length &&
+      others.every((one, i) => merged?.others[i] === one);
     if (!merged || !isSame) merged = { own, others, document: merge(own, others) };
     return merged.document;
   };
@@ -34,16 +41,22 @@ export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregato
     const [, version] = call.parts;
     const { pathname, reply } = call;
     if (version === "v2" ? pathname !== "/openapi/v2" : version !== "v3") return plainNotFound(reply);
-    const [{ createOpenApiDocuments }, { serveIndex, serveV2, serveV3 }] = await Promise.all([import("./openapi/documents.js"), import("./openapi/serve.js")]);
+    const [{ createOpenApiDocuments }, { serveIndex, serveV2, serveV3 }] = await Promise.all([
+      import("./openapi/documents.js"),
+      import("./openapi/serve.js"),
+    ]);
     const others = await Promise.all(aggregator?.described() ?? []);
     if (known?.kinds !== kinds.all) {
-      const documents = documentsByKinds.get(kinds.all) ?? createOpenApiDocuments(kinds.all, { before: known?.documents, release: kinds.release });
+      const documents =
+        documentsByKinds.get(kinds.all) ??
+        createOpenApiDocuments(kinds.all, { before: known?.documents, release: kinds.release });
       documentsByKinds.set(kinds.all, documents);
       known = { kinds: kinds.all, documents };
     }
     const { documents } = known;
     if (version === "v2") return serveV2(() => withOthers(documents.v2(), others), call);
-    if (pathname === "/openapi/v3") return serveIndex(documents, new Map(others.flatMap(({ urls }) => [...urls])), call);
+    if (pathname === "/openapi/v3")
+      return serveIndex(documents, new Map(others.flatMap(({ urls }) => [...urls])), call);
     const name = pathname.slice("/openapi/v3/".length);
     const other = documents.v3(name) ? undefined : others.find(({ urls }) => urls.has(name));
     if (other) return aggregator?.serve(other.group, other.version, call);
@@ -52,7 +65,10 @@ export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregato
 }
 
 async function merge(own: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> {
-  const [{ mergeDocuments }, { renderV2 }] = await Promise.all([import("./openapi/merge.js"), import("./openapi/documents.js")]);
+  const [{ mergeDocuments }, { renderV2 }] = await Promise.all([
+    import("./openapi/merge.js"),
+    import("./openapi/documents.js"),
+  ]);
   let document = JSON.parse(own.json.toString()) as Record<string, unknown>;
   for (const { group, version, v2 } of others) {
     const other = await v2();

@@ -2,7 +2,11 @@ import type { StreamReply } from "../streams/call.js";
 
 /** Answers with a line of plain text that browsers must not take for HTML. Source: Go's net/http Error. */
 export async function sendPlainText(reply: StreamReply, code: number, text: string): Promise<void> {
-  reply.code(code).header("content-type", "text/plain; charset=utf-8").header("x-content-type-options", "nosniff").send(`${text}\n`);
+  reply
+    .code(code)
+    .header("content-type", "text/plain; charset=utf-8")
+    .header("x-content-type-options", "nosniff")
+    .send(`${text}\n`);
 }
 
 /** What net/http answers where nothing is served. */

@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { parseDuration } from "../../api/kinds/time.js";
 import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
 import type { FlowControl, Schema } from "../flowcontrol/index.js";
-import type { RequestFlow, PriorityLevel, FlowSeat, TooManyRequests } from "../flowcontrol/level.js";
+import type { FlowSeat, PriorityLevel, RequestFlow, TooManyRequests } from "../flowcontrol/level.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import { sendPlainText } from "./plain-text.js";
 import type { ParsedPath } from "./request-info.js";
@@ -23,7 +23,10 @@ const isLongRunning = (parsed: ParsedPath, pathname: string): boolean =>
 /** Source: --request-timeout. */
 const DEADLINE_MS = 60_000;
 
-/** A client waits in a queue for at most a quarter of its timeout. `timeout` is valid already. Source: getRequestWaitContext. */
+/**
+ * A client waits in a queue for at most a quarter of its timeout. `timeout` is valid already. Source:
+ * getRequestWaitContext.
+ */
 function maxQueueWaitMs(query: URLSearchParams): number {
   const given = query.get("timeout");
   return Math.min((given && parseDuration(given)) || DEADLINE_MS, DEADLINE_MS) / 4;
@@ -81,17 +84,31 @@ class PrioritizedRequest {
   private details(): string[] {
     const { pathname, parsed } = this.apiRequest;
     const attributes = this.getAttributes();
-    if (isNonResourceRequest(attributes) || parsed.type === "other") return [this.user.name, attributes.verb, pathname, "", "", "", "", ""];
+    if (isNonResourceRequest(attributes) || parsed.type === "other")
+      return [this.user.name, attributes.verb, pathname, "", "", "", "", ""];
     const { group, version } = parsed.path;
     const { verb, namespace, name, resource, subresource } = attributes;
-    return [this.user.name, verb, pathname, namespace, name, group ? `${group}/${version}` : version, resource, subresource];
+    return [
+      this.user.name,
+      verb,
+      pathname,
+      namespace,
+      name,
+      group ? `${group}/${version}` : version,
+      resource,
+      subresource,
+    ];
   }
 
   private get flow(): RequestFlow {
     const { name, method } = this.schema;
     const attributes = method === "ByNamespace" ? this.getAttributes() : undefined;
     const namespace = attributes && "namespace" in attributes ? attributes.namespace : "";
-    return { schema: name, distinguisher: method === "ByUser" ? this.user.name : namespace, details: () => this.details() };
+    return {
+      schema: name,
+      distinguisher: method === "ByUser" ? this.user.name : namespace,
+      details: () => this.details(),
+    };
   }
 }
 
@@ -105,7 +122,9 @@ export function applyFlowControl(
   const { request, reply, pathname, parsed } = apiRequest;
   if (isLongRunning(parsed, pathname)) return undefined;
   const schema = flows.classify(user, getAttributes);
-  reply.header("x-kubernetes-pf-flowschema-uid", schema.uid).header("x-kubernetes-pf-prioritylevel-uid", schema.level.uid);
+  reply
+    .header("x-kubernetes-pf-flowschema-uid", schema.uid)
+    .header("x-kubernetes-pf-prioritylevel-uid", schema.level.uid);
   const level = flows.getLevel(schema.level);
   level.pass(schema.name);
   if (level.isExempt) return undefined;

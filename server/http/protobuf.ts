@@ -1,11 +1,16 @@
 import { loadOnce } from "../codec/lazy.js";
 import type { MediaType } from "./negotiate.js";
 
-/** The encoder for protobuf answers. It is loaded at the first request that needs it, so that it does not slow down the start. */
+/**
+ * The encoder for protobuf answers. It is loaded at the first request that needs it, so that it does not slow down the
+ * start.
+ */
 export type ProtobufResponseEncoder = typeof import("../codec/protobuf/response.js");
 
 /** The encoder, if the client gets its answer in protobuf. */
-export const getProtobufEncoder = (mediaType: MediaType): ProtobufResponseEncoder | Promise<ProtobufResponseEncoder> | undefined =>
+export const getProtobufEncoder = (
+  mediaType: MediaType,
+): ProtobufResponseEncoder | Promise<ProtobufResponseEncoder> | undefined =>
   mediaType === "application/vnd.kubernetes.protobuf" ? loadEncoder() : undefined;
 
 const loadEncoder = loadOnce((): Promise<ProtobufResponseEncoder> => import("../codec/protobuf/response.js"));

@@ -1,6 +1,6 @@
-import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../api/machinery/field.js";
 import { lacks, NEWEST } from "../../api/kinds/releases/index.js";
 import { validateFieldManager } from "../../api/kinds/validation/metadata.js";
+import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../api/machinery/field.js";
 import { badRequest, invalid } from "../errors.js";
 import type { DeleteParameters } from "../pipeline/delete.js";
 import { validateDeleteOptions, validateDryRun } from "../pipeline/delete-options.js";
@@ -12,14 +12,20 @@ const throwIfInvalid = (kind: string, errors: readonly FieldError[]): void => {
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind }, "", errors);
 };
 
-/** The parameters of a URL. Pairs with a malformed escape or a semicolon are dropped, as in Go's url.ParseQuery when its error is ignored. */
+/**
+ * The parameters of a URL. Pairs with a malformed escape or a semicolon are dropped, as in Go's url.ParseQuery when its
+ * error is ignored.
+ */
 export function parseQuery(text: string): URLSearchParams {
   if (!text.includes("%") && !text.includes(";")) return new URLSearchParams(text);
   const pairs = text.split("&").filter((pair) => !pair.includes(";") && !/%(?![0-9a-fA-F]{2})/.test(pair));
   return new URLSearchParams(pairs.join("&"));
 }
 
-/** A boolean parameter, as Go converts it: true if it is present and not "false" or "0". Source: runtime.Convert_Slice_string_To_bool. */
+/**
+ * A boolean parameter, as Go converts it: true if it is present and not "false" or "0". Source:
+ * runtime.Convert_Slice_string_To_bool.
+ */
 export function booleanParameter(query: URLSearchParams, name: string): boolean | undefined {
   const value = query.get(name);
   if (value === null) return undefined;
@@ -58,14 +64,23 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
   let sendInitialEvents = booleanParameter(query, "sendInitialEvents");
   let match = query.get("resourceVersionMatch") ?? "";
   const token = query.get("continue") ?? "";
-  // a watch from "0" or without a version begins with the current state and marks its end (SetListOptionsDefaults); the legacy paths do not set `watch`
-  if (watch && hasWatchList && match === "" && sendInitialEvents === undefined && (resourceVersion === "" || resourceVersion === "0")) {
+  // a watch from "0" or without a version begins with the current state and marks its end (SetListOptionsDefaults); the
+  // legacy paths do not set `watch`
+  if (
+    watch &&
+    hasWatchList &&
+    match === "" &&
+    sendInitialEvents === undefined &&
+    (resourceVersion === "" || resourceVersion === "0")
+  ) {
     sendInitialEvents = true;
     match = "NotOlderThan";
   }
   const labelSelector = query.get("labelSelector") ?? "";
   const fieldSelector = query.get("fieldSelector") ?? "";
-  const errors = watch ? validateWatchOptions(match, token, sendInitialEvents, hasWatchList) : validateListOptions(match, token, resourceVersion, sendInitialEvents);
+  const errors = watch
+    ? validateWatchOptions(match, token, sendInitialEvents, hasWatchList)
+    : validateListOptions(match, token, resourceVersion, sendInitialEvents);
   // an invalid selector is reported first, because upstream fails to decode it
   if (errors.length > 0) parseSelectors(labelSelector, fieldSelector);
   throwIfInvalid("ListOptions", errors);
@@ -83,28 +98,46 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
   };
 }
 
-function validateListOptions(match: string, token: string, version: string, initial: boolean | undefined): FieldError[] {
+function validateListOptions(
+  match: string,
+  token: string,
+  version: string,
+  initial: boolean | undefined,
+): FieldError[] {
   const errors: FieldError[] = [];
   const path = "resourceVersionMatch";
   if (match) {
     if (!version) errors.push(forbidden(path, "resourceVersionMatch is forbidden unless resourceVersion is provided"));
     if (token) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
-    if (match !== "Exact" && match !== "NotOlderThan") errors.push(notSupported(path, match, ["Exact", "NotOlderThan", ""]));
-    if (match === "Exact" && version === "0") errors.push(forbidden(path, 'resourceVersionMatch "exact" is forbidden for resourceVersion "0"'));
+    if (match !== "Exact" && match !== "NotOlderThan")
+      errors.push(notSupported(path, match, ["Exact", "NotOlderThan", ""]));
+    if (match === "Exact" && version === "0")
+      errors.push(forbidden(path, 'resourceVersionMatch "exact" is forbidden for resourceVersion "0"'));
   }
   if (initial !== undefined) errors.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
   return errors;
 }
 
-function validateWatchOptions(match: string, token: string, initial: boolean | undefined, hasWatchList: boolean): FieldError[] {
+function validateWatchOptions(
+  match: string,
+  token: string,
+  initial: boolean | undefined,
+  hasWatchList: boolean,
+): FieldError[] {
   const errors: FieldError[] = [];
   const path = "resourceVersionMatch";
   if (initial !== undefined && match !== "NotOlderThan")
     errors.push(forbidden(path, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
   if (initial !== undefined && !hasWatchList)
-    errors.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled"));
+    errors.push(
+      forbidden(
+        "sendInitialEvents",
+        "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled",
+      ),
+    );
   if (match) {
-    if (initial === undefined) errors.push(forbidden(path, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
+    if (initial === undefined)
+      errors.push(forbidden(path, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
     if (match !== "NotOlderThan") errors.push(notSupported(path, match, ["NotOlderThan"]));
     if (token) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
   }
@@ -121,24 +154,42 @@ export interface WriteQuery {
   readonly options: NonNullable<RequestContext["options"]>;
 }
 
-/** CreateOptions, UpdateOptions or PatchOptions from the URL. With `applying` the field manager is required. Source: meta/v1/validation. */
-export function parseWriteQuery(query: URLSearchParams, kind: "CreateOptions" | "UpdateOptions" | "PatchOptions", applying = false): WriteQuery {
+/**
+ * CreateOptions, UpdateOptions or PatchOptions from the URL. With `applying` the field manager is required. Source:
+ * meta/v1/validation.
+ */
+export function parseWriteQuery(
+  query: URLSearchParams,
+  kind: "CreateOptions" | "UpdateOptions" | "PatchOptions",
+  applying = false,
+): WriteQuery {
   const errors: FieldError[] = [];
   const force = booleanParameter(query, "force");
   const fieldManager = query.get("fieldManager") ?? "";
   if (kind === "PatchOptions") {
     if (applying && fieldManager === "")
-      errors.push({ type: "FieldValueRequired", field: "fieldManager", message: "Required value: is required for apply patch" });
+      errors.push({
+        type: "FieldValueRequired",
+        field: "fieldManager",
+        message: "Required value: is required for apply patch",
+      });
     if (!applying && force !== undefined) errors.push(forbidden("force", "may not be specified for non-apply patch"));
   }
   errors.push(...validateFieldManager(fieldManager, "fieldManager"));
   const dry = query.getAll("dryRun");
   errors.push(...validateDryRun(dry));
   const validation = query.get("fieldValidation") ?? "";
-  if (!["", "Ignore", "Warn", "Strict"].includes(validation)) errors.push(notSupportedText("fieldValidation", validation, ["", "Ignore", "Strict", "Warn"]));
+  if (!["", "Ignore", "Warn", "Strict"].includes(validation))
+    errors.push(notSupportedText("fieldValidation", validation, ["", "Ignore", "Strict", "Warn"]));
   throwIfInvalid(kind, errors);
   const options = { ...(fieldManager ? { fieldManager } : {}), ...(validation ? { fieldValidation: validation } : {}) };
-  return { dryRun: dry.length > 0, fieldManager, fieldValidation: (validation || "Warn") as FieldValidation, force, options };
+  return {
+    dryRun: dry.length > 0,
+    fieldManager,
+    fieldValidation: (validation || "Warn") as FieldValidation,
+    force,
+    options,
+  };
 }
 
 /** Preconditions in the URL of a DELETE without a body. Source: meta/v1 Convert_url_Values_To_v1_DeleteOptions. */
@@ -148,7 +199,10 @@ function parsePreconditions(query: URLSearchParams): DeleteParameters["precondit
 }
 
 /** DeleteOptions from the decoded body or, without a body, from the URL. */
-export function parseDeleteQuery(query: URLSearchParams, body: Readonly<Record<string, unknown>> | undefined): { options: DeleteParameters; dryRun: boolean } {
+export function parseDeleteQuery(
+  query: URLSearchParams,
+  body: Readonly<Record<string, unknown>> | undefined,
+): { options: DeleteParameters; dryRun: boolean } {
   const source = body ?? {
     gracePeriodSeconds: exact(integerParameter(query, "gracePeriodSeconds"), query.get("gracePeriodSeconds")),
     preconditions: parsePreconditions(query),

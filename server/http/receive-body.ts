@@ -1,4 +1,7 @@
-/** Receives the bytes of a request's body. Handlers decode them: how depends on the verb and the kind, so Fastify's parsers are of no use. */
+/**
+ * Receives the bytes of a request's body. Handlers decode them: how depends on the verb and the kind, so Fastify's
+ * parsers are of no use.
+ */
 import type { IncomingMessage } from "node:http";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { type ApiError, badRequest, customError } from "../errors.js";
@@ -14,7 +17,10 @@ export const hasBodyHeaders = ({ headers }: Pick<IncomingMessage, "headers">): b
 
 export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(request.method) && hasBodyHeaders(request);
 
-/** Rejects with a 413 as soon as it is known that the body is too long. The connection then ends, because the client may go on sending. */
+/**
+ * Rejects with a 413 as soon as it is known that the body is too long. The connection then ends, because the client may
+ * go on sending.
+ */
 export function receiveBody(request: IncomingMessage, reply: FastifyReply): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const refuse = (error: ApiError): void => {
@@ -39,4 +45,5 @@ export function receiveBody(request: IncomingMessage, reply: FastifyReply): Prom
   });
 }
 
-const tooLarge = (): ApiError => customError(413, "RequestEntityTooLarge", `Request entity too large: limit is ${BODY_LIMIT}`);
+const tooLarge = (): ApiError =>
+  customError(413, "RequestEntityTooLarge", `Request entity too large: limit is ${BODY_LIMIT}`);

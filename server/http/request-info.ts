@@ -15,7 +15,9 @@ export interface ResourcePath {
   readonly watch: boolean;
 }
 
-export type ParsedPath = { readonly type: "resource"; readonly path: ResourcePath } | { readonly type: "other"; readonly parts: readonly string[] };
+export type ParsedPath =
+  | { readonly type: "resource"; readonly path: ResourcePath }
+  | { readonly type: "other"; readonly parts: readonly string[] };
 
 const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 
@@ -42,7 +44,10 @@ export function parsePath(pathname: string): ParsedPath {
   }
   const [resource = "", name = "", subresource = ""] = tail;
   const rest = tail.length > 3 ? tail.slice(3).join("/") : "";
-  return { type: "resource", path: { group, version, namespace, inNamespace, resource, name, subresource, rest, watch } };
+  return {
+    type: "resource",
+    path: { group, version, namespace, inNamespace, resource, name, subresource, rest, watch },
+  };
 }
 
 /** A URL without its query. */

@@ -1,19 +1,19 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { quote } from "../../api/machinery/field.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import { quote } from "../../api/machinery/field.js";
 import type { KeyValue } from "../../storage/store.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { indented, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
 import { loadOnce } from "../codec/lazy.js";
+import { forEachYielding } from "../cooperative-tasks.js";
 import { ApiError, badRequest, bareError, notAcceptable, type Status } from "../errors.js";
 import type { ListPage } from "../pipeline/list.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import type { VerbResponse } from "../pipeline/types.js";
 import { acceptsGzip, compress, GZIP_THRESHOLD } from "./compress.js";
+import { compressList, exceedsSize, joinList, type ListParts, streamList } from "./compressed-list.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
-import { forEachYielding } from "../cooperative-tasks.js";
-import { exceedsSize, joinList, type ListParts, compressList, streamList } from "./compressed-list.js";
-import { type ProtobufResponseEncoder, getProtobufEncoder } from "./protobuf.js";
+import { getProtobufEncoder, type ProtobufResponseEncoder } from "./protobuf.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 
 /** The data that an answer needs besides its object. */
@@ -29,7 +29,9 @@ export function parseIncludeObject(query: URLSearchParams): IncludeObject {
   const value = query.get("includeObject") ?? "";
   if (value === "" || value === "Metadata") return "Metadata";
   if (value === "None" || value === "Object") return value;
-  throw badRequest(`Unable to convert to Table as requested: includeObject: Invalid value: ${quote(value)}: must be 'Metadata', 'Object', 'None', or empty`);
+  throw badRequest(
+    `Unable to convert to Table as requested: includeObject: Invalid value: ${quote(value)}: must be 'Metadata', 'Object', 'None', or empty`,
+  );
 }
 
 const yamlCodec = loadOnce(() => import("../codec/yaml.js"));
@@ -53,11 +55,17 @@ function isPrettyPrint({ url, headers }: FastifyRequest): boolean {
   return /^(curl|Wget|Mozilla\/5\.0)/.test(headers["user-agent"] ?? "");
 }
 
-async function send(reply: FastifyReply, code: number, accepted: NegotiatedMediaType, body: ResponseBody): Promise<void> {
+async function send(
+  reply: FastifyReply,
+  code: number,
+  accepted: NegotiatedMediaType,
+  body: ResponseBody,
+): Promise<void> {
   reply.request.audit?.logResponseObject(body.status, () => body.json().toString("utf8"));
   const answers = getProtobufEncoder(accepted.mediaType);
   const encoded = answers && body.protobuf(answers instanceof Promise ? await answers : answers);
-  const typed = (type: string): FastifyReply => reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
+  const typed = (type: string): FastifyReply =>
+    reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
   if (encoded) return sendBytes(typed("application/vnd.kubernetes.protobuf"), encoded);
   if (accepted.mediaType === "application/yaml") {
     const { jsonToYaml } = await yamlCodec();
@@ -66,11 +74,16 @@ async function send(reply: FastifyReply, code: number, accepted: NegotiatedMedia
   const json = body.json();
   return sendBytes(
     typed("application/json"),
-    accepted.pretty || isPrettyPrint(reply.request) ? Buffer.from(indented(json.toString("utf8"))) : Buffer.concat([json, NEWLINE]),
+    accepted.pretty || isPrettyPrint(reply.request)
+      ? Buffer.from(indented(json.toString("utf8")))
+      : Buffer.concat([json, NEWLINE]),
   );
 }
 
-/** Sends bytes; compresses them when there are many and the client accepts it. Source: responsewriters deferredResponseWriter. */
+/**
+ * Sends bytes; compresses them when there are many and the client accepts it. Source: responsewriters
+ * deferredResponseWriter.
+ */
 async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
   if (bytes.length <= GZIP_THRESHOLD || !acceptsGzip(reply.request.headers["accept-encoding"])) {
     reply.send(bytes);
@@ -99,7 +112,12 @@ const valueBody = (value: object): ResponseBody => ({
 });
 
 /** Sends one object in the form that the client requested. A Status is never transformed. */
-export function sendResponse(reply: FastifyReply, answer: VerbResponse, kind: Kind | undefined, rendering: ResponseOptions): Promise<void> {
+export function sendResponse(
+  reply: FastifyReply,
+  answer: VerbResponse,
+  kind: Kind | undefined,
+  rendering: ResponseOptions,
+): Promise<void> {
   const { accepted } = rendering;
   const { as } = accepted;
   // checked even for a Status, which has no Table
@@ -123,19 +141,32 @@ export function sendResponse(reply: FastifyReply, answer: VerbResponse, kind: Ki
   const version = accepted.version ?? "v1";
   if (as === "PartialObjectMetadataList" && !kind.schema.builtIn) throw bareError("content is not a list");
   if (as === "PartialObjectMetadataList")
-    throw notAcceptableText(`you requested PartialObjectMetadataList, but the requested object is not a list (*${goType(kind)})`);
+    throw notAcceptableText(
+      `you requested PartialObjectMetadataList, but the requested object is not a list (*${goType(kind)})`,
+    );
   const body =
     as === "Table"
-      ? toTable(kind, [answer.object], { resourceVersion: answer.object.metadata.resourceVersion }, tableOptions(rendering, version))
+      ? toTable(
+          kind,
+          [answer.object],
+          { resourceVersion: answer.object.metadata.resourceVersion },
+          tableOptions(rendering, version),
+        )
       : toPartialObjectMetadata(kind, answer.object, version);
   return send(reply, answer.code, accepted, valueBody(body));
 }
 
-const tableOptions = ({ now, includeObject }: ResponseOptions, version: string) => ({ now, includeObject: includeObject(), version });
+const tableOptions = ({ now, includeObject }: ResponseOptions, version: string) => ({
+  now,
+  includeObject: includeObject(),
+  version,
+});
 
 /** The Go type of the internal object in two errors: `core.ConfigMap`. */
 const goType = (kind: Kind): string =>
-  kind.schema.builtIn ? `${kind.group === "" ? "core" : (kind.group.split(".")[0] as string)}.${kind.kind}` : "unstructured.Unstructured";
+  kind.schema.builtIn
+    ? `${kind.group === "" ? "core" : (kind.group.split(".")[0] as string)}.${kind.kind}`
+    : "unstructured.Unstructured";
 
 function notAcceptableText(message: string): ApiError {
   const error = notAcceptable([]);
@@ -159,22 +190,35 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
       const listKind = kind.listKind ?? `${kind.kind}List`;
       const item = (entry: KeyValue): Buffer => entry.bytes;
       if (kind.schema.builtIn) return { ...listFrame(apiVersion, listKind, metadata), form: "json", entries, item };
-      return { ...mapListFrame(apiVersion, listKind, withSortedKeys(metadata)), form: `json ${kind.schema.name}`, entries, item };
+      return {
+        ...mapListFrame(apiVersion, listKind, withSortedKeys(metadata)),
+        form: `json ${kind.schema.name}`,
+        entries,
+        item,
+      };
     };
-    if (accepted.mediaType === "application/yaml" || (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request))))
+    if (
+      accepted.mediaType === "application/yaml" ||
+      (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)))
+    )
       return send(reply, 200, accepted, { json: () => joinList(json()).subarray(0, -1), protobuf: () => undefined });
     reply.request.audit?.logResponseObject(undefined, () => joinList(json()).toString("utf8").trimEnd());
     const answers = await getProtobufEncoder(accepted.mediaType);
     if (answers) await forEachYielding(entries, (entry) => answers.prepareEntry(entry, kind, decodeEntry));
     return sendList(
       reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? "")),
-      answers ? { ...answers.encodeList(kind, metadata, entries, decodeEntry), form: `protobuf ${kind.schema.name}`, entries } : json(),
+      answers
+        ? { ...answers.encodeList(kind, metadata, entries, decodeEntry), form: `protobuf ${kind.schema.name}`, entries }
+        : json(),
     );
   }
   const objects = page.entries.map((entry) => decodeEntry(entry, kind));
-  if (accepted.as === "Table") return send(reply, 200, accepted, valueBody(toTable(kind, objects, metadata, tableOptions(rendering, version))));
+  if (accepted.as === "Table")
+    return send(reply, 200, accepted, valueBody(toTable(kind, objects, metadata, tableOptions(rendering, version))));
   if (accepted.as === "PartialObjectMetadata")
-    throw notAcceptableText(`you requested PartialObjectMetadata, but the requested object is a list (*${goType(kind)}List)`);
+    throw notAcceptableText(
+      `you requested PartialObjectMetadata, but the requested object is a list (*${goType(kind)}List)`,
+    );
   const body = {
     kind: "PartialObjectMetadataList",
     apiVersion: `meta.k8s.io/${version}`,
@@ -195,12 +239,18 @@ export async function sendStatus(
   const retry = status.details?.retryAfterSeconds;
   if (retry) reply.header("retry-after", String(retry));
   for (const [name, value] of Object.entries(headers)) reply.header(name, value);
-  return accepted ? send(reply, status.code ?? 500, accepted, valueBody(status)) : sendRawJson(reply, status, status.code);
+  return accepted
+    ? send(reply, status.code ?? 500, accepted, valueBody(status))
+    : sendRawJson(reply, status, status.code);
 }
 
 /** Sends an object without a served kind, such as a discovery document. */
-export const sendValue = (reply: FastifyReply, value: object, accepted: NegotiatedMediaType, code = 200): Promise<void> =>
-  send(reply, code, accepted, valueBody(value));
+export const sendValue = (
+  reply: FastifyReply,
+  value: object,
+  accepted: NegotiatedMediaType,
+  code = 200,
+): Promise<void> => send(reply, code, accepted, valueBody(value));
 
 /** Sends indented JSON without negotiation, as upstream does in some places. Source: responsewriters.WriteRawJSON. */
 export function sendRawJson(reply: FastifyReply, value: object, code = 200): void {

@@ -1,4 +1,4 @@
-import type { TableColumn, Kind, Printer } from "../../api/kinds/kind.js";
+import type { Kind, Printer, TableColumn } from "../../api/kinds/kind.js";
 import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
 import { DEFAULT_PRINTER } from "../../api/kinds/printing.js";
 import { withSortedKeys } from "../codec/custom.js";
@@ -24,8 +24,8 @@ const definition = (c: TableColumn): object => ({
 });
 
 /**
- * A metav1.Table for objects of one kind. `listMeta` is the list's metadata, or `{ resourceVersion }` for a single object. Source: rest.TableConvertor and
- * handlers.asTable.
+ * A metav1.Table for objects of one kind. `listMeta` is the list's metadata, or `{ resourceVersion }` for a single
+ * object. Source: rest.TableConvertor and handlers.asTable.
  */
 export function toTable(kind: Kind, objects: readonly KubeObject[], listMeta: object, options: TableOptions): object {
   const printer: Printer = kind.printer ?? DEFAULT_PRINTER;
@@ -33,7 +33,11 @@ export function toTable(kind: Kind, objects: readonly KubeObject[], listMeta: ob
   const rows = (order ? [...objects].sort(order) : objects).map((object) => {
     const row = printer.row(object, { now: options.now });
     const conditions = (row as { conditions?: readonly object[] }).conditions;
-    return { cells: row.cells, ...(conditions?.length ? { conditions } : {}), object: rowObject(kind, object, options) };
+    return {
+      cells: row.cells,
+      ...(conditions?.length ? { conditions } : {}),
+      object: rowObject(kind, object, options),
+    };
   });
   return {
     kind: "Table",
@@ -54,7 +58,9 @@ function rowObject(kind: Kind, object: KubeObject, options: TableOptions): objec
 export const toPartialObjectMetadata = (kind: Kind, { metadata }: KubeObject, version: string): object => ({
   kind: "PartialObjectMetadata",
   apiVersion: `meta.k8s.io/${version}`,
-  metadata: kind.hiddenAnnotations?.some((key) => metadata.annotations?.[key] !== undefined) ? without(metadata, kind.hiddenAnnotations) : metadata,
+  metadata: kind.hiddenAnnotations?.some((key) => metadata.annotations?.[key] !== undefined)
+    ? without(metadata, kind.hiddenAnnotations)
+    : metadata,
 });
 
 function without({ annotations, ...metadata }: ObjectMeta, hidden: readonly string[]): ObjectMeta {

@@ -1,15 +1,29 @@
 /**
- * A common TLS server for API servers with the same certificate, each on a port of its own. A TLS context takes longer to make than a fork, so a cluster's forks share one, and the
- * HTTP routes. After the TLS handshake, a connection goes to the API server of its port.
+ * A common TLS server for API servers with the same certificate, each on a port of its own. A TLS context takes longer
+ * to make than a fork, so a cluster's forks share one, and the HTTP routes. After the TLS handshake, a connection goes
+ * to the API server of its port.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { createSecureContext, createServer as createTlsServer, type SecureContext, TLSSocket, Server as TlsServer } from "node:tls";
+import {
+  createSecureContext,
+  createServer as createTlsServer,
+  type SecureContext,
+  TLSSocket,
+  Server as TlsServer,
+} from "node:tls";
 import type { FastifyInstance } from "fastify";
-import { type AppOptions, createRoutes, KEEP_ALIVE_MS, type ServerContext, createServerContext, HTTP_SERVER_OPTIONS } from "./app.js";
+import {
+  type AppOptions,
+  createRoutes,
+  createServerContext,
+  HTTP_SERVER_OPTIONS,
+  KEEP_ALIVE_MS,
+  type ServerContext,
+} from "./app.js";
 import { configureConnections, handleClientError } from "./connection.js";
-import { trackClientCertificates, type TlsOptions, tlsSettings } from "./tls.js";
+import { type TlsOptions, tlsSettings, trackClientCertificates } from "./tls.js";
 import { routeUpgrades } from "./upgrade.js";
 
 /** The TLS context is made once, which takes longer than many tests. */
@@ -26,7 +40,8 @@ export type InProcessConnection = Duplex & Pick<Socket, "remoteAddress" | "remot
 const inProcessSockets = new WeakSet<Socket>();
 
 /** Whether a client is within this process, where it does not use the machine's network. */
-export const isInProcessSocket = (socket: Socket | undefined): boolean => socket !== undefined && inProcessSockets.has(socket);
+export const isInProcessSocket = (socket: Socket | undefined): boolean =>
+  socket !== undefined && inProcessSockets.has(socket);
 
 /** Source: net/http server.go. */
 const NOT_TLS = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
@@ -35,9 +50,13 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
   const secure = createTlsServer(tlsSettings(options));
   trackClientCertificates(secure, options);
   // TLS makes a second socket with the same addresses
-  const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string => `${localPort} ${remoteAddress} ${remotePort}`;
+  const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string =>
+    `${localPort} ${remoteAddress} ${remotePort}`;
   const serversByAddress = new Map<string, { readonly server: Server }>();
-  /** For connections within the process: their addresses are those of a simulated network, and two clusters may have the same ones. */
+  /**
+   * For connections within the process: their addresses are those of a simulated network, and two clusters may have the
+   * same ones.
+   */
   const inner = new WeakMap<Socket, { readonly server: Server }>();
   secure.on("secureConnection", (socket) => {
     const found = inner.get(socket) ?? serversByAddress.get(addressKey(socket));
@@ -89,8 +108,12 @@ type RequestWithContext = IncomingMessage & { [SERVER_CONTEXT]?: ServerContext }
 let routes: FastifyInstance | undefined;
 
 /** An API server for connections that other code accepts, and passes with `server.emit("connection", socket)`. */
-export async function createAttachedServer(options: AppOptions): Promise<{ readonly server: Server; closeStreams(): void }> {
-  routes ??= createRoutes((request) => (request as RequestWithContext)[SERVER_CONTEXT] as ServerContext, { http: HTTP_SERVER_OPTIONS });
+export async function createAttachedServer(
+  options: AppOptions,
+): Promise<{ readonly server: Server; closeStreams(): void }> {
+  routes ??= createRoutes((request) => (request as RequestWithContext)[SERVER_CONTEXT] as ServerContext, {
+    http: HTTP_SERVER_OPTIONS,
+  });
   await routes.ready();
   const { routing } = routes;
   const serverContext = createServerContext(options);

@@ -16,11 +16,13 @@ export interface TlsOptions {
 const peerCertificates = new WeakMap<Socket, readonly X509Certificate[]>();
 
 /** The client's certificate, then the intermediate ones that it sent; undefined without one. */
-export const getPeerCertificates = (socket: Socket): readonly X509Certificate[] | undefined => peerCertificates.get(socket);
+export const getPeerCertificates = (socket: Socket): readonly X509Certificate[] | undefined =>
+  peerCertificates.get(socket);
 
 /**
- * Client certificates are optional. Clients with several certificates choose by the names of the authorities. The certificate is verified with each request,
- * where a refusal can be explained. Source: apiserver pkg/server/secure_serving.go.
+ * Client certificates are optional. Clients with several certificates choose by the names of the authorities. The
+ * certificate is verified with each request, where a refusal can be explained. Source: apiserver
+ * pkg/server/secure_serving.go.
  */
 export const tlsSettings = ({ key, cert, clients }: TlsOptions): object => ({
   key,
@@ -43,7 +45,8 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
     (server as unknown as TlsServer).setSecureContext(tlsSettings(options));
   });
   const chains = new CertificateChainCache();
-  // at once: this also clears OpenSSL's error about the certificate, which the next read would take for an error of the connection
+  // at once: this also clears OpenSSL's error about the certificate, which the next read would take for an error of the
+  // connection
   (server as TlsServer).on("secureConnection", (socket: TLSSocket) => {
     const certificate = socket.getPeerX509Certificate();
     if (certificate) peerCertificates.set(socket, [certificate, ...chains.of(certificate, socket.isSessionReused())]);

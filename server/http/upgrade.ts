@@ -1,4 +1,7 @@
-/** Requests that change the protocol of their connection. They go through the same routes as all others, so authorization and errors are the same. */
+/**
+ * Requests that change the protocol of their connection. They go through the same routes as all others, so
+ * authorization and errors are the same.
+ */
 import { type IncomingHttpHeaders, type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";
@@ -13,7 +16,8 @@ export interface UpgradeConnection {
 const connections = new WeakMap<IncomingMessage, UpgradeConnection>();
 
 /** The connection of a request for any other protocol; undefined for other requests. */
-export const getUpgradeConnection = (request: IncomingMessage): UpgradeConnection | undefined => connections.get(request);
+export const getUpgradeConnection = (request: IncomingMessage): UpgradeConnection | undefined =>
+  connections.get(request);
 
 /** The connection of a request for WebSocket; undefined for other requests. Source: wsstream.IsWebSocketRequest. */
 export function getWebSocketConnection(request: IncomingMessage): UpgradeConnection | undefined {
@@ -24,7 +28,10 @@ export function isWebSocketRequest({ upgrade, connection }: IncomingHttpHeaders)
   return upgrade?.toLowerCase() === "websocket" && /(^|[\s,])upgrade($|[\s,])/i.test(connection ?? "");
 }
 
-/** Routes requests for another protocol. If such a request gets an HTTP answer, the connection closes after it, because Node stops parsing it. */
+/**
+ * Routes requests for another protocol. If such a request gets an HTTP answer, the connection closes after it, because
+ * Node stops parsing it.
+ */
 export function routeUpgrades(server: Server, routing: FastifyInstance["routing"]): void {
   server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
     connections.set(request, { socket, head });
@@ -40,7 +47,9 @@ export function routeUpgrades(server: Server, routing: FastifyInstance["routing"
   };
 }
 
-/** Runs after the answers to earlier requests were sent. Node ensures this order for other requests, but not for these. */
+/**
+ * Runs after the answers to earlier requests were sent. Node ensures this order for other requests, but not for these.
+ */
 function afterPendingResponses(socket: Socket, run: () => void): void {
   const { _httpMessage: answer } = socket as Socket & { readonly _httpMessage?: ServerResponse | null };
   if (answer) answer.once("close", () => afterPendingResponses(socket, run));

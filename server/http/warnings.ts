@@ -1,20 +1,29 @@
 import type { FastifyReply } from "fastify";
 
-/** The limits in characters: above the total, each warning is cut to the second length. Source: filters.WithWarningRecorder. */
+/**
+ * The limits in characters: above the total, each warning is cut to the second length. Source:
+ * filters.WithWarningRecorder.
+ */
 const TRUNCATE_TOTAL = 4096;
 const TRUNCATE_ITEM = 256;
 
 const CONTROL = /\p{Cc}/u;
 const LONE_SURROGATE = /[\ud800-\udfff]/u;
 
-/** A warning in the format of RFC 7234, as bytes; undefined for text that a header cannot contain. Source: net.NewWarningHeader. */
+/**
+ * A warning in the format of RFC 7234, as bytes; undefined for text that a header cannot contain. Source:
+ * net.NewWarningHeader.
+ */
 function formatWarningHeader(text: string): string | undefined {
   if (CONTROL.test(text) || LONE_SURROGATE.test(text)) return undefined;
   // Node writes header values as latin1, so this passes the bytes of UTF-8
   return Buffer.from(`299 - "${text.replace(/\\/g, "\\\\").replace(/"/g, '\\"')}"`).toString("latin1");
 }
 
-/** The `Warning` headers of one answer: without duplicates and invalid texts, and shortened when they are too long in total. */
+/**
+ * The `Warning` headers of one answer: without duplicates and invalid texts, and shortened when they are too long in
+ * total.
+ */
 export class Warnings {
   private readonly texts = new Set<string>();
   private written = 0;

@@ -60,10 +60,15 @@ export function makePausable(output: WatchOutput, note?: (events: number) => voi
 export function bodyOutput(response: ServerResponse): WatchOutput {
   return {
     begin(mediaType) {
-      response.writeHead(200, { ...response.getHeaders(), "content-type": mediaType, "cache-control": "no-cache, private" });
+      response.writeHead(200, {
+        ...response.getHeaders(),
+        "content-type": mediaType,
+        "cache-control": "no-cache, private",
+      });
       response.flushHeaders();
     },
-    send: (events, sent) => void response.write(events.length === 1 ? events[0] : Buffer.concat(events), sent && (() => sent())),
+    send: (events, sent) =>
+      void response.write(events.length === 1 ? events[0] : Buffer.concat(events), sent && (() => sent())),
     get behind() {
       return response.writableLength;
     },
@@ -80,13 +85,22 @@ const FRAME_BYTES = 4;
 const library = loadOnce(() => import("ws"));
 
 /**
- * Each event in a message of its own: JSON as text, protobuf as bytes. The client must name its origin and at most one protocol, which is answered whatever it
- * is; undefined if it does not, and was told so. Source: x/net/websocket, which kube-apiserver uses with its defaults, and handlers.WatchServer.HandleWS.
+ * Each event in a message of its own: JSON as text, protobuf as bytes. The client must name its origin and at most one
+ * protocol, which is answered whatever it is; undefined if it does not, and was told so. Source: x/net/websocket, which
+ * kube-apiserver uses with its defaults, and handlers.WatchServer.HandleWS.
  */
-export async function webSocketOutput(response: ServerResponse, { socket, head }: UpgradeConnection, binary: boolean): Promise<WatchOutput | undefined> {
+export async function webSocketOutput(
+  response: ServerResponse,
+  { socket, head }: UpgradeConnection,
+  binary: boolean,
+): Promise<WatchOutput | undefined> {
   const request = response.req;
   const { origin, "sec-websocket-protocol": protocols = "" } = request.headers;
-  const refusal = !ADDRESS.test(origin ?? "") ? "403 Forbidden" : protocols.includes(",") ? "400 Bad Request" : undefined;
+  const refusal = !ADDRESS.test(origin ?? "")
+    ? "403 Forbidden"
+    : protocols.includes(",")
+      ? "400 Bad Request"
+      : undefined;
   if (refusal) {
     socket.end(`HTTP/1.1 ${refusal}\r\n\r\n`);
     return undefined;
@@ -103,7 +117,11 @@ export async function webSocketOutput(response: ServerResponse, { socket, head }
     send(events, sent) {
       const last = events.length - 1;
       for (const [i, event] of events.entries())
-        client?.send(binary ? event.subarray(FRAME_BYTES) : event, { binary }, i === last && sent ? () => sent() : undefined);
+        client?.send(
+          binary ? event.subarray(FRAME_BYTES) : event,
+          { binary },
+          i === last && sent ? () => sent() : undefined,
+        );
     },
     get behind() {
       return client?.bufferedAmount ?? 0;

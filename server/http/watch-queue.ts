@@ -1,8 +1,10 @@
 /**
- * The events of one watch on their way to the client. An event is encoded only when the client has room for it, so waiting events need no additional memory.
+ * The events of one watch on their way to the client. An event is encoded only when the client has room for it, so
+ * waiting events need no additional memory.
  */
-import type { WatchItem } from "../pipeline/watch.js";
+
 import { scheduleTask } from "../cooperative-tasks.js";
+import type { WatchItem } from "../pipeline/watch.js";
 import type { WatchOutput } from "./watch-output.js";
 
 /** The maximum that is encoded in one turn; other requests are served between the turns. */
@@ -104,7 +106,10 @@ export class WatchQueue {
         continue;
       }
       if (!value) continue;
-      const event = value.type === "BOOKMARK" ? this.#encoder.bookmark(value.revision, value.initialEventsEnd) : this.#encoder.item(value);
+      const event =
+        value.type === "BOOKMARK"
+          ? this.#encoder.bookmark(value.revision, value.initialEventsEnd)
+          : this.#encoder.item(value);
       piece.push(event);
       length += event.length;
     }
@@ -112,4 +117,5 @@ export class WatchQueue {
   }
 }
 
-const eventSize = (line: QueuedWatchEvent | undefined): number => (!line || line.type === "BOOKMARK" ? 0 : line.entry.bytes.length);
+const eventSize = (line: QueuedWatchEvent | undefined): number =>
+  !line || line.type === "BOOKMARK" ? 0 : line.entry.bytes.length;

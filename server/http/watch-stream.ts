@@ -4,16 +4,16 @@ import { withSortedKeys } from "../codec/custom.js";
 import { stringify, withTypeMeta } from "../codec/encode.js";
 import { type ApiError, bareError, notAcceptable } from "../errors.js";
 import { canonicalize, decodeEntry } from "../pipeline/objects.js";
+import { parseResourceVersion } from "../pipeline/resource-version.js";
 import type { Selection } from "../pipeline/selection.js";
 import type { Services } from "../pipeline/types.js";
-import { parseResourceVersion } from "../pipeline/resource-version.js";
 import { type ActiveWatch, type WatchSink, watch } from "../pipeline/watch.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
 import type { ProtobufResponseEncoder } from "./protobuf.js";
 import type { ListQuery } from "./query.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 import type { WatchOutput } from "./watch-output.js";
-import { type WatchEncoder, type QueuedWatchEvent, WatchQueue } from "./watch-queue.js";
+import { type QueuedWatchEvent, type WatchEncoder, WatchQueue } from "./watch-queue.js";
 
 /** The timers of streams. They run in real time, because clients do, even when the cluster's clock is moved. */
 export interface StreamClock {
@@ -35,15 +35,22 @@ interface WatchStreamRequest {
 
 /** A client with more unread data than this is disconnected, and must list again. */
 const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
-/** Bookmarks come about once a minute (cacher.bookmarkFrequency), and a watch without a timeout ends after half an hour to an hour. */
+/**
+ * Bookmarks come about once a minute (cacher.bookmarkFrequency), and a watch without a timeout ends after half an hour
+ * to an hour.
+ */
 const BOOKMARK_MS = 60_000;
 const MIN_TIMEOUT_MS = 1_800_000;
-/** The last bookmark comes this long before the end, so that the client's next watch begins near the current revision (cacheWatcher.nextBookmarkTime). */
+/**
+ * The last bookmark comes this long before the end, so that the client's next watch begins near the current revision
+ * (cacheWatcher.nextBookmarkTime).
+ */
 const BEFORE_END_MS = 2000;
 
 /**
- * Streams a watch until the client disconnects, its time is over, it is too far behind, or `stop` is called. Errors before the first byte are thrown; a
- * compacted version is an ERROR event in an answer with status 200, as upstream. Returns `stop`, which sends its error to the client if it gets one.
+ * Streams a watch until the client disconnects, its time is over, it is too far behind, or `stop` is called. Errors
+ * before the first byte are thrown; a compacted version is an ERROR event in an answer with status 200, as upstream.
+ * Returns `stop`, which sends its error to the client if it gets one.
  */
 export function streamWatch(
   services: Services,
@@ -56,7 +63,8 @@ export function streamWatch(
   const { protobuf } = request;
   // an invalid version is reported first
   parseResourceVersion(query.resourceVersion, bareError);
-  if (accepted.mediaType === "application/yaml") throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
+  if (accepted.mediaType === "application/yaml")
+    throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
   const encoder = createWatchEncoder(request, () => services.now());
   const queue = new WatchQueue(output, encoder);
   let open = true;
@@ -84,7 +92,9 @@ export function streamWatch(
   }
   const timers: unknown[] = [];
   // when a definition is deleted or changes, clients must watch its kind again (crdHandler.tearDown)
-  const unfollow = kind.schema.builtIn ? undefined : services.kinds.follow(({ removed }) => removed.includes(kind) && stop());
+  const unfollow = kind.schema.builtIn
+    ? undefined
+    : services.kinds.follow(({ removed }) => removed.includes(kind) && stop());
   function stop(why?: ApiError): void {
     if (!open) return;
     open = false;
@@ -134,7 +144,8 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   const { kind, accepted, protobuf } = request;
   const apiVersion = apiVersionOf(kind);
   const version = accepted.version ?? "v1";
-  const line = (type: string, object: object): Buffer => (protobuf ? protobufEvent(protobuf, type, object) : jsonEvent(type, object));
+  const line = (type: string, object: object): Buffer =>
+    protobuf ? protobufEvent(protobuf, type, object) : jsonEvent(type, object);
   const bookmarkMeta = (revision: number, end: boolean) => ({
     resourceVersion: String(revision),
     ...(end ? { annotations: INITIAL_END } : {}),
@@ -143,13 +154,19 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
     const includeObject = request.includeObject();
     let first = true;
     const table = (object: { metadata: object }, rv: string | undefined) => {
-      const value = toTable(kind, [object as never], { resourceVersion: rv }, { now: now(), includeObject, version, withoutColumns: !first });
+      const value = toTable(
+        kind,
+        [object as never],
+        { resourceVersion: rv },
+        { now: now(), includeObject, version, withoutColumns: !first },
+      );
       first = false;
       return value;
     };
     return {
       item: ({ type, entry }) => line(type, table(decodeEntry(entry, kind), String(entry.revision))),
-      bookmark: (revision, end) => line("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
+      bookmark: (revision, end) =>
+        line("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
     };
   }
   // an event contains no list: upstream's transformation fails for each event without an error
@@ -157,7 +174,8 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   if (accepted.as)
     return {
       item: ({ type, entry }) => line(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
-      bookmark: (revision, end) => line("BOOKMARK", toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, end) }, version)),
+      bookmark: (revision, end) =>
+        line("BOOKMARK", toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, end) }, version)),
     };
   const encode = (type: string, entry: KeyValue): Buffer =>
     protobuf

@@ -1,4 +1,7 @@
-/** `/statusz` and `/flagz`: a text page, or an object when the client names its kind. Source: apiserver pkg/server/statusz and pkg/server/flagz. */
+/**
+ * `/statusz` and `/flagz`: a text page, or an object when the client names its kind. Source: apiserver
+ * pkg/server/statusz and pkg/server/flagz.
+ */
 import { notAcceptable } from "../errors.js";
 import { timestamp } from "../pipeline/objects.js";
 import { parseAccept } from "./accept.js";
@@ -24,7 +27,10 @@ interface ZPagesOptions {
 
 type ZPagesFormat = { readonly mediaType: MediaType; readonly version: string } | "text";
 
-/** Text must not name a kind; JSON and YAML must. Source: negotiation.NegotiateMediaTypeOptions with StatuszEndpointRestrictions. */
+/**
+ * Text must not name a kind; JSON and YAML must. Source: negotiation.NegotiateMediaTypeOptions with
+ * StatuszEndpointRestrictions.
+ */
 function negotiateFormat(accept: string | undefined, kind: string): ZPagesFormat {
   if (!accept?.trim()) return "text";
   for (const { type, subtype, params } of parseAccept(accept)) {
@@ -34,7 +40,8 @@ function negotiateFormat(accept: string | undefined, kind: string): ZPagesFormat
       const { as, g, v = "" } = params;
       if (media === "text/plain") {
         if (as === undefined) return "text";
-      } else if (as === kind && g === "config.k8s.io" && (v === "v1alpha1" || v === "v1beta1")) return { mediaType: media as MediaType, version: v };
+      } else if (as === kind && g === "config.k8s.io" && (v === "v1alpha1" || v === "v1beta1"))
+        return { mediaType: media as MediaType, version: v };
     }
   }
   throw notAcceptable(MEDIA);
@@ -86,26 +93,41 @@ export class ZPages {
     );
   }
 
-  private async answer({ request, reply }: NonResourceRequest, kind: "Statusz" | "Flagz", fields: object, text: (is: string) => string): Promise<void> {
+  private async answer(
+    { request, reply }: NonResourceRequest,
+    kind: "Statusz" | "Flagz",
+    fields: object,
+    text: (is: string) => string,
+  ): Promise<void> {
     const form = negotiateFormat(request.headers.accept, kind);
     const page = kind.toLowerCase();
     if (form === "text") {
       const head = `\napiserver ${page}\nWarning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.\n`;
-      reply.header("content-type", "text/plain; charset=utf-8").send(`${head}${text(DELIMITERS[this.shown++ % DELIMITERS.length] as string)}\n`);
+      reply
+        .header("content-type", "text/plain; charset=utf-8")
+        .send(`${head}${text(DELIMITERS[this.shown++ % DELIMITERS.length] as string)}\n`);
       return;
     }
     const { mediaType, version } = form;
-    if (version === "v1alpha1") reply.header("warning", `299 - "This version of the ${page} endpoint is deprecated. Please use a newer version."`);
+    if (version === "v1alpha1")
+      reply.header(
+        "warning",
+        `299 - "This version of the ${page} endpoint is deprecated. Please use a newer version."`,
+      );
     const value = { kind, apiVersion: `config.k8s.io/${version}`, metadata: { name: "apiserver" }, ...fields };
     return sendValue(reply, value, { mediaType, parameters: `;g=config.k8s.io;v=${version};as=${kind}` });
   }
 }
 
 const two = (n: number): string => String(n).padStart(2, "0");
-const uptime = (s: number): string => `${Math.floor(s / 3600)} hr ${two(Math.floor(s / 60) % 60)} min ${two(s % 60)} sec`;
+const uptime = (s: number): string =>
+  `${Math.floor(s / 3600)} hr ${two(Math.floor(s / 60) % 60)} min ${two(s % 60)} sec`;
 
 /** Source: Go's time.UnixDate, in UTC: `Fri Dec 18 16:45:25 UTC 2026`. */
 function unixDate(ms: number): string {
-  const [day = "", date = "", month = "", year = "", time = ""] = new Date(ms).toUTCString().replace(",", "").split(" ");
+  const [day = "", date = "", month = "", year = "", time = ""] = new Date(ms)
+    .toUTCString()
+    .replace(",", "")
+    .split(" ");
   return `${day} ${month} ${date.replace(/^0/, " ")} ${time} UTC ${year}`;
 }

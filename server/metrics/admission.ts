@@ -1,15 +1,17 @@
 /** Metrics of admission. Source: apiserver pkg/admission/metrics. */
-import { type MetricFamily, Histogram, type MetricLabels } from "../../api/kinds/prometheus.js";
+import { Histogram, type MetricFamily, type MetricLabels } from "../../api/kinds/prometheus.js";
 import type { AdmissionStep } from "../pipeline/admission/chain.js";
 import type { AdmissionPlugin } from "../pipeline/admission/types.js";
-import type { WebhookOutcome } from "../pipeline/admission/webhooks/call.js";
 import type { WebhookAccessor } from "../pipeline/admission/webhooks/accessors.js";
+import type { WebhookOutcome } from "../pipeline/admission/webhooks/call.js";
 
 const BUCKETS = [0.005, 0.025, 0.1, 0.5, 1, 2.5];
 const WEBHOOK_BUCKETS = [...BUCKETS, 10, 25];
 /** Users choose the names of webhooks, so the number of series needs a limit. */
 const MAX_SERIES = 2000;
-/** The status code of a refusal, derived from the webhook's answer. Sources: webhookerrors.ToStatusErr, ObserveWebhook. */
+/**
+ * The status code of a refusal, derived from the webhook's answer. Sources: webhookerrors.ToStatusErr, ObserveWebhook.
+ */
 const rejectionCode = (given = 0): number => Math.min(Math.max(given, 400), 600);
 /** The code for a webhook that does not answer. Source: callHook. */
 const CALL_FAILED_CODE = 503;
@@ -38,7 +40,10 @@ class LabelledValues<T> {
 
 const zero = (): number => 0;
 
-/** Reading a clock takes longer than most plugins run: one of this many writes is measured, and its time counts for those after it. */
+/**
+ * Reading a clock takes longer than most plugins run: one of this many writes is measured, and its time counts for
+ * those after it.
+ */
 const SAMPLE_INTERVAL = 32;
 
 /** The counts for one step of one operation. */
@@ -51,7 +56,10 @@ interface AdmissionStepMetrics {
 }
 
 export class AdmissionMetrics {
-  private readonly turns: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = { admit: new Map(), validate: new Map() };
+  private readonly turns: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = {
+    admit: new Map(),
+    validate: new Map(),
+  };
   private readonly steps = new LabelledValues(() => new Histogram(BUCKETS));
   private readonly plugins = new LabelledValues(() => new Histogram(BUCKETS));
   private readonly webhooks = new LabelledValues(() => new Histogram(WEBHOOK_BUCKETS));
@@ -63,9 +71,16 @@ export class AdmissionMetrics {
     return this.turnsOf(step, operation).passes++ % SAMPLE_INTERVAL === 0;
   }
 
-  ended(step: AdmissionStep, operation: string, plugins: readonly AdmissionPlugin[], refused: number | undefined, times?: readonly number[]): void {
+  ended(
+    step: AdmissionStep,
+    operation: string,
+    plugins: readonly AdmissionPlugin[],
+    refused: number | undefined,
+    times?: readonly number[],
+  ): void {
     const turns = this.turnsOf(step, operation);
-    if (turns.plugins.length === 0) turns.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
+    if (turns.plugins.length === 0)
+      turns.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
     if (times) turns.seconds = plugins.map((_, i) => ((times[i + 1] as number) - (times[i] as number)) / 1000);
     let sum = 0;
     for (let i = 0; i < (refused ?? plugins.length); i++) {
@@ -79,7 +94,9 @@ export class AdmissionMetrics {
     }
     const labels = { type: step, operation, rejected: "true" };
     const name = plugins[refused]?.name ?? "";
-    this.plugins.get(`${name} ${step} ${operation} true`, () => ({ name, ...labels })).value.observe(turns.seconds[refused] ?? 0);
+    this.plugins
+      .get(`${name} ${step} ${operation} true`, () => ({ name, ...labels }))
+      .value.observe(turns.seconds[refused] ?? 0);
     this.steps.get(`${step} ${operation} true`, () => labels).value.observe(sum);
   }
 
@@ -98,22 +115,43 @@ export class AdmissionMetrics {
   }
 
   /** Counts the result of a call to a webhook. */
-  webhook({ name, isOptional }: Pick<WebhookAccessor, "name" | "isOptional">, mutating: boolean, operation: string, outcome: WebhookOutcome, ms: number): void {
+  webhook(
+    { name, isOptional }: Pick<WebhookAccessor, "name" | "isOptional">,
+    mutating: boolean,
+    operation: string,
+    outcome: WebhookOutcome,
+    ms: number,
+  ): void {
     const type = mutating ? "admit" : "validating";
     const called = "verdict" in outcome;
     const rejected = called ? !outcome.verdict.allowed : !isOptional;
-    const code = called ? (outcome.verdict.allowed ? 200 : rejectionCode(outcome.verdict.result?.code)) : CALL_FAILED_CODE;
+    const code = called
+      ? outcome.verdict.allowed
+        ? 200
+        : rejectionCode(outcome.verdict.result?.code)
+      : CALL_FAILED_CODE;
     const about = { name, type, operation };
     const key = `${name} ${type} ${operation}`;
     this.webhooks.get(`${key} ${rejected}`, () => ({ ...about, rejected: String(rejected) })).value.observe(ms / 1000);
-    this.answers.get(`${key} ${code} ${rejected}`, () => ({ ...about, code: String(code), rejected: String(rejected) })).value++;
+    this.answers.get(`${key} ${code} ${rejected}`, () => ({ ...about, code: String(code), rejected: String(rejected) }))
+      .value++;
     const error = called ? "no_error" : "calling_webhook_error";
-    if (rejected) this.rejections.get(`${key} ${error} ${code}`, () => ({ ...about, error_type: error, rejection_code: String(code) })).value++;
+    if (rejected)
+      this.rejections.get(`${key} ${error} ${code}`, () => ({
+        ...about,
+        error_type: error,
+        rejection_code: String(code),
+      })).value++;
     else if (!called) this.failOpen.get(`${name} ${type}`, () => ({ name, type })).value++;
   }
 
   families(): readonly MetricFamily[] {
-    const family = (name: string, type: MetricFamily["type"], help: string, { samples }: LabelledValues<Histogram> | LabelledValues<number>): MetricFamily => ({
+    const family = (
+      name: string,
+      type: MetricFamily["type"],
+      help: string,
+      { samples }: LabelledValues<Histogram> | LabelledValues<number>,
+    ): MetricFamily => ({
       name: `apiserver_admission_${name}`,
       help,
       type,

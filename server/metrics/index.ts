@@ -1,6 +1,6 @@
 /** The metrics of an API server, with the names that Prometheus' dashboards and alerts for kube-apiserver use. */
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { type MetricFamily, Histogram, formatMetrics } from "../../api/kinds/prometheus.js";
+import { formatMetrics, Histogram, type MetricFamily } from "../../api/kinds/prometheus.js";
 import type { Store } from "../../storage/store.js";
 import type { Authenticator } from "../auth/authenticator.js";
 import { ApiError } from "../errors.js";
@@ -25,7 +25,10 @@ type AuthenticationResult = "success" | "failure";
 export class ServerMetrics {
   readonly requests: RequestMetrics;
   readonly admission = new AdmissionMetrics();
-  private readonly authentication = { success: new Histogram(EXPONENTIAL_BUCKETS), failure: new Histogram(EXPONENTIAL_BUCKETS) };
+  private readonly authentication = {
+    success: new Histogram(EXPONENTIAL_BUCKETS),
+    failure: new Histogram(EXPONENTIAL_BUCKETS),
+  };
   private readonly attempts = { success: 0, failure: 0 };
   private readonly users = new Map<string, number>();
   private readonly authorization = { allowed: 0, denied: 0 };
@@ -39,7 +42,8 @@ export class ServerMetrics {
 
   /** Wraps an authenticator, and counts the requests that it checks. */
   instrumentAuthenticator(authenticator: Authenticator): Authenticator {
-    // reading a clock takes longer than most requests need here: one of this many is measured, and its time counts for those after it
+    // reading a clock takes longer than most requests need here: one of this many is measured, and its time counts for
+    // those after it
     let [asked, seconds] = [0, 0];
     const note = (began: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
       const result: AuthenticationResult = user ? "success" : "failure";
@@ -87,8 +91,16 @@ export class ServerMetrics {
 
   /** The metrics as text for Prometheus. */
   text(flows: FlowControl): string {
-    const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionInfo(this.kinds.release);
-    const build = { git_version: gitVersion, git_commit: gitCommit, git_tree_state: gitTreeState, build_date: buildDate, go_version: goVersion };
+    const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionInfo(
+      this.kinds.release,
+    );
+    const build = {
+      git_version: gitVersion,
+      git_commit: gitCommit,
+      git_tree_state: gitTreeState,
+      build_date: buildDate,
+      go_version: goVersion,
+    };
     const results = Object.entries(this.authentication);
     const own: readonly MetricFamily[] = [
       {
@@ -122,6 +134,11 @@ export class ServerMetrics {
         samples: Object.entries(this.authorization).map(([result, value]) => ({ labels: { result }, value })),
       },
     ];
-    return formatMetrics([...own, ...this.requests.families(), ...this.admission.families(), ...collectStateMetrics(this.kinds, this.store, flows)]);
+    return formatMetrics([
+      ...own,
+      ...this.requests.families(),
+      ...this.admission.families(),
+      ...collectStateMetrics(this.kinds, this.store, flows),
+    ]);
   }
 }

@@ -2,12 +2,12 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Kind } from "../../api/kinds/kind.js";
-import { type MetricFamily, Histogram, type MetricLabels } from "../../api/kinds/prometheus.js";
+import { Histogram, type MetricFamily, type MetricLabels } from "../../api/kinds/prometheus.js";
 import { getContentType } from "../http/content-type.js";
+import type { ApiRequest } from "../http/priority-and-fairness.js";
 import { booleanParameter } from "../http/query.js";
 import type { ResourcePath } from "../http/request-info.js";
 import { getUpgradeConnection } from "../http/upgrade.js";
-import type { ApiRequest } from "../http/priority-and-fairness.js";
 import { hasSubresource } from "../pipeline/strategy.js";
 
 const DURATIONS = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
@@ -16,7 +16,10 @@ const SIZES = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
 const CONNECTS = new Set(["log", "exec", "portforward", "attach", "proxy"]);
 const APPLY = "application/apply-patch+yaml";
-/** The number of resources above which those that are no longer served are removed: clients can define any number of resources. */
+/**
+ * The number of resources above which those that are no longer served are removed: clients can define any number of
+ * resources.
+ */
 const MAX_RESOURCES = 500;
 
 /** Requests with the same labels. */
@@ -39,7 +42,12 @@ interface ResourceSeries {
 }
 
 /** Source: CanonicalVerb, CleanVerb. */
-function canonicalVerb(request: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
+function canonicalVerb(
+  request: FastifyRequest,
+  { subresource, watch }: ResourcePath,
+  scope: string,
+  query: URLSearchParams,
+): string {
   const { method } = request;
   if (CONNECTS.has(subresource)) return "CONNECT";
   if (method === "PATCH") return getContentType(request) === APPLY ? "APPLY" : method;
@@ -63,7 +71,10 @@ export class RequestMetrics {
 
   constructor(private readonly kinds: KindCatalogue) {}
 
-  /** Follows a request until it is answered. `began`: by `performance.now()`. Requests for unknown resources are not counted, as upstream. */
+  /**
+   * Follows a request until it is answered. `began`: by `performance.now()`. Requests for unknown resources are not
+   * counted, as upstream.
+   */
   follow({ request, reply, parsed, query }: ApiRequest, began: number): void {
     const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
     if (!series) return;
@@ -97,7 +108,12 @@ export class RequestMetrics {
     };
   }
 
-  private note({ codes, durations, withoutOthers, sizes }: RequestSeries, { flowControl }: FastifyRequest, reply: FastifyReply, seconds: number): void {
+  private note(
+    { codes, durations, withoutOthers, sizes }: RequestSeries,
+    { flowControl }: FastifyRequest,
+    reply: FastifyReply,
+    seconds: number,
+  ): void {
     // no headers are sent after a change of the protocol, or when the client has disconnected
     const code = reply.raw.headersSent ? reply.raw.statusCode : 0;
     codes.set(code, (codes.get(code) ?? 0) + 1);
@@ -116,7 +132,8 @@ export class RequestMetrics {
     let of = this.resources.get(key);
     if (!of) {
       if (this.resources.size >= MAX_RESOURCES)
-        for (const [name, { path }] of this.resources) if (!this.kinds.find(path.group, path.version, path.resource)) this.resources.delete(name);
+        for (const [name, { path }] of this.resources)
+          if (!this.kinds.find(path.group, path.version, path.resource)) this.resources.delete(name);
       of = { path: { group, version, resource }, series: [], watchEvents: 0 };
       this.resources.set(key, of);
     }
@@ -133,7 +150,11 @@ export class RequestMetrics {
     const verb = canonicalVerb(request, path, scope, query);
     const dryRun = query.size === 0 ? "" : cleanDryRun(query);
     let one = series.find(
-      (each) => each.labels.verb === verb && each.labels.subresource === subresource && each.labels.scope === scope && each.dryRun === dryRun,
+      (each) =>
+        each.labels.verb === verb &&
+        each.labels.subresource === subresource &&
+        each.labels.scope === scope &&
+        each.dryRun === dryRun,
     );
     if (!one) {
       one = {
@@ -159,7 +180,10 @@ export class RequestMetrics {
         const value = of(series);
         return value ? [{ labels: series.labels, value }] : [];
       });
-    const durations = all.map(({ labels, dryRun, durations: value }) => ({ labels: { ...labels, dry_run: dryRun }, value }));
+    const durations = all.map(({ labels, dryRun, durations: value }) => ({
+      labels: { ...labels, dry_run: dryRun },
+      value,
+    }));
     const withoutOthers = histograms((series) => series.withoutOthers);
     return [
       {
@@ -194,25 +218,34 @@ export class RequestMetrics {
         name: "apiserver_longrunning_requests",
         help: "[STABLE] Gauge of all active long-running apiserver requests broken out by verb, group, version, resource, scope and component. Not all requests are tracked this way.",
         type: "gauge",
-        samples: all.filter(({ labels: { verb } }) => verb === "WATCH" || verb === "CONNECT").map(({ labels, open }) => ({ labels, value: open })),
+        samples: all
+          .filter(({ labels: { verb } }) => verb === "WATCH" || verb === "CONNECT")
+          .map(({ labels, open }) => ({ labels, value: open })),
       },
       {
         name: "apiserver_request_terminations_total",
         help: "[ALPHA] Number of requests which apiserver terminated in self-defense.",
         type: "counter",
-        samples: all.filter(({ dropped }) => dropped > 0).map(({ labels, dropped }) => ({ labels: { ...labels, code: "429" }, value: dropped })),
+        samples: all
+          .filter(({ dropped }) => dropped > 0)
+          .map(({ labels, dropped }) => ({ labels: { ...labels, code: "429" }, value: dropped })),
       },
       {
         name: "apiserver_current_inflight_requests",
         help: "[STABLE] Maximal number of currently used inflight request limit of this apiserver per request kind in last second.",
         type: "gauge",
-        samples: Object.entries(this.inFlight).map(([kind, peak]) => ({ labels: { request_kind: kind }, value: peak.lately })),
+        samples: Object.entries(this.inFlight).map(([kind, peak]) => ({
+          labels: { request_kind: kind },
+          value: peak.lately,
+        })),
       },
       {
         name: "apiserver_watch_events_total",
         help: "[ALPHA] Number of events sent in watch clients",
         type: "counter",
-        samples: resources.filter(({ watchEvents }) => watchEvents > 0).map(({ path, watchEvents }) => ({ labels: path, value: watchEvents })),
+        samples: resources
+          .filter(({ watchEvents }) => watchEvents > 0)
+          .map(({ path, watchEvents }) => ({ labels: path, value: watchEvents })),
       },
     ];
   }

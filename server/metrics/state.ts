@@ -9,8 +9,18 @@ import type { PriorityLevel } from "../flowcontrol/level.js";
 import type { SeatBounds } from "../flowcontrol/shares.js";
 import { decodeEntry } from "../pipeline/objects.js";
 
-const gauge = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({ name, help, type: "gauge", samples });
-const counter = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({ name, help, type: "counter", samples });
+const gauge = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({
+  name,
+  help,
+  type: "gauge",
+  samples,
+});
+const counter = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({
+  name,
+  help,
+  type: "counter",
+  samples,
+});
 
 /** The number of objects of each kind. Source: apiserver pkg/storage/etcd3/metrics. */
 function storedObjects(kinds: KindCatalogue, store: Store): readonly MetricFamily[] {
@@ -20,7 +30,10 @@ function storedObjects(kinds: KindCatalogue, store: Store): readonly MetricFamil
     gauge(
       "apiserver_storage_objects",
       "[STABLE] (Deprecated since 1.34.0) [DEPRECATED, consider using apiserver_resource_objects instead] Number of stored objects at the time of last check split by kind. In case of a fetching error, the value will be -1.",
-      counts.map(({ group, resource, count }) => ({ labels: { resource: group ? `${resource}.${group}` : resource }, value: count })),
+      counts.map(({ group, resource, count }) => ({
+        labels: { resource: group ? `${resource}.${group}` : resource },
+        value: count,
+      })),
     ),
     gauge(
       "apiserver_resource_objects",
@@ -46,8 +59,16 @@ const aggregatedApis = (store: Store): readonly MetricFamily[] => [
 /** Source: apiserver pkg/util/flowcontrol/metrics. */
 function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
   const levels = flows.all;
-  const bySchema = (of: (level: PriorityLevel) => ReadonlyMap<string, number>, more: MetricLabels = {}): readonly MetricSample[] =>
-    levels.flatMap((level) => [...of(level)].map(([schema, value]) => ({ labels: { priority_level: level.name, flow_schema: schema, ...more }, value })));
+  const bySchema = (
+    of: (level: PriorityLevel) => ReadonlyMap<string, number>,
+    more: MetricLabels = {},
+  ): readonly MetricSample[] =>
+    levels.flatMap((level) =>
+      [...of(level)].map(([schema, value]) => ({
+        labels: { priority_level: level.name, flow_schema: schema, ...more },
+        value,
+      })),
+    );
   const waiting = levels.flatMap(({ queues }) => queues.flatMap((queue) => queue.waiting));
   const isRead = (verb = ""): boolean => ["get", "list", "watch"].includes(verb);
   const inQueue = (reads: boolean): number => waiting.filter(({ flow }) => isRead(flow.details()[1]) === reads).length;
@@ -75,18 +96,36 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
       "[BETA] Number of requests in initial (for a WATCH) or any (for a non-WATCH) execution stage in the API Priority and Fairness subsystem",
       bySchema((level) => level.executing),
     ),
-    gauge(name("nominal_limit_seats"), "[BETA] Nominal number of execution seats configured for each priority level", bounded("nominal")),
-    gauge(name("lower_limit_seats"), "[ALPHA] Configured lower bound on number of execution seats available to each priority level", bounded("least")),
-    gauge(name("upper_limit_seats"), "[ALPHA] Configured upper bound on number of execution seats available to each priority level", bounded("most")),
+    gauge(
+      name("nominal_limit_seats"),
+      "[BETA] Nominal number of execution seats configured for each priority level",
+      bounded("nominal"),
+    ),
+    gauge(
+      name("lower_limit_seats"),
+      "[ALPHA] Configured lower bound on number of execution seats available to each priority level",
+      bounded("least"),
+    ),
+    gauge(
+      name("upper_limit_seats"),
+      "[ALPHA] Configured upper bound on number of execution seats available to each priority level",
+      bounded("most"),
+    ),
     gauge(
       name("current_limit_seats"),
       "[ALPHA] current derived number of execution seats available to each priority level",
-      levels.filter(({ isExempt }) => !isExempt).map((level) => ({ labels: { priority_level: level.name }, value: level.seats })),
+      levels
+        .filter(({ isExempt }) => !isExempt)
+        .map((level) => ({ labels: { priority_level: level.name }, value: level.seats })),
     ),
-    gauge("apiserver_current_inqueue_requests", "[ALPHA] Maximal number of queued requests in this apiserver per request kind in last second.", [
-      { labels: { request_kind: "readOnly" }, value: inQueue(true) },
-      { labels: { request_kind: "mutating" }, value: inQueue(false) },
-    ]),
+    gauge(
+      "apiserver_current_inqueue_requests",
+      "[ALPHA] Maximal number of queued requests in this apiserver per request kind in last second.",
+      [
+        { labels: { request_kind: "readOnly" }, value: inQueue(true) },
+        { labels: { request_kind: "mutating" }, value: inQueue(false) },
+      ],
+    ),
   ];
 }
 
@@ -94,14 +133,22 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
 function processMetrics(): readonly MetricFamily[] {
   const { user, system } = process.cpuUsage();
   return [
-    counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", [{ value: (user + system) / 1e6 }]),
+    counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", [
+      { value: (user + system) / 1e6 },
+    ]),
     gauge("process_resident_memory_bytes", "Resident memory size in bytes.", [{ value: process.memoryUsage.rss() }]),
-    gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", [{ value: performance.timeOrigin / 1000 }]),
+    gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", [
+      { value: performance.timeOrigin / 1000 },
+    ]),
   ];
 }
 
 /** Every metric of the present state. */
-export const collectStateMetrics = (kinds: KindCatalogue, store: Store, flows: FlowControl): readonly MetricFamily[] => [
+export const collectStateMetrics = (
+  kinds: KindCatalogue,
+  store: Store,
+  flows: FlowControl,
+): readonly MetricFamily[] => [
   ...storedObjects(kinds, store),
   ...aggregatedApis(store),
   ...priorityLevels(flows),

@@ -1,13 +1,16 @@
 import { isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
-import type { WriteDecision, EncodedValue, KeyValue } from "../../storage/store.js";
+import type { EncodedValue, KeyValue, WriteDecision } from "../../storage/store.js";
 import { retryWhilePending, write } from "./deciding.js";
-import { encodeAt, encodeDeleted, isStored, decodeEntry, toServedVersion, toStorageVersion } from "./objects.js";
-import { encodeWithinLimit } from "./size-limit.js";
+import { decodeEntry, encodeAt, encodeDeleted, isStored, toServedVersion, toStorageVersion } from "./objects.js";
 import { getResourceHook } from "./resources/types.js";
+import { encodeWithinLimit } from "./size-limit.js";
 import type { DecisionServices, RequestContext, Services } from "./types.js";
 
-/** The decision of a verb about one key. `value` is passed to the verb's caller, and is the answer when nothing is stored. */
+/**
+ * The decision of a verb about one key. `value` is passed to the verb's caller, and is the answer when nothing is
+ * stored.
+ */
 export type CommitDecision =
   | { readonly action: "put"; readonly object: KubeObject }
   /** `answer`: returned to the client instead of the deleted object. */
@@ -30,28 +33,51 @@ interface CurrentState {
   readonly current: KubeObject | undefined;
 }
 
-function toWriteDecision(services: DecisionServices, kind: Kind, key: string, { action, object }: CommitDecision, { entry, current }: CurrentState): WriteDecision {
+function toWriteDecision(
+  services: DecisionServices,
+  kind: Kind,
+  key: string,
+  { action, object }: CommitDecision,
+  { entry, current }: CurrentState,
+): WriteDecision {
   if (action === "none") return { action };
   const unchanged = entry !== undefined && object === current;
   // an unchanged object is not converted, because this could change the order of its fields
-  const stored = unchanged && (kind.schema.builtIn || action === "delete") ? decodeEntry(entry, storedKind(kind)) : toStorageVersion(kind, object, services);
+  const stored =
+    unchanged && (kind.schema.builtIn || action === "delete")
+      ? decodeEntry(entry, storedKind(kind))
+      : toStorageVersion(kind, object, services);
   // Source: etcd3 store.GuaranteedUpdate: a write that would store the same bytes is skipped
   if (unchanged && action === "put" && isStored(entry, kind, stored)) return { action: "none" };
   const { schema } = storedKind(kind);
   if (action === "delete")
-    return { action, encode: (revision) => (unchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAt(stored, revision, schema)) };
-  const encode = (revision: number): EncodedValue => encodeWithinLimit(storedKind(kind), key, stored, revision, entry?.revision ?? 0);
-  return { action, encode: kind.uncached ? (revision) => Object.assign(encode(revision), { seldomRead: true }) : encode };
+    return {
+      action,
+      encode: (revision) =>
+        unchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAt(stored, revision, schema),
+    };
+  const encode = (revision: number): EncodedValue =>
+    encodeWithinLimit(storedKind(kind), key, stored, revision, entry?.revision ?? 0);
+  return {
+    action,
+    encode: kind.uncached ? (revision) => Object.assign(encode(revision), { seldomRead: true }) : encode,
+  };
 }
 
 /**
- * The object as a read from storage would return it: without fields that the storage version of a custom kind does not have. Source:
- * registry.DryRunnableStorage.
+ * The object as a read from storage would return it: without fields that the storage version of a custom kind does not
+ * have. Source: registry.DryRunnableStorage.
  */
-const readBack = (services: DecisionServices, kind: Kind, object: KubeObject): KubeObject => toServedVersion(kind, toStorageVersion(kind, object, services), services);
+const readBack = (services: DecisionServices, kind: Kind, object: KubeObject): KubeObject =>
+  toServedVersion(kind, toStorageVersion(kind, object, services), services);
 
 /** A write in the same commit as the current one: both are stored, or none. */
-export function commitInTransaction(services: DecisionServices, kind: Kind, key: string, decide: (current: KubeObject | undefined) => CommitDecision): void {
+export function commitInTransaction(
+  services: DecisionServices,
+  kind: Kind,
+  key: string,
+  decide: (current: KubeObject | undefined) => CommitDecision,
+): void {
   services.store.alsoWrite(key, (entry) => {
     const current = entry && decodeEntry(entry, kind);
     return toWriteDecision(services, kind, key, decide(current), { entry, current });
@@ -59,8 +85,8 @@ export function commitInTransaction(services: DecisionServices, kind: Kind, key:
 }
 
 /**
- * Calls `decide` with the latest state of a key, and stores the result. A dry run makes all checks and defaults, but stores nothing. When the write is decided
- * again, the key may differ.
+ * Calls `decide` with the latest state of a key, and stores the result. A dry run makes all checks and defaults, but
+ * stores nothing. When the write is decided again, the key may differ.
  */
 export async function commit(
   services: Services,
@@ -75,11 +101,17 @@ export async function commit(
     const current = entry && decodeEntry(entry, kind);
     decision = decide(current, attempt);
     if (ctx.dryRun) {
-      if (decision.action === "put" && !kind.schema.builtIn && kind.storedAs) decision = { action: "put", object: readBack(attempt, kind, decision.object) };
+      if (decision.action === "put" && !kind.schema.builtIn && kind.storedAs)
+        decision = { action: "put", object: readBack(attempt, kind, decision.object) };
       return { action: "none" };
     }
     if (!entry && decision.action === "put") services.checkCapacity?.(currentKey());
-    if (decision.action !== "none") getResourceHook(services, kind)?.writeRelated?.(current, decision.action === "put" ? decision.object : undefined, attempt);
+    if (decision.action !== "none")
+      getResourceHook(services, kind)?.writeRelated?.(
+        current,
+        decision.action === "put" ? decision.object : undefined,
+        attempt,
+      );
     return toWriteDecision(attempt, kind, currentKey(), decision, { entry, current });
   };
   // clients go first: the cluster's own components can have thousands of writes at once

@@ -3,14 +3,17 @@ import type { KeyValue } from "../../storage/store.js";
 import { encodeStored } from "../codec/encode.js";
 import { notFound } from "../errors.js";
 import type { ListPage } from "./list.js";
-import { entryResponse, canonicalize } from "./objects.js";
+import { canonicalize, entryResponse } from "./objects.js";
 import { type ComputedQuery, getResourceHook } from "./resources/types.js";
 import { EVERYTHING, type Selection } from "./selection.js";
-import type { VerbResponse, Services, RequestTarget } from "./types.js";
+import type { RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** Reads kinds that are not stored: their objects are computed for each request, and have no versions and no pages. */
 
-function computeEntries(kind: Kind, query: ComputedQuery): readonly (KeyValue & { readonly memo: ReturnType<typeof canonicalize> })[] {
+function computeEntries(
+  kind: Kind,
+  query: ComputedQuery,
+): readonly (KeyValue & { readonly memo: ReturnType<typeof canonicalize> })[] {
   return (getResourceHook(query.services, kind)?.computed?.(query) ?? []).map((object) => {
     const memo = canonicalize(kind, object);
     const { namespace = "", name = "" } = memo.metadata;
@@ -18,14 +21,21 @@ function computeEntries(kind: Kind, query: ComputedQuery): readonly (KeyValue & 
   });
 }
 
-/** Errors name the object, because upstream has its own code for this kind. Source: pkg/registry/core/componentstatus Get. */
+/**
+ * Errors name the object, because upstream has its own code for this kind. Source: pkg/registry/core/componentstatus
+ * Get.
+ */
 export function getComputed(services: Services, { kind, namespace, name }: RequestTarget): VerbResponse {
-  const entry = computeEntries(kind, { services, namespace, name, selection: EVERYTHING }).find(({ memo }) => memo.metadata.name === name);
+  const entry = computeEntries(kind, { services, namespace, name, selection: EVERYTHING }).find(
+    ({ memo }) => memo.metadata.name === name,
+  );
   if (!entry) throw notFound({ group: kind.group, resource: kind.singular }, name);
   return entryResponse(200, kind, entry);
 }
 
 export function listComputed(services: Services, kind: Kind, namespace: string, selection: Selection): ListPage {
-  const entries = computeEntries(kind, { services, namespace, selection }).filter(({ memo }) => selection.everything || selection.matches(memo));
+  const entries = computeEntries(kind, { services, namespace, selection }).filter(
+    ({ memo }) => selection.everything || selection.matches(memo),
+  );
   return { kind, entries, resourceVersion: "", continue: "" };
 }

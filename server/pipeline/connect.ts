@@ -5,11 +5,14 @@ import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { decideWithoutWrite } from "./deciding.js";
 import { trackUpdate } from "./managed-fields.js";
-import { ensureNamespace, dedupOwnerReferences } from "./metadata.js";
+import { dedupOwnerReferences, ensureNamespace } from "./metadata.js";
 import { copyToEdit } from "./objects.js";
-import type { DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
+import type { DecisionServices, RequestContext, RequestTarget, Services } from "./types.js";
 
-/** What the body of such a subresource is: `pods/eviction` takes an Eviction. The type of the resource itself where it has none of its own. */
+/**
+ * What the body of such a subresource is: `pods/eviction` takes an Eviction. The type of the resource itself where it
+ * has none of its own.
+ */
 export function subresourceBodyType(kind: Kind, subresource: string): ObjectType {
   const found = kind.connect?.find(({ name }) => name === subresource);
   if (!found) return kind;
@@ -25,26 +28,59 @@ interface AdmittedBody {
   validate(): void;
 }
 
-/** The body of a POST on such a subresource, which is admitted like any new object. Source: handlers.CreateNamedResource. */
-export function admitBody(services: DecisionServices, ctx: RequestContext, target: RequestTarget, given: KubeObject): AdmittedBody {
+/**
+ * The body of a POST on such a subresource, which is admitted like any new object. Source:
+ * handlers.CreateNamedResource.
+ */
+export function admitBody(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  given: KubeObject,
+): AdmittedBody {
   const { kind, subresource, namespace, name } = target;
   const type = subresourceBodyType(kind, subresource);
   const object = copyToEdit({ ...given, kind: type.kind, apiVersion: apiVersionOf(type) });
   ensureNamespace(object, kind, namespace);
   dedupOwnerReferences(object, ctx, false);
-  const body = services.admission.hasWebhooks() ? trackUpdate(services, ctx, { kind: { ...kind, ...type }, subresource }, undefined, object) : object;
-  const attributes: AdmissionAttributes = { operation: "CREATE", kind, subresource, type, namespace, name, object: body, old: undefined };
+  const body = services.admission.hasWebhooks()
+    ? trackUpdate(services, ctx, { kind: { ...kind, ...type }, subresource }, undefined, object)
+    : object;
+  const attributes: AdmissionAttributes = {
+    operation: "CREATE",
+    kind,
+    subresource,
+    type,
+    namespace,
+    name,
+    object: body,
+    old: undefined,
+  };
   services.admission.admit(attributes, ctx, services);
   return { body, validate: () => services.admission.validate(attributes, ctx, services) };
 }
 
 /** Admits a connection to what is behind an object, as for `kubectl exec`. Source: handlers.ConnectResource. */
-export async function admitConnection(services: Services, ctx: RequestContext, target: RequestTarget, options: object): Promise<void> {
+export async function admitConnection(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  options: object,
+): Promise<void> {
   const { kind, subresource, namespace, name } = target;
   const type = subresourceBodyType(kind, subresource);
   await decideWithoutWrite(services, (deciding) => {
     const object = { kind: type.kind, apiVersion: apiVersionOf(type), ...options } as KubeObject;
-    const attributes: AdmissionAttributes = { operation: "CONNECT", kind, subresource, type, namespace, name, object, old: undefined };
+    const attributes: AdmissionAttributes = {
+      operation: "CONNECT",
+      kind,
+      subresource,
+      type,
+      namespace,
+      name,
+      object,
+      old: undefined,
+    };
     deciding.admission.admit(attributes, ctx, deciding);
     deciding.admission.validate(attributes, ctx, deciding);
   });

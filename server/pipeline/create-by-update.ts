@@ -3,12 +3,17 @@ import { forbiddenStatusError } from "../auth/forbidden.js";
 import { bareError } from "../errors.js";
 import type { CommitDecision } from "./commit.js";
 import { setTypeMeta } from "./metadata.js";
-import { newObjectAttributes, mutateNewObject, prepareNewObject, validateNewObject } from "./new-object.js";
-import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
+import { mutateNewObject, newObjectAttributes, prepareNewObject, validateNewObject } from "./new-object.js";
 import { validateResourceVersion } from "./resource-version.js";
+import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
 
 /** Decides a PUT or an apply to a name that does not exist. `object` has defaults and managed fields. */
-export function createByUpdate(services: DecisionServices, ctx: RequestContext, target: RequestTarget, object: KubeObject): CommitDecision {
+export function createByUpdate(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  object: KubeObject,
+): CommitDecision {
   setTypeMeta(object, target.kind);
   const attributes = newObjectAttributes(target, object);
   const isWritten = mutateNewObject(services, ctx, attributes);
@@ -21,9 +26,21 @@ export function createByUpdate(services: DecisionServices, ctx: RequestContext, 
 }
 
 /** A PUT or an apply that creates needs the right to create as well. Source: handlers.withAuthorization. */
-function authorizeCreate({ authorizer }: DecisionServices, { user, trusted }: RequestContext, { kind, namespace, name }: RequestTarget): void {
+function authorizeCreate(
+  { authorizer }: DecisionServices,
+  { user, trusted }: RequestContext,
+  { kind, namespace, name }: RequestTarget,
+): void {
   if (trusted) return;
-  const attributes = { user, verb: "create", group: kind.group, resource: kind.resource, subresource: "", namespace, name };
+  const attributes = {
+    user,
+    verb: "create",
+    group: kind.group,
+    resource: kind.resource,
+    subresource: "",
+    namespace,
+    name,
+  };
   const { allowed, reason } = authorizer.authorize(attributes);
   if (!allowed) throw forbiddenStatusError(attributes, reason);
 }

@@ -5,27 +5,46 @@ import { commit } from "./commit.js";
 import { PendingDecision } from "./deciding.js";
 import { wipeSystemFields } from "./metadata.js";
 import { createWithGeneratedName, generatedNameConflict } from "./names.js";
-import { newObjectAttributes, mutateNewObject, prepareNewObject, initializeNewObject, validateNewObject } from "./new-object.js";
+import {
+  initializeNewObject,
+  mutateNewObject,
+  newObjectAttributes,
+  prepareNewObject,
+  validateNewObject,
+} from "./new-object.js";
 import { entryResponse, objectResponse, resourceName } from "./objects.js";
+import { validateResourceVersion } from "./resource-version.js";
 import { getResourceHook } from "./resources/types.js";
 import { createReview } from "./review.js";
-import type { VerbResponse, RequestContext, Services, RequestTarget } from "./types.js";
-import { validateResourceVersion } from "./resource-version.js";
+import type { RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** POST. `input` is decoded and has no defaults yet. */
-export async function create(services: Services, ctx: RequestContext, target: RequestTarget, input: KubeObject): Promise<VerbResponse> {
+export async function create(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  input: KubeObject,
+): Promise<VerbResponse> {
   const { kind } = target;
   const hook = getResourceHook(services, kind);
   if (hook?.create) return hook.create(wipeSystemFields(input, target), target, ctx, services);
   if (hook?.answer) return createReview(services, ctx, target, input, hook.answer);
   const { name, generateName } = input.metadata;
   if (!name && generateName)
-    return createWithGeneratedName(services, kind, generateName, (generatedName) => createNamed(services, ctx, target, input, generatedName));
+    return createWithGeneratedName(services, kind, generateName, (generatedName) =>
+      createNamed(services, ctx, target, input, generatedName),
+    );
   return createNamed(services, ctx, target, input, name || (kind.namelessGetsUid ? services.uid() : ""));
 }
 
 /** Creates an object under its own or a generated name. */
-async function createNamed(services: Services, ctx: RequestContext, target: RequestTarget, input: KubeObject, name: string): Promise<VerbResponse> {
+async function createNamed(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  input: KubeObject,
+  name: string,
+): Promise<VerbResponse> {
   const { kind, namespace } = target;
   let key = storageKey(kind, namespace, name);
   const result = await commit(

@@ -3,7 +3,7 @@
  * call, such as to a webhook, is abandoned. The call runs between turns, and the write is then decided again on the
  * latest state, with the result. Source: etcd3 store.GuaranteedUpdate, where admission runs within each attempt.
  */
-import type { WriteDecision, Draft, KeyValue, WriteOutcome } from "../../storage/store.js";
+import type { Draft, KeyValue, WriteDecision, WriteOutcome } from "../../storage/store.js";
 import { timeout } from "../errors.js";
 import type { DecisionServices, ExternalCall, Services } from "./types.js";
 
@@ -20,13 +20,17 @@ export class PendingDecision {
 }
 
 /** Repeats a decision or a read until it no longer throws `PendingDecision`. For `waitExternal`, see `Services`. */
-export async function retryWhilePending<T>(run: () => T | Promise<T>, waitExternal?: Services["waitExternal"]): Promise<T> {
+export async function retryWhilePending<T>(
+  run: () => T | Promise<T>,
+  waitExternal?: Services["waitExternal"],
+): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await run();
     } catch (error) {
       if (!(error instanceof PendingDecision)) throw error;
-      if (attempt === MAX_ATTEMPTS) throw timeout("request did not complete within requested timeout - context deadline exceeded");
+      if (attempt === MAX_ATTEMPTS)
+        throw timeout("request did not complete within requested timeout - context deadline exceeded");
       await (waitExternal ? waitExternal(error.until) : error.until());
     }
   }
@@ -40,7 +44,10 @@ export function write(
   canWait = false,
 ): Promise<WriteOutcome> {
   const attempts = new WriteAttempts(services);
-  return retryWhilePending(() => services.store.write(key(), (current, draft) => decide(current, attempts.begin(draft)), canWait), services.waitExternal);
+  return retryWhilePending(
+    () => services.store.write(key(), (current, draft) => decide(current, attempts.begin(draft)), canWait),
+    services.waitExternal,
+  );
 }
 
 /** Runs a decision on the latest state without storing anything. */
@@ -117,7 +124,8 @@ class WriteAttempts implements DecisionServices {
     this.#results ??= new Map();
     const results = this.#results;
     const pending = calls.filter(({ text }) => !results.has(text));
-    if (pending.length) throw new PendingDecision(() => Promise.all(pending.map((call) => runExternalCall(call, results))));
+    if (pending.length)
+      throw new PendingDecision(() => Promise.all(pending.map((call) => runExternalCall(call, results))));
     return calls.map(({ text }) => {
       const result = results.get(text) as ExternalResult;
       if ("error" in result) throw result.error;

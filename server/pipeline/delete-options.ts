@@ -3,13 +3,18 @@ import type { DeleteParameters } from "./delete.js";
 
 /** Validates the options of a deletion. Source: apimachinery pkg/apis/meta/v1/validation ValidateDeleteOptions. */
 
-export const validateDryRun = (values: readonly string[]): FieldError[] => (values.some((v) => v !== "All") ? [notSupported("dryRun", values, ["All"])] : []);
+export const validateDryRun = (values: readonly string[]): FieldError[] =>
+  values.some((v) => v !== "All") ? [notSupported("dryRun", values, ["All"])] : [];
 
-export function validateDeleteOptions(options: DeleteParameters & { readonly dryRun?: readonly string[] }): FieldError[] {
+export function validateDeleteOptions(
+  options: DeleteParameters & { readonly dryRun?: readonly string[] },
+): FieldError[] {
   const errors: FieldError[] = [];
   const policy: string | undefined = options.propagationPolicy ?? undefined;
   if (options.orphanDependents !== undefined && policy !== undefined)
-    errors.push(invalidField("propagationPolicy", policy, "orphanDependents and deletionPropagation cannot be both set"));
+    errors.push(
+      invalidField("propagationPolicy", policy, "orphanDependents and deletionPropagation cannot be both set"),
+    );
   if (policy !== undefined && !["Foreground", "Background", "Orphan"].includes(policy))
     errors.push(notSupported("propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]));
   return [...errors, ...validateDryRun(options.dryRun ?? [])];

@@ -1,15 +1,23 @@
-import { milliseconds } from "../../api/machinery/int64.js";
 import { apiVersionOf, isConvertedOutside, type Kind, storageKey, storedKind } from "../../api/kinds/kind.js";
-import { contains } from "../../api/machinery/lists.js";
 import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import { milliseconds } from "../../api/machinery/int64.js";
+import { contains } from "../../api/machinery/lists.js";
 import { conflict, notFound } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
-import { commit, type CommitDecision } from "./commit.js";
+import { type CommitDecision, commit } from "./commit.js";
 import { decideWithoutWrite, retryWhilePending } from "./deciding.js";
-import { entryResponse, objectResponse, canonicalize, resourceName, sameContent, toServedVersion, timestamp } from "./objects.js";
+import {
+  canonicalize,
+  entryResponse,
+  objectResponse,
+  resourceName,
+  sameContent,
+  timestamp,
+  toServedVersion,
+} from "./objects.js";
 import { readOne } from "./read.js";
 import { getResourceHook } from "./resources/types.js";
-import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
+import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** metav1.DeleteOptions, decoded and validated. */
 export interface DeleteParameters {
@@ -42,8 +50,8 @@ interface Deletion {
 type DeletionOutcome = "gone" | "marked" | "pending" | "zero-grace";
 
 /**
- * DELETE on one object. Source: registry.Store.Delete, rest.BeforeDelete. An object with finalizers, or with a grace period, is only marked; a grace period
- * that is
+ * DELETE on one object. Source: registry.Store.Delete, rest.BeforeDelete. An object with finalizers, or with a grace
+ * period, is only marked; a grace period that is
  * over is first written (watchers see it) and then the object is removed.
  */
 export async function remove(
@@ -76,10 +84,13 @@ export async function remove(
     return deletionResponse(target.kind, done.object, 200);
   }
   if (fate === "pending") return deletionResponse(target.kind, done.object, later);
-  const shown = (): Promise<KubeObject> => decideWithoutWrite(services, (deciding) => toServedVersion(target.kind, done.object, deciding));
+  const shown = (): Promise<KubeObject> =>
+    decideWithoutWrite(services, (deciding) => toServedVersion(target.kind, done.object, deciding));
   if (fate === "marked") {
     const { entry } = done;
-    return entry ? retryWhilePending(() => entryResponse(later, target.kind, entry)) : objectResponse(later, await shown());
+    return entry
+      ? retryWhilePending(() => entryResponse(later, target.kind, entry))
+      : objectResponse(later, await shown());
   }
   if (ctx.dryRun) return objectResponse(200, await shown());
   const last = await commit(services, ctx, kind, key, (current, deciding) => {
@@ -94,17 +105,28 @@ export async function remove(
 
 /** Says what becomes of dependents where the kind's answer surprises and the client did not ask. */
 export function warnOfPropagation(kind: Kind, ctx: RequestContext, options: DeleteParameters): void {
-  if (kind.deleteWarning && options.propagationPolicy === undefined && options.orphanDependents === undefined) ctx.warn(kind.deleteWarning);
+  if (kind.deleteWarning && options.propagationPolicy === undefined && options.orphanDependents === undefined)
+    ctx.warn(kind.deleteWarning);
 }
 
 /** `object` is in its stored form. Source: registry.Store.finalizeDelete. */
 function deletionResponse(kind: Kind, object: KubeObject, code: VerbResponse["code"]): VerbResponse {
   if (kind.returnDeletedObject) return objectResponse(code, toServedVersion(kind, object));
-  const details = { name: object.metadata.name, ...(kind.group ? { group: kind.group } : {}), kind: kind.resource, uid: object.metadata.uid };
+  const details = {
+    name: object.metadata.name,
+    ...(kind.group ? { group: kind.group } : {}),
+    kind: kind.resource,
+    uid: object.metadata.uid,
+  };
   return objectResponse(code, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details });
 }
 
-function decide(services: DecisionServices, ctx: RequestContext, deletion: Deletion, current: KubeObject | undefined): [CommitDecision, DeletionOutcome] {
+function decide(
+  services: DecisionServices,
+  ctx: RequestContext,
+  deletion: Deletion,
+  current: KubeObject | undefined,
+): [CommitDecision, DeletionOutcome] {
   const { target, options } = deletion;
   const kind = storedKind(target.kind);
   if (!current) throw notFound(resourceName(target.kind), target.name);
@@ -119,7 +141,12 @@ function decide(services: DecisionServices, ctx: RequestContext, deletion: Delet
   }
   checkPreconditions(kind, current, options);
 
-  const object: KubeObject = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...current, metadata: { ...current.metadata } };
+  const object: KubeObject = {
+    kind: kind.kind,
+    apiVersion: apiVersionOf(kind),
+    ...current,
+    metadata: { ...current.metadata },
+  };
   const grace = applyGracePeriod(services, kind, object.metadata, object, options);
   if (grace === "pending") return [{ action: "none", object: current }, "pending"];
   // the kind has a say in how long it takes, and writes it into the options
@@ -136,7 +163,13 @@ function decide(services: DecisionServices, ctx: RequestContext, deletion: Delet
 }
 
 /** `options` are shown to admission in place of the client's. */
-function admit(services: DecisionServices, ctx: RequestContext, { target, of }: Deletion, options: DeleteParameters, current: KubeObject): void {
+function admit(
+  services: DecisionServices,
+  ctx: RequestContext,
+  { target, of }: Deletion,
+  options: DeleteParameters,
+  current: KubeObject,
+): void {
   if (of.unadmitted) return;
   const { kind, namespace } = target;
   const attributes: AdmissionAttributes = {
@@ -156,7 +189,11 @@ function admit(services: DecisionServices, ctx: RequestContext, { target, of }: 
   services.admission.validate(attributes, ctx, services);
 }
 
-export function checkPreconditions({ group, kind }: Kind, { metadata }: KubeObject, { preconditions }: DeleteParameters): void {
+export function checkPreconditions(
+  { group, kind }: Kind,
+  { metadata }: KubeObject,
+  { preconditions }: DeleteParameters,
+): void {
   if (!preconditions) return;
   const check = (what: string, wanted: string | undefined, why: string, is = ""): void => {
     if (wanted === undefined || wanted === is) return;
@@ -168,13 +205,20 @@ export function checkPreconditions({ group, kind }: Kind, { metadata }: KubeObje
 }
 
 /**
- * Sets deletion time and grace on `meta`. Returns the grace in seconds, undefined where the kind knows none, "pending" when a deletion with the same or a
- * shorter grace
+ * Sets deletion time and grace on `meta`. Returns the grace in seconds, undefined where the kind knows none, "pending"
+ * when a deletion with the same or a shorter grace
  * is under way. Source: rest.BeforeDelete.
  */
-function applyGracePeriod(services: DecisionServices, kind: Kind, meta: ObjectMeta, object: KubeObject, options: DeleteParameters): number | undefined | "pending" {
+function applyGracePeriod(
+  services: DecisionServices,
+  kind: Kind,
+  meta: ObjectMeta,
+  object: KubeObject,
+  options: DeleteParameters,
+): number | undefined | "pending" {
   if (!kind.gracefulDeletion) return undefined;
-  const requested = options.gracePeriodSeconds !== undefined && options.gracePeriodSeconds < 0 ? 1 : options.gracePeriodSeconds;
+  const requested =
+    options.gracePeriodSeconds !== undefined && options.gracePeriodSeconds < 0 ? 1 : options.gracePeriodSeconds;
   if (meta.deletionTimestamp) {
     const running = meta.deletionGracePeriodSeconds;
     if (!running) return undefined;
@@ -200,15 +244,22 @@ function applyGracePeriod(services: DecisionServices, kind: Kind, meta: ObjectMe
 /** Source: registry.markAsDeleting. */
 function markDeleting(services: DecisionServices, meta: ObjectMeta): void {
   if (!meta.deletionTimestamp && meta.generation) meta.generation++;
-  if (!meta.deletionTimestamp || Date.parse(meta.deletionTimestamp) > services.now()) meta.deletionTimestamp = timestamp(services.now());
+  if (!meta.deletionTimestamp || Date.parse(meta.deletionTimestamp) > services.now())
+    meta.deletionTimestamp = timestamp(services.now());
   meta.deletionGracePeriodSeconds = 0;
 }
 
 /** The garbage collector's finalizers as the options want them. Source: deletionFinalizersForGarbageCollection. */
-export function deletionFinalizers(kind: Pick<Kind, "defaultPropagation">, meta: ObjectMeta, options: DeleteParameters): string[] | undefined {
+export function deletionFinalizers(
+  kind: Pick<Kind, "defaultPropagation">,
+  meta: ObjectMeta,
+  options: DeleteParameters,
+): string[] | undefined {
   const now = meta.finalizers ?? [];
   const orphan = shouldSetFinalizer(options, "Orphan", now, ORPHAN, FOREGROUND) ?? kind.defaultPropagation === "orphan";
-  const foreground = options.orphanDependents === undefined && (shouldSetFinalizer(options, "Foreground", now, FOREGROUND, ORPHAN) ?? false);
+  const foreground =
+    options.orphanDependents === undefined &&
+    (shouldSetFinalizer(options, "Foreground", now, FOREGROUND, ORPHAN) ?? false);
   const rest = now.filter((f) => f !== ORPHAN && f !== FOREGROUND);
   if (orphan) rest.push(ORPHAN);
   if (foreground) rest.push(FOREGROUND);
@@ -217,7 +268,13 @@ export function deletionFinalizers(kind: Pick<Kind, "defaultPropagation">, meta:
 }
 
 /** Explicit options first, then what an earlier delete left on the object. Undefined when neither speaks. */
-function shouldSetFinalizer(options: DeleteParameters, policy: string, finalizers: readonly string[], mine: string, other: string): boolean | undefined {
+function shouldSetFinalizer(
+  options: DeleteParameters,
+  policy: string,
+  finalizers: readonly string[],
+  mine: string,
+  other: string,
+): boolean | undefined {
   if (options.orphanDependents !== undefined) return policy === "Orphan" ? options.orphanDependents : false;
   if (options.propagationPolicy) return options.propagationPolicy === policy;
   for (const f of finalizers) {

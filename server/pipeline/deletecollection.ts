@@ -2,7 +2,7 @@ import type { Kind } from "../../api/kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
 import { isNotFound } from "../errors.js";
 import { type DeleteParameters, remove, warnOfPropagation } from "./delete.js";
-import { type ListParameters, list, type ListPage } from "./list.js";
+import { type ListPage, type ListParameters, list } from "./list.js";
 import { read } from "./read.js";
 import type { SelectedCollection } from "./selection.js";
 import type { RequestContext, Services } from "./types.js";
@@ -11,7 +11,8 @@ import type { RequestContext, Services } from "./types.js";
 const PAGE_SIZE = 10_000;
 
 /**
- * DELETE on a collection: deletes the objects one after the other until one fails, at most `limit`; returns the list of selected objects.
+ * DELETE on a collection: deletes the objects one after the other until one fails, at most `limit`; returns the list of
+ * selected objects.
  * Source: registry.Store.DeleteCollection.
  */
 export async function removeCollection(
@@ -22,7 +23,8 @@ export async function removeCollection(
   parameters: ListParameters,
 ): Promise<ListPage> {
   warnOfPropagation(kind, ctx, options);
-  const pageOf = (asked: ListParameters): ListPage | Promise<ListPage> => read(services, kind, (state) => list(state, kind, namespace, asked, selection));
+  const pageOf = (asked: ListParameters): ListPage | Promise<ListPage> =>
+    read(services, kind, (state) => list(state, kind, namespace, asked, selection));
   const first = await pageOf({ ...parameters, limit: parameters.limit || PAGE_SIZE });
   await removeAll(services, ctx, kind, first.entries, options);
   if (parameters.limit > 0) return first;
@@ -34,10 +36,21 @@ export async function removeCollection(
   return { ...first, entries };
 }
 
-async function removeAll(services: Services, ctx: RequestContext, kind: Kind, entries: readonly KeyValue[], options: DeleteParameters): Promise<void> {
+async function removeAll(
+  services: Services,
+  ctx: RequestContext,
+  kind: Kind,
+  entries: readonly KeyValue[],
+  options: DeleteParameters,
+): Promise<void> {
   for (const { key } of entries) {
     const path = key.split("/");
-    const target = { kind, namespace: kind.namespaced ? (path.at(-2) as string) : "", name: path.at(-1) as string, subresource: "" };
+    const target = {
+      kind,
+      namespace: kind.namespaced ? (path.at(-2) as string) : "",
+      name: path.at(-1) as string,
+      subresource: "",
+    };
     try {
       await remove(services, ctx, target, options, { collection: true });
     } catch (error) {

@@ -8,7 +8,9 @@ export interface ExpiryItem {
   readonly due: number;
 }
 
-/** The number of items that are compressed together: this takes half a millisecond, and saves nine tenths of the memory. */
+/**
+ * The number of items that are compressed together: this takes half a millisecond, and saves nine tenths of the memory.
+ */
 const BLOCK_SIZE = 512;
 /** The number of blocks that are cleaned up at a time: enough to remove items faster than new ones arrive. */
 const BLOCKS_PER_CLEANUP = 2;
@@ -23,14 +25,22 @@ class ExpiryBlock {
 
   get waiting(): readonly ExpiryItem[] {
     if (typeof this.#waiting !== "string") return this.#waiting;
-    const [keys, revisions, dues] = JSON.parse(inflateRawSync(Buffer.from(this.#waiting, "latin1")).toString()) as [string[], number[], (number | null)[]];
+    const [keys, revisions, dues] = JSON.parse(inflateRawSync(Buffer.from(this.#waiting, "latin1")).toString()) as [
+      string[],
+      number[],
+      (number | null)[],
+    ];
     return keys.map((key, i) => ({ key, revision: revisions[i], due: dues[i] ?? Number.NaN }));
   }
 
   /** Runs in Node's thread pool. */
   compress(): void {
     const { waiting } = this;
-    const columns = [waiting.map(({ key }) => key), waiting.map(({ revision }) => revision), waiting.map(({ due }) => due)];
+    const columns = [
+      waiting.map(({ key }) => key),
+      waiting.map(({ revision }) => revision),
+      waiting.map(({ due }) => due),
+    ];
     deflateRaw(JSON.stringify(columns), { level: 3 }, (error, bytes) => {
       // as a string it is in V8's heap, which does not fragment
       if (!error) this.#waiting = bytes.toString("latin1");
@@ -91,7 +101,8 @@ export class ExpiryQueue {
     };
     if (this.#untidy < this.#blocks.length) {
       const kept = live(this.#blocks.splice(this.#untidy, BLOCKS_PER_CLEANUP).flatMap(({ waiting }) => waiting));
-      for (let i = 0; i < kept.length; i += BLOCK_SIZE) this.#blocks.splice(this.#untidy++, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
+      for (let i = 0; i < kept.length; i += BLOCK_SIZE)
+        this.#blocks.splice(this.#untidy++, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
       return;
     }
     this.#untidy = 0;

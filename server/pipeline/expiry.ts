@@ -2,9 +2,9 @@ import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { listPages } from "../../storage/pages.js";
 import type { KeyValue } from "../../storage/store.js";
 import { forEachYielding } from "../cooperative-tasks.js";
-import { readWrittenObject, encodeAt, decodeEntry } from "./objects.js";
-import type { Services } from "./types.js";
 import { type ExpiryItem, ExpiryQueue } from "./expiry-queue.js";
+import { decodeEntry, encodeAt, readWrittenObject } from "./objects.js";
+import type { Services } from "./types.js";
 
 /** The part of a clock that expiry needs. */
 export interface ExpiryClock {
@@ -35,11 +35,15 @@ const DELETE_BATCH_SIZE = 512;
 const SCAN_BATCH_SIZE = 1024;
 
 /**
- * Removes Events one hour after their last write, as etcd does with the API server's lease. For Events that exist at the start, the newest time in the object
- * counts. All live equally long, so they expire in the order of their writes, and one timer for the next one is enough.
+ * Removes Events one hour after their last write, as etcd does with the API server's lease. For Events that exist at
+ * the start, the newest time in the object counts. All live equally long, so they expire in the order of their writes,
+ * and one timer for the next one is enough.
  * Source: pkg/registry/core/event/storage (TTLFunc), etcd3 lease manager.
  */
-export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sortedAtOnce = 20_000, sortsAfter, onError }: ExpiryOptions): { stop(): void } {
+export function startEventExpiry(
+  services: Services,
+  { clock, ttlMs = HOUR, sortedAtOnce = 20_000, sortsAfter, onError }: ExpiryOptions,
+): { stop(): void } {
   const kind = services.kinds.find("", "v1", "events");
   if (!kind) return { stop() {} };
   const prefix = storagePrefix(kind);
@@ -75,7 +79,8 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
     for (let event = front()?.first; event && drops.length < DELETE_BATCH_SIZE; event = front()?.first) {
       if (dueOf(event) > clock.now()) break;
       front()?.shift();
-      if (isLive(event.key, event.revision)) drops.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(failed));
+      if (isLive(event.key, event.revision))
+        drops.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(failed));
     }
     isDropping = drops.length === DELETE_BATCH_SIZE;
     if (isDropping) Promise.all(drops).then(expire).catch(failed);
@@ -119,7 +124,12 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
 }
 
 /** Adds the entries up to a revision to a line, the oldest first. It pauses after each step. */
-function* enqueueExisting(store: Services["store"], prefix: string, upTo: number, line: ExpiryQueue): Generator<void, void> {
+function* enqueueExisting(
+  store: Services["store"],
+  prefix: string,
+  upTo: number,
+  line: ExpiryQueue,
+): Generator<void, void> {
   const byAge = new Map<number, ExpiryItem[]>();
   for (const entries of listPages(store, prefix, SCAN_BATCH_SIZE)) {
     for (const { key, revision } of entries) {
@@ -139,11 +149,16 @@ function* enqueueExisting(store: Services["store"], prefix: string, upTo: number
 /** Deletes the Event, unless it was written again. */
 async function deleteIfUnchanged(services: Services, kind: Kind, key: string, revision: number): Promise<void> {
   await services.store.write(key, (entry) =>
-    entry?.revision === revision ? { action: "delete", encode: (at) => encodeAt(decodeEntry(entry, kind), at) } : { action: "none" },
+    entry?.revision === revision
+      ? { action: "delete", encode: (at) => encodeAt(decodeEntry(entry, kind), at) }
+      : { action: "none" },
   );
 }
 
 function writtenAt(entry: KeyValue, kind: Kind): number {
   const { creationTimestamp, managedFields = [] } = readWrittenObject(entry, kind).metadata;
-  return Math.max(0, ...[creationTimestamp, ...managedFields.map((m) => m.time)].map((time) => Date.parse(time ?? "") || 0));
+  return Math.max(
+    0,
+    ...[creationTimestamp, ...managedFields.map((m) => m.time)].map((time) => Date.parse(time ?? "") || 0),
+  );
 }

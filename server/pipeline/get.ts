@@ -2,16 +2,18 @@ import { storageKey } from "../../api/kinds/kind.js";
 import { bareError, notFound, tooLargeResourceVersion } from "../errors.js";
 import { getComputed } from "./computed.js";
 import { entryResponse, resourceName } from "./objects.js";
-import type { VerbResponse, Services, RequestTarget } from "./types.js";
 import { parseResourceVersion } from "./resource-version.js";
+import type { RequestTarget, Services, VerbResponse } from "./types.js";
 
 /**
- * GET on one object or a view of it. `resourceVersion`: "" and "0" read the current state; other versions must not be in the future. Source: etcd3 store.Get.
+ * GET on one object or a view of it. `resourceVersion`: "" and "0" read the current state; other versions must not be
+ * in the future. Source: etcd3 store.Get.
  */
 export function get(services: Services, target: RequestTarget, resourceVersion = ""): VerbResponse {
   if (target.kind.computed) return getComputed(services, target);
   const version = parseResourceVersion(resourceVersion, bareError);
-  if (version > services.store.revision) throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
+  if (version > services.store.revision)
+    throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
   const entry = services.store.get(storageKey(target.kind, target.namespace, target.name));
   if (!entry) throw notFound(resourceName(target.kind), target.name);
   return entryResponse(200, target.kind, entry);

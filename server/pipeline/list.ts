@@ -1,14 +1,14 @@
+import { jsonKind } from "../../api/kinds/go-fmt.js";
 import { type Kind, storageKey, storagePrefix } from "../../api/kinds/kind.js";
-import { CompactedError, type KeyValue, FutureRevisionError, type ListResult } from "../../storage/store.js";
+import { CompactedError, FutureRevisionError, type KeyValue, type ListResult } from "../../storage/store.js";
 import { DecodeError } from "../codec/errors.js";
 import { parseJson } from "../codec/json.js";
 import { badRequest, expired, tooLargeResourceVersion } from "../errors.js";
 import { listComputed } from "./computed.js";
-import { toServedEntry, isServedAsStored, ensureConverted, decodeEntry } from "./objects.js";
-import { jsonKind } from "../../api/kinds/go-fmt.js";
+import { decodeEntry, ensureConverted, isServedAsStored, toServedEntry } from "./objects.js";
+import { parseResourceVersion } from "./resource-version.js";
 import { EVERYTHING, type Selection } from "./selection.js";
 import type { Services } from "./types.js";
-import { parseResourceVersion } from "./resource-version.js";
 
 /** The parameters of a list, as they stand in the URL. */
 export interface ListParameters {
@@ -17,7 +17,12 @@ export interface ListParameters {
   readonly resourceVersion: string;
   readonly resourceVersionMatch: string;
 }
-export const DEFAULT_LIST_PARAMETERS: ListParameters = { limit: 0, continue: "", resourceVersion: "", resourceVersionMatch: "" };
+export const DEFAULT_LIST_PARAMETERS: ListParameters = {
+  limit: 0,
+  continue: "",
+  resourceVersion: "",
+  resourceVersionMatch: "",
+};
 
 /** A page of a list. */
 export interface ListPage {
@@ -31,11 +36,18 @@ export interface ListPage {
 }
 
 /**
- * LIST. Versions: unset and "0" read now; a version with match NotOlderThan, or without match and limit, reads now but not before that version exists; Exact,
- * or a
- * version with a limit, reads that very state; a continue token reads the state its first page read. Source: etcd3 store.GetList, storage.ListOptions.
+ * LIST. Versions: unset and "0" read now; a version with match NotOlderThan, or without match and limit, reads now but
+ * not before that version exists; Exact, or a
+ * version with a limit, reads that very state; a continue token reads the state its first page read. Source: etcd3
+ * store.GetList, storage.ListOptions.
  */
-export function list(services: Services, kind: Kind, namespace: string, parameters: ListParameters = DEFAULT_LIST_PARAMETERS, selection: Selection = EVERYTHING): ListPage {
+export function list(
+  services: Services,
+  kind: Kind,
+  namespace: string,
+  parameters: ListParameters = DEFAULT_LIST_PARAMETERS,
+  selection: Selection = EVERYTHING,
+): ListPage {
   if (kind.computed) return listComputed(services, kind, namespace, selection);
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const { store } = services;
@@ -51,14 +63,20 @@ export function list(services: Services, kind: Kind, namespace: string, paramete
     from = prefix + token.start;
     at = token.rv > 0 ? token.rv : undefined;
   }
-  const version = parseResourceVersion(parameters.resourceVersion, (why) => badRequest(`invalid resource version: ${why}`));
+  const version = parseResourceVersion(parameters.resourceVersion, (why) =>
+    badRequest(`invalid resource version: ${why}`),
+  );
   if (from === undefined && version > 0) {
     if (version > store.revision) throw tooLargeResourceVersion(BigInt(parameters.resourceVersion), store.revision);
-    const exact = parameters.resourceVersionMatch === "Exact" || (parameters.resourceVersionMatch === "" && limit > 0 && single === undefined);
+    const exact =
+      parameters.resourceVersionMatch === "Exact" ||
+      (parameters.resourceVersionMatch === "" && limit > 0 && single === undefined);
     if (exact) at = version;
   }
   try {
-    return single === undefined ? listPage(services, kind, prefix, { from, limit, at }, selection) : listSingle(services, kind, single, at, selection);
+    return single === undefined
+      ? listPage(services, kind, prefix, { from, limit, at }, selection)
+      : listSingle(services, kind, single, at, selection);
   } catch (error) {
     if (error instanceof FutureRevisionError) throw tooLargeResourceVersion(error.requested, error.current);
     if (!(error instanceof CompactedError)) throw error;
@@ -72,16 +90,36 @@ export function list(services: Services, kind: Kind, namespace: string, paramete
   }
 }
 
-/** The key a list is about when its selector pins a name: that one is read, and no page made. Source: registry.Store.ListPredicate. */
+/**
+ * The key a list is about when its selector pins a name: that one is read, and no page made. Source:
+ * registry.Store.ListPredicate.
+ */
 function singleKey(kind: Kind, namespace: string, name: string | undefined): string | undefined {
-  const unfit = name === undefined || name === "" || name === "." || name === ".." || /[/%]/.test(name) || (kind.namespaced && namespace === "");
+  const unfit =
+    name === undefined ||
+    name === "" ||
+    name === "." ||
+    name === ".." ||
+    /[/%]/.test(name) ||
+    (kind.namespaced && namespace === "");
   return unfit ? undefined : storageKey(kind, namespace, name);
 }
 
-function listSingle({ store }: Services, kind: Kind, key: string, at: number | undefined, selection: Selection): ListPage {
+function listSingle(
+  { store }: Services,
+  kind: Kind,
+  key: string,
+  at: number | undefined,
+  selection: Selection,
+): ListPage {
   const result = store.list(key, { at, limit: 1 });
   const entries = result.entries.filter((entry) => entry.key === key && selection.matches(decodeEntry(entry, kind)));
-  return { kind, entries: entries.map((entry) => toServedEntry(entry, kind)), resourceVersion: String(result.revision), continue: "" };
+  return {
+    kind,
+    entries: entries.map((entry) => toServedEntry(entry, kind)),
+    resourceVersion: String(result.revision),
+    continue: "",
+  };
 }
 
 interface ListRange {
@@ -99,7 +137,8 @@ function listPage(services: Services, kind: Kind, prefix: string, range: ListRan
     const found = finish(kind, prefix, result.entries, result, hasMore);
     return hasMore ? { ...found, remainingItemCount: result.remaining } : found;
   }
-  // a selective page is filled from as many stored keys as it takes; whether more follow is a question of keys, not of matches
+  // a selective page is filled from as many stored keys as it takes; whether more follow is a question of keys, not of
+  // matches
   const picked: KeyValue[] = [];
   const result = store.list(prefix, { from: range.from, at: range.at });
   ensureConverted(result.entries, kind);
@@ -111,7 +150,13 @@ function listPage(services: Services, kind: Kind, prefix: string, range: ListRan
   return finish(kind, prefix, picked, result, false);
 }
 
-function finish(kind: Kind, prefix: string, entries: readonly KeyValue[], result: ListResult, hasMore: boolean): ListPage {
+function finish(
+  kind: Kind,
+  prefix: string,
+  entries: readonly KeyValue[],
+  result: ListResult,
+  hasMore: boolean,
+): ListPage {
   const last = entries.at(-1);
   return {
     kind,
@@ -122,7 +167,8 @@ function finish(kind: Kind, prefix: string, entries: readonly KeyValue[], result
 }
 
 /** Behind an entry. The watch cache knows its key from the slash behind the resource on, the store without. */
-const nextStart = (kind: Kind, prefix: string, { key }: KeyValue): string => `${kind.uncached ? "" : "/"}${key.slice(prefix.length)}\0`;
+const nextStart = (kind: Kind, prefix: string, { key }: KeyValue): string =>
+  `${kind.uncached ? "" : "/"}${key.slice(prefix.length)}\0`;
 
 /** Source: storage.EncodeContinue. `rv` -1: today's state (inconsistent continuation). */
 function encodeContinue(start: string, rv: number): string {
@@ -140,31 +186,41 @@ const TOKEN_FIELDS = [
 
 function decodeContinue(token: string): { rv: number; start: string } {
   let value: { v?: unknown; rv?: unknown; start?: unknown };
-  if (!/^[A-Za-z0-9_-]*$/.test(token)) throw badContinue(`illegal base64 data at input byte ${token.search(/[^A-Za-z0-9_-]/)}`);
+  if (!/^[A-Za-z0-9_-]*$/.test(token))
+    throw badContinue(`illegal base64 data at input byte ${token.search(/[^A-Za-z0-9_-]/)}`);
   if (token.length % 4 === 1) throw badContinue(`illegal base64 data at input byte ${token.length - 1}`);
   const bytes = Buffer.from(token, "base64url");
   const [first = 0] = bytes;
   // Go's scanner names the byte, whatever text it may be part of
   if (first >= 0x80)
-    throw badContinue(`invalid character '${first < 0xa0 ? `\\u00${first.toString(16)}` : String.fromCharCode(first)}' looking for beginning of value`);
+    throw badContinue(
+      `invalid character '${first < 0xa0 ? `\\u00${first.toString(16)}` : String.fromCharCode(first)}' looking for beginning of value`,
+    );
   try {
     value = parseJson(bytes.toString("latin1")) as typeof value;
   } catch (error) {
     throw badContinue(error instanceof DecodeError ? error.message : (error as Error).message);
   }
   const kindOfValue = jsonKind(value);
-  if (value !== null && kindOfValue !== "object") throw badContinue(`json: cannot unmarshal ${kindOfValue} into Go value of type storage.continueToken`);
+  if (value !== null && kindOfValue !== "object")
+    throw badContinue(`json: cannot unmarshal ${kindOfValue} into Go value of type storage.continueToken`);
   // names match whatever their case
-  value = Object.fromEntries(Object.entries(value ?? {}).map(([key, part]) => [key.toLowerCase(), part])) as typeof value;
+  value = Object.fromEntries(
+    Object.entries(value ?? {}).map(([key, part]) => [key.toLowerCase(), part]),
+  ) as typeof value;
   for (const [name, type] of TOKEN_FIELDS) {
     const part: unknown = value[name];
-    if (part === undefined || part === null || (type === "int64" ? Number.isInteger(part) : typeof part === type)) continue;
+    if (part === undefined || part === null || (type === "int64" ? Number.isInteger(part) : typeof part === type))
+      continue;
     const what = typeof part === "number" && type === "int64" ? `number ${part}` : jsonKind(part);
     throw badContinue(`json: cannot unmarshal ${what} into Go struct field continueToken.${name} of type ${type}`);
   }
-  if (value.v !== "meta.k8s.io/v1") throw badContinue(`server does not recognize this encoded version ${String(value.v ?? "")}`);
-  if (typeof value.rv !== "number" || value.rv === 0) throw badContinue("incorrect encoded start resourceVersion (version meta.k8s.io/v1)");
-  if (typeof value.start !== "string" || value.start === "") throw badContinue("encoded start key empty (version meta.k8s.io/v1)");
+  if (value.v !== "meta.k8s.io/v1")
+    throw badContinue(`server does not recognize this encoded version ${String(value.v ?? "")}`);
+  if (typeof value.rv !== "number" || value.rv === 0)
+    throw badContinue("incorrect encoded start resourceVersion (version meta.k8s.io/v1)");
+  if (typeof value.start !== "string" || value.start === "")
+    throw badContinue("encoded start key empty (version meta.k8s.io/v1)");
   // no path may climb out of the prefix
   const path = value.start.startsWith("/") ? value.start : `/${value.start}`;
   if (

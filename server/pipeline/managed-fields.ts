@@ -5,10 +5,10 @@ import { isRetiredForm } from "../../api/kinds/retired.js";
 import { DecodeError } from "../codec/errors.js";
 import { bareError } from "../errors.js";
 import { canonicalize, timestamp } from "./objects.js";
-import { convertInDecision } from "./webhook-conversion.js";
 import { defaultManager, getMergeType, updateManagedFields, type WriteContext } from "./patch/apply/index.js";
 import { getFieldRules } from "./strategy.js";
 import type { DecisionServices, ReadServices, RequestContext, RequestTarget } from "./types.js";
+import { convertInDecision } from "./webhook-conversion.js";
 
 /** The manager a request writes as: the `fieldManager` parameter, else the head of the user agent. */
 export const getFieldManager = (ctx: RequestContext): string => ctx.fieldManager || defaultManager(ctx.userAgent);
@@ -16,18 +16,26 @@ export const getFieldManager = (ctx: RequestContext): string => ctx.fieldManager
 /** `apps/v1, Kind=Deployment`, as Go prints a GroupVersionKind. */
 export const printKind = (kind: Kind): string => `${kind.group}/${kind.version}, Kind=${kind.kind}`;
 
-/** What is applied may hold values of the wrong type; here is where it is read first. Source: Scheme.unstructuredToTyped by way of merge.Updater. */
+/**
+ * What is applied may hold values of the wrong type; here is where it is read first. Source: Scheme.unstructuredToTyped
+ * by way of merge.Updater.
+ */
 function readApplied(kind: Kind, object: KubeObject): KubeObject {
   try {
     return canonicalize(kind, object);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    throw bareError(`failed to convert new object: unable to convert unstructured object to ${printKind(kind)}: ${error.message}`);
+    throw bareError(
+      `failed to convert new object: unable to convert unstructured object to ${printKind(kind)}: ${error.message}`,
+    );
   }
 }
 
 /** How managers that wrote another form of the kind see a write. Source: managedfields versionConverter. */
-export function createVersionConverter(services: ReadServices | DecisionServices, kind: Kind): Pick<WriteContext, "convert" | "isForm"> {
+export function createVersionConverter(
+  services: ReadServices | DecisionServices,
+  kind: Kind,
+): Pick<WriteContext, "convert" | "isForm"> {
   const { kinds } = services;
   // a form that is no longer served has the fields of the one that is
   const isForm = (apiVersion: string): boolean => isRetiredForm(kind, apiVersion);
@@ -35,22 +43,35 @@ export function createVersionConverter(services: ReadServices | DecisionServices
   return {
     isForm,
     convert(object, apiVersion) {
-      const form = (kind.versions ? kind.versions.find(apiVersion) : kinds.formOf(kind, apiVersion)) ?? (isForm(apiVersion) ? kind : undefined);
-      // upstream's converter of custom objects does not report a removed version as missing, so that an apply fails until the managers of that version are
-      // removed
+      const form =
+        (kind.versions ? kind.versions.find(apiVersion) : kinds.formOf(kind, apiVersion)) ??
+        (isForm(apiVersion) ? kind : undefined);
+      // upstream's converter of custom objects does not report a removed version as missing, so that an apply fails
+      // until the managers of that version are removed
       if (!form && kind.versions) throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
       if (!form) return undefined;
       const type = getMergeType(form.schema);
-      if (kind.schema.builtIn) return { type, object: canonicalize(form, convert(readApplied(kind, object), kind, form)) };
-      // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the schema
+      if (kind.schema.builtIn)
+        return { type, object: canonicalize(form, convert(readApplied(kind, object), kind, form)) };
+      // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the
+      // schema
       if (object.apiVersion === apiVersion) return { type, object };
       const own = { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object };
-      return { type, object: "callExternal" in services && isConvertedOutside(kind) ? convertInDecision(services, own, form) : { ...own, apiVersion } };
+      return {
+        type,
+        object:
+          "callExternal" in services && isConvertedOutside(kind)
+            ? convertInDecision(services, own, form)
+            : { ...own, apiVersion },
+      };
     },
   };
 }
 
-/** metadata.managedFields after a create, update or patch by this request. Returns the object with them (it may be the one given). */
+/**
+ * metadata.managedFields after a create, update or patch by this request. Returns the object with them (it may be the
+ * one given).
+ */
 export function trackUpdate(
   services: ReadServices,
   ctx: RequestContext,

@@ -5,7 +5,13 @@ import { copyToEdit } from "./objects.js";
 import type { RequestContext, RequestTarget } from "./types.js";
 
 /** A PUT or an apply that creates keeps a deletionTimestamp that the client sent. */
-const SYSTEM_FIELDS = ["creationTimestamp", "uid", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink"] as const;
+const SYSTEM_FIELDS = [
+  "creationTimestamp",
+  "uid",
+  "deletionTimestamp",
+  "deletionGracePeriodSeconds",
+  "selfLink",
+] as const;
 
 /** Copies the object of a POST without what only the server may say. Source: rest.WipeObjectMetaSystemFields. */
 export function wipeSystemFields(given: KubeObject, { kind, namespace }: RequestTarget): KubeObject {
@@ -30,12 +36,16 @@ export function checkName(object: KubeObject, target: RequestTarget): void {
   checkNameOnly(object, target);
   const { namespace } = object.metadata;
   if (target.namespace && namespace && namespace !== target.namespace)
-    throw badRequest(`the namespace of the object (${namespace}) does not match the namespace on the request (${target.namespace})`);
+    throw badRequest(
+      `the namespace of the object (${namespace}) does not match the namespace on the request (${target.namespace})`,
+    );
 }
 
 export function checkNameOnly({ metadata: { name } }: KubeObject, target: RequestTarget): void {
-  if (!name) throw badRequest(`the name of the object (${target.name} based on URL) was undeterminable: name must be provided`);
-  if (name !== target.name) throw badRequest(`the name of the object (${name}) does not match the name on the URL (${target.name})`);
+  if (!name)
+    throw badRequest(`the name of the object (${target.name} based on URL) was undeterminable: name must be provided`);
+  if (name !== target.name)
+    throw badRequest(`the name of the object (${name}) does not match the name on the URL (${target.name})`);
 }
 
 /** kind and apiVersion as the kind has them. */

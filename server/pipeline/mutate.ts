@@ -4,53 +4,87 @@ import { errorsIn, warningsIn } from "../../api/kinds/releases/findings.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
-import { type CommitResult, commit, commitInTransaction, type CommitDecision } from "./commit.js";
+import { type CommitDecision, type CommitResult, commit, commitInTransaction } from "./commit.js";
 import { createByUpdate } from "./create-by-update.js";
-import { ensureNamespace, dedupOwnerReferences, setTypeMeta } from "./metadata.js";
-import { entryResponse, objectResponse, canonicalize, invalidKind, pruneUnknownFields, resourceName, sameContent } from "./objects.js";
+import { dedupOwnerReferences, ensureNamespace, setTypeMeta } from "./metadata.js";
+import {
+  canonicalize,
+  entryResponse,
+  invalidKind,
+  objectResponse,
+  pruneUnknownFields,
+  resourceName,
+  sameContent,
+} from "./objects.js";
 import { ignoreTimestamps } from "./patch/apply/index.js";
-import { getResourceHook } from "./resources/types.js";
-import { prepareForUpdate, validateUpdate, getSubresourceView } from "./strategy.js";
-import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
 import { validateResourceVersion } from "./resource-version.js";
+import { getResourceHook } from "./resources/types.js";
+import { getSubresourceView, prepareForUpdate, validateUpdate } from "./strategy.js";
+import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** How a write gets from the object that is there to the one that shall be. */
 export interface ObjectChange {
   /**
-   * The new object, which will be edited, with its managedFields already up to date; a new one for each decision. `current` is shared and must not be written
-   * into; it is undefined when nothing is there and `allowCreate` holds.
+   * The new object, which will be edited, with its managedFields already up to date; a new one for each decision.
+   * `current` is shared and must not be written into; it is undefined when nothing is there and `allowCreate` holds.
    */
   transform(current: KubeObject | undefined, services: DecisionServices): KubeObject;
   /** A missing name is created. */
   readonly allowCreate: boolean;
   /** The uid the body names, if it names one: another uid is a conflict (PUT only). */
   readonly uid?: string;
-  /** What admission is shown of an object where that is a type of its own, as a Scale is. Then `transform` has the new one admitted before it is written into the object. */
+  /**
+   * What admission is shown of an object where that is a type of its own, as a Scale is. Then `transform` has the new
+   * one admitted before it is written into the object.
+   */
   readonly admissionView?: { readonly type: ObjectType; of(object: KubeObject): KubeObject };
 }
 
 /**
- * The one way an existing object changes: PUT, PATCH, apply, views, scale and the in-process `modify`. Source: registry.Store.Update and rest.BeforeUpdate.
- * Order: transform → mutating admission → resourceVersion check → strategy → validation → validating admission → store; an update that changes nothing stores
- * nothing; one
+ * The one way an existing object changes: PUT, PATCH, apply, views, scale and the in-process `modify`. Source:
+ * registry.Store.Update and rest.BeforeUpdate. Order: transform → mutating admission → resourceVersion check → strategy
+ * → validation → validating admission → store; an update that changes nothing stores nothing; one
  * that empties the finalizers of a deleted object removes it.
  */
-export async function mutate(services: Services, ctx: RequestContext, target: RequestTarget, change: ObjectChange): Promise<VerbResponse> {
+export async function mutate(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  change: ObjectChange,
+): Promise<VerbResponse> {
   const { kind } = target;
   const key = storageKey(kind, target.namespace, target.name);
-  const result: CommitResult = await commit(services, ctx, kind, key, (current, attempt) => decide(attempt, ctx, target, change, current));
-  if (result.action === "delete" && !ctx.dryRun) await getResourceHook(services, kind)?.afterDelete?.(result.object, ctx, services);
+  const result: CommitResult = await commit(services, ctx, kind, key, (current, attempt) =>
+    decide(attempt, ctx, target, change, current),
+  );
+  if (result.action === "delete" && !ctx.dryRun)
+    await getResourceHook(services, kind)?.afterDelete?.(result.object, ctx, services);
   const code = result.created && result.action === "put" ? 201 : 200;
-  return result.entry && result.action !== "delete" ? entryResponse(code, kind, result.entry) : objectResponse(code, result.object);
+  return result.entry && result.action !== "delete"
+    ? entryResponse(code, kind, result.entry)
+    : objectResponse(code, result.object);
 }
 
-/** The same as part of another write: stored with it or not at all, and admitted, prepared and validated all the same. */
-export function mutateInTransaction(services: DecisionServices, ctx: RequestContext, target: RequestTarget, change: ObjectChange): void {
+/**
+ * The same as part of another write: stored with it or not at all, and admitted, prepared and validated all the same.
+ */
+export function mutateInTransaction(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  change: ObjectChange,
+): void {
   const key = storageKey(target.kind, target.namespace, target.name);
   commitInTransaction(services, target.kind, key, (current) => decide(services, ctx, target, change, current));
 }
 
-function decide(services: DecisionServices, ctx: RequestContext, target: RequestTarget, change: ObjectChange, current: KubeObject | undefined): CommitDecision {
+function decide(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  change: ObjectChange,
+  current: KubeObject | undefined,
+): CommitDecision {
   const { kind, subresource } = target;
   if (!current) {
     if (!change.allowCreate) throw notFound(resourceName(kind), target.name);
@@ -67,14 +101,24 @@ function decide(services: DecisionServices, ctx: RequestContext, target: Request
   setTypeMeta(object, kind);
 
   const { admissionView } = change;
-  const attributes: AdmissionAttributes = { operation: "UPDATE", kind, subresource, namespace: target.namespace, name: target.name, object, old: current };
+  const attributes: AdmissionAttributes = {
+    operation: "UPDATE",
+    kind,
+    subresource,
+    namespace: target.namespace,
+    name: target.name,
+    object,
+    old: current,
+  };
   const isMutated = !admissionView && services.admission.admit(attributes, ctx, services);
   dedupOwnerReferences(object, ctx, true);
   hook?.authorizeUpdate?.(object, current, target, ctx, services);
   checkVersion(target, object, current);
   hook?.beginUpdate?.(object, current, subresource, ctx, services);
   const next = beforeUpdate(services, ctx, target, object, current);
-  const viewAttributes = admissionView ? { type: admissionView.type, object: admissionView.of(next), old: admissionView.of(current) } : { object: next };
+  const viewAttributes = admissionView
+    ? { type: admissionView.type, object: admissionView.of(next), old: admissionView.of(current) }
+    : { object: next };
   services.admission.validate({ ...attributes, ...viewAttributes }, ctx, services);
 
   if (shouldDeleteDuringUpdate(next, current) && (hook?.canDelete?.(next) ?? true)) {
@@ -86,8 +130,16 @@ function decide(services: DecisionServices, ctx: RequestContext, target: Request
   return { action: kind.schema.builtIn ? "none" : "put", object: current };
 }
 
-/** Source: storage.Preconditions.Check by way of storeerr.InterpretUpdateError; a dry run does not know where etcd's keys begin. */
-function uidPrecondition(target: RequestTarget, dryRun: boolean, wanted: string, current: KubeObject | undefined): Error {
+/**
+ * Source: storage.Preconditions.Check by way of storeerr.InterpretUpdateError; a dry run does not know where etcd's
+ * keys begin.
+ */
+function uidPrecondition(
+  target: RequestTarget,
+  dryRun: boolean,
+  wanted: string,
+  current: KubeObject | undefined,
+): Error {
   const key = storageKey(target.kind, target.namespace, target.name);
   return conflict(
     resourceName(target.kind),
@@ -104,16 +156,27 @@ function checkVersion(target: RequestTarget, object: KubeObject, current: KubeOb
   if (version === "" || /^0+$/.test(version)) {
     if (kind.allowUnconditionalUpdate === false)
       throw invalid({ group: kind.group, kind: kind.resource }, target.name, [
-        { type: "FieldValueInvalid", field: "metadata.resourceVersion", message: "Invalid value: 0: must be specified for an update" },
+        {
+          type: "FieldValueInvalid",
+          field: "metadata.resourceVersion",
+          message: "Invalid value: 0: must be specified for an update",
+        },
       ]);
     // unconditional: validation wants a version all the same
     object.metadata.resourceVersion = current.metadata.resourceVersion;
     return;
   }
-  if (Number(version) !== Number(current.metadata.resourceVersion)) throw conflict(resourceName(kind), target.name, OPTIMISTIC_LOCK);
+  if (Number(version) !== Number(current.metadata.resourceVersion))
+    throw conflict(resourceName(kind), target.name, OPTIMISTIC_LOCK);
 }
 
-function beforeUpdate(services: DecisionServices, ctx: RequestContext, target: RequestTarget, object: KubeObject, current: KubeObject): KubeObject {
+function beforeUpdate(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  object: KubeObject,
+  current: KubeObject,
+): KubeObject {
   const { kind, subresource } = target;
   ensureNamespace(object, kind, target.namespace);
   const { release } = services.kinds;
@@ -128,11 +191,21 @@ function beforeUpdate(services: DecisionServices, ctx: RequestContext, target: R
   if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
   meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
   const hookErrors = getResourceHook(services, kind)?.validate?.(object, current, target, ctx, services);
-  const errors = errorsIn(release, kind, validateUpdate(kind, subresource, object, current, hookErrors), object, current);
+  const errors = errorsIn(
+    release,
+    kind,
+    validateUpdate(kind, subresource, object, current, hookErrors),
+    object,
+    current,
+  );
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   // the cluster's own components ignore warnings
-  const warnings = ctx.trusted ? undefined : view ? view.warningsOnUpdate?.(object, current) : kind.warnings?.(object, current);
+  const warnings = ctx.trusted
+    ? undefined
+    : view
+      ? view.warningsOnUpdate?.(object, current)
+      : kind.warnings?.(object, current);
   for (const warning of warningsIn(release, warnings ?? [])) ctx.warn(warning);
   const next = canonicalize(kind, object, current);
   next.metadata.resourceVersion = current.metadata.resourceVersion;

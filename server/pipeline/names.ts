@@ -1,8 +1,8 @@
-import { quote } from "../../api/machinery/field.js";
 import type { Kind } from "../../api/kinds/kind.js";
+import { quote } from "../../api/machinery/field.js";
 import { type ApiError, customError, isAlreadyExists, qualifiedResource } from "../errors.js";
 import { resourceName } from "./objects.js";
-import type { VerbResponse, Services } from "./types.js";
+import type { Services, VerbResponse } from "./types.js";
 
 // the API server's own alphabet: no vowels and no look-alikes (k8s.io/apimachinery/pkg/util/rand)
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";

@@ -1,4 +1,7 @@
-/** What every new object goes through, whether a POST, a PUT or an apply creates it. Source: registry.Store.Create and rest.BeforeCreate. */
+/**
+ * What every new object goes through, whether a POST, a PUT or an apply creates it. Source: registry.Store.Create and
+ * rest.BeforeCreate.
+ */
 import type { Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { errorsIn, warningsIn } from "../../api/kinds/releases/findings.js";
@@ -7,7 +10,7 @@ import { invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import type { CommitDecision } from "./commit.js";
 import { trackUpdate } from "./managed-fields.js";
-import { ensureNamespace, dedupOwnerReferences, setTypeMeta, wipeSystemFields } from "./metadata.js";
+import { dedupOwnerReferences, ensureNamespace, setTypeMeta, wipeSystemFields } from "./metadata.js";
 import { canonicalize, invalidKind, pruneUnknownFields, timestamp } from "./objects.js";
 import { getResourceHook } from "./resources/types.js";
 import { prepareForCreate, validateCreate } from "./strategy.js";
@@ -18,7 +21,12 @@ interface NewObjectAttributes extends AdmissionAttributes {
 }
 
 /** Makes of a POST's body an object to be edited, with defaults and managed fields. */
-export function initializeNewObject(services: DecisionServices, ctx: RequestContext, target: RequestTarget, given: KubeObject): KubeObject {
+export function initializeNewObject(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  given: KubeObject,
+): KubeObject {
   const { kind } = target;
   const object = wipeSystemFields(given, target);
   setTypeMeta(object, kind);
@@ -27,21 +35,34 @@ export function initializeNewObject(services: DecisionServices, ctx: RequestCont
   return trackUpdate(services, ctx, { kind, subresource: "" }, undefined, object);
 }
 
-/** Describes a new object for admission. A name that is yet to be generated shows as its prefix. Source: admission.extractResourceName. */
+/**
+ * Describes a new object for admission. A name that is yet to be generated shows as its prefix. Source:
+ * admission.extractResourceName.
+ */
 export function newObjectAttributes({ kind, namespace }: RequestTarget, object: KubeObject): NewObjectAttributes {
   const name = object.metadata.name || (object.metadata.generateName ?? "");
   return { operation: "CREATE", kind, subresource: "", namespace, name, object, old: undefined };
 }
 
 /** Runs mutating admission. Returns whether it has written into the object. */
-export function mutateNewObject(services: DecisionServices, ctx: RequestContext, attributes: NewObjectAttributes): boolean {
+export function mutateNewObject(
+  services: DecisionServices,
+  ctx: RequestContext,
+  attributes: NewObjectAttributes,
+): boolean {
   const isMutated = services.admission.admit(attributes, ctx, services);
   dedupOwnerReferences(attributes.object, ctx, true);
   return isMutated;
 }
 
 /** Allocates, prepares and validates. `name` is for an object that has none of its own. */
-export function prepareNewObject(services: DecisionServices, ctx: RequestContext, target: RequestTarget, object: KubeObject, name: string): void {
+export function prepareNewObject(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  object: KubeObject,
+  name: string,
+): void {
   const { kind } = target;
   const hook = getResourceHook(services, kind);
   hook?.authorizeCreate?.(object, target, ctx, services);
@@ -54,15 +75,33 @@ export function prepareNewObject(services: DecisionServices, ctx: RequestContext
   const { name: user, uid, groups, extra } = ctx.user;
   const { release } = services.kinds;
   dropDisabledFields(release, kind, object);
-  prepareForCreate(kind, object, { release, uid, groups, extra, now: services.now(), user, warn: ctx.trusted ? undefined : (text) => ctx.warn(text) });
-  const errors = errorsIn(release, kind, validateCreate(kind, object, hook?.validate?.(object, undefined, target, ctx, services)), object);
+  prepareForCreate(kind, object, {
+    release,
+    uid,
+    groups,
+    extra,
+    now: services.now(),
+    user,
+    warn: ctx.trusted ? undefined : (text) => ctx.warn(text),
+  });
+  const errors = errorsIn(
+    release,
+    kind,
+    validateCreate(kind, object, hook?.validate?.(object, undefined, target, ctx, services)),
+    object,
+  );
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   // the cluster's own components read no warnings
   if (!ctx.trusted) for (const warning of warningsIn(release, kind.warnings?.(object) ?? [])) ctx.warn(warning);
 }
 
 /** Runs validating admission on the object as it will be stored. `isMutated`: what `mutateNewObject` returned. */
-export function validateNewObject(services: DecisionServices, ctx: RequestContext, attributes: NewObjectAttributes, isMutated: boolean): CommitDecision {
+export function validateNewObject(
+  services: DecisionServices,
+  ctx: RequestContext,
+  attributes: NewObjectAttributes,
+  isMutated: boolean,
+): CommitDecision {
   const { kind, object } = attributes;
   const stored = canonicalize(kind, object);
   services.admission.validate({ ...attributes, name: stored.metadata.name ?? "", object: stored }, ctx, services);

@@ -1,8 +1,8 @@
-import { cloneJson, define, RawText } from "../../api/machinery/exact.js";
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import { apiVersionOf, isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
 import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
+import { cloneJson, define, RawText } from "../../api/machinery/exact.js";
 import { isShrinkableEntry } from "../../storage/entry.js";
 import type { EncodedValue, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
@@ -13,11 +13,14 @@ import { DecodeError } from "../codec/errors.js";
 import { IncrementalJsonParser } from "../codec/incremental-json.js";
 import { bareError, type GroupResource } from "../errors.js";
 import { PendingDecision } from "./deciding.js";
-import { convertInDecision, convertByWebhook, forEachConcurrently } from "./webhook-conversion.js";
 import { shareParts } from "./structural-sharing.js";
-import type { VerbResponse, DecisionServices } from "./types.js";
+import type { DecisionServices, VerbResponse } from "./types.js";
+import { convertByWebhook, convertInDecision, forEachConcurrently } from "./webhook-conversion.js";
 
-/** The parsed object of a stored entry, with kind and apiVersion. It is parsed (and converted) once for each entry and shared: never modify it. */
+/**
+ * The parsed object of a stored entry, with kind and apiVersion. It is parsed (and converted) once for each entry and
+ * shared: never modify it.
+ */
 export function decodeEntry(entry: KeyValue, kind: Kind): KubeObject {
   const own = toServedEntry(entry, kind);
   own.memo ??= parseEntry(own, kind);
@@ -26,7 +29,9 @@ export function decodeEntry(entry: KeyValue, kind: Kind): KubeObject {
 
 function parseEntry(entry: KeyValue, kind: Kind): KubeObject {
   const content = entry.content ?? entry.bytes;
-  const stored = isInexact(content) ? decodeExact(content.toString(), kind.schema) : (parsedText(entry, content, kind) as object);
+  const stored = isInexact(content)
+    ? decodeExact(content.toString(), kind.schema)
+    : (parsedText(entry, content, kind) as object);
   const object = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...stored } as KubeObject;
   // custom objects are stored with sorted keys, but returned with metadata in the struct's order
   return kind.schema.builtIn ? object : (canonical(kind.schema, object) as KubeObject);
@@ -75,23 +80,30 @@ interface ParsedEntry {
 
 /** Converted entries, only the latest for each version. */
 const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
-/** The schemas with which custom objects were written, by the stored bytes, because an entry may drop its parsed object. */
+/**
+ * The schemas with which custom objects were written, by the stored bytes, because an entry may drop its parsed object.
+ */
 const writtenBy = new WeakMap<Buffer, KindSchema>();
 
 /** Replaces the converted entry of an older kind, which is not used after its definition has changed. */
 function cacheConverted(stored: KeyValue, form: ParsedEntry): KeyValue {
-  convertedEntries.set(stored, [...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== form.kind.schema.name), form]);
+  convertedEntries.set(stored, [
+    ...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== form.kind.schema.name),
+    form,
+  ]);
   return form.entry;
 }
 
 /** Whether the current schema is the one with which a custom object was written. */
-const isAsWritten = (entry: KeyValue, kind: Kind): boolean => !kind.storedAs && writtenBy.get(entry.bytes) === kind.schema;
+const isAsWritten = (entry: KeyValue, kind: Kind): boolean =>
+  !kind.storedAs && writtenBy.get(entry.bytes) === kind.schema;
 
-const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined => convertedEntries.get(entry)?.find((form) => form.kind === kind)?.entry;
+const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined =>
+  convertedEntries.get(entry)?.find((form) => form.kind === kind)?.entry;
 
 /**
- * The entry in the kind's own version; the same entry if it is stored in this version. The pipeline returns only such entries. Throws Waiting if a webhook has
- * to convert it first.
+ * The entry in the kind's own version; the same entry if it is stored in this version. The pipeline returns only such
+ * entries. Throws Waiting if a webhook has to convert it first.
  */
 export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (isServedAsStored(kind) || entry instanceof ServedEntry) return entry;
@@ -99,16 +111,23 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   const form = findConverted(entry, kind);
   if (form) return form;
   if (kind.schema.builtIn)
-    return cacheConverted(entry, { kind, entry: new ServedEntry(entry, toServedVersion(kind, decodeEntry(entry, storedKind(kind))), kind.schema) });
+    return cacheConverted(entry, {
+      kind,
+      entry: new ServedEntry(entry, toServedVersion(kind, decodeEntry(entry, storedKind(kind))), kind.schema),
+    });
   const stored = readWrittenObject(entry, kind);
   const version = writtenVersion(stored, kind);
   if (version === kind) return cacheConverted(entry, { kind, entry: readWithSchema(entry, kind, stored) });
   if (isConvertedOutside(kind)) throw new PendingDecision(() => convertEntry(entry, kind));
-  return cacheConverted(entry, { kind, entry: readAs(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) }) });
+  return cacheConverted(entry, {
+    kind,
+    entry: readAs(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) }),
+  });
 }
 
 /** A custom object in the version in which it was written. */
-export const readWrittenObject = (entry: KeyValue, kind: Kind): KubeObject => (entry.memo ?? parseEntry(entry, storedKind(kind))) as KubeObject;
+export const readWrittenObject = (entry: KeyValue, kind: Kind): KubeObject =>
+  (entry.memo ?? parseEntry(entry, storedKind(kind))) as KubeObject;
 
 /** Whether an entry contains this object, with the same version and schema. `object` is in its stored form. */
 export const isStored = (entry: KeyValue, kind: Kind, object: KubeObject): boolean =>
@@ -117,7 +136,10 @@ export const isStored = (entry: KeyValue, kind: Kind, object: KubeObject): boole
 const findVersion = ({ apiVersion = "" }: KubeObject, kind: Kind): Kind | undefined =>
   apiVersion === apiVersionOf(kind) ? kind : kind.versions?.find(apiVersion);
 
-/** The version in which a custom object was written. Source: apiextensions-apiserver pkg/apiserver/conversion/converter.go ConvertToVersion. */
+/**
+ * The version in which a custom object was written. Source: apiextensions-apiserver
+ * pkg/apiserver/conversion/converter.go ConvertToVersion.
+ */
 function writtenVersion(object: KubeObject, kind: Kind): Kind {
   const version = findVersion(object, kind);
   if (!version) throw bareError(`request to convert CR from an invalid group/version: ${object.apiVersion}`);
@@ -125,9 +147,13 @@ function writtenVersion(object: KubeObject, kind: Kind): Kind {
 }
 
 /** Whether an object can be read: the version in which it was written may no longer be in the definition. */
-export const isReadable = (entry: KeyValue, kind: Kind): boolean => kind.schema.builtIn || findVersion(readWrittenObject(entry, kind), kind) !== undefined;
+export const isReadable = (entry: KeyValue, kind: Kind): boolean =>
+  kind.schema.builtIn || findVersion(readWrittenObject(entry, kind), kind) !== undefined;
 
-/** A custom object with the current schema: changes of the definition take effect at once. Source: customresource_handler.go crdConversionRESTOptionsGetter. */
+/**
+ * A custom object with the current schema: changes of the definition take effect at once. Source:
+ * customresource_handler.go crdConversionRESTOptionsGetter.
+ */
 function readWithSchema(entry: KeyValue, kind: Kind, stored: KubeObject): KeyValue {
   const read = decodeLoosely(kind.schema, stored);
   kind.defaults?.(read);
@@ -135,7 +161,8 @@ function readWithSchema(entry: KeyValue, kind: Kind, stored: KubeObject): KeyVal
 }
 
 /** The converted entry without unknown fields. It gets no defaults, because the stored version has its own. */
-const readAs = (entry: KeyValue, kind: Kind, object: KubeObject): KeyValue => new ServedEntry(entry, coerceConverted(kind, object), kind.schema);
+const readAs = (entry: KeyValue, kind: Kind, object: KubeObject): KeyValue =>
+  new ServedEntry(entry, coerceConverted(kind, object), kind.schema);
 
 /** Source: customresource_handler.go schemaCoercingConverter, whose errors have no reason. */
 function coerceConverted(kind: Kind, converted: KubeObject): KubeObject {
@@ -161,20 +188,30 @@ function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
 /** The same without the cached result. */
 export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void> {
   const version = writtenVersion(readWrittenObject(entry, kind), kind);
-  if (version !== kind) cacheConverted(entry, { kind, entry: readAs(entry, kind, await convertByWebhook(decodeEntry(entry, version), kind)) });
+  if (version !== kind)
+    cacheConverted(entry, {
+      kind,
+      entry: readAs(entry, kind, await convertByWebhook(decodeEntry(entry, version), kind)),
+    });
 }
 
 /** Converts all these entries at the same time if a webhook does this. Throws Waiting while some are missing. */
 export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void {
   if (!isConvertedOutside(kind)) return;
   const isMissing = (entry: KeyValue): boolean =>
-    !(entry instanceof ServedEntry || isAsWritten(entry, kind) || findConverted(entry, kind)) && writtenVersion(readWrittenObject(entry, kind), kind) !== kind;
+    !(entry instanceof ServedEntry || isAsWritten(entry, kind) || findConverted(entry, kind)) &&
+    writtenVersion(readWrittenObject(entry, kind), kind) !== kind;
   const missing = entries.filter(isMissing);
-  if (missing.length > 0) throw new PendingDecision(() => forEachConcurrently(missing, (entry) => convertEntry(entry, kind)));
+  if (missing.length > 0)
+    throw new PendingDecision(() => forEachConcurrently(missing, (entry) => convertEntry(entry, kind)));
 }
 
 /** An object in its stored version. */
-export function toStorageVersion(kind: Kind, object: KubeObject, services: Pick<DecisionServices, "callExternal">): KubeObject {
+export function toStorageVersion(
+  kind: Kind,
+  object: KubeObject,
+  services: Pick<DecisionServices, "callExternal">,
+): KubeObject {
   if (!kind.storedAs) return object;
   const { kind: to, toStored } = kind.storedAs;
   if (!isConvertedOutside(kind)) return canonicalize(to, toStored(object));
@@ -185,14 +222,21 @@ export function toStorageVersion(kind: Kind, object: KubeObject, services: Pick<
 }
 
 /** A stored object in the kind's own version. */
-export function toServedVersion(kind: Kind, stored: KubeObject, services?: Pick<DecisionServices, "callExternal">): KubeObject {
+export function toServedVersion(
+  kind: Kind,
+  stored: KubeObject,
+  services?: Pick<DecisionServices, "callExternal">,
+): KubeObject {
   if (!kind.storedAs) return stored;
   return services && isConvertedOutside(kind)
     ? coerceConverted(kind, convertInDecision(services, stored, kind))
     : canonicalize(kind, kind.storedAs.fromStored(stored));
 }
 
-/** A copy of an object that may be edited. Its managedFields are shared and must not be modified: their decoded form is cached by identity. */
+/**
+ * A copy of an object that may be edited. Its managedFields are shared and must not be modified: their decoded form is
+ * cached by identity.
+ */
 export function copyToEdit(object: KubeObject): KubeObject {
   const given = object.metadata as Readonly<Record<string, unknown>>;
   const metadata: Record<string, unknown> = {};
@@ -222,7 +266,10 @@ function serializeForStorage(object: unknown): string {
 
 const PARSED: ParsedForm = { text: serializeForStorage, share: shareParts };
 
-/** The stored bytes of an object (in its stored version) at a revision, and the equal parsed object. The given object is not kept. */
+/**
+ * The stored bytes of an object (in its stored version) at a revision, and the equal parsed object. The given object is
+ * not kept.
+ */
 export function encodeAt(object: KubeObject, revision: number, schema?: KindSchema): EncodedValue {
   const memo: KubeObject = { ...object, metadata: withResourceVersion(object.metadata, String(revision)) };
   if (schema?.builtIn !== false) {
@@ -234,13 +281,22 @@ export function encodeAt(object: KubeObject, revision: number, schema?: KindSche
   return { bytes, memo };
 }
 
-/** The same for the tombstone of an unchanged object, whose text differs from the entry's only in the resourceVersion. */
+/**
+ * The same for the tombstone of an unchanged object, whose text differs from the entry's only in the resourceVersion.
+ */
 export function encodeDeleted(entry: KeyValue, object: KubeObject, revision: number, schema: KindSchema): EncodedValue {
   const text = isShrinkableEntry(entry) ? entry.content : undefined;
   if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
   // only names and the UID stand before it, and quotes in them are escaped
-  const bytes = text.replace(`"resourceVersion":"${object.metadata.resourceVersion}"`, `"resourceVersion":"${revision}"`);
-  return { bytes, memo: { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } }, form: PARSED };
+  const bytes = text.replace(
+    `"resourceVersion":"${object.metadata.resourceVersion}"`,
+    `"resourceVersion":"${revision}"`,
+  );
+  return {
+    bytes,
+    memo: { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } },
+    form: PARSED,
+  };
 }
 
 /** The entry for an object that another API server over the same store has written, from its stored text. */
@@ -252,16 +308,28 @@ export function fromReplicaText(kind: Kind | undefined, text: string): EncodedVa
 }
 
 /**
- * The object as Go would write it: fields in schema order, without empty ones, quantities and times in canonical form. Returns a new object, which shares
- * unchanged parts with `stored`, because that is canonical: neither may be modified afterwards.
+ * The object as Go would write it: fields in schema order, without empty ones, quantities and times in canonical form.
+ * Returns a new object, which shares unchanged parts with `stored`, because that is canonical: neither may be modified
+ * afterwards.
  */
-export function canonicalize(kind: Pick<Kind, "group" | "version" | "kind" | "schema">, object: KubeObject, stored?: KubeObject): KubeObject {
-  const { kind: _, apiVersion: __, ...rest } = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as KubeObject;
+export function canonicalize(
+  kind: Pick<Kind, "group" | "version" | "kind" | "schema">,
+  object: KubeObject,
+  stored?: KubeObject,
+): KubeObject {
+  const {
+    kind: _,
+    apiVersion: __,
+    ...rest
+  } = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as KubeObject;
   return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest } as KubeObject;
 }
 
-/** A canonical object without fields that its schema does not know. Objects of built-in kinds never have such fields. */
-export const pruneUnknownFields = ({ schema }: Kind, object: KubeObject): KubeObject => (schema.builtIn ? object : decodeLoosely(schema, object));
+/**
+ * A canonical object without fields that its schema does not know. Objects of built-in kinds never have such fields.
+ */
+export const pruneUnknownFields = ({ schema }: Kind, object: KubeObject): KubeObject =>
+  schema.builtIn ? object : decodeLoosely(schema, object);
 
 /** The members that both objects share, by identity. */
 function sharedMembers(object: KubeObject, stored: KubeObject): ReadonlySet<unknown> {
@@ -275,16 +343,27 @@ function sharedMembers(object: KubeObject, stored: KubeObject): ReadonlySet<unkn
 
 /** Whether two objects are equal except for their resourceVersion. */
 export function sameContent(a: KubeObject, b: KubeObject): boolean {
-  return sameJson({ ...a, metadata: { ...a.metadata, resourceVersion: "" } }, { ...b, metadata: { ...b.metadata, resourceVersion: "" } });
+  return sameJson(
+    { ...a, metadata: { ...a.metadata, resourceVersion: "" } },
+    { ...b, metadata: { ...b.metadata, resourceVersion: "" } },
+  );
 }
 
 const isEmpty = (value: unknown): boolean =>
-  value === undefined || (typeof value === "object" && value !== null && !(value instanceof RawText) && Object.keys(value).length === 0);
+  value === undefined ||
+  (typeof value === "object" && value !== null && !(value instanceof RawText) && Object.keys(value).length === 0);
 
 /** Like `sameJson`, but empty values equal missing ones. */
 export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
   if (a === b || (isEmpty(a) && isEmpty(b))) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null || Array.isArray(a) !== Array.isArray(b)) return false;
+  if (
+    typeof a !== "object" ||
+    typeof b !== "object" ||
+    a === null ||
+    b === null ||
+    Array.isArray(a) !== Array.isArray(b)
+  )
+    return false;
   if (a instanceof RawText || b instanceof RawText) return sameJson(a, b);
   if (Array.isArray(a) && a.length !== (b as unknown[]).length) return false;
   const [x, y] = [a as Record<string, unknown>, b as Record<string, unknown>];
@@ -293,7 +372,10 @@ export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
   return true;
 }
 
-/** The kind in errors about an invalid object: upstream uses the internal type, which has the group of the stored version. */
+/**
+ * The kind in errors about an invalid object: upstream uses the internal type, which has the group of the stored
+ * version.
+ */
 export const invalidKind = (kind: Kind): { readonly group: string; readonly kind: string } => storedKind(kind);
 
 export const resourceName = (kind: Kind): GroupResource => ({ group: kind.group, resource: kind.resource });
@@ -333,7 +415,8 @@ class StoredResponse implements VerbResponse {
   }
 }
 
-export const entryResponse = (code: VerbResponse["code"], kind: Kind, entry: KeyValue): VerbResponse => new StoredResponse(code, kind, entry);
+export const entryResponse = (code: VerbResponse["code"], kind: Kind, entry: KeyValue): VerbResponse =>
+  new StoredResponse(code, kind, entry);
 
 /** An answer that is not stored (dry run, Scale, …). */
 export const objectResponse = (code: VerbResponse["code"], object: KubeObject): VerbResponse => ({

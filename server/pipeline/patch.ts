@@ -1,9 +1,10 @@
-import { invalid as invalidValue, quote } from "../../api/machinery/field.js";
+import { goPlain, isObject } from "../../api/kinds/go-fmt.js";
 import { apiVersionOf, convert, type Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { NEWEST, type Release } from "../../api/kinds/releases/index.js";
 import { knownIn } from "../../api/kinds/releases/rules.js";
 import type { BuiltInSchema, KindSchema } from "../../api/kinds/schema/schema.js";
+import { invalid as invalidValue, quote } from "../../api/machinery/field.js";
 import { checkPatched } from "../codec/body.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { type Decoded, decodeValue } from "../codec/decode.js";
@@ -13,19 +14,18 @@ import { findDuplicateFields, parsePatchBody } from "../codec/patch-body.js";
 import { sortedDeep } from "../codec/specials.js";
 import { fromUnstructured } from "../codec/unstructured.js";
 import { type ApiError, badRequest, bareError, conflict, invalid, notFound, unsupportedMediaType } from "../errors.js";
-import { createVersionConverter, getFieldManager, trackUpdate, printKind } from "./managed-fields.js";
+import { createVersionConverter, getFieldManager, printKind, trackUpdate } from "./managed-fields.js";
 import { checkName, ensureNamespace } from "./metadata.js";
 import { mutate } from "./mutate.js";
 import { canonicalize, resourceName, timestamp } from "./objects.js";
 import { apply } from "./patch/apply/index.js";
-import { goPlain, isObject } from "../../api/kinds/go-fmt.js";
 import { applyJsonPatch, jsonPatchStrictErrors } from "./patch/json-patch.js";
 import { applyMergePatch } from "./patch/merge-patch.js";
 import { applyStrategicMergePatch } from "./patch/strategic.js";
 import { conversionErrorText, SCALE_KIND, SCALE_SCHEMA, writeScale } from "./scale.js";
 import { getFieldRules } from "./strategy.js";
 import { checkTypeMeta } from "./type-meta.js";
-import type { VerbResponse, ReadServices, RequestContext, Services, RequestTarget } from "./types.js";
+import type { ReadServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 export type PatchType =
   | "application/json-patch+json"
@@ -45,19 +45,35 @@ export interface PatchBody {
   readonly manager?: string;
 }
 
-/** What custom kinds take. Their schemas say nothing of strategic merging. Source: customresource_handler.go supportedTypes. */
-export const CUSTOM_PATCH_TYPES: readonly PatchType[] = ["application/json-patch+json", "application/merge-patch+json", "application/apply-patch+yaml"];
+/**
+ * What custom kinds take. Their schemas say nothing of strategic merging. Source: customresource_handler.go
+ * supportedTypes.
+ */
+export const CUSTOM_PATCH_TYPES: readonly PatchType[] = [
+  "application/json-patch+json",
+  "application/merge-patch+json",
+  "application/apply-patch+yaml",
+];
 
 /** PATCH on an object, a view of it, or its scale. Source: handlers.PatchResource. */
-export function patch(services: Services, ctx: RequestContext, target: RequestTarget, request: PatchBody): Promise<VerbResponse> {
+export function patch(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  request: PatchBody,
+): Promise<VerbResponse> {
   const { kind, subresource } = target;
   const applying = request.type === "application/apply-patch+yaml";
   // clients in this process come past the wire
-  if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn) throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
+  if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn)
+    throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
       applied: applying,
-      next: (scale, deciding) => (applying ? applyScale(deciding, ctx, target, scale, request) : applyPatch(ctx, { schema: SCALE_SCHEMA }, scale, request)),
+      next: (scale, deciding) =>
+        applying
+          ? applyScale(deciding, ctx, target, scale, request)
+          : applyPatch(ctx, { schema: SCALE_SCHEMA }, scale, request),
     });
   return mutate(services, ctx, target, {
     allowCreate: (applying && subresource === "") || kind.allowCreateOnUpdate === true,
@@ -90,7 +106,10 @@ function decodeInVersion(kind: Kind, form: Kind, given: KubeObject): Decoded {
   return { object: canonicalize(kind, convert(decoded.object, form, kind)), strictErrors: decoded.strictErrors };
 }
 
-/** The object after a json, merge or strategic patch, decoded (by `decode`, if it is not strategic) strictly as the request asks. */
+/**
+ * The object after a json, merge or strategic patch, decoded (by `decode`, if it is not strategic) strictly as the
+ * request asks.
+ */
 function applyPatch(
   ctx: RequestContext,
   { schema, release = NEWEST }: { readonly schema: KindSchema; readonly release?: Release },
@@ -104,9 +123,11 @@ function applyPatch(
   if (type === "application/json-patch+json") {
     value = applyJsonPatch(current, body, { fieldValidation: ctx.fieldValidation });
     strict.push(...jsonPatchStrictErrors(parsePatch(body)));
-  } else if (type === "application/merge-patch+json") value = applyMergePatch(current, body, { fieldValidation: ctx.fieldValidation });
+  } else if (type === "application/merge-patch+json")
+    value = applyMergePatch(current, body, { fieldValidation: ctx.fieldValidation });
   else value = applyStrategicMergePatch(schema as BuiltInSchema, current, body);
-  if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore") strict.push(...findDuplicateFields(body));
+  if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore")
+    strict.push(...findDuplicateFields(body));
   // upstream quotes the patched document, or for a strategic patch the patch itself
   const quoted = (): string => {
     if (type === "application/strategic-merge-patch+json") return goPlain(parsePatch(body));
@@ -150,7 +171,13 @@ const parsePatch = (body: unknown): unknown => {
 };
 
 /** Server-side apply. Source: applyPatcher.applyPatchToCurrentObject and managedfields.FieldManager.Apply. */
-function applyServerSide(services: ReadServices, ctx: RequestContext, target: RequestTarget, current: KubeObject | undefined, request: PatchBody): KubeObject {
+function applyServerSide(
+  services: ReadServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  current: KubeObject | undefined,
+  request: PatchBody,
+): KubeObject {
   const { kind, subresource } = target;
   const patchObject = request.body as KubeObject;
   checkApplied(kind, patchObject);
@@ -170,10 +197,13 @@ function applyServerSide(services: ReadServices, ctx: RequestContext, target: Re
   if (request.strictErrors?.length) {
     // one error of yaml.v2's, or one warning for each of its lines
     if (ctx.fieldValidation === "Strict")
-      throw badRequest(`error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${request.strictErrors.join("\n  ")}`);
+      throw badRequest(
+        `error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${request.strictErrors.join("\n  ")}`,
+      );
     if (ctx.fieldValidation === "Warn") for (const finding of request.strictErrors) ctx.warn(finding);
   }
-  const what = (): string => `(${patchObject.metadata?.namespace ?? ""}/${patchObject.metadata?.name ?? ""}; ${printKind(kind)})`;
+  const what = (): string =>
+    `(${patchObject.metadata?.namespace ?? ""}/${patchObject.metadata?.name ?? ""}; ${printKind(kind)})`;
   let decoded: KubeObject;
   try {
     decoded = fromUnstructured(kind.schema, object).object;
@@ -186,7 +216,11 @@ function applyServerSide(services: ReadServices, ctx: RequestContext, target: Re
   if (fault !== undefined) throw bareError(`failed to convert to unversioned ${what()}: ${fault}`);
   const { uid } = decoded.metadata;
   if (!current && uid)
-    throw conflict(resourceName(kind), target.name, `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`);
+    throw conflict(
+      resourceName(kind),
+      target.name,
+      `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
+    );
   ensureNamespace(decoded, kind, target.namespace);
   checkName(decoded, target);
   // an object that stays as it is gets no defaults either: what comes of another version may lack some
@@ -195,11 +229,18 @@ function applyServerSide(services: ReadServices, ctx: RequestContext, target: Re
 }
 
 /** Apply on /scale: the Scale is the object, with the managers of the replicas as its own. */
-function applyScale(services: ReadServices, ctx: RequestContext, target: RequestTarget, scale: KubeObject, request: PatchBody): KubeObject {
+function applyScale(
+  services: ReadServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  scale: KubeObject,
+  request: PatchBody,
+): KubeObject {
   const patchObject = request.body as KubeObject;
   checkApplied(SCALE_KIND, patchObject);
   const isCustom = !target.kind.schema.builtIn;
-  if (isCustom && !scale.metadata.managedFields?.length) throw bareError(`failed to create manager for existing fields: ${conversionErrorText("live")}`);
+  if (isCustom && !scale.metadata.managedFields?.length)
+    throw bareError(`failed to create manager for existing fields: ${conversionErrorText("live")}`);
   const { object, merged } = apply({
     schema: SCALE_SCHEMA,
     live: scale,

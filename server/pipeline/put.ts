@@ -1,12 +1,17 @@
 import type { KubeObject } from "../../api/kinds/object.js";
 import { trackUpdate } from "./managed-fields.js";
-import { checkName, ensureNamespace, dedupOwnerReferences } from "./metadata.js";
-import { type ObjectChange, mutate, mutateInTransaction } from "./mutate.js";
+import { checkName, dedupOwnerReferences, ensureNamespace } from "./metadata.js";
+import { mutate, mutateInTransaction, type ObjectChange } from "./mutate.js";
 import { copyToEdit } from "./objects.js";
-import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
+import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** PUT on an object or on a view of it. `given` is decoded and has no defaults yet. Source: handlers.UpdateResource. */
-export function put(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject): Promise<VerbResponse> {
+export function put(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  given: KubeObject,
+): Promise<VerbResponse> {
   const { kind } = target;
   const object = { ...given, metadata: { ...given.metadata } };
   ensureNamespace(object, kind, target.namespace);
@@ -26,16 +31,24 @@ export function put(services: Services, ctx: RequestContext, target: RequestTarg
 type Edit = (current: KubeObject) => KubeObject | undefined;
 
 /**
- * Read-modify-write inside the commit, for the in-process client: `edit` gets the shared current object and returns a new one, or undefined (or the same)
- * to leave things
+ * Read-modify-write inside the commit, for the in-process client: `edit` gets the shared current object and returns a
+ * new one, or undefined (or the same) to leave things
  * as they are.
  */
-export const modify = (services: Services, ctx: RequestContext, target: RequestTarget, edit: Edit): Promise<VerbResponse> =>
-  mutate(services, ctx, target, editToChange(ctx, target, edit));
+export const modify = (
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  edit: Edit,
+): Promise<VerbResponse> => mutate(services, ctx, target, editToChange(ctx, target, edit));
 
 /** The same as part of another write. */
-export const modifyInTransaction = (services: DecisionServices, ctx: RequestContext, target: RequestTarget, edit: Edit): void =>
-  mutateInTransaction(services, ctx, target, editToChange(ctx, target, edit));
+export const modifyInTransaction = (
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  edit: Edit,
+): void => mutateInTransaction(services, ctx, target, editToChange(ctx, target, edit));
 
 function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): ObjectChange {
   const { kind, subresource } = target;
@@ -47,9 +60,11 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
       // parts of `next` may be shared with `current`; what follows edits in place
       const object = copyToEdit(next);
       kind.defaults?.(object);
-      // a status update writes nothing else: unchanged fields are taken from `current` again, so that the comparison can skip them
+      // a status update writes nothing else: unchanged fields are taken from `current` again, so that the comparison
+      // can skip them
       if (subresource === "status")
-        for (const name in object) if (name !== "metadata" && name !== "status" && next[name] === current?.[name]) object[name] = next[name];
+        for (const name in object)
+          if (name !== "metadata" && name !== "status" && next[name] === current?.[name]) object[name] = next[name];
       return trackUpdate(services, ctx, target, current, object);
     },
   };

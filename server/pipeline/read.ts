@@ -1,9 +1,9 @@
 /** Reads kinds that need a conversion webhook. For all other kinds these are the plain reads. */
 import { isConvertedOutside, type Kind, storageKey } from "../../api/kinds/kind.js";
-import type { KeyValue, StoreListOptions, ListResult, Store } from "../../storage/store.js";
+import type { KeyValue, ListResult, Store, StoreListOptions } from "../../storage/store.js";
 import { retryWhilePending } from "./deciding.js";
 import { convertUncached } from "./objects.js";
-import type { Services, RequestTarget } from "./types.js";
+import type { RequestTarget, Services } from "./types.js";
 
 /** The state at the first read: it does not change while the request waits for a webhook. */
 function snapshotStore(store: Store): Store {
@@ -33,7 +33,12 @@ function snapshotStore(store: Store): Store {
 }
 
 /** Runs a read when the objects are up to date, and repeats it until all of them are converted. */
-export function read<T>(services: Services, kind: Kind, run: (services: Services) => T, namespace = ""): T | Promise<T> {
+export function read<T>(
+  services: Services,
+  kind: Kind,
+  run: (services: Services) => T,
+  namespace = "",
+): T | Promise<T> {
   const refresh = services.lazyObjects?.read(kind, namespace);
   if (refresh) return refresh.then(() => run(services));
   if (!isConvertedOutside(kind)) return run(services);
@@ -42,10 +47,15 @@ export function read<T>(services: Services, kind: Kind, run: (services: Services
 }
 
 /**
- * The same for one object, which is converted again each time: upstream caches converted objects for lists and watches, but reads a single object from etcd,
- * also before it deletes one. So a developer of a webhook sees its current behaviour. Source: apiserver pkg/storage/cacher/delegator.go Get.
+ * The same for one object, which is converted again each time: upstream caches converted objects for lists and watches,
+ * but reads a single object from etcd, also before it deletes one. So a developer of a webhook sees its current
+ * behaviour. Source: apiserver pkg/storage/cacher/delegator.go Get.
  */
-export function readOne<T>(services: Services, { kind, namespace, name }: RequestTarget, run: (services: Services) => T): T | Promise<T> {
+export function readOne<T>(
+  services: Services,
+  { kind, namespace, name }: RequestTarget,
+  run: (services: Services) => T,
+): T | Promise<T> {
   if (!isConvertedOutside(kind)) return read(services, kind, run, namespace);
   const entry = services.store.get(storageKey(kind, namespace, name));
   return entry ? convertUncached(entry, kind).then(() => read(services, kind, run)) : run(services);

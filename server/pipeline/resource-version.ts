@@ -4,14 +4,16 @@ import { wholeNumber } from "../../api/machinery/int64.js";
 /** Go's error for an invalid resourceVersion, undefined for a valid one. Source: strconv.ParseUint. */
 export function validateResourceVersion(text: string): string | undefined {
   if (!/^\d+$/.test(text)) return `strconv.ParseUint: parsing ${quote(text)}: invalid syntax`;
-  if (text.length > 19 && wholeNumber(text) > MAX_UINT64) return `strconv.ParseUint: parsing ${quote(text)}: value out of range`;
+  if (text.length > 19 && wholeNumber(text) > MAX_UINT64)
+    return `strconv.ParseUint: parsing ${quote(text)}: value out of range`;
   return undefined;
 }
 const MAX_UINT64 = 2n ** 64n - 1n;
 
 /**
- * The parameter `resourceVersion` as a number, 0 for none. `createError` makes the error from upstream's text, because its code differs between reads. Versions
- * beyond the precision of a double are rounded: they are far in the future in any case. Source: storage.APIObjectVersioner.ParseResourceVersion.
+ * The parameter `resourceVersion` as a number, 0 for none. `createError` makes the error from upstream's text, because
+ * its code differs between reads. Versions beyond the precision of a double are rounded: they are far in the future in
+ * any case. Source: storage.APIObjectVersioner.ParseResourceVersion.
  */
 export function parseResourceVersion(text: string, createError: (why: string) => Error): number {
   if (text === "") return 0;

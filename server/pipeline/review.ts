@@ -1,9 +1,9 @@
 import type { KubeObject } from "../../api/kinds/object.js";
 import { decideWithoutWrite } from "./deciding.js";
-import { newObjectAttributes, initializeNewObject } from "./new-object.js";
-import { objectResponse, canonicalize } from "./objects.js";
+import { initializeNewObject, newObjectAttributes } from "./new-object.js";
+import { canonicalize, objectResponse } from "./objects.js";
 import type { ResourceHook } from "./resources/types.js";
-import type { VerbResponse, RequestContext, Services, RequestTarget } from "./types.js";
+import type { RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** POST on a kind that is answered and not stored, such as SubjectAccessReview. */
 export function createReview(

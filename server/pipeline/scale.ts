@@ -1,17 +1,17 @@
-import { cloneJson } from "../../api/machinery/exact.js";
 import { scale as scaleKind } from "../../api/kinds/autoscaling/scale/index.js";
-import { invalid as invalidField, quote } from "../../api/machinery/field.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { cloneJson } from "../../api/machinery/exact.js";
+import { invalid as invalidField, quote } from "../../api/machinery/field.js";
 import { badRequest, bareError, conflict, internalError, invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { get } from "./get.js";
 import { getFieldManager } from "./managed-fields.js";
-import { checkNameOnly, checkName, ensureNamespace } from "./metadata.js";
+import { checkName, checkNameOnly, ensureNamespace } from "./metadata.js";
 import { mutate } from "./mutate.js";
 import { objectResponse, timestamp } from "./objects.js";
 import { fromScaleManagedFields, toScaleManagedFields, updateManagedFields } from "./patch/apply/index.js";
-import type { VerbResponse, DecisionServices, ReadServices, RequestContext, Services, RequestTarget } from "./types.js";
+import type { DecisionServices, ReadServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** The schema of autoscaling/v1 Scale, which every /scale speaks. */
 export const SCALE_SCHEMA = scaleKind.schema;
@@ -40,19 +40,26 @@ export function toScale(kind: Kind, object: KubeObject): KubeObject {
 export function getScale(services: Services, target: RequestTarget): VerbResponse {
   const { object } = get(services, target);
   const scale = toScale(target.kind, object);
-  if (target.kind.scale?.getReplicas(object) === undefined) throw internalError(`the spec replicas field ${quote(pathText(target.kind))} does not exist`);
+  if (target.kind.scale?.getReplicas(object) === undefined)
+    throw internalError(`the spec replicas field ${quote(pathText(target.kind))} does not exist`);
   return objectResponse(200, scale);
 }
 
 const replicasPath = ({ scale }: Kind): readonly string[] => scale?.replicasPath ?? ["spec", "replicas"];
 const pathText = (kind: Kind): string => `.${replicasPath(kind).join(".")}`;
 
-/** The value for missing replicas in the current Scale: a change must set a number. Source: scaleUpdatedObjectInfo of custom resources. */
+/**
+ * The value for missing replicas in the current Scale: a change must set a number. Source: scaleUpdatedObjectInfo of
+ * custom resources.
+ */
 const NO_REPLICAS = -(2 ** 31);
 
 /** How a request changes a Scale. */
 interface ScaleChange {
-  /** Makes the new Scale from the current one: PUT returns a copy of the body, PATCH applies the patch. The current one has the managers of the replicas. */
+  /**
+   * Makes the new Scale from the current one: PUT returns a copy of the body, PATCH applies the patch. The current one
+   * has the managers of the replicas.
+   */
   next(scale: KubeObject, services: DecisionServices): KubeObject;
   /** Whether the change is an apply, which updates the managers itself. */
   readonly applied: boolean;
@@ -61,10 +68,15 @@ interface ScaleChange {
 }
 
 /**
- * Writes through /scale. The rules for the object's resourceVersion and UID apply to the Scale's metadata; the ownership of the replicas is copied into the
- * Scale and back. Source: scaleUpdatedObjectInfo.UpdatedObject.
+ * Writes through /scale. The rules for the object's resourceVersion and UID apply to the Scale's metadata; the
+ * ownership of the replicas is copied into the Scale and back. Source: scaleUpdatedObjectInfo.UpdatedObject.
  */
-export async function writeScale(services: Services, ctx: RequestContext, target: RequestTarget, change: ScaleChange): Promise<VerbResponse> {
+export async function writeScale(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  change: ScaleChange,
+): Promise<VerbResponse> {
   const { kind } = target;
   const apiVersion = apiVersionOf(kind);
   const paths = kind.scale?.replicasPaths ?? { [apiVersion]: replicasPath(kind) };
@@ -81,7 +93,11 @@ export async function writeScale(services: Services, ctx: RequestContext, target
       const { uid } = made.metadata;
       checkNameOnly(made, target);
       ensureNamespace(made, kind, target.namespace);
-      const scale = change.applied ? made : isTracked(kind, before) ? trackScale(deciding, ctx, before, made) : withoutManagers(made);
+      const scale = change.applied
+        ? made
+        : isTracked(kind, before)
+          ? trackScale(deciding, ctx, before, made)
+          : withoutManagers(made);
       const { namespace, subresource } = target;
       const attributes: AdmissionAttributes = {
         operation: "UPDATE",
@@ -95,10 +111,13 @@ export async function writeScale(services: Services, ctx: RequestContext, target
       };
       deciding.admission.admit(attributes, ctx, deciding);
       const replicas = scale.spec?.replicas ?? 0;
-      if (replicas === NO_REPLICAS) throw badRequest(`the spec replicas field ${quote(pathText(kind))} cannot be empty`);
+      if (replicas === NO_REPLICAS)
+        throw badRequest(`the spec replicas field ${quote(pathText(kind))} cannot be empty`);
       // the validation of custom kinds reports this, with the path of their own field
       if (replicas < 0 && kind.schema.builtIn)
-        throw invalid(SCALE_KIND, target.name, [invalidField("spec.replicas", replicas, "must be greater than or equal to 0")]);
+        throw invalid(SCALE_KIND, target.name, [
+          invalidField("spec.replicas", replicas, "must be greater than or equal to 0"),
+        ]);
       if (uid && uid !== live.metadata.uid)
         throw conflict(
           { group: kind.group, resource: `${kind.resource}/scale` },
@@ -107,21 +126,35 @@ export async function writeScale(services: Services, ctx: RequestContext, target
         );
       const object = cloneJson(live);
       // updates of custom kinds usually need a resourceVersion, but not here: upstream uses the current one
-      object.metadata.resourceVersion = scale.metadata.resourceVersion || (kind.schema.builtIn ? undefined : live.metadata.resourceVersion);
+      object.metadata.resourceVersion =
+        scale.metadata.resourceVersion || (kind.schema.builtIn ? undefined : live.metadata.resourceVersion);
       kind.scale?.setReplicas(object, replicas);
       // the parent of the replicas may be new: upstream adds its defaults when it reads the object from storage
       if (!kind.schema.builtIn) kind.readBack?.(object);
-      object.metadata.managedFields = fromScaleManagedFields(live.metadata.managedFields, scale.metadata.managedFields, apiVersion, paths);
+      object.metadata.managedFields = fromScaleManagedFields(
+        live.metadata.managedFields,
+        scale.metadata.managedFields,
+        apiVersion,
+        paths,
+      );
       return object;
     },
   });
   return objectResponse(200, toScale(kind, answer.object));
 }
 
-const withoutManagers = (scale: KubeObject): KubeObject => ({ ...scale, metadata: { ...scale.metadata, managedFields: undefined } });
+const withoutManagers = (scale: KubeObject): KubeObject => ({
+  ...scale,
+  metadata: { ...scale.metadata, managedFields: undefined },
+});
 
 /** PUT of a Scale, whose body is validated before the object is read. */
-export function putScale(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject): Promise<VerbResponse> {
+export function putScale(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  given: KubeObject,
+): Promise<VerbResponse> {
   const scale = { ...given, metadata: { ...given.metadata } };
   ensureNamespace(scale, target.kind, target.namespace);
   checkName(scale, target);
@@ -129,13 +162,15 @@ export function putScale(services: Services, ctx: RequestContext, target: Reques
 }
 
 /**
- * Upstream cannot convert the Scales of custom kinds, but has to when the replicas have no owner yet, or when an apply changes them: then a write leaves them
- * without owner, and an apply fails. Source: managedfields skipNonAppliedManager, structuredMergeManager.Apply; observed with 1.36.3.
+ * Upstream cannot convert the Scales of custom kinds, but has to when the replicas have no owner yet, or when an apply
+ * changes them: then a write leaves them without owner, and an apply fails. Source: managedfields
+ * skipNonAppliedManager, structuredMergeManager.Apply; observed with 1.36.3.
  */
 export const conversionErrorText = (which: "live" | "new", object = "/"): string =>
   `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;
 
-const isTracked = (kind: Kind, live: KubeObject): boolean => kind.schema.builtIn || (live.metadata.managedFields ?? []).length > 0;
+const isTracked = (kind: Kind, live: KubeObject): boolean =>
+  kind.schema.builtIn || (live.metadata.managedFields ?? []).length > 0;
 
 const trackScale = (services: ReadServices, ctx: RequestContext, live: KubeObject, next: KubeObject): KubeObject =>
   updateManagedFields({

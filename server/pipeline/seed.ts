@@ -3,17 +3,23 @@ import { encodeAt, timestamp } from "./objects.js";
 import type { Services } from "./types.js";
 
 /**
- * Stores one of the server's own objects unchanged: without defaults, admission and validation. All writes of a turn share one commit, so a new cluster gets
- * its hundred objects quickly. An existing object stays.
+ * Stores one of the server's own objects unchanged: without defaults, admission and validation. All writes of a turn
+ * share one commit, so a new cluster gets its hundred objects quickly. An existing object stays.
  */
 export function seed(services: Services, key: string, object: KubeObject): Promise<unknown> {
   return services.store.write(key, (current) =>
-    current ? { action: "none" } : { action: "put", encode: (revision) => ({ bytes: encodeAt(object, revision).bytes }) },
+    current
+      ? { action: "none" }
+      : { action: "put", encode: (revision) => ({ bytes: encodeAt(object, revision).bytes }) },
   );
 }
 
 /** The metadata of a new object. */
-export const seedMetadata = (services: Services, name: string, rest: Partial<KubeObject["metadata"]> = {}): KubeObject["metadata"] => ({
+export const seedMetadata = (
+  services: Services,
+  name: string,
+  rest: Partial<KubeObject["metadata"]> = {},
+): KubeObject["metadata"] => ({
   name,
   uid: services.uid(),
   creationTimestamp: timestamp(services.now()),
@@ -21,7 +27,13 @@ export const seedMetadata = (services: Services, name: string, rest: Partial<Kub
 });
 
 /** The entry of a field manager; `of` are its fields, as paths with spaces between the parts: `f:spec f:type`. */
-export function seedManager(services: Services, manager: string, apiVersion: string, of: readonly string[], status?: "Apply" | "Update"): ManagedFieldsEntry {
+export function seedManager(
+  services: Services,
+  manager: string,
+  apiVersion: string,
+  of: readonly string[],
+  status?: "Apply" | "Update",
+): ManagedFieldsEntry {
   const fieldsV1: Record<string, unknown> = {};
   for (const path of of) {
     let at = fieldsV1;

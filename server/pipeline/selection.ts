@@ -1,8 +1,8 @@
-import { quote } from "../../api/machinery/field.js";
 import { type FieldSelector, FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector, SelectorError } from "../../api/kinds/labels.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { quote } from "../../api/machinery/field.js";
 import { badRequest } from "../errors.js";
 
 /** Which objects a list, a watch or a deletecollection selects. */
@@ -25,19 +25,22 @@ export interface SelectedCollection {
 export const EVERYTHING: Selection = { everything: true, matches: () => true };
 
 /**
- * The selection of `labelSelector` and `fieldSelector`. Throws a 400 with upstream's text for a syntax error or an unsupported field. `name` is set for a watch
- * of a single object.
+ * The selection of `labelSelector` and `fieldSelector`. Throws a 400 with upstream's text for a syntax error or an
+ * unsupported field. `name` is set for a watch of a single object.
  */
 export function parseSelection(kind: Kind, labelSelector: string, fieldSelector: string, name = ""): Selection {
   const [labels, fields] = parseSelectors(labelSelector, fieldSelector);
   for (const { field } of fields.terms) if (!isSupported(kind, field)) throw badRequest(unsupportedText(kind, field));
-  if (name && !fields.empty && fields.exact("metadata.name") !== name) throw badRequest("fieldSelector metadata.name doesn't match requested name");
+  if (name && !fields.empty && fields.exact("metadata.name") !== name)
+    throw badRequest("fieldSelector metadata.name doesn't match requested name");
   if (labels.empty && fields.empty && !name) return EVERYTHING;
   return {
     everything: false,
     name: fields.exact("metadata.name"),
     matches: (object) =>
-      (name === "" || object.metadata.name === name) && fields.matches((field) => getFieldValue(kind, object, field)) && labels.matches(object.metadata.labels ?? {}),
+      (name === "" || object.metadata.name === name) &&
+      fields.matches((field) => getFieldValue(kind, object, field)) &&
+      labels.matches(object.metadata.labels ?? {}),
   };
 }
 
@@ -53,9 +56,14 @@ export function parseSelectors(labelSelector: string, fieldSelector: string): [S
 
 /** Kinds with their own conversion of field selectors support metadata.namespace only if they are namespaced. */
 const isSupported = (kind: Kind, field: string): boolean =>
-  field === "metadata.name" || (field === "metadata.namespace" && (kind.namespaced || !kind.selectable)) || Object.hasOwn(kind.selectable ?? {}, field);
+  field === "metadata.name" ||
+  (field === "metadata.namespace" && (kind.namespaced || !kind.selectable)) ||
+  Object.hasOwn(kind.selectable ?? {}, field);
 
-/** The error of kinds with their own conversion differs from that of the default one (runtime.DefaultMetaV1FieldSelectorConversion). */
+/**
+ * The error of kinds with their own conversion differs from that of the default one
+ * (runtime.DefaultMetaV1FieldSelectorConversion).
+ */
 const unsupportedText = (kind: Kind, field: string): string =>
   kind.selectable
     ? (kind.unselectable?.(field) ?? `field label not supported: ${field}`)

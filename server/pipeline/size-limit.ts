@@ -1,12 +1,14 @@
 /**
- * The maximum size of an object: the limits of an etcd request and of its client. The store of mockube would accept larger objects, but a manifest that a real
- * cluster refuses must fail here too. Source: etcd embed.DefaultMaxRequestBytes, client/v3 defaultMaxCallSendMsgSize.
+ * The maximum size of an object: the limits of an etcd request and of its client. The store of mockube would accept
+ * larger objects, but a manifest that a real cluster refuses must fail here too. Source: etcd
+ * embed.DefaultMaxRequestBytes, client/v3 defaultMaxCallSendMsgSize.
  */
-import { goJson } from "../../api/machinery/go-json.js";
+
 import type { Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
-import { loadOnce } from "../codec/lazy.js";
+import { goJson } from "../../api/machinery/go-json.js";
 import type { EncodedValue } from "../../storage/store.js";
+import { loadOnce } from "../codec/lazy.js";
 import { type ApiError, bareError } from "../errors.js";
 import { encodeAt } from "./objects.js";
 
@@ -15,7 +17,10 @@ const MAX_MESSAGE = 2 * 1024 * 1024;
 /** JSON below this size is always within the limit in protobuf, so it need not be measured. */
 const MEASURED_FROM = 1024 * 1024;
 
-/** Above this size most objects are too large even without their managedFields, which is checked first, because measuring is slow. */
+/**
+ * Above this size most objects are too large even without their managedFields, which is checked first, because
+ * measuring is slow.
+ */
 const FAR_TOO_LARGE = 2 * MAX_REQUEST;
 
 const encoder = loadOnce(() => import("../codec/protobuf/response.js"));
@@ -32,7 +37,10 @@ const varintBytes = (value: number): number => (value < 0x80 ? 1 : 1 + varintByt
 /** The length of a field with a length prefix: tag, length, content. */
 const field = (content: number): number => 1 + varintBytes(content) + content;
 
-/** The size of the TxnRequest that stores a value if the key still has this revision (0: no such key). Source: etcd client/v3/kubernetes OptimisticPut. */
+/**
+ * The size of the TxnRequest that stores a value if the key still has this revision (0: no such key). Source: etcd
+ * client/v3/kubernetes OptimisticPut.
+ */
 function transactionBytes(key: string, valueBytes: number, revision: number): number {
   const keyField = field(Buffer.byteLength(key));
   const compare = field(2 + keyField + 1 + varintBytes(revision));
@@ -41,27 +49,46 @@ function transactionBytes(key: string, valueBytes: number, revision: number): nu
   return compare + put + (revision > 0 ? field(field(keyField)) : 0);
 }
 
-/** The size of the header with the request's ID, and of the message around the transaction. Source: etcdserver.processInternalRaftRequestOnce. */
+/**
+ * The size of the header with the request's ID, and of the message around the transaction. Source:
+ * etcdserver.processInternalRaftRequestOnce.
+ */
 const RAFT_BYTES = 18;
 
 /** The error for an object that is too large; undefined when it fits. `json` is the length of its stored text. */
-function checkObjectSize(kind: Kind, key: string, object: KubeObject, json: number, previous: number): ApiError | undefined {
+function checkObjectSize(
+  kind: Kind,
+  key: string,
+  object: KubeObject,
+  json: number,
+  previous: number,
+): ApiError | undefined {
   if (json < MEASURED_FROM) return undefined;
   const stored = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
   // Go's JSON ends with a newline
-  const bytes = kind.storedJson ? Buffer.byteLength(goJson(kind.storedJson(stored))) + 1 : (measure?.(stored, kind.schema) ?? json);
+  const bytes = kind.storedJson
+    ? Buffer.byteLength(goJson(kind.storedJson(stored))) + 1
+    : (measure?.(stored, kind.schema) ?? json);
   const message = transactionBytes(key, bytes, previous);
   if (message > MAX_MESSAGE)
-    return bareError(`rpc error: code = ResourceExhausted desc = trying to send message larger than max (${message} vs. ${MAX_MESSAGE})`);
+    return bareError(
+      `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${message} vs. ${MAX_MESSAGE})`,
+    );
   return message + RAFT_BYTES > MAX_REQUEST ? bareError("etcdserver: request is too large") : undefined;
 }
 
 /**
- * The stored form of an object at a revision. Throws if etcd would not accept it; an object that is too large first loses its managedFields
- * (handlers.isTooLargeError).
+ * The stored form of an object at a revision. Throws if etcd would not accept it; an object that is too large first
+ * loses its managedFields (handlers.isTooLargeError).
  * `previous` is the revision that it replaces, 0 for none.
  */
-export function encodeWithinLimit(kind: Kind, key: string, object: KubeObject, revision: number, previous: number): EncodedValue {
+export function encodeWithinLimit(
+  kind: Kind,
+  key: string,
+  object: KubeObject,
+  revision: number,
+  previous: number,
+): EncodedValue {
   const whole = encodeAt(object, revision, kind.schema);
   // a character has at most three bytes
   if (whole.bytes.length * 3 < MEASURED_FROM) return whole;

@@ -1,15 +1,26 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
-import { type FieldError, findSome } from "../../api/machinery/field.js";
 import type { FieldRules, Kind, PrepareContext, ViewSubresource } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { SPEC_AND_METADATA, VIEW_VERBS } from "../../api/kinds/status.js";
-import { validateCommonFields, validateKubeObjectMeta, validateNamesAgain, validateObjectMeta } from "../../api/kinds/validation/metadata.js";
+import {
+  validateCommonFields,
+  validateKubeObjectMeta,
+  validateNamesAgain,
+  validateObjectMeta,
+} from "../../api/kinds/validation/metadata.js";
+import { type FieldError, findSome } from "../../api/machinery/field.js";
 import { type NameRule, nameIsDNSSubdomain, nameIsPathSegment } from "../../api/machinery/names.js";
 import { canonicalize, equalIgnoringEmpty } from "./objects.js";
 
-/** The strategy of a kind, with defaults where the kind defines nothing. Source: the strategies under pkg/registry and rest.Before{Create,Update}. */
+/**
+ * The strategy of a kind, with defaults where the kind defines nothing. Source: the strategies under pkg/registry and
+ * rest.Before{Create,Update}.
+ */
 
-/** The view for a subresource name, or undefined. `status: true` is the simple status view: only the status may change, and metadata. */
+/**
+ * The view for a subresource name, or undefined. `status: true` is the simple status view: only the status may change,
+ * and metadata.
+ */
 export function getSubresourceView(kind: Kind, subresource: string): ViewSubresource | undefined {
   if (subresource === "status" && kind.status) return kind.status === true ? plainStatus : kind.status;
   return kind.views?.find((v) => v.name === subresource);
@@ -17,13 +28,17 @@ export function getSubresourceView(kind: Kind, subresource: string): ViewSubreso
 
 /** Whether the kind has this subresource; "" is the object itself. */
 export const hasSubresource = (kind: Kind, name: string): boolean =>
-  name === "" || (name === "scale" ? kind.scale !== undefined : getSubresourceView(kind, name) !== undefined || kind.connect?.some((each) => each.name === name) === true);
+  name === "" ||
+  (name === "scale"
+    ? kind.scale !== undefined
+    : getSubresourceView(kind, name) !== undefined || kind.connect?.some((each) => each.name === name) === true);
 
 const plainStatus: ViewSubresource = {
   name: "status",
   verbs: VIEW_VERBS,
   prepareForUpdate(object, old) {
-    for (const key of new Set([...Object.keys(object), ...Object.keys(old)])) if (!OUTSIDE_SPEC.has(key)) object[key] = old[key];
+    for (const key of new Set([...Object.keys(object), ...Object.keys(old)]))
+      if (!OUTSIDE_SPEC.has(key)) object[key] = old[key];
   },
   validateUpdate: () => [],
 };
@@ -34,7 +49,8 @@ const SPEC = [["spec"]];
 
 /** The fields that a strategy resets in a write, so that its manager does not own them. */
 export function getFieldRules(kind: Kind, subresource: string): FieldRules {
-  if (subresource === "") return { resetFields: kind.resetFields ?? (kind.status ? STATUS : undefined), onlyFields: kind.onlyFields };
+  if (subresource === "")
+    return { resetFields: kind.resetFields ?? (kind.status ? STATUS : undefined), onlyFields: kind.onlyFields };
   const view = getSubresourceView(kind, subresource);
   // the status of custom objects cannot change metadata
   const reset = subresource === "status" ? (kind.schema.builtIn ? SPEC : SPEC_AND_METADATA) : undefined;
@@ -47,7 +63,13 @@ export function prepareForCreate(kind: Kind, object: KubeObject, ctx: PrepareCon
   else if (kind.status) object.status = undefined;
 }
 
-export function prepareForUpdate(kind: Kind, subresource: string, object: KubeObject, old: KubeObject, ctx: PrepareContext): void {
+export function prepareForUpdate(
+  kind: Kind,
+  subresource: string,
+  object: KubeObject,
+  old: KubeObject,
+  ctx: PrepareContext,
+): void {
   object.metadata.generation = old.metadata.generation;
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   if (view) view.prepareForUpdate(object, old, ctx);
@@ -55,15 +77,19 @@ export function prepareForUpdate(kind: Kind, subresource: string, object: KubeOb
   else if (kind.status) object.status = old.status;
   shareUnchanged(object, old);
   if (view?.name === "status" || kind.generation === undefined || kind.generation === "none") return;
-  const moved = kind.generation === "spec" ? !sameOutsideMetadataAndStatus(kind, object, old) : kind.generation(object, old);
+  const moved =
+    kind.generation === "spec" ? !sameOutsideMetadataAndStatus(kind, object, old) : kind.generation(object, old);
   if (moved) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
 }
 
 /**
- * Takes over the parts of the stored object that have not changed: what follows sees by identity that they are the same. Nothing may write into them any more.
+ * Takes over the parts of the stored object that have not changed: what follows sees by identity that they are the
+ * same. Nothing may write into them any more.
  */
 function shareUnchanged(object: KubeObject, old: KubeObject): void {
-  for (const name in old) if (name !== "metadata" && object[name] !== old[name] && sameJson(object[name], old[name])) object[name] = old[name];
+  for (const name in old)
+    if (name !== "metadata" && object[name] !== old[name] && sameJson(object[name], old[name]))
+      object[name] = old[name];
 }
 
 function sameOutsideMetadataAndStatus(kind: Kind, object: KubeObject, old: KubeObject): boolean {
@@ -76,10 +102,11 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: KubeObject, old: KubeO
 }
 
 /**
- * Findings on a new object, first those of its resource's hook (`first`). The generic ones on metadata are added only if the strategy found nothing
- * (rest.BeforeCreate).
+ * Findings on a new object, first those of its resource's hook (`first`). The generic ones on metadata are added only
+ * if the strategy found nothing (rest.BeforeCreate).
  */
-export const validateCreate = (kind: Kind, object: KubeObject, first: readonly FieldError[] = []): FieldError[] => findSome(() => collectCreateErrors(kind, object, first));
+export const validateCreate = (kind: Kind, object: KubeObject, first: readonly FieldError[] = []): FieldError[] =>
+  findSome(() => collectCreateErrors(kind, object, first));
 
 function collectCreateErrors(kind: Kind, object: KubeObject, first: readonly FieldError[]): FieldError[] {
   if (kind.metadataRules === "apart") {
@@ -94,11 +121,25 @@ function collectCreateErrors(kind: Kind, object: KubeObject, first: readonly Fie
   return errors.length ? errors : validateNamesAgain(object.metadata);
 }
 
-/** Findings on a changed object. Source: rest.validateCommonFields, then the strategy's ValidateUpdate, which for many kinds validates metadata again. */
-export const validateUpdate = (kind: Kind, subresource: string, object: KubeObject, old: KubeObject, first: readonly FieldError[] = []): FieldError[] =>
-  findSome(() => collectUpdateErrors(kind, subresource, object, old, first));
+/**
+ * Findings on a changed object. Source: rest.validateCommonFields, then the strategy's ValidateUpdate, which for many
+ * kinds validates metadata again.
+ */
+export const validateUpdate = (
+  kind: Kind,
+  subresource: string,
+  object: KubeObject,
+  old: KubeObject,
+  first: readonly FieldError[] = [],
+): FieldError[] => findSome(() => collectUpdateErrors(kind, subresource, object, old, first));
 
-function collectUpdateErrors(kind: Kind, subresource: string, object: KubeObject, old: KubeObject, first: readonly FieldError[]): FieldError[] {
+function collectUpdateErrors(
+  kind: Kind,
+  subresource: string,
+  object: KubeObject,
+  old: KubeObject,
+  first: readonly FieldError[],
+): FieldError[] {
   const errors = [...validateCommonFields(object.metadata, old.metadata, kind.namespaced), ...first];
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   if (view) return [...errors, ...view.validateUpdate(object, old)];

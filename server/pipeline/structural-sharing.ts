@@ -1,8 +1,9 @@
 type SharedMembers = Record<string, unknown>;
 
 /**
- * Replaces parts of an object with the equal parts at the same places of its neighbour, to save memory: a thousand pods of one template are mostly equal. This
- * is safe because parsed objects are never modified. Parts that are not plain JSON stay. Returns whether both are equal as a whole.
+ * Replaces parts of an object with the equal parts at the same places of its neighbour, to save memory: a thousand pods
+ * of one template are mostly equal. This is safe because parsed objects are never modified. Parts that are not plain
+ * JSON stay. Returns whether both are equal as a whole.
  */
 export function shareParts(value: unknown, neighbour: unknown): boolean {
   if (value === neighbour) return true;

@@ -1,11 +1,11 @@
-import { type FieldError, invalid as invalidField } from "../../api/machinery/field.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { type FieldError, invalid as invalidField } from "../../api/machinery/field.js";
 import { invalid } from "../errors.js";
 
 /**
- * A custom object contains its apiVersion and kind, and is refused when these are wrong; objects of built-in kinds were decoded as the expected type. Source:
- * pkg/registry/customresource/validator.go ValidateTypeMeta.
+ * A custom object contains its apiVersion and kind, and is refused when these are wrong; objects of built-in kinds were
+ * decoded as the expected type. Source: pkg/registry/customresource/validator.go ValidateTypeMeta.
  */
 export function checkTypeMeta(kind: Kind, object: KubeObject): void {
   if (kind.schema.builtIn) return;

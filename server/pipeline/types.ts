@@ -47,7 +47,9 @@ export interface Services extends ReadServices {
   readonly checkCapacity?: (key: string) => void;
   /** Absent: all writes are decided in this thread. */
   readonly replicas?: PipelineReplicas;
-  /** Runs a wait for a webhook or another server, within the limits of priority and fairness. Absent: without a limit. */
+  /**
+   * Runs a wait for a webhook or another server, within the limits of priority and fairness. Absent: without a limit.
+   */
   readonly waitExternal?: <T>(wait: () => Promise<T>) => Promise<T>;
 }
 
@@ -75,7 +77,10 @@ export interface PipelineReplicas {
   write(write: OffloadedWrite): Promise<KubeObject>;
 }
 
-/** The same for a decision, with the latest state. Admission, hooks and strategies read everything from here, including the user's rights. */
+/**
+ * The same for a decision, with the latest state. Admission, hooks and strategies read everything from here, including
+ * the user's rights.
+ */
 export interface DecisionServices extends ReadServices {
   readonly store: Draft;
   /**
@@ -124,8 +129,8 @@ export interface RequestContext {
   /** Whether it is part of the server's start: then no webhook is called, because it may need the server. */
   readonly starting?: true;
   /**
-   * Adds an annotation to the request's audit event. A repeated key replaces the value, because a write may be decided several times. `level` is the lowest
-   * audit level that includes it; default: Metadata.
+   * Adds an annotation to the request's audit event. A repeated key replaces the value, because a write may be decided
+   * several times. `level` is the lowest audit level that includes it; default: Metadata.
    */
   annotate?(key: string, value: string, level?: "Request"): void;
 }
@@ -141,8 +146,8 @@ export interface RequestTarget {
 }
 
 /**
- * The answer of a verb: a parsed object and, if it comes from the store unchanged, its stored bytes (without kind and apiVersion), which can be sent without
- * parsing.
+ * The answer of a verb: a parsed object and, if it comes from the store unchanged, its stored bytes (without kind and
+ * apiVersion), which can be sent without parsing.
  */
 export interface VerbResponse {
   readonly code: 200 | 201 | 202;

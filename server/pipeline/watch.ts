@@ -1,11 +1,11 @@
 import { isConvertedOutside, type Kind, storagePrefix, storedKind } from "../../api/kinds/kind.js";
 import { CompactedError, type KeyValue, type StoreEvent, type Watcher } from "../../storage/store.js";
 import { type ApiError, bareError, expired, tooLargeResourceVersion } from "../errors.js";
-import { encodeAt, toServedEntry, ensureConverted, decodeEntry } from "./objects.js";
+import { decodeEntry, encodeAt, ensureConverted, toServedEntry } from "./objects.js";
+import { parseResourceVersion } from "./resource-version.js";
 import type { SelectedCollection, Selection } from "./selection.js";
 import type { Services } from "./types.js";
-import { parseResourceVersion } from "./resource-version.js";
-import { type WatchReader, WatchConversionQueue } from "./watch-conversion-queue.js";
+import { WatchConversionQueue, type WatchReader } from "./watch-conversion-queue.js";
 
 /** One event of a watch. */
 export interface WatchItem {
@@ -21,11 +21,14 @@ export interface WatchParameters {
   readonly sendInitialEvents?: boolean;
 }
 
-/** Receives the events of a watch. Calls are synchronous and in order: past events during `watch`, later ones in the turn of their commit. */
+/**
+ * Receives the events of a watch. Calls are synchronous and in order: past events during `watch`, later ones in the
+ * turn of their commit.
+ */
 export interface WatchSink {
   /**
-   * The initial state is an iterable that makes its items on demand; later events come as arrays. `undefined` stands for an object that is not selected,
-   * because checking it takes time too.
+   * The initial state is an iterable that makes its items on demand; later events come as arrays. `undefined` stands
+   * for an object that is not selected, because checking it takes time too.
    */
   items(items: Iterable<WatchItem | undefined>): void;
   /** The initial state, which is that of `revision`, is complete. Called only if the client requested it. */
@@ -40,16 +43,23 @@ export interface ActiveWatch extends Watcher {
 }
 
 /**
- * WATCH. "" and "0" (or sendInitialEvents) begin with the current state as ADDED; a version continues from there, even a future one. Throws a 410 ApiError for
- * a compacted version. An object that no longer matches the selection is DELETED with its last matching state.
+ * WATCH. "" and "0" (or sendInitialEvents) begin with the current state as ADDED; a version continues from there, even
+ * a future one. Throws a 410 ApiError for a compacted version. An object that no longer matches the selection is
+ * DELETED with its last matching state.
  * Source: cacher.Watch, watchCache.getAllEventsSinceLocked, cacheWatcher.convertToWatchEvent.
  */
-export function watch(services: Services, { kind, namespace, selection }: SelectedCollection, parameters: WatchParameters, sink: WatchSink): ActiveWatch {
+export function watch(
+  services: Services,
+  { kind, namespace, selection }: SelectedCollection,
+  parameters: WatchParameters,
+  sink: WatchSink,
+): ActiveWatch {
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const { resourceVersion } = parameters;
   const version = parseResourceVersion(resourceVersion, bareError);
   const initial = parameters.sendInitialEvents ?? version === 0;
-  if (parameters.sendInitialEvents && version > services.store.revision) throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
+  if (parameters.sendInitialEvents && version > services.store.revision)
+    throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
   const order = sink.reader && isConvertedOutside(kind) ? new WatchConversionQueue(sink.reader) : undefined;
   const inOrder = (run: () => void, bytes = 0): void => (order ? order.add({ run, bytes }) : run());
   let after = version;
@@ -60,7 +70,8 @@ export function watch(services: Services, { kind, namespace, selection }: Select
     if (parameters.sendInitialEvents) inOrder(() => sink.initialEventsEnd(now.revision));
   }
   try {
-    const onEvents = (events: readonly StoreEvent[]): void => inOrder(() => deliver(kind, selection, events, sink), order && eventsSize(events));
+    const onEvents = (events: readonly StoreEvent[]): void =>
+      inOrder(() => deliver(kind, selection, events, sink), order && eventsSize(events));
     const watcher = services.store.watch({ prefix, after, onEvents });
     const leave = services.lazyObjects?.watch(kind, namespace);
     return {
@@ -78,7 +89,8 @@ export function watch(services: Services, { kind, namespace, selection }: Select
   }
 }
 
-const eventsSize = (events: readonly StoreEvent[]): number => events.reduce((sum, { entry }) => sum + entry.bytes.length, 0);
+const eventsSize = (events: readonly StoreEvent[]): number =>
+  events.reduce((sum, { entry }) => sum + entry.bytes.length, 0);
 
 /** The initial state of a watch. */
 function sendInitialState(kind: Kind, selection: Selection, entries: readonly KeyValue[], sink: WatchSink): void {
@@ -97,10 +109,13 @@ function* added(kind: Kind, selection: Selection, entries: readonly KeyValue[]):
 
 /** Source: watchCache: "too old resource version: %d (%d)"; etcd3 interpretWatchError. */
 const tooOld = (kind: Kind, { requested, compacted }: CompactedError): ApiError =>
-  kind.uncached ? expired("The resourceVersion for the provided watch is too old.") : tooOldToWatch(requested, compacted);
+  kind.uncached
+    ? expired("The resourceVersion for the provided watch is too old.")
+    : tooOldToWatch(requested, compacted);
 
 /** Source: cacher watchCache.getAllEventsSinceLocked. */
-export const tooOldToWatch = (requested: number | string, oldest: number): ApiError => expired(`too old resource version: ${requested || 0} (${oldest})`);
+export const tooOldToWatch = (requested: number | string, oldest: number): ApiError =>
+  expired(`too old resource version: ${requested || 0} (${oldest})`);
 
 function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[], sink: WatchSink): void {
   if (isConvertedOutside(kind)) ensureConverted(entriesToConvert(events, selection), kind);
@@ -133,6 +148,11 @@ function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): Watch
   // custom objects may be stored in any version
   const form = kind.schema.builtIn ? storedKind(kind) : kind;
   const { bytes, memo } = encodeAt(decodeEntry(last, form), event.revision, form.schema);
-  const entry: KeyValue = { ...last, revision: event.revision, bytes: typeof bytes === "string" ? Buffer.from(bytes) : bytes, memo };
+  const entry: KeyValue = {
+    ...last,
+    revision: event.revision,
+    bytes: typeof bytes === "string" ? Buffer.from(bytes) : bytes,
+    memo,
+  };
   return { type: "DELETED", entry: toServedEntry(entry, kind), encoded: undefined };
 }

@@ -21,11 +21,12 @@ export async function forEachConcurrently<T>(items: readonly T[], run: (item: T)
 }
 
 /** An object with only apiVersion and kind needs no webhook. Source: webhook_converter.go isEmptyUnstructuredObject. */
-const isEmpty = (object: KubeObject): boolean => Object.keys(object).every((key) => key === "apiVersion" || key === "kind" || object[key] === undefined);
+const isEmpty = (object: KubeObject): boolean =>
+  Object.keys(object).every((key) => key === "apiVersion" || key === "kind" || object[key] === undefined);
 
 /**
- * Converts an object to another version of its custom kind, without checking its schema. The webhook gets no resourceVersion, because upstream's stored objects
- * have none.
+ * Converts an object to another version of its custom kind, without checking its schema. The webhook gets no
+ * resourceVersion, because upstream's stored objects have none.
  */
 export async function convertByWebhook(object: KubeObject, to: Kind): Promise<KubeObject> {
   const { convert } = to.versions as Versions & { readonly convert: Conversion };
@@ -34,11 +35,17 @@ export async function convertByWebhook(object: KubeObject, to: Kind): Promise<Ku
   if (object.metadata === undefined) return isEmpty(object) ? { ...object, apiVersion } : convert(object, apiVersion);
   const { resourceVersion, ...metadata } = object.metadata;
   const converted = await convert({ ...object, metadata }, apiVersion);
-  return resourceVersion === undefined ? converted : { ...converted, metadata: { ...converted.metadata, resourceVersion } };
+  return resourceVersion === undefined
+    ? converted
+    : { ...converted, metadata: { ...converted.metadata, resourceVersion } };
 }
 
 /** The same for a decision, which ends here when it has no answer yet. */
-export function convertInDecision(services: Pick<DecisionServices, "callExternal">, object: KubeObject, to: Kind): KubeObject {
+export function convertInDecision(
+  services: Pick<DecisionServices, "callExternal">,
+  object: KubeObject,
+  to: Kind,
+): KubeObject {
   const text = `${apiVersionOf(to)} ${storedText(object)}`;
   return services.callExternal([{ text, run: () => convertByWebhook(object, to) }])[0] as KubeObject;
 }

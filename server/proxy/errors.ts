@@ -32,12 +32,15 @@ function malformed(line: string): string {
   const [protocol = "", rest] = line.split(/ +(.*)/s);
   if (rest === undefined) return `malformed HTTP response ${quote(line)}`;
   const code = rest.split(" ")[0] ?? "";
-  return /^\d{3}$/.test(code) ? `malformed HTTP version ${quote(protocol)}` : `malformed HTTP status code ${quote(code)}`;
+  return /^\d{3}$/.test(code)
+    ? `malformed HTTP version ${quote(protocol)}`
+    : `malformed HTTP status code ${quote(code)}`;
 }
 
 /** The error of a connection without a valid answer. */
 export function responseError({ code = "", message, rawPacket }: ProxyFailure): string {
-  if (code.startsWith("HPE_")) return `net/http: HTTP/1.x transport connection broken: ${malformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;
+  if (code.startsWith("HPE_"))
+    return `net/http: HTTP/1.x transport connection broken: ${malformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;
   if (code === "EPROTO" || code.startsWith("ERR_SSL")) return "http: server gave HTTP response to HTTPS client";
   return code === "ECONNRESET" ? "EOF" : message;
 }

@@ -65,11 +65,21 @@ export interface ProxyExchange {
   readonly answer: Promise<IncomingMessage | UpgradedResponse>;
 }
 
-export function sendProxyRequest(connection: Duplex, { method, target, headers, isPacked }: ProxyRequest): ProxyExchange {
-  const outgoing = request({ createConnection: () => connection as never, method, path: target, setHost: false, maxHeaderSize: MAX_HEAD_BYTES });
+export function sendProxyRequest(
+  connection: Duplex,
+  { method, target, headers, isPacked }: ProxyRequest,
+): ProxyExchange {
+  const outgoing = request({
+    createConnection: () => connection as never,
+    method,
+    path: target,
+    setHost: false,
+    maxHeaderSize: MAX_HEAD_BYTES,
+  });
   // Go sends no header for keep-alive connections
   outgoing.removeHeader("connection");
-  for (const [name, values] of sortHeaders(headers)) outgoing.setHeader(name, values.length === 1 ? (values[0] as string) : values);
+  for (const [name, values] of sortHeaders(headers))
+    outgoing.setHeader(name, values.length === 1 ? (values[0] as string) : values);
   // Go adds this header last
   if (isPacked) outgoing.setHeader("Accept-Encoding", "gzip");
   const answer = new Promise<IncomingMessage | UpgradedResponse>((resolve, reject) => {

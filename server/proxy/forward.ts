@@ -3,11 +3,11 @@ import type { IncomingMessage } from "node:http";
 import path from "node:path";
 import type { Readable } from "node:stream";
 import { hasBodyHeaders } from "../http/receive-body.js";
-import { type ProxyCall, toProxyResponse, sendProxyResponse } from "./response.js";
 import { responseError } from "./errors.js";
-import { sendProxyRequest, ProxyDialError, type ProxyExchange, type ProxyTransport } from "./exchange.js";
-import { readRequestHeaders, type ProxyHeaders, toForwardedHeaders } from "./headers.js";
+import { ProxyDialError, type ProxyExchange, type ProxyTransport, sendProxyRequest } from "./exchange.js";
+import { type ProxyHeaders, readRequestHeaders, toForwardedHeaders } from "./headers.js";
 import { serviceUnavailable } from "./location.js";
+import { type ProxyCall, sendProxyResponse, toProxyResponse } from "./response.js";
 
 interface ForwardTarget {
   /** Escaped. */
@@ -21,7 +21,10 @@ interface ForwardTarget {
 const BODILESS = ["GET", "HEAD", "DELETE", "OPTIONS"];
 
 /** The headers as Go's transport sends them. `isPacked`: the client has not requested gzip, and must not get it. */
-function outgoingHeaders(raw: IncomingMessage, uri: string): { headers: ProxyHeaders; isPacked: boolean; hasBody: boolean } {
+function outgoingHeaders(
+  raw: IncomingMessage,
+  uri: string,
+): { headers: ProxyHeaders; isPacked: boolean; hasBody: boolean } {
   const isChunked = raw.headers["transfer-encoding"] !== undefined;
   const hasBody = hasBodyHeaders(raw);
   const headers = toForwardedHeaders(readRequestHeaders(raw), uri);
@@ -35,20 +38,28 @@ function outgoingHeaders(raw: IncomingMessage, uri: string): { headers: ProxyHea
 /** The error for a redirect. Source: UpgradeAwareHandler.ServeHTTP, RejectForwardingRedirects. */
 const REDIRECTED = "the backend attempted to redirect this request, which is not permitted";
 
-export async function forward(call: ProxyCall, transport: ProxyTransport, { path: target, query, prefix }: ForwardTarget): Promise<void> {
+export async function forward(
+  call: ProxyCall,
+  transport: ProxyTransport,
+  { path: target, query, prefix }: ForwardTarget,
+): Promise<void> {
   const { request, reply } = call;
   const { raw } = request;
   const uri = path.posix.join(prefix, target);
   const { headers, isPacked, hasBody } = outgoingHeaders(raw, uri);
   const unreachable = (error: Error): never => {
-    throw serviceUnavailable(`error trying to reach service: ${error instanceof ProxyDialError ? error.message : responseError(error)}`);
+    throw serviceUnavailable(
+      `error trying to reach service: ${error instanceof ProxyDialError ? error.message : responseError(error)}`,
+    );
   };
   transport.addHeaders?.(headers);
   const connection = await transport.connect().catch(unreachable);
   const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, isPacked });
   reply.raw.once("close", () => exchange.request.destroy());
   send(exchange, hasBody ? raw : undefined, request.body);
-  const limit = transport.limitMs && setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.limitMs);
+  const limit =
+    transport.limitMs &&
+    setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.limitMs);
   const answer = (await exchange.answer.catch(unreachable).finally(() => clearTimeout(limit))) as IncomingMessage;
   const { statusCode = 0 } = answer;
   if (transport.isFinal && statusCode >= 300 && statusCode < 400 && answer.headers.location) {

@@ -1,6 +1,6 @@
 /**
- * The headers that are passed to the pod, and those that are passed back. Sources: net/http/httputil ReverseProxy, apimachinery pkg/util/proxy, apiserver's
- * filters.
+ * The headers that are passed to the pod, and those that are passed back. Sources: net/http/httputil ReverseProxy,
+ * apimachinery pkg/util/proxy, apiserver's filters.
  */
 
 import type { IncomingMessage } from "node:http";
@@ -9,9 +9,13 @@ import type { IncomingMessage } from "node:http";
 export type ProxyHeaders = Map<string, string[]>;
 
 /** `x-forwarded-for` → `X-Forwarded-For`. Source: net/textproto CanonicalMIMEHeaderKey. */
-export const canonical = (name: string): string => name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
+export const canonical = (name: string): string =>
+  name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
 
-/** Characters that are not allowed in a header's name. Source: client-go transport legalHeaderByte, which also escapes "%". */
+/**
+ * Characters that are not allowed in a header's name. Source: client-go transport legalHeaderByte, which also escapes
+ * "%".
+ */
 const ILLEGAL = /[^A-Za-z0-9!#$&'*+.^_`|~-]/g;
 /** A key of the user's extra data as part of a header's name. */
 export const escapedKey = (key: string): string =>
@@ -32,9 +36,20 @@ export function parseRawHeaders(raw: readonly string[]): ProxyHeaders {
 }
 
 /** Headers that apply only to one connection. Source: hopHeaders. */
-const HOP_BY_HOP_HEADERS = ["Connection", "Proxy-Connection", "Keep-Alive", "Proxy-Authenticate", "Proxy-Authorization", "Te", "Trailer", "Transfer-Encoding", "Upgrade"];
+const HOP_BY_HOP_HEADERS = [
+  "Connection",
+  "Proxy-Connection",
+  "Keep-Alive",
+  "Proxy-Authenticate",
+  "Proxy-Authorization",
+  "Te",
+  "Trailer",
+  "Transfer-Encoding",
+  "Upgrade",
+];
 
-const listed = (values: readonly string[] = []): string[] => values.flatMap((value) => value.split(",")).map((one) => one.trim());
+const listed = (values: readonly string[] = []): string[] =>
+  values.flatMap((value) => value.split(",")).map((one) => one.trim());
 
 export function removeHopByHop(headers: ProxyHeaders): void {
   for (const name of listed(headers.get("Connection"))) headers.delete(canonical(name));
@@ -45,13 +60,20 @@ export function removeHopByHop(headers: ProxyHeaders): void {
 const AUTH_HEADERS = /^(?:Authorization|X-Remote-(?:User|Uid|Group|Extra-.*)|Impersonate-(?:User|Uid|Group|Extra-.*))$/;
 
 /** The headers of a request without those that only the API server may see. */
-export function readRequestHeaders({ rawHeaders, headers: { "sec-websocket-protocol": protocols }, socket }: IncomingMessage): ProxyHeaders {
+export function readRequestHeaders({
+  rawHeaders,
+  headers: { "sec-websocket-protocol": protocols },
+  socket,
+}: IncomingMessage): ProxyHeaders {
   const headers = parseRawHeaders(rawHeaders);
   for (const name of headers.keys()) if (AUTH_HEADERS.test(name)) headers.delete(name);
   // authentication has removed a token from it
   if (protocols) headers.set("Sec-Websocket-Protocol", [protocols]);
   const peer = socket.remoteAddress;
-  if (peer) headers.set("X-Forwarded-For", [[...(headers.get("X-Forwarded-For") ?? []), peer.replace(/^::ffff:(?=\d+\.)/, "")].join(", ")]);
+  if (peer)
+    headers.set("X-Forwarded-For", [
+      [...(headers.get("X-Forwarded-For") ?? []), peer.replace(/^::ffff:(?=\d+\.)/, "")].join(", "),
+    ]);
   return headers;
 }
 

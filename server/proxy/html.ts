@@ -1,4 +1,7 @@
-/** Rewrites the links in an HTML page. Sources: apimachinery pkg/util/proxy rewriteHTML; x/net/html token.go, whose output of tags this reproduces. */
+/**
+ * Rewrites the links in an HTML page. Sources: apimachinery pkg/util/proxy rewriteHTML; x/net/html token.go, whose
+ * output of tags this reproduces.
+ */
 
 /** The attributes that contain URLs. Source: atomsToAttrs. */
 const LINKS: Readonly<Record<string, readonly string[]>> = {
@@ -55,7 +58,8 @@ function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | n
 }
 
 /** The end of the text that the pattern, which may be empty, matches at this offset. */
-const behind = (pattern: RegExp, text: string, at: number): number => at + (matchAt(pattern, text, at)?.[0].length ?? 0);
+const behind = (pattern: RegExp, text: string, at: number): number =>
+  at + (matchAt(pattern, text, at)?.[0].length ?? 0);
 
 interface Span {
   readonly from: number;
@@ -96,12 +100,24 @@ function tagAt(text: string, start: number): HtmlTag | undefined {
     }
     at = behind(SPACES, text, value.end);
   }
-  return { name: lower(text.slice(start, nameEnd)), attributes, isClosed: text[at - 1] === "/" && lastEnd !== at, end: at + 1 };
+  return {
+    name: lower(text.slice(start, nameEnd)),
+    attributes,
+    isClosed: text[at - 1] === "/" && lastEnd !== at,
+    end: at + 1,
+  };
 }
 
 const KNOWN: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 const ENTITY = /&(?:#(\d{1,7}|[xX][0-9a-fA-F]{1,6});?|([A-Za-z][A-Za-z0-9]*);)/g;
-const ESCAPES: Readonly<Record<string, string>> = { "&": "&amp;", "'": "&#39;", "<": "&lt;", ">": "&gt;", '"': "&#34;", "\r": "&#13;" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  "&": "&amp;",
+  "'": "&#39;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&#34;",
+  "\r": "&#13;",
+};
 
 const characterOf = (digits: string): string => {
   const code = /^x/i.test(digits) ? Number.parseInt(digits.slice(1), 16) : Number(digits);
@@ -127,7 +143,9 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
 
 function tagText({ name, attributes, isClosed }: HtmlTag, rewrite: (url: string) => string): string {
   const links = Object.hasOwn(LINKS, name) ? LINKS[name] : undefined;
-  const written = attributes.map(([key, value]) => ` ${key}="${attributeText(value, links?.includes(key) ? rewrite : undefined)}"`);
+  const written = attributes.map(
+    ([key, value]) => ` ${key}="${attributeText(value, links?.includes(key) ? rewrite : undefined)}"`,
+  );
   return `<${name}${written.join("")}${isClosed ? "/" : ""}>`;
 }
 
@@ -174,7 +192,9 @@ function commentEnd(text: string, start: number): number {
   return end < 0 ? text.length : end + 1;
 }
 
-/** The page with rewritten links. Other text stays unchanged, and a tag that is never closed is dropped, as upstream. */
+/**
+ * The page with rewritten links. Other text stays unchanged, and a tag that is never closed is dropped, as upstream.
+ */
 export function rewritePage(text: string, rewrite: (url: string) => string): string {
   const out: string[] = [];
   let done = 0;

@@ -1,20 +1,27 @@
-/** Proxies requests to programs in the cluster: `pods/proxy`, `services/proxy` and `nodes/proxy`. Source: apimachinery pkg/util/proxy UpgradeAwareHandler. */
+/**
+ * Proxies requests to programs in the cluster: `pods/proxy`, `services/proxy` and `nodes/proxy`. Source: apimachinery
+ * pkg/util/proxy UpgradeAwareHandler.
+ */
 import { escapePath } from "../../api/machinery/url.js";
 import { getUpgradeConnection } from "../http/upgrade.js";
 import type { PodCall } from "../streams/call.js";
 import { sendKubeletError } from "../streams/errors.js";
-import { normalizeProxyPath } from "./names.js";
 import { createTransport } from "./exchange.js";
 import { forward } from "./forward.js";
 import { resolveProxyLocation } from "./location.js";
+import { normalizeProxyPath } from "./names.js";
 import { upgrade } from "./upgrade.js";
 
 /**
- * The error for a port that is neither a number nor a known name: upstream panics, because net/url refuses it. Source: normalizeLocation, WithPanicRecovery.
+ * The error for a port that is neither a number nor a known name: upstream panics, because net/url refuses it. Source:
+ * normalizeLocation, WithPanicRecovery.
  */
 const PANIC = "This request caused apiserver to panic. Look in the logs for details.\n";
 
-/** `resource`: pods, services or nodes; `given`: the path after `/proxy`. Throws ApiErrors before the first byte of an answer. */
+/**
+ * `resource`: pods, services or nodes; `given`: the path after `/proxy`. Throws ApiErrors before the first byte of an
+ * answer.
+ */
 export async function serveProxy(call: PodCall, resource: string, given: string): Promise<void> {
   const { services, namespace, name, request, reply } = call;
   const place = resolveProxyLocation(services, resource, namespace, name);

@@ -1,4 +1,7 @@
-/** Rewrites links in an answer, so that they lead through the proxy. Source: apimachinery pkg/util/proxy, Transport.rewriteURL. */
+/**
+ * Rewrites links in an answer, so that they lead through the proxy. Source: apimachinery pkg/util/proxy,
+ * Transport.rewriteURL.
+ */
 import path from "node:path";
 import { escapedPath, escapePath, type GoURL, parseURL, percent } from "../../api/machinery/url.js";
 
@@ -17,7 +20,12 @@ const FRAGMENT = /[^A-Za-z0-9\-._~$&+,/:;=?@!()*'%[\]]+/gu;
 /** Source: net/url String. */
 function formatUrl(url: GoURL, given: string): string {
   const [head = "", ...fragment] = given.split("#");
-  const authority = url.host || url.user !== undefined ? `//${url.user === undefined ? "" : `${url.user}@`}${url.host}` : url.scheme ? "//" : "";
+  const authority =
+    url.host || url.user !== undefined
+      ? `//${url.user === undefined ? "" : `${url.user}@`}${url.host}`
+      : url.scheme
+        ? "//"
+        : "";
   const own = escapedPath(url);
   const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(own);
   const query = url.query || head.endsWith("?") ? `?${url.query}` : "";

@@ -1,15 +1,15 @@
 /**
- * Finds the address of the target. Sources: ResourceLocation in pkg/registry/core/pod/strategy.go, pkg/registry/core/service/storage/storage.go and
- * pkg/registry/core/node/strategy.go.
+ * Finds the address of the target. Sources: ResourceLocation in pkg/registry/core/pod/strategy.go,
+ * pkg/registry/core/service/storage/storage.go and pkg/registry/core/node/strategy.go.
  */
 import { endpoints as ENDPOINTS } from "../../api/kinds/core/endpoints/index.js";
 import { node as NODE } from "../../api/kinds/core/node/index.js";
 import { pod as POD } from "../../api/kinds/core/pod/index.js";
 import { service as SERVICE } from "../../api/kinds/core/service/index.js";
-import { quote } from "../../api/machinery/field.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { EndpointAddress, Endpoints, Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { isGlobalUnicast } from "../../api/machinery/addresses.js";
+import { quote } from "../../api/machinery/field.js";
 import { type ApiError, badRequest, bareError, customError } from "../errors.js";
 import { get } from "../pipeline/get.js";
 import type { Services } from "../pipeline/types.js";
@@ -43,7 +43,10 @@ const pods: Locate = (services, namespace, { scheme, name, port }) => {
 function isValidPodEndpoint(services: Services, namespace: string, { ip, targetRef }: EndpointAddress): boolean {
   if (targetRef?.namespace !== namespace || !targetRef.name) return false;
   const entry = services.store.get(`/registry/pods/${namespace}/${targetRef.name}`);
-  return entry !== undefined && (read<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((one) => one.ip === ip);
+  return (
+    entry !== undefined &&
+    (read<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((one) => one.ip === ip)
+  );
 }
 
 /** All items, beginning with a random one. */

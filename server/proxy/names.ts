@@ -9,14 +9,22 @@ export interface SchemeNamePort {
   readonly port: string;
 }
 
-/** Parses `NAME`, `NAME:PORT` or `SCHEME:NAME:PORT`; undefined for other text. Source: apimachinery pkg/util/net SplitSchemeNamePort. */
+/**
+ * Parses `NAME`, `NAME:PORT` or `SCHEME:NAME:PORT`; undefined for other text. Source: apimachinery pkg/util/net
+ * SplitSchemeNamePort.
+ */
 export function splitSchemeNamePort(id: string): SchemeNamePort | undefined {
   const parts = id.split(":");
   const [scheme = "", name = "", port = ""] = parts.length === 3 ? parts : ["", ...parts];
-  return parts.length <= 3 && name !== "" && ["", "http", "https"].includes(scheme) ? { scheme, name, port } : undefined;
+  return parts.length <= 3 && name !== "" && ["", "http", "https"].includes(scheme)
+    ? { scheme, name, port }
+    : undefined;
 }
 
-/** The path after `/proxy`, with the request's trailing slash. Source: apiserver pkg/endpoints/handlers getRequestOptions. */
+/**
+ * The path after `/proxy`, with the request's trailing slash. Source: apiserver pkg/endpoints/handlers
+ * getRequestOptions.
+ */
 export function getProxyPath(rest: string, pathname: string): string {
   const behind = rest === "" || rest.startsWith("/") ? rest : `/${rest}`;
   return pathname.endsWith("/") && !behind.endsWith("/") ? `${behind}/` : behind;

@@ -1,4 +1,7 @@
-/** Streams HTML pages with links that lead through the proxy. Source: apimachinery pkg/util/proxy, Transport.rewriteResponse. */
+/**
+ * Streams HTML pages with links that lead through the proxy. Source: apimachinery pkg/util/proxy,
+ * Transport.rewriteResponse.
+ */
 import type { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { deflateRaw, gunzip, gzip, inflateRaw } from "node:zlib";
@@ -17,7 +20,8 @@ const CODES: Readonly<Record<string, readonly [decode: Code, encode: Code]>> = {
   deflate: [(bytes) => promisify(inflateRaw)(bytes, LIMIT), promisify<Buffer, Buffer>(deflateRaw)],
 };
 
-const isUtf8 = (text: string): boolean => Buffer.from(text, "latin1").equals(Buffer.from(Buffer.from(text, "latin1").toString("utf8")));
+const isUtf8 = (text: string): boolean =>
+  Buffer.from(text, "latin1").equals(Buffer.from(Buffer.from(text, "latin1").toString("utf8")));
 
 /** Each character stands for a byte, so pages in any encoding stay intact. */
 function linkAt(origin: ProxyOrigin): (url: string) => string {
@@ -30,7 +34,8 @@ function linkAt(origin: ProxyOrigin): (url: string) => string {
   };
 }
 
-export const canRewrite = (type: string, encoding: string): boolean => type.split(";")[0]?.trim() === "text/html" && Object.hasOwn(CODES, encoding);
+export const canRewrite = (type: string, encoding: string): boolean =>
+  type.split(";")[0]?.trim() === "text/html" && Object.hasOwn(CODES, encoding);
 
 async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
   const [decode, encode] = CODES[encoding] as readonly [Code, Code];

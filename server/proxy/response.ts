@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { internalError } from "../errors.js";
 import type { PodCall } from "../streams/call.js";
-import { toClientHeaders, type ProxyHeaders } from "./headers.js";
+import { type ProxyHeaders, toClientHeaders } from "./headers.js";
 import { type ProxyOrigin, rewriteUrl } from "./links.js";
 import { canRewrite, rewriteBody } from "./page.js";
 
@@ -42,10 +42,14 @@ export function toProxyResponse(answer: IncomingMessage, isPacked: boolean, orig
   return { ...made, body: Readable.from(rewriteBody(body, encoding, origin), { objectMode: false }) };
 }
 
-export function sendProxyResponse({ reply, open }: ProxyCall, { status, headers, body, trailers }: ProxiedResponse): void {
+export function sendProxyResponse(
+  { reply, open }: ProxyCall,
+  { status, headers, body, trailers }: ProxiedResponse,
+): void {
   const response = reply.raw;
   // the client gets the cache headers of both servers
-  for (const [name, value] of Object.entries(reply.getHeaders())) if (value !== undefined) response.setHeader(name, value as string);
+  for (const [name, value] of Object.entries(reply.getHeaders()))
+    if (value !== undefined) response.setHeader(name, value as string);
   for (const [name, values] of headers) response.appendHeader(name, values);
   reply.hijack();
   const stop = (): void => void response.destroy();

@@ -1,18 +1,26 @@
-/** Requests for another protocol, such as WebSocket: if the server accepts, the client talks to it directly. Source: UpgradeAwareHandler.tryUpgrade. */
+/**
+ * Requests for another protocol, such as WebSocket: if the server accepts, the client talks to it directly. Source:
+ * UpgradeAwareHandler.tryUpgrade.
+ */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { bareError } from "../errors.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
-import type { ProxyCall } from "./response.js";
 import { responseError } from "./errors.js";
-import { sendProxyRequest, ProxyDialError, type ProxyTransport } from "./exchange.js";
-import { readRequestHeaders, parseRawHeaders, removeHopByHop } from "./headers.js";
+import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "./exchange.js";
+import { parseRawHeaders, readRequestHeaders, removeHopByHop } from "./headers.js";
+import type { ProxyCall } from "./response.js";
 
 const refuse = (error: Error): never => {
   throw bareError(error instanceof ProxyDialError ? `error dialing backend: ${error.message}` : responseError(error));
 };
 
-export async function upgrade(call: ProxyCall, transport: ProxyTransport, { socket, head }: UpgradeConnection, target: string): Promise<void> {
+export async function upgrade(
+  call: ProxyCall,
+  transport: ProxyTransport,
+  { socket, head }: UpgradeConnection,
+  target: string,
+): Promise<void> {
   const { request, reply, open } = call;
   const headers = readRequestHeaders(request.raw);
   if (!headers.has("User-Agent")) headers.set("User-Agent", ["Go-http-client/1.1"]);

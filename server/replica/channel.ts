@@ -1,14 +1,14 @@
 import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import {
-  type ReplicaResponse,
-  type ReplicaRequest,
-  type ReplicaCall,
   deserializeError,
-  serializeError,
-  type WatchMessage,
+  type ReplicaCall,
   type ReplicaOrigin,
+  type ReplicaRequest,
+  type ReplicaResponse,
   type ReplicaResult,
   type ReplicaSetup,
+  serializeError,
+  type WatchMessage,
 } from "./messages.js";
 
 type OriginMethod = keyof ReplicaOrigin;
@@ -74,7 +74,10 @@ export class ReplicaChannel {
       const value = await answered;
       const { buffer, byteLength } = value.body;
       // the buffer of a long answer is transferred, not copied
-      this.#port.postMessage({ id: 0, value } satisfies ReplicaResult, buffer.byteLength === byteLength ? [buffer as ArrayBuffer] : []);
+      this.#port.postMessage(
+        { id: 0, value } satisfies ReplicaResult,
+        buffer.byteLength === byteLength ? [buffer as ArrayBuffer] : [],
+      );
     } catch (error) {
       this.#port.postMessage({ id: 0, error: serializeError(error) } satisfies ReplicaResult);
     }

@@ -28,9 +28,12 @@ export function isLarge(entry: KeyValue | undefined): boolean {
   return large;
 }
 
-const isLargeText = (text: Buffer): boolean => text.length > LONG || (text.length > MAX_INLINE_VALUES && countValues(text) > MAX_INLINE_VALUES);
+const isLargeText = (text: Buffer): boolean =>
+  text.length > LONG || (text.length > MAX_INLINE_VALUES && countValues(text) > MAX_INLINE_VALUES);
 
-/** The approximate number of values: JSON and YAML separate them by commas or line breaks, protobuf by small numbers. */
+/**
+ * The approximate number of values: JSON and YAML separate them by commas or line breaks, protobuf by small numbers.
+ */
 function countValues(text: Buffer): number {
   const isProtobuf = text[0] === 0x6b && text[3] === 0;
   let count = 0;

@@ -1,16 +1,17 @@
 /**
- * More API servers over the same store, each in its own thread: they decode and validate long requests, while the first server handles all others. Real
- * clusters also have several over one etcd. A thread handles one request at a time, starts when none is free, and ends after some idle time.
+ * More API servers over the same store, each in its own thread: they decode and validate long requests, while the first
+ * server handles all others. Real clusters also have several over one etcd. A thread handles one request at a time,
+ * starts when none is free, and ends after some idle time.
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { getRequestDeadline } from "../http/deadline.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { KeyValue } from "../../storage/store.js";
 import { ApiError } from "../errors.js";
+import { getRequestDeadline } from "../http/deadline.js";
 import type { OffloadedWrite, PipelineReplicas, UserInfo } from "../pipeline/types.js";
-import type { ReplicaResponse, ReplicaRequest } from "./messages.js";
-import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
 import { hasManyValues, isLarge } from "./cost.js";
+import type { ReplicaRequest, ReplicaResponse } from "./messages.js";
+import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
 
 const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json";
 
@@ -18,7 +19,16 @@ const MOST = 4;
 const IDLE_MS = 30_000;
 
 /** Headers for the connection and for authentication, which the first server has handled. */
-const STRIPPED_HEADERS = new Set(["authorization", "connection", "content-length", "cookie", "expect", "keep-alive", "transfer-encoding", "upgrade"]);
+const STRIPPED_HEADERS = new Set([
+  "authorization",
+  "connection",
+  "content-length",
+  "cookie",
+  "expect",
+  "keep-alive",
+  "transfer-encoding",
+  "upgrade",
+]);
 
 export class ReplicaPool implements PipelineReplicas {
   readonly #threads = new Set<ReplicaThread>();
@@ -32,8 +42,15 @@ export class ReplicaPool implements PipelineReplicas {
   /** Answers an authorized request, as the first server would. */
   async serve(request: FastifyRequest, reply: FastifyReply, user: UserInfo, query: URLSearchParams): Promise<void> {
     const { audit, method, url, body } = request;
-    const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => !STRIPPED_HEADERS.has(name) && !name.startsWith("impersonate-")));
-    const answered = await this.#ask({ method, url, headers, body: body as Buffer | undefined, user, audit: audit?.wants }, query);
+    const headers = Object.fromEntries(
+      Object.entries(request.headers).filter(
+        ([name]) => !STRIPPED_HEADERS.has(name) && !name.startsWith("impersonate-"),
+      ),
+    );
+    const answered = await this.#ask(
+      { method, url, headers, body: body as Buffer | undefined, user, audit: audit?.wants },
+      query,
+    );
     for (const one of answered.auditMessages) {
       if (one.type === "annotate") audit?.annotate(...one.args);
       else if (one.type === "logRequestObject") audit?.logRequestObject(one.metadata, () => one.text);
@@ -55,9 +72,18 @@ export class ReplicaPool implements PipelineReplicas {
 
   async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<KubeObject> {
     const headers = { accept: isWhole ? "application/json" : METADATA, "content-type": type, "user-agent": userAgent };
-    const asked: ReplicaRequest = { method, url, headers, body: Buffer.from(body), user, trusted: true, audit: annotate && "Metadata" };
+    const asked: ReplicaRequest = {
+      method,
+      url,
+      headers,
+      body: Buffer.from(body),
+      user,
+      trusted: true,
+      audit: annotate && "Metadata",
+    };
     const { code, body: text, auditMessages } = await this.#ask(asked, new URLSearchParams());
-    for (const one of auditMessages) if (one.type === "annotate") annotate?.(...(one.args as Parameters<typeof annotate>));
+    for (const one of auditMessages)
+      if (one.type === "annotate") annotate?.(...(one.args as Parameters<typeof annotate>));
     const answer = JSON.parse(Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString("utf8"));
     if (code >= 400) throw new ApiError(answer);
     return answer;

@@ -1,20 +1,23 @@
-/** Messages between the API servers of a process: the first has the store, the others decide about long requests in their own threads. */
+/**
+ * Messages between the API servers of a process: the first has the store, the others decide about long requests in
+ * their own threads.
+ */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { MessagePort } from "node:worker_threads";
+import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 import { StorageError } from "../../storage/errors.js";
-import { CompactedError, FutureRevisionError, type StoreListOptions, type ListResult } from "../../storage/store.js";
+import { CompactedError, FutureRevisionError, type ListResult, type StoreListOptions } from "../../storage/store.js";
 import type { RequestAudit } from "../audit/index.js";
 import type { AuditLevel } from "../audit/policy.js";
 import { InvalidCredentialsError, type TokenAuthResult } from "../auth/authenticator.js";
 import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
-import type { AdmissionMetrics } from "../metrics/admission.js";
 import { ApiError } from "../errors.js";
+import type { AdmissionMetrics } from "../metrics/admission.js";
 import type { AdmissionSettings } from "../pipeline/admission/plugin-flags.js";
 import type { ServiceRanges } from "../pipeline/resources/services.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../webhooks/errors.js";
 import type { WebhookClient } from "../webhooks/client.js";
-import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
+import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../webhooks/errors.js";
 
 /** Settings that both servers need. */
 export interface ReplicaSettings {
@@ -77,7 +80,10 @@ export interface ReplicaOrigin {
   get(key: string, known?: number): SerializedEntry | "known" | undefined;
   /** `known`: the mark of the list that the thread has already. */
   list(prefix: string, known?: string): readonly SerializedEntry[] | "known";
-  page(prefix: string, options: StoreListOptions): Omit<ListResult, "entries"> & { readonly entries: readonly SerializedEntry[] };
+  page(
+    prefix: string,
+    options: StoreListOptions,
+  ): Omit<ListResult, "entries"> & { readonly entries: readonly SerializedEntry[] };
   count(prefix: string): number;
   /** The revision of the write; undefined when the data has changed, so that it must be decided again. */
   commit(proposal: ReplicaWrite): Promise<number | undefined>;
@@ -132,8 +138,16 @@ export interface ReplicaRequest {
 /** The calls of a request to the audit log, which are repeated in the first server. */
 export type AuditMessage =
   | { readonly type: "annotate"; readonly args: readonly [key: string, value: string, level?: AuditLevel] }
-  | { readonly type: "logRequestObject"; readonly metadata: Parameters<RequestAudit["logRequestObject"]>[0]; readonly text: string | undefined }
-  | { readonly type: "logResponseObject"; readonly status: Parameters<RequestAudit["logResponseObject"]>[0]; readonly text: string | undefined };
+  | {
+      readonly type: "logRequestObject";
+      readonly metadata: Parameters<RequestAudit["logRequestObject"]>[0];
+      readonly text: string | undefined;
+    }
+  | {
+      readonly type: "logResponseObject";
+      readonly status: Parameters<RequestAudit["logResponseObject"]>[0];
+      readonly text: string | undefined;
+    };
 
 export interface ReplicaResponse {
   readonly code: number;

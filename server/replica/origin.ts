@@ -1,13 +1,20 @@
 /** The functions of the server with the store, for the API server in a thread. */
 import { storagePrefix } from "../../api/kinds/kind.js";
-import type { WriteDecision, Draft, KeyValue, Store, StoreEvent, Watcher } from "../../storage/store.js";
+import type { Draft, KeyValue, Store, StoreEvent, Watcher, WriteDecision } from "../../storage/store.js";
+import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
 import type { AdmissionMetrics } from "../metrics/admission.js";
 import { fromReplicaText } from "../pipeline/objects.js";
 import type { Services } from "../pipeline/types.js";
 import type { WebhookClient } from "../webhooks/client.js";
-import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
 import { listFingerprint } from "./fingerprint.js";
-import type { ReplicaChange, WatchMessage, ReplicaOrigin, ReplicaWrite, SerializedEntry, SerializedEvent } from "./messages.js";
+import type {
+  ReplicaChange,
+  ReplicaOrigin,
+  ReplicaWrite,
+  SerializedEntry,
+  SerializedEvent,
+  WatchMessage,
+} from "./messages.js";
 import { textAt } from "./store.js";
 
 export interface OriginOptions {
@@ -28,7 +35,10 @@ const serializeEvent = ({ type, entry }: StoreEvent): SerializedEvent => ({ type
 const CHANGED = Symbol("changed");
 
 /** `onWatchMessage` gets the events that the thread watches. `stop` ends its watches. */
-export function createOrigin({ services, webhooks, tokens, admission }: OriginOptions, onWatchMessage: (message: WatchMessage) => void): ReplicaOrigin & { stop(): void } {
+export function createOrigin(
+  { services, webhooks, tokens, admission }: OriginOptions,
+  onWatchMessage: (message: WatchMessage) => void,
+): ReplicaOrigin & { stop(): void } {
   const { store } = services;
   const watchers = new Map<number, Watcher>();
   return {
@@ -81,12 +91,17 @@ export function createOrigin({ services, webhooks, tokens, admission }: OriginOp
   };
 }
 
-/** Stores the thread's decision, if the data that it read has not changed, including earlier writes in the same turn. */
+/**
+ * Stores the thread's decision, if the data that it read has not changed, including earlier writes in the same turn.
+ */
 async function commit({ store, kinds, checkCapacity }: Services, proposal: ReplicaWrite): Promise<number | undefined> {
   const { changes } = proposal;
   const decisionOf = (change: ReplicaChange): WriteDecision => {
     const kind = kinds.stored.find((one) => change.key.startsWith(storagePrefix(one)));
-    const encode = (revision: number) => ({ ...fromReplicaText(kind, textAt(change, revision)), seldomRead: change.seldomRead });
+    const encode = (revision: number) => ({
+      ...fromReplicaText(kind, textAt(change, revision)),
+      seldomRead: change.seldomRead,
+    });
     return { action: change.type, encode };
   };
   const own = changes[changes.length - 1] as ReplicaChange;
@@ -104,7 +119,8 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
   }
 }
 
-const write = (store: Store, key: string, decide: (draft: Draft) => WriteDecision) => store.write(key, (_, draft) => decide(draft));
+const write = (store: Store, key: string, decide: (draft: Draft) => WriteDecision) =>
+  store.write(key, (_, draft) => decide(draft));
 
 const hasChanged = (draft: Draft, { keys, prefixes }: ReplicaWrite): boolean =>
   keys.some(([key, revision]) => (draft.get(key)?.revision ?? 0) !== revision) ||

@@ -3,10 +3,10 @@ import type { IncomingMessage } from "node:http";
 import inject from "light-my-request";
 import { createApiServer } from "../apiserver.js";
 import type { RequestAudit } from "../audit/index.js";
-import { LEVELS, type AuditLevel } from "../audit/policy.js";
-import { createRoutes, type ServerContext, createServerContext, HTTP_SERVER_OPTIONS } from "../http/app.js";
+import { type AuditLevel, LEVELS } from "../audit/policy.js";
+import { createRoutes, createServerContext, HTTP_SERVER_OPTIONS, type ServerContext } from "../http/app.js";
 import type { ReplicaChannel } from "./channel.js";
-import type { ReplicaResponse, ReplicaRequest, ReplicaSettings, AuditMessage } from "./messages.js";
+import type { AuditMessage, ReplicaRequest, ReplicaResponse, ReplicaSettings } from "./messages.js";
 import { RemoteStore } from "./store.js";
 
 export interface ReplicaServer {
@@ -14,7 +14,10 @@ export interface ReplicaServer {
   answer(asked: ReplicaRequest): Promise<ReplicaResponse>;
 }
 
-export function createReplicaServer(channel: Pick<ReplicaChannel, "now" | "ask" | "tell">, { tokens, ...settings }: ReplicaSettings): ReplicaServer {
+export function createReplicaServer(
+  channel: Pick<ReplicaChannel, "now" | "ask" | "tell">,
+  { tokens, ...settings }: ReplicaSettings,
+): ReplicaServer {
   const store = new RemoteStore(channel);
   // this server has no timers, because the first one does all background work
   const clock = { now: () => channel.now("now"), setTimeout: () => undefined, clearTimeout: () => {} };
@@ -29,7 +32,8 @@ export function createReplicaServer(channel: Pick<ReplicaChannel, "now" | "ask" 
     webhookClient: { post: (...question) => channel.ask("post", ...question), close() {} },
     admissionMetrics: {
       begins: () => true,
-      ended: (step, operation, plugins, refused, times) => channel.tell("admitted", step, operation, namesOf(plugins), refused, times),
+      ended: (step, operation, plugins, refused, times) =>
+        channel.tell("admitted", step, operation, namesOf(plugins), refused, times),
       webhook: ({ name, isOptional }, ...rest) => channel.tell("asked", { name, isOptional }, ...rest),
     },
   });
@@ -44,23 +48,37 @@ export function createReplicaServer(channel: Pick<ReplicaChannel, "now" | "ask" 
       await routes.ready();
       const auditMessages: AuditMessage[] = [];
       const known = { ...authenticator, request: () => user };
-      const options = { ...site.options, authenticator: known, audit: audit && { isEmpty: false, record: () => recorder(auditMessages, audit) } };
+      const options = {
+        ...site.options,
+        authenticator: known,
+        audit: audit && { isEmpty: false, record: () => recorder(auditMessages, audit) },
+      };
       const response = await inject(
         (made, answer) => {
           // with the original length, not that of the forwarded body
           const args = body ? { ...headers, "content-length": String(body.length) } : headers;
           const request = Object.assign(made as unknown as IncomingMessage, { url, headers: args });
-          sites.set(request, { options, server: { ...site.server, trusted }, authorizeRequest: (requestor) => requestor, closeStreams: site.closeStreams });
+          sites.set(request, {
+            options,
+            server: { ...site.server, trusted },
+            authorizeRequest: (requestor) => requestor,
+            closeStreams: site.closeStreams,
+          });
           routes.routing(request, answer as never);
         },
-        { method: method as "POST", url: "/", payload: body && Buffer.from(body.buffer, body.byteOffset, body.byteLength) },
+        {
+          method: method as "POST",
+          url: "/",
+          payload: body && Buffer.from(body.buffer, body.byteOffset, body.byteLength),
+        },
       );
       return { code: response.statusCode, headers: response.headers, body: response.rawPayload, auditMessages };
     },
   };
 }
 
-const namesOf = (plugins: readonly { readonly name: string }[]): readonly { readonly name: string }[] => plugins.map(({ name }) => ({ name }));
+const namesOf = (plugins: readonly { readonly name: string }[]): readonly { readonly name: string }[] =>
+  plugins.map(({ name }) => ({ name }));
 
 const nonResource = async (): Promise<never> => {
   throw new Error("only writes of objects come here");
@@ -87,6 +105,11 @@ function recorder(auditMessages: AuditMessage[], wants: AuditLevel): RequestAudi
         text: tells("Request") ? text() : undefined,
       });
     },
-    logResponseObject: (status, text) => void auditMessages.push({ type: "logResponseObject", status, text: tells("RequestResponse") ? text() : undefined }),
+    logResponseObject: (status, text) =>
+      void auditMessages.push({
+        type: "logResponseObject",
+        status,
+        text: tells("RequestResponse") ? text() : undefined,
+      }),
   };
 }

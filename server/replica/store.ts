@@ -1,6 +1,6 @@
 /**
- * The storage contract over the connection to the server with the store. Decisions are made here and committed there, if the data that was read has not
- * changed.
+ * The storage contract over the connection to the server with the store. Decisions are made here and committed there,
+ * if the data that was read has not changed.
  */
 import { decideBatch } from "../../storage/batch.js";
 import { StoredEntry } from "../../storage/entry.js";
@@ -8,23 +8,24 @@ import { ChangeEvent } from "../../storage/event.js";
 import type {
   DecideWrite,
   KeyValue,
-  StoreListOptions,
   ListResult,
-  WriteOutcome,
   Store,
   StoreEvent,
+  StoreListOptions,
   StoreView,
   Watcher,
   WatchOptions,
+  WriteOutcome,
 } from "../../storage/store.js";
 import type { ReplicaChannel } from "./channel.js";
 import { listFingerprint } from "./fingerprint.js";
-import type { ReplicaChange, WatchMessage, ReplicaWrite, SerializedEntry, SerializedEvent } from "./messages.js";
+import type { ReplicaChange, ReplicaWrite, SerializedEntry, SerializedEvent, WatchMessage } from "./messages.js";
 
 /** The maximum number of cached entries and lists, with their parsed objects. */
 const MAX_CACHED = 1000;
 
-const deserializeEntry = ({ key, revision, created, text }: SerializedEntry): KeyValue => new StoredEntry(key, revision, created, { bytes: text });
+const deserializeEntry = ({ key, revision, created, text }: SerializedEntry): KeyValue =>
+  new StoredEntry(key, revision, created, { bytes: text });
 
 export class RemoteStore implements Store {
   readonly #entries = new Map<string, KeyValue>();
@@ -57,7 +58,8 @@ export class RemoteStore implements Store {
     }
     const kept = this.#lists.get(prefix);
     const sent = this.line.now("list", prefix, kept?.mark);
-    const { entries } = sent === "known" && kept ? kept : this.#keepList(prefix, sent as readonly SerializedEntry[], kept?.entries);
+    const { entries } =
+      sent === "known" && kept ? kept : this.#keepList(prefix, sent as readonly SerializedEntry[], kept?.entries);
     return { entries, revision: this.revision, remaining: 0 };
   }
 
@@ -86,7 +88,10 @@ export class RemoteStore implements Store {
       const { outcome } = verdict;
       if (!outcome.changed) return { ...outcome, revision: 0 };
       const changes = events.map(toReplicaChange);
-      const revision = await this.line.ask("commit", { ...seen.proposal, changes: changes as unknown as ReplicaWrite["changes"] });
+      const revision = await this.line.ask("commit", {
+        ...seen.proposal,
+        changes: changes as unknown as ReplicaWrite["changes"],
+      });
       if (revision === undefined) continue;
       const own = changes[changes.length - 1] as ReplicaChange;
       const created = outcome.previous?.created ?? revision;
@@ -121,7 +126,8 @@ export class RemoteStore implements Store {
   async close(): Promise<void> {}
 }
 
-const deserializeEvent = ({ type, entry }: SerializedEvent): StoreEvent => new ChangeEvent(type, deserializeEntry(entry), undefined);
+const deserializeEvent = ({ type, entry }: SerializedEvent): StoreEvent =>
+  new ChangeEvent(type, deserializeEntry(entry), undefined);
 
 function keep<T>(all: Map<string, T>, key: string, one: T): T {
   if (all.size >= MAX_CACHED) all.clear();
@@ -158,8 +164,15 @@ function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaCha
   const before = '"resourceVersion":"';
   const at = text.indexOf(`${before}${revision}"`);
   if (at < 0) throw new Error(`${key} has no resourceVersion`);
-  return { type, key, text, place: [at + before.length, String(revision).length], seldomRead: (entry as StoredEntry).seldomRead };
+  return {
+    type,
+    key,
+    text,
+    place: [at + before.length, String(revision).length],
+    seldomRead: (entry as StoredEntry).seldomRead,
+  };
 }
 
 /** The stored text of a change at a revision. */
-export const textAt = ({ text, place: [at, length] }: ReplicaChange, revision: number): string => text.slice(0, at) + revision + text.slice(at + length);
+export const textAt = ({ text, place: [at, length] }: ReplicaChange, revision: number): string =>
+  text.slice(0, at) + revision + text.slice(at + length);

@@ -1,14 +1,14 @@
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import {
-  type ReplicaResponse,
-  type ReplicaRequest,
-  type ReplicaCall,
   deserializeError,
-  serializeError,
+  type ReplicaCall,
   type ReplicaOrigin,
+  type ReplicaRequest,
+  type ReplicaResponse,
   type ReplicaResult,
   type ReplicaSettings,
   type ReplicaSetup,
+  serializeError,
 } from "./messages.js";
 import { createOrigin, type OriginOptions } from "./origin.js";
 
@@ -38,14 +38,21 @@ export class ReplicaThread {
     this.#port = main.port1;
     this.#now = now.port1;
     this.#worker = new Worker(options.script, {
-      workerData: { port: main.port2, now: now.port2, signal: this.#signal, settings: options.settings } satisfies ReplicaSetup,
+      workerData: {
+        port: main.port2,
+        now: now.port2,
+        signal: this.#signal,
+        settings: options.settings,
+      } satisfies ReplicaSetup,
       transferList: [main.port2, now.port2],
       // modules that the process preloads are not for this thread
       execArgv: [],
       env: { ...process.env, NODE_OPTIONS: "" },
     });
     this.#origin = createOrigin(options, (heard) => this.#port.postMessage(heard));
-    this.#port.on("message", (message: ReplicaCall | ReplicaResult) => ("name" in message ? void this.#perform(message) : this.#settle(message)));
+    this.#port.on("message", (message: ReplicaCall | ReplicaResult) =>
+      "name" in message ? void this.#perform(message) : this.#settle(message),
+    );
     this.#worker.once("error", (error) => this.#lose(error));
     this.#worker.once("exit", () => this.#lose(new Error("the thread that served this request has ended")));
     // waiting clients have open connections, which keep the process running
@@ -92,5 +99,6 @@ export class ReplicaThread {
   }
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: the line has typed both sides
-const perform = async (origin: ReplicaOrigin, name: keyof ReplicaOrigin, args: readonly unknown[]): Promise<unknown> => (origin[name] as any)(...args);
+const perform = async (origin: ReplicaOrigin, name: keyof ReplicaOrigin, args: readonly unknown[]): Promise<unknown> =>
+  // biome-ignore lint/suspicious/noExplicitAny: the line has typed both sides
+  (origin[name] as any)(...args);

@@ -1,4 +1,7 @@
-/** The objects of metrics.k8s.io, computed for each request. Sources: kubernetes-sigs/metrics-server pkg/api/{pod,node}.go. */
+/**
+ * The objects of metrics.k8s.io, computed for each request. Sources: kubernetes-sigs/metrics-server
+ * pkg/api/{pod,node}.go.
+ */
 import { node } from "../../api/kinds/core/node/index.js";
 import { pod } from "../../api/kinds/core/pod/index.js";
 import { type Kind, storageKey, storagePrefix } from "../../api/kinds/kind.js";
@@ -7,10 +10,17 @@ import type { KeyValue } from "../../storage/store.js";
 import { notFound } from "../errors.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import type { ComputedQuery, ResourceHook } from "../pipeline/resources/types.js";
-import { isKubeletReachable, computeNodeMetrics, computePodMetrics, type MetricsUsage, type UsageSource } from "./usage.js";
+import {
+  computeNodeMetrics,
+  computePodMetrics,
+  isKubeletReachable,
+  type MetricsUsage,
+  type UsageSource,
+} from "./usage.js";
 
 const GROUP = "metrics.k8s.io";
-const byName = (a: KubeObject["metadata"], b: KubeObject["metadata"]): number => order(a.namespace, b.namespace) || order(a.name, b.name);
+const byName = (a: KubeObject["metadata"], b: KubeObject["metadata"]): number =>
+  order(a.namespace, b.namespace) || order(a.name, b.name);
 const order = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** The objects that a request selects. Throws when a named one does not exist. */
@@ -27,8 +37,13 @@ function sources(kind: Kind, { services, namespace, name, selection }: ComputedQ
 }
 
 /** Throws when a named object has no metrics. */
-function requireFound(resource: string, { namespace, name }: ComputedQuery, found: readonly KubeObject[]): readonly KubeObject[] {
-  if (name !== undefined && found.length === 0) throw notFound({ group: GROUP, resource }, namespace ? `${namespace}/${name}` : name);
+function requireFound(
+  resource: string,
+  { namespace, name }: ComputedQuery,
+  found: readonly KubeObject[],
+): readonly KubeObject[] {
+  if (name !== undefined && found.length === 0)
+    throw notFound({ group: GROUP, resource }, namespace ? `${namespace}/${name}` : name);
   return [...found].sort((a, b) => byName(a.metadata, b.metadata));
 }
 
@@ -45,7 +60,9 @@ const podMetrics = (source: UsageSource): ResourceHook => ({
       }
       return reached;
     };
-    const known = sources(pod, asked).flatMap((one) => (isReached(one.spec?.nodeName ?? "") ? (computePodMetrics(one, source, now()) ?? []) : []));
+    const known = sources(pod, asked).flatMap((one) =>
+      isReached(one.spec?.nodeName ?? "") ? (computePodMetrics(one, source, now()) ?? []) : [],
+    );
     return requireFound("podmetrics", asked, known);
   },
 });
@@ -54,7 +71,9 @@ const nodeMetrics = (source: UsageSource): ResourceHook => ({
   computed(asked) {
     const { store, now } = asked.services;
     const nodes = sources(node, asked);
-    const used = new Map<string, MetricsUsage>(nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]));
+    const used = new Map<string, MetricsUsage>(
+      nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]),
+    );
     for (const entry of store.list(storagePrefix(pod)).entries) {
       const one = decodeEntry(entry, pod);
       const before = used.get(one.spec?.nodeName ?? "");
@@ -66,7 +85,9 @@ const nodeMetrics = (source: UsageSource): ResourceHook => ({
       }
       used.set(one.spec.nodeName, { cpu, memory });
     }
-    const known = nodes.flatMap((one) => computeNodeMetrics(one, used.get(one.metadata.name ?? "") as MetricsUsage, source, now()) ?? []);
+    const known = nodes.flatMap(
+      (one) => computeNodeMetrics(one, used.get(one.metadata.name ?? "") as MetricsUsage, source, now()) ?? [],
+    );
     return requireFound("nodemetrics", asked, known);
   },
 });

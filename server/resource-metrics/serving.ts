@@ -8,17 +8,25 @@ import type { Aggregator } from "../aggregation/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
 
 /**
- * As on other clusters, metrics are served while their APIService exists and its service, if it has one, is available. A service outside of the cluster
- * provides its own metrics.
+ * As on other clusters, metrics are served while their APIService exists and its service, if it has one, is available.
+ * A service outside of the cluster provides its own metrics.
  */
 function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "isOutside">): boolean {
   if (!entry) return false;
   const { spec, status } = decodeEntry(entry, apiService);
   if (servers.isOutside(spec as APIServiceSpec)) return false;
-  return !spec?.service || (status?.conditions ?? []).some((c: { type: string; status: string }) => c.type === "Available" && c.status === "True");
+  return (
+    !spec?.service ||
+    (status?.conditions ?? []).some(
+      (c: { type: string; status: string }) => c.type === "Available" && c.status === "True",
+    )
+  );
 }
 
-/** Keeps the kinds of metrics.k8s.io in the catalogue while their APIService exists: without it, the cluster has no metrics-server. */
+/**
+ * Keeps the kinds of metrics.k8s.io in the catalogue while their APIService exists: without it, the cluster has no
+ * metrics-server.
+ */
 export function serveMetrics(store: Store, catalogue: KindCatalogue, servers: Pick<Aggregator, "isOutside">): Watcher {
   const key = storageKey(apiService, "", METRICS_API);
   let served = false;

@@ -1,13 +1,14 @@
 /**
- * Computes what metrics-server knows about pods and nodes. It asks each kubelet at intervals, and needs two answers to compute CPU usage. Here no kubelet is
- * asked: the times of its questions follow from the clock, so metrics cost nothing until a client reads them. Pure.
+ * Computes what metrics-server knows about pods and nodes. It asks each kubelet at intervals, and needs two answers to
+ * compute CPU usage. Here no kubelet is asked: the times of its questions follow from the clock, so metrics cost
+ * nothing until a client reads them. Pure.
  * Source: kubernetes-sigs/metrics-server pkg/storage/{pod,node,types}.go.
  */
 import type { KubeObject } from "../../api/kinds/object.js";
-import { formatQuantity, type QuantityFormat } from "../../api/machinery/quantity.js";
 import type { ResourceList } from "../../api/kinds/resource-list.js";
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { formatDuration, formatTime } from "../../api/kinds/time.js";
+import { formatQuantity, type QuantityFormat } from "../../api/machinery/quantity.js";
 
 export interface MetricsUsage {
   /** Nanocores: a whole CPU is 1,000,000,000. */
@@ -18,7 +19,10 @@ export interface MetricsUsage {
 
 /** The usage, as the kubelets would report it. */
 export interface UsageSource {
-  /** Milliseconds between two questions to the kubelets, metrics-server's --metric-resolution; 0: metrics always have the current usage. */
+  /**
+   * Milliseconds between two questions to the kubelets, metrics-server's --metric-resolution; 0: metrics always have
+   * the current usage.
+   */
   readonly every: number;
   /** The usage of running containers, by name. */
   containers(pod: KubeObject): ReadonlyMap<string, MetricsUsage>;
@@ -27,23 +31,36 @@ export interface UsageSource {
 }
 
 /**
- * A container whose first answer comes this early after its start has no metrics until the second: freshContainerMinMetricsResolution, relative to a resolution
- * of 15 s.
+ * A container whose first answer comes this early after its start has no metrics until the second:
+ * freshContainerMinMetricsResolution, relative to a resolution of 15 s.
  */
 const FRESH = 10 / 15;
 
 const amount = (units: number, scale: number, format: QuantityFormat): string =>
   formatQuantity({ unscaled: BigInt(Math.max(Math.round(units), 0)), scale, format });
 
-const resourceList = ({ cpu, memory }: MetricsUsage): ResourceList => ({ cpu: amount(cpu, -9, "DecimalSI"), memory: amount(memory, 0, "BinarySI") });
+const resourceList = ({ cpu, memory }: MetricsUsage): ResourceList => ({
+  cpu: amount(cpu, -9, "DecimalSI"),
+  memory: amount(memory, 0, "BinarySI"),
+});
 
 /** The minimum period that CPU usage is measured over, also with an interval of 0. */
 const MIN_WINDOW_MS = 1000;
 
 const lastScrapeTime = (every: number, now: number): number => (every > 0 ? now - (now % every) : now);
 
-const measured = ({ name, namespace, labels }: KubeObject["metadata"], now: number, at: number, since: number): KubeObject => ({
-  metadata: { name, ...(namespace ? { namespace } : {}), creationTimestamp: formatTime(now), ...(labels ? { labels } : {}) },
+const measured = (
+  { name, namespace, labels }: KubeObject["metadata"],
+  now: number,
+  at: number,
+  since: number,
+): KubeObject => ({
+  metadata: {
+    name,
+    ...(namespace ? { namespace } : {}),
+    creationTimestamp: formatTime(now),
+    ...(labels ? { labels } : {}),
+  },
   timestamp: formatTime(at),
   window: formatDuration(Math.max(at - since, MIN_WINDOW_MS)),
 });
@@ -51,10 +68,15 @@ const measured = ({ name, namespace, labels }: KubeObject["metadata"], now: numb
 /** The start times of running containers, by name. */
 function containerStartTimes({ status = {} }: KubeObject): ReadonlyMap<string, number> {
   const all: ContainerStatus[] = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
-  return new Map(all.flatMap(({ name, state }) => (state?.running ? [[name, Date.parse(state.running.startedAt ?? "") || 0]] : [])));
+  return new Map(
+    all.flatMap(({ name, state }) => (state?.running ? [[name, Date.parse(state.running.startedAt ?? "") || 0]] : [])),
+  );
 }
 
-/** The PodMetrics of a pod; undefined while they are not available. A single container that has just started is enough for that. */
+/**
+ * The PodMetrics of a pod; undefined while they are not available. A single container that has just started is enough
+ * for that.
+ */
 export function computePodMetrics(pod: KubeObject, source: UsageSource, now: number): KubeObject | undefined {
   const { every } = source;
   const at = lastScrapeTime(every, now);
@@ -75,7 +97,12 @@ export function isKubeletReachable({ status }: KubeObject): boolean {
 }
 
 /** The NodeMetrics of a node with this usage of its pods; undefined while they are not available. */
-export function computeNodeMetrics(node: KubeObject, pods: MetricsUsage, source: UsageSource, now: number): KubeObject | undefined {
+export function computeNodeMetrics(
+  node: KubeObject,
+  pods: MetricsUsage,
+  source: UsageSource,
+  now: number,
+): KubeObject | undefined {
   const { every } = source;
   const at = lastScrapeTime(every, now);
   if (!isKubeletReachable(node) || at - every < Date.parse(node.metadata.creationTimestamp ?? "")) return undefined;

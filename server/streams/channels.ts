@@ -1,7 +1,10 @@
-/** Several streams in the messages of one WebSocket: the first byte of each message is its channel. Source: streaming pkg/httpstream/wsstream Conn. */
+/**
+ * Several streams in the messages of one WebSocket: the first byte of each message is its channel. Source: streaming
+ * pkg/httpstream/wsstream Conn.
+ */
 import { Readable, Writable } from "node:stream";
-import type { WireClock } from "./call.js";
 import { Backpressure } from "./backpressure.js";
+import type { WireClock } from "./call.js";
 import type { WebSocket } from "./websocket.js";
 
 /** With v5, the client sends this byte and a channel's number to close the channel. */
@@ -64,7 +67,8 @@ export class Channels {
     return new Writable({
       write: (bytes: Buffer, _encoding, done) => {
         let at = 0;
-        for (; bytes.length - at > MESSAGE_BYTES; at += MESSAGE_BYTES) this.send(channel, bytes.subarray(at, at + MESSAGE_BYTES));
+        for (; bytes.length - at > MESSAGE_BYTES; at += MESSAGE_BYTES)
+          this.send(channel, bytes.subarray(at, at + MESSAGE_BYTES));
         this.send(channel, bytes.subarray(at), done);
       },
     }).on("error", () => {});
@@ -79,7 +83,10 @@ export class Channels {
     const [first] = message;
     if (first === undefined) return;
     if (this.canClose && first === CLOSE) this.close(message);
-    else if (message.length > 1) this.readers.get(this.isBase64 ? first - ZERO : first)?.take(this.isBase64 ? decoded(message) : message.subarray(1));
+    else if (message.length > 1)
+      this.readers
+        .get(this.isBase64 ? first - ZERO : first)
+        ?.take(this.isBase64 ? decoded(message) : message.subarray(1));
   }
 
   /** Closes a channel; closes the connection when the message is invalid. */

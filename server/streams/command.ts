@@ -1,17 +1,20 @@
-/** exec and attach. Sources: pkg/registry/core/pod/rest ExecREST and AttachREST, pkg/kubelet/server getExec and getAttach. */
+/**
+ * exec and attach. Sources: pkg/registry/core/pod/rest ExecREST and AttachREST, pkg/kubelet/server getExec and
+ * getAttach.
+ */
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";
 import { getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { isRunning } from "./containers.js";
-import { attachOptions, execOptions } from "./options.js";
-import { checkNode, resolveContainer, getPod } from "./location.js";
-import type { ContainerSession, CommandStreams, ContainerReference } from "./pods.js";
 import { sendKubeletError } from "./errors.js";
+import { checkNode, getPod, resolveContainer } from "./location.js";
+import { attachOptions, execOptions } from "./options.js";
+import type { CommandStreams, ContainerReference, ContainerSession } from "./pods.js";
 import { run } from "./run.js";
-import { TerminalSizes } from "./terminal-sizes.js";
-import { socketClient, type StreamOptions } from "./socket-client.js";
+import { type StreamOptions, socketClient } from "./socket-client.js";
 import { spdyClient } from "./spdy-client.js";
+import { TerminalSizes } from "./terminal-sizes.js";
 
 /** Checks that the pod has a node that can be reached. */
 export function checkPodHost({ services, name }: PodCall, pod: Pod): void {
@@ -35,7 +38,13 @@ export function attach(call: PodCall): Promise<void> {
 }
 
 /** The kubelet's implementation of `/exec`. */
-export function execIn(call: StreamCall, pod: Pod, target: ContainerReference, wanted: StreamOptions, command: readonly string[]): Promise<void> {
+export function execIn(
+  call: StreamCall,
+  pod: Pod,
+  target: ContainerReference,
+  wanted: StreamOptions,
+  command: readonly string[],
+): Promise<void> {
   const missing = isRunning(pod, target.container) ? undefined : `container not found ("${target.container}")`;
   return serveSession(call, wanted, missing, {
     command,
@@ -51,18 +60,27 @@ export function execIn(call: StreamCall, pod: Pod, target: ContainerReference, w
 /** The kubelet's implementation of `/attach`. */
 export function attachTo(call: StreamCall, pod: Pod, target: ContainerReference, wanted: StreamOptions): Promise<void> {
   const { container } = target;
-  const missing = isRunning(pod, container) ? undefined : `container ${container} not found in pod ${target.pod}_${target.namespace}`;
+  const missing = isRunning(pod, container)
+    ? undefined
+    : `container ${container} not found in pod ${target.pod}_${target.namespace}`;
   // the container's spec decides whether there is a terminal
   const { spec } = pod;
   const all = [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])];
   const tty = all.find(({ name }) => name === container)?.tty === true;
-  const clash = tty && wanted.stderr && !wanted.tty ? "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true" : undefined;
+  const clash =
+    tty && wanted.stderr && !wanted.tty
+      ? "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true"
+      : undefined;
   const start = async (streams: CommandStreams): Promise<ContainerSession> => {
     const session = await call.pods.attach(target, streams);
     // the exit code belongs to the container, so it is in the container's status
     return { resize: (size) => session.resize(size), end: () => session.end(), exited: session.exited.then(() => 0) };
   };
-  return serveSession(call, { ...wanted, tty }, missing ?? clash, { command: [], failure: "error attaching to container", start });
+  return serveSession(call, { ...wanted, tty }, missing ?? clash, {
+    command: [],
+    failure: "error attaching to container",
+    start,
+  });
 }
 
 function resolveTarget(call: PodCall, named: string): { pod: Pod; target: ContainerReference } {
@@ -85,15 +103,23 @@ interface SessionStart {
   start(streams: CommandStreams, screen: TerminalSizes | undefined): Promise<ContainerSession>;
 }
 
-async function serveSession(call: StreamCall, options: StreamOptions, refusal: string | undefined, { command, failure, start }: SessionStart): Promise<void> {
+async function serveSession(
+  call: StreamCall,
+  options: StreamOptions,
+  refusal: string | undefined,
+  { command, failure, start }: SessionStart,
+): Promise<void> {
   const request = call.request.raw;
   // a terminal has only one output
   const wanted = options.tty ? { ...options, stderr: false } : options;
-  if (!wanted.stdin && !wanted.stdout && !wanted.stderr) return sendKubeletError(call, 400, "you must specify at least 1 of stdin, stdout, stderr");
+  if (!wanted.stdin && !wanted.stdout && !wanted.stderr)
+    return sendKubeletError(call, 400, "you must specify at least 1 of stdin, stdout, stderr");
   if (refusal) return sendKubeletError(call, 500, refusal);
   const connection = getUpgradeConnection(request);
   if (!connection) return sendKubeletError(call, 500, "Upgrade request required\n");
-  const client = getWebSocketConnection(request) ? await socketClient(call, connection, wanted, command) : await spdyClient(call, connection, wanted, command);
+  const client = getWebSocketConnection(request)
+    ? await socketClient(call, connection, wanted, command)
+    : await spdyClient(call, connection, wanted, command);
   if (!client) return;
   const screen = options.tty ? new TerminalSizes(call.clock) : undefined;
   await run(client, (streams) => start(streams, screen), failure, call.clock, screen);

@@ -1,13 +1,23 @@
 /** The kubelet's checks of a container before it returns a log or opens a stream. */
 import type { ContainerStatus, Pod, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 
-const statusOf = ({ containerStatuses, initContainerStatuses, ephemeralContainerStatuses }: PodStatus, name: string): ContainerStatus | undefined =>
-  [containerStatuses, initContainerStatuses, ephemeralContainerStatuses].map((all) => all?.find((status) => status.name === name)).find((found) => found);
+const statusOf = (
+  { containerStatuses, initContainerStatuses, ephemeralContainerStatuses }: PodStatus,
+  name: string,
+): ContainerStatus | undefined =>
+  [containerStatuses, initContainerStatuses, ephemeralContainerStatuses]
+    .map((all) => all?.find((status) => status.name === name))
+    .find((found) => found);
 
-export const isRunning = (pod: Pod, container: string): boolean => statusOf(pod.status ?? {}, container)?.state?.running !== undefined;
+export const isRunning = (pod: Pod, container: string): boolean =>
+  statusOf(pod.status ?? {}, container)?.state?.running !== undefined;
 
-/** Whether the pod has a sandbox, and so an address: from before its first container starts until after its last one has ended. */
-export const hasSandbox = ({ status }: Pod): boolean => status?.podIP !== undefined && status.phase !== "Succeeded" && status.phase !== "Failed";
+/**
+ * Whether the pod has a sandbox, and so an address: from before its first container starts until after its last one has
+ * ended.
+ */
+export const hasSandbox = ({ status }: Pod): boolean =>
+  status?.podIP !== undefined && status.phase !== "Succeeded" && status.phase !== "Failed";
 
 const WAITING: Readonly<Record<string, string>> = {
   ErrImagePull: "image can't be pulled",
@@ -24,5 +34,7 @@ export function validateContainerLogStatus(pod: Pod, container: string, previous
   if (previous) return last?.containerID ? undefined : `previous terminated ${what} not found`;
   if (running || terminated?.containerID || last?.containerID) return undefined;
   if (terminated || last) return `${what} is terminated`;
-  return waiting ? `${what} is waiting to start: ${WAITING[waiting.reason ?? ""] ?? waiting.reason ?? ""}` : `${what} is waiting to start - no logs yet`;
+  return waiting
+    ? `${what} is waiting to start: ${WAITING[waiting.reason ?? ""] ?? waiting.reason ?? ""}`
+    : `${what} is waiting to start - no logs yet`;
 }

@@ -10,7 +10,10 @@ export function toLogError(error: unknown, pod: string): ApiError {
   const { status = 500 } = error as { status?: number };
   if (status === 400) return badRequest(errorMessage(error));
   if (status !== 404) return internalError(errorMessage(error));
-  return customError(404, "NotFound", `the server could not find the requested resource ( pods/log ${pod})`, { name: pod, kind: "pods/log" });
+  return customError(404, "NotFound", `the server could not find the requested resource ( pods/log ${pod})`, {
+    name: pod,
+    kind: "pods/log",
+  });
 }
 
 /** Refuses with the kubelet's own text, which the API server passes on unchanged when the request was an upgrade. */

@@ -6,8 +6,8 @@ import { sendLog } from "./log.js";
 import { portForward } from "./portforward.js";
 
 /**
- * These subresources need the verb create, even for the GET of a WebSocket. Source: pkg/registry/core/pod/rest ensureAuthorizedForVerb
- * (AuthorizePodWebsocketUpgradeCreatePermission).
+ * These subresources need the verb create, even for the GET of a WebSocket. Source: pkg/registry/core/pod/rest
+ * ensureAuthorizedForVerb (AuthorizePodWebsocketUpgradeCreatePermission).
  */
 function authorizeCreate({ services, user, namespace, name, request }: PodCall, subresource: string): void {
   if (request.method === "POST") return;
@@ -18,7 +18,10 @@ function authorizeCreate({ services, user, namespace, name, request }: PodCall, 
 
 const HANDLERS: Readonly<Record<string, (call: PodCall) => Promise<void>>> = { exec, attach, portforward: portForward };
 
-/** Answers a request for a subresource of a pod. Returns false for other subresources. Throws ApiErrors before the first byte. */
+/**
+ * Answers a request for a subresource of a pod. Returns false for other subresources. Throws ApiErrors before the first
+ * byte.
+ */
 export async function serveRunningPod(subresource: string, call: PodCall): Promise<boolean> {
   if (subresource === "log") {
     await sendLog(call);

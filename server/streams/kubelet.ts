@@ -1,13 +1,16 @@
-/** The kubelet's endpoints for streams: `/exec`, `/attach`, `/portForward` and `/run`. Sources: pkg/kubelet/server/server.go, pkg/kubelet/kubelet_pods.go. */
+/**
+ * The kubelet's endpoints for streams: `/exec`, `/attach`, `/portForward` and `/run`. Sources:
+ * pkg/kubelet/server/server.go, pkg/kubelet/kubelet_pods.go.
+ */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
-import type { StreamReply, StreamCall } from "./call.js";
+import type { StreamCall, StreamReply } from "./call.js";
 import { attachTo, execIn } from "./command.js";
 import { isRunning } from "./containers.js";
+import { errorMessage, sendKubeletError } from "./errors.js";
 import { collectOutput } from "./output.js";
 import type { ContainerReference } from "./pods.js";
-import { isChannelRequest, forwardTo } from "./portforward.js";
-import { sendKubeletError, errorMessage } from "./errors.js";
+import { forwardTo, isChannelRequest } from "./portforward.js";
 
 interface NodeCall extends StreamCall {
   /** One of the node's pods. */
@@ -45,7 +48,12 @@ type StreamCheck = (call: NodeCall, query: URLSearchParams) => string | undefine
 
 /** Source: cri-streaming remotecommand NewOptions. */
 function parseStreamOptions(query: URLSearchParams) {
-  const [stdin, stdout, stderr, tty] = ["input", "output", "error", "tty"].map((name) => query.get(name) === "1") as [boolean, boolean, boolean, boolean];
+  const [stdin, stdout, stderr, tty] = ["input", "output", "error", "tty"].map((name) => query.get(name) === "1") as [
+    boolean,
+    boolean,
+    boolean,
+    boolean,
+  ];
   return { stdin, stdout, stderr: stderr && !tty, tty };
 }
 
@@ -56,7 +64,8 @@ function validatePorts(ports: readonly string[]): string | undefined {
     if (text === "") return 'query parameter "port" cannot be empty';
     for (const one of text.split(",")) {
       const fault = /^\d+$/.test(one) ? Number(one) > 65_535 && "value out of range" : "invalid syntax";
-      if (fault) return `unable to parse ${JSON.stringify(text)} as a port: strconv.ParseUint: parsing ${JSON.stringify(one)}: ${fault}`;
+      if (fault)
+        return `unable to parse ${JSON.stringify(text)} as a port: strconv.ParseUint: parsing ${JSON.stringify(one)}: ${fault}`;
       if (Number(one) < 1) return `port ${JSON.stringify(text)} must be > 0`;
     }
   }
@@ -87,13 +96,15 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 const run: Serve = async (call, { pod, target, query }) => {
   const { request, reply, pods } = call;
   const command = (await formValue(request.raw, query, "cmd")).split(" ");
-  if (!isRunning(pod, target.container)) return sendKubeletError(call, 500, `container not found ("${target.container}")`);
+  if (!isRunning(pod, target.container))
+    return sendKubeletError(call, 500, `container not found ("${target.container}")`);
   const [stdout, stderr] = [collectOutput(MAX_OUTPUT_BYTES), collectOutput(MAX_OUTPUT_BYTES)];
   const session = await pods.exec(target, command, { stdout: stdout.stream, stderr: stderr.stream }, undefined);
   reply.raw.once("close", () => session.end());
   const code = await session.exited;
   if (session.refusal) return sendKubeletError(call, 500, `rpc error: code = Unknown desc = ${session.refusal}`);
-  if (code !== 0) return sendKubeletError(call, 500, `command '${command.join(" ")}' exited with ${code}: ${stderr.bytes()}`);
+  if (code !== 0)
+    return sendKubeletError(call, 500, `command '${command.join(" ")}' exited with ${code}: ${stderr.bytes()}`);
   const said = Buffer.concat([stdout.bytes(), stderr.bytes()]);
   if (said.length > 0) reply.header("content-type", "application/json");
   reply.send(said);
@@ -105,10 +116,12 @@ const validateStreamOptions: StreamCheck = (_, query) => {
   return stdin || stdout || stderr ? undefined : NO_STREAMS;
 };
 
-const exec: Serve = (call, { pod, target, query }) => execIn(call, pod, target, parseStreamOptions(query), query.getAll("command"));
+const exec: Serve = (call, { pod, target, query }) =>
+  execIn(call, pod, target, parseStreamOptions(query), query.getAll("command"));
 const attach: Serve = (call, { pod, target, query }) => attachTo(call, pod, target, parseStreamOptions(query));
 
-const validatePortOptions: StreamCheck = (call, query) => (isChannelRequest(call) ? validatePorts(query.getAll("port")) : undefined);
+const validatePortOptions: StreamCheck = (call, query) =>
+  isChannelRequest(call) ? validatePorts(query.getAll("port")) : undefined;
 const portForward: Serve = (call, { pod, query }) =>
   forwardTo(
     call,
@@ -134,19 +147,29 @@ const ROUTES: Readonly<Record<string, StreamRoute>> = {
 export const isStreamEndpoint = (root: string): boolean => Object.hasOwn(ROUTES, root);
 
 /** `path`: `exec`, namespace, pod, optionally its UID, and the container. */
-export async function serveStreamEndpoint(call: NodeCall, path: readonly string[], query: URLSearchParams): Promise<void> {
+export async function serveStreamEndpoint(
+  call: NodeCall,
+  path: readonly string[],
+  query: URLSearchParams,
+): Promise<void> {
   const { serve, check, methods, hasContainer } = ROUTES[path[0] ?? ""] as StreamRoute;
   const [namespace = "", name = "", ...more] = path.slice(1);
   const container = hasContainer ? (more.pop() ?? "") : "";
   const [uid, ...others] = more;
-  if (!namespace || !name || (hasContainer && !container) || others.length > 0) return sendKubeletError(call, 404, "404: Page Not Found");
+  if (!namespace || !name || (hasContainer && !container) || others.length > 0)
+    return sendKubeletError(call, 404, "404: Page Not Found");
   if (!methods.includes(call.request.raw.method ?? "")) return sendKubeletError(call, 405, "405: Method Not Allowed");
   const fault = check?.(call, query);
   if (fault) return sendKubeletError(call, 400, fault);
   const pod = call.pod(namespace, name);
   if (!pod) return sendKubeletError(call, 404, "pod does not exist");
   const own = pod.metadata?.uid ?? "";
-  if (uid && uid !== own) return sendKubeletError(call, hasContainer ? 500 : 404, hasContainer ? `container not found ("${container}")` : "pod not found");
+  if (uid && uid !== own)
+    return sendKubeletError(
+      call,
+      hasContainer ? 500 : 404,
+      hasContainer ? `container not found ("${container}")` : "pod not found",
+    );
   const target = { namespace, pod: name, uid: own, container };
   await serve(call, { pod, target, query }).catch((error) => {
     if (call.reply.raw.headersSent) throw error;

@@ -1,4 +1,7 @@
-/** Finds the pod, container and node of a request. Source: pkg/registry/core/pod strategy.go, LogLocation and streamLocation. */
+/**
+ * Finds the pod, container and node of a request. Source: pkg/registry/core/pod strategy.go, LogLocation and
+ * streamLocation.
+ */
 import type { Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest, bareError } from "../errors.js";
 import { get } from "../pipeline/get.js";
@@ -13,7 +16,9 @@ export function getPod(services: Services, namespace: string, name: string): Pod
 
 /** In upstream's order. */
 const containersOf = ({ spec }: Pod): string[] =>
-  [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])].map(({ name }) => name);
+  [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])].map(
+    ({ name }) => name,
+  );
 
 /** The container of the request; without a name the only one. Source: validateContainer. */
 export function resolveContainer(pod: Pod, named: string): string {
@@ -25,10 +30,15 @@ export function resolveContainer(pod: Pod, named: string): string {
   }
   const [only, ...others] = pod.spec?.containers ?? [];
   if (only && others.length === 0) return only.name;
-  throw badRequest(`a container name must be specified for pod ${name}${only ? `, choose one of: [${all.join(" ")}]` : ""}`);
+  throw badRequest(
+    `a container name must be specified for pod ${name}${only ? `, choose one of: [${all.join(" ")}]` : ""}`,
+  );
 }
 
-/** The API server sends the request to the pod's node, so the node must exist and have an address. Source: NodeConnectionInfoGetter. */
+/**
+ * The API server sends the request to the pod's node, so the node must exist and have an address. Source:
+ * NodeConnectionInfoGetter.
+ */
 export function checkNode(services: Services, name: string): void {
   const kind = services.kinds.find("", "v1", "nodes");
   if (!kind) throw new Error("nodes are not served");

@@ -1,14 +1,15 @@
 /**
- * The log of a container, as the body of an answer or in messages of a WebSocket. Sources: pkg/registry/core/pod/rest LogREST, responsewriters.StreamObject.
+ * The log of a container, as the body of an answer or in messages of a WebSocket. Sources: pkg/registry/core/pod/rest
+ * LogREST, responsewriters.StreamObject.
  */
 import { badRequest } from "../errors.js";
 import { getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";
 import { validateContainerLogStatus } from "./containers.js";
-import { logOptions } from "./options.js";
-import { checkNode, resolveContainer, getPod } from "./location.js";
-import type { LogStream } from "./pods.js";
 import { toLogError } from "./errors.js";
+import { checkNode, getPod, resolveContainer } from "./location.js";
+import { logOptions } from "./options.js";
+import type { LogStream } from "./pods.js";
 import { openWebSocket } from "./websocket.js";
 
 export async function sendLog(call: PodCall): Promise<void> {
@@ -37,8 +38,11 @@ export async function sendLog(call: PodCall): Promise<void> {
     call.open.delete(stop);
     log.end();
   });
-  const encode = protocol.startsWith("base64.") ? (bytes: Uint8Array) => Buffer.from(bytes).toString("base64") : (bytes: Uint8Array) => bytes;
-  const send = (bytes: Uint8Array): Promise<void> => new Promise((resolve) => socket.send(encode(bytes), () => resolve()));
+  const encode = protocol.startsWith("base64.")
+    ? (bytes: Uint8Array) => Buffer.from(bytes).toString("base64")
+    : (bytes: Uint8Array) => bytes;
+  const send = (bytes: Uint8Array): Promise<void> =>
+    new Promise((resolve) => socket.send(encode(bytes), () => resolve()));
   // an empty message first, which tells the client that the log exists, even if it is empty
   await send(Buffer.alloc(0));
   try {

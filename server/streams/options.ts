@@ -1,7 +1,8 @@
 /** Parses the options in the URL of requests for a pod's subresources. */
-import { type FieldError, forbidden, invalid as invalidField } from "../../api/machinery/field.js";
+
 import type { PodAttachOptions, PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import { canonicalTime, TimeError } from "../../api/kinds/time.js";
+import { type FieldError, forbidden, invalid as invalidField } from "../../api/machinery/field.js";
 import { badRequest, invalid } from "../errors.js";
 import { booleanParameter, integerParameter } from "../http/query.js";
 
@@ -35,12 +36,19 @@ export function logOptions(query: URLSearchParams, pod: string): PodLogOptions {
   return options;
 }
 
-function logErrors({ tailLines, limitBytes, sinceSeconds, sinceTime }: PodLogOptions, hasStream: boolean): FieldError[] {
+function logErrors(
+  { tailLines, limitBytes, sinceSeconds, sinceTime }: PodLogOptions,
+  hasStream: boolean,
+): FieldError[] {
   const errors: FieldError[] = [];
-  if (tailLines !== undefined && tailLines < 0) errors.push(invalidField("tailLines", tailLines, "must be greater than or equal to 0"));
-  if (limitBytes !== undefined && limitBytes < 1) errors.push(invalidField("limitBytes", limitBytes, "must be greater than 0"));
-  if (sinceSeconds !== undefined && sinceTime !== undefined) errors.push(forbidden("", "at most one of `sinceTime` or `sinceSeconds` may be specified"));
-  else if (sinceSeconds !== undefined && sinceSeconds < 1) errors.push(invalidField("sinceSeconds", sinceSeconds, "must be greater than 0"));
+  if (tailLines !== undefined && tailLines < 0)
+    errors.push(invalidField("tailLines", tailLines, "must be greater than or equal to 0"));
+  if (limitBytes !== undefined && limitBytes < 1)
+    errors.push(invalidField("limitBytes", limitBytes, "must be greater than 0"));
+  if (sinceSeconds !== undefined && sinceTime !== undefined)
+    errors.push(forbidden("", "at most one of `sinceTime` or `sinceSeconds` may be specified"));
+  else if (sinceSeconds !== undefined && sinceSeconds < 1)
+    errors.push(invalidField("sinceSeconds", sinceSeconds, "must be greater than 0"));
   // a single stream needs PodLogsQuerySplitStreams, which is off by default
   if (hasStream) errors.push(forbidden("stream", "may not be specified"));
   return errors;
@@ -57,13 +65,17 @@ export const attachOptions = (query: URLSearchParams): AttachOptions => ({
   container: query.get("container") ?? "",
 });
 
-export const execOptions = (query: URLSearchParams): ExecParameters => ({ ...attachOptions(query), command: query.getAll("command") });
+export const execOptions = (query: URLSearchParams): ExecParameters => ({
+  ...attachOptions(query),
+  command: query.getAll("command"),
+});
 
 /** The `ports` of PodPortForwardOptions. Source: metav1.Convert_Slice_string_To_Slice_int32. */
 export function ports(query: URLSearchParams): number[] {
   return query.getAll("ports").flatMap((text) =>
     text.split(",").map((port) => {
-      const bad = (why: string) => badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${why}`);
+      const bad = (why: string) =>
+        badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${why}`);
       if (!/^\d+$/.test(port)) throw bad("invalid syntax");
       if (Number(port) > 65_535) throw bad("value out of range");
       return Number(port);

@@ -1,11 +1,14 @@
-/** The message on the error channel at the end of a command. Sources: remotecommand ServeExec and ServeAttach, StreamTranslatorHandler. */
+/**
+ * The message on the error channel at the end of a command. Sources: remotecommand ServeExec and ServeAttach,
+ * StreamTranslatorHandler.
+ */
 
 /** The result: an exit code, or why the command could not run. */
 export type CommandOutcome = { readonly code: number } | { readonly error: string };
 
 /**
- * The versions of the protocol report the end differently. Version 4 sends a Status with the exit code. Version 5 is translated from 4, which wraps its texts
- * once more. Older ones send only the text of a failure.
+ * The versions of the protocol report the end differently. Version 4 sends a Status with the exit code. Version 5 is
+ * translated from 4, which wraps its texts once more. Older ones send only the text of a failure.
  */
 export type StreamVersion = 1 | 2 | 3 | 4 | 5;
 
@@ -21,11 +24,20 @@ const internal = (error: string): object => ({
 
 function failed(code: number, why: string): { message: string } {
   const details = { causes: [{ reason: "ExitCode", message: String(code) }] };
-  return { status: "Failure", message: `command terminated with non-zero exit code: ${why}`, reason: "NonZeroExitCode", details } as { message: string };
+  return {
+    status: "Failure",
+    message: `command terminated with non-zero exit code: ${why}`,
+    reason: "NonZeroExitCode",
+    details,
+  } as { message: string };
 }
 
 /** undefined: no message is sent. */
-export function outcomeText(outcome: CommandOutcome, version: StreamVersion, command: readonly string[]): string | undefined {
+export function outcomeText(
+  outcome: CommandOutcome,
+  version: StreamVersion,
+  command: readonly string[],
+): string | undefined {
   if ("error" in outcome) {
     const { error } = outcome;
     if (version < 4) return `Internal error occurred: ${error}`;
@@ -35,7 +47,9 @@ export function outcomeText(outcome: CommandOutcome, version: StreamVersion, com
   if (code === 0) return version < 4 ? undefined : status({ status: "Success" });
   const fields = failed(
     code,
-    version === 5 ? `command terminated with exit code ${code}` : `error executing command [${command.join(" ")}], exit code ${code}`,
+    version === 5
+      ? `command terminated with exit code ${code}`
+      : `error executing command [${command.join(" ")}], exit code ${code}`,
   );
   return version < 4 ? fields.message : status(fields);
 }

@@ -1,16 +1,16 @@
 import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
+import { errorMessage } from "./errors.js";
 import type { PodReference } from "./port-streams.js";
 import { pump } from "./pump.js";
-import { errorMessage } from "./errors.js";
 import { openWebSocket } from "./websocket.js";
 
 const PROTOCOLS = ["", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
 
 /**
- * Ports in the channels of a WebSocket, each with its own connection: two channels for every port, the first for data, the second for errors. Both begin with
- * the number of the port. Source: portforward handleWebSocketStreams.
+ * Ports in the channels of a WebSocket, each with its own connection: two channels for every port, the first for data,
+ * the second for errors. Both begin with the number of the port. Source: portforward handleWebSocketStreams.
  */
 export async function forwardChannels(
   { pods, clock, open, reply }: StreamCall,

@@ -1,7 +1,7 @@
 import type { WireClock } from "./call.js";
-import type { StreamingRuntime, ContainerReference } from "./pods.js";
-import { pump } from "./pump.js";
 import { errorMessage } from "./errors.js";
+import type { ContainerReference, StreamingRuntime } from "./pods.js";
+import { pump } from "./pump.js";
 import type { SpdyHandler } from "./spdy/connection.js";
 import type { SpdyHeaders } from "./spdy/headers.js";
 import type { SpdyStream } from "./spdy/stream.js";
@@ -17,7 +17,10 @@ interface StreamPair {
   timer?: unknown;
 }
 
-/** Each connection of the client is a pair of streams: one for data, one for errors. Source: portforward httpStreamHandler. */
+/**
+ * Each connection of the client is a pair of streams: one for data, one for errors. Source: portforward
+ * httpStreamHandler.
+ */
 export class PortStreams implements SpdyHandler {
   private readonly pairs = new Map<string, StreamPair>();
 
@@ -30,7 +33,9 @@ export class PortStreams implements SpdyHandler {
   accepts(headers: SpdyHeaders): boolean {
     const port = headers.get("port") ?? "";
     const type = headers.get("streamtype");
-    return /^\d{1,5}$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535 && (type === "data" || type === "error");
+    return (
+      /^\d{1,5}$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535 && (type === "data" || type === "error")
+    );
   }
 
   open(stream: SpdyStream): void {

@@ -1,17 +1,25 @@
-/** Port forwarding to pods. Sources: pkg/registry/core/pod/rest PortForwardREST, streaming portforward, containerd's portForward. */
+/**
+ * Port forwarding to pods. Sources: pkg/registry/core/pod/rest PortForwardREST, streaming portforward, containerd's
+ * portForward.
+ */
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";
-import { isWebSocketRequest, type UpgradeConnection, getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
+import {
+  getUpgradeConnection,
+  getWebSocketConnection,
+  isWebSocketRequest,
+  type UpgradeConnection,
+} from "../http/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { checkPodHost } from "./command.js";
 import { hasSandbox } from "./containers.js";
-import { ports } from "./options.js";
+import { sendKubeletError } from "./errors.js";
 import { getPod } from "./location.js";
+import { ports } from "./options.js";
 import type { ContainerReference } from "./pods.js";
 import { forwardChannels } from "./port-channels.js";
 import { PortStreams } from "./port-streams.js";
-import { sendKubeletError } from "./errors.js";
 import { SpdyConnection } from "./spdy/connection.js";
 import { openSpdy } from "./spdy/upgrade.js";
 import { openWebSocket, requestedProtocols, toDuplex } from "./websocket.js";
@@ -37,7 +45,8 @@ const isTunnelRequest = ({ reply }: StreamCall): boolean =>
   requestedProtocols(reply.raw).some((protocol) => protocol.startsWith(TUNNEL) && protocol.endsWith(".k8s.io"));
 
 /** Whether a client uses WebSocket channels, and not SPDY in a WebSocket. */
-export const isChannelRequest = (call: StreamCall): boolean => isWebSocketRequest(call.request.raw.headers) && !isTunnelRequest(call);
+export const isChannelRequest = (call: StreamCall): boolean =>
+  isWebSocketRequest(call.request.raw.headers) && !isTunnelRequest(call);
 
 /** The kubelet's implementation of `/portForward`. `wanted`: the ports, if they have channels. */
 export async function forwardTo(call: StreamCall, pod: Pod, wanted: readonly number[]): Promise<void> {
@@ -58,7 +67,11 @@ async function tunnel({ reply }: StreamCall, connection: UpgradeConnection): Pro
   return opened && toDuplex(opened.socket);
 }
 
-function forwardStreams({ pods, clock, open }: StreamCall, wire: Duplex, target: Omit<ContainerReference, "container">): void {
+function forwardStreams(
+  { pods, clock, open }: StreamCall,
+  wire: Duplex,
+  target: Omit<ContainerReference, "container">,
+): void {
   const streams = new PortStreams(pods, target, clock);
   const stop = (): void => void wire.destroy();
   open.add(stop);

@@ -4,8 +4,14 @@ import type { WireClock } from "./call.js";
 /** When one side has ended, the other may be silent for this long. Source: containerd's portForward. */
 const QUIET_MS = 1000;
 
-/** Passes data between client and port until both have ended. Rejects with the error that broke the port's connection. */
-export function pump(client: { readonly source: Readable; readonly sink: Writable }, port: Duplex, clock: WireClock): Promise<void> {
+/**
+ * Passes data between client and port until both have ended. Rejects with the error that broke the port's connection.
+ */
+export function pump(
+  client: { readonly source: Readable; readonly sink: Writable },
+  port: Duplex,
+  clock: WireClock,
+): Promise<void> {
   const { source, sink } = client;
   return new Promise((resolve, reject) => {
     let timer: unknown;

@@ -4,13 +4,18 @@ import type { TerminalSize } from "./pods.js";
 const MAX_MESSAGE_LENGTH = 1024;
 const MOST = 65_535;
 
-/** Reads the sizes of a client's terminal from a stream of JSON: `{"Width":80,"Height":24}`. Invalid ones are skipped, as in containerd. */
+/**
+ * Reads the sizes of a client's terminal from a stream of JSON: `{"Width":80,"Height":24}`. Invalid ones are skipped,
+ * as in containerd.
+ */
 export function createResizeDecoder(report: (size: TerminalSize) => void): (bytes: Uint8Array) => void {
   let text = "";
   return (bytes) => {
     text += Buffer.from(bytes).toString("latin1");
     for (let end = text.indexOf("}"); end >= 0; end = text.indexOf("}")) {
-      const [columns, rows] = ["width", "height"].map((name) => Number(new RegExp(`"${name}"\\s*:\\s*(\\d+)`, "i").exec(text.slice(0, end))?.[1] ?? 0));
+      const [columns, rows] = ["width", "height"].map((name) =>
+        Number(new RegExp(`"${name}"\\s*:\\s*(\\d+)`, "i").exec(text.slice(0, end))?.[1] ?? 0),
+      );
       text = text.slice(end + 1);
       if (columns > 0 && rows > 0 && columns <= MOST && rows <= MOST) report({ columns, rows });
     }

@@ -2,9 +2,9 @@
 import type { Readable, Writable } from "node:stream";
 import { finished } from "node:stream/promises";
 import type { WireClock } from "./call.js";
-import type { CommandOutcome } from "./outcome.js";
-import type { ContainerSession, TerminalSize, CommandStreams } from "./pods.js";
 import { errorMessage } from "./errors.js";
+import type { CommandOutcome } from "./outcome.js";
+import type { CommandStreams, ContainerSession, TerminalSize } from "./pods.js";
 import type { TerminalSizes } from "./terminal-sizes.js";
 
 /** The client's streams, for every protocol. */
@@ -25,7 +25,10 @@ async function flush(stream: Writable | undefined): Promise<void> {
   await finished(stream, { readable: false }).catch(() => {});
 }
 
-/** The time for which further input of the client is still accepted: it reports an error if the connection closes earlier. */
+/**
+ * The time for which further input of the client is still accepted: it reports an error if the connection closes
+ * earlier.
+ */
 const LAST_INPUT_MS = 50;
 
 async function drain(stream: Readable | undefined, clock: WireClock): Promise<void> {

@@ -3,8 +3,8 @@ import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
 import { outcomeText, type StreamVersion } from "./outcome.js";
-import type { StreamClient } from "./run.js";
 import { createResizeDecoder } from "./resize-decoder.js";
+import type { StreamClient } from "./run.js";
 import { openWebSocket, requestedProtocols } from "./websocket.js";
 
 /** Which streams a command has. */
@@ -33,7 +33,8 @@ export async function socketClient(
   const { socket, protocol } = opened;
   const version: StreamVersion = protocol === V5 ? 5 : protocol.startsWith("v4.") ? 4 : 1;
   const channels = new Channels(socket, CHANNELS, protocol, clock);
-  const output = (isWanted: boolean, channel: number): Writable | undefined => (isWanted ? channels.writer(channel) : undefined);
+  const output = (isWanted: boolean, channel: number): Writable | undefined =>
+    isWanted ? channels.writer(channel) : undefined;
   const streams = {
     stdin: wanted.stdin ? channels.reader(STDIN) : undefined,
     stdout: output(wanted.stdout, STDOUT),

@@ -1,8 +1,8 @@
 import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { outcomeText, type StreamVersion } from "./outcome.js";
-import type { StreamClient } from "./run.js";
 import { createResizeDecoder } from "./resize-decoder.js";
+import type { StreamClient } from "./run.js";
 import type { StreamOptions } from "./socket-client.js";
 import { SpdyConnection } from "./spdy/connection.js";
 import type { SpdyStream } from "./spdy/stream.js";
@@ -14,7 +14,10 @@ type StreamType = (typeof TYPES)[number];
 /** The timeout for the client to create its streams. Source: DefaultStreamCreationTimeout. */
 const CREATION_MS = 30_000;
 
-/** A client that uses SPDY, with all streams that its command needs. undefined: it was refused, has disconnected, or took too long. */
+/**
+ * A client that uses SPDY, with all streams that its command needs. undefined: it was refused, has disconnected, or
+ * took too long.
+ */
 export function spdyClient(
   call: StreamCall,
   connection: UpgradeConnection,
@@ -64,7 +67,8 @@ export function spdyClient(
       },
       onResize: (run) => void of("resize")?.on("data", createResizeDecoder(run)),
       onClose: (run) => void closing.push(run),
-      finish: (outcome) => void streams.get("error")?.end(outcomeText(outcome, version, command) ?? "", () => spdy.close()),
+      finish: (outcome) =>
+        void streams.get("error")?.end(outcomeText(outcome, version, command) ?? "", () => spdy.close()),
     };
   });
 }

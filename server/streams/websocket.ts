@@ -25,7 +25,10 @@ interface NegotiatedWebSocket {
   readonly protocol: string;
 }
 
-/** Accepts with the client's first protocol that is also in `ours`. undefined: there is none, and the client got an error. Source: wsstream handshake. */
+/**
+ * Accepts with the client's first protocol that is also in `ours`. undefined: there is none, and the client got an
+ * error. Source: wsstream handshake.
+ */
 export async function openWebSocket(
   response: ServerResponse,
   { socket, head }: UpgradeConnection,

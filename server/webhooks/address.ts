@@ -1,11 +1,19 @@
-/** The URL in a webhook's configuration. Sources: apiserver pkg/util/webhook/client.go hookClientConfig; client-go rest.Request URL. */
+/**
+ * The URL in a webhook's configuration. Sources: apiserver pkg/util/webhook/client.go hookClientConfig; client-go
+ * rest.Request URL.
+ */
 import { posix } from "node:path";
 import { quote } from "../../api/machinery/field.js";
 
 /** The address of a webhook in its configuration. Source: WebhookClientConfig of the API groups that have webhooks. */
 export interface WebhookAddress {
   readonly url?: string;
-  readonly service?: { readonly namespace: string; readonly name: string; readonly path?: string; readonly port?: number };
+  readonly service?: {
+    readonly namespace: string;
+    readonly name: string;
+    readonly path?: string;
+    readonly port?: number;
+  };
   /** PEM in base64. Without it, the machine's authorities are used. */
   readonly caBundle?: string;
 }
@@ -31,20 +39,29 @@ function clean(path: string): string {
     "/",
     bytes.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
   );
-  const escaped = plain.replace(ESCAPED, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
+  const escaped = plain.replace(
+    ESCAPED,
+    (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`,
+  );
   return escaped.length > 1 && escaped.endsWith("/") ? escaped.slice(0, -1) : escaped;
 }
 
 export function webhookUrl({ url = "", service }: WebhookAddress, timeoutSeconds: number): UrlParts {
   const query = `?timeout=${Math.ceil(timeoutSeconds)}s`;
-  if (service) return { protocol: "https:", host: `${service.name}.${service.namespace}.svc:${service.port ?? 443}`, path: clean(service.path ?? "") + query };
+  if (service)
+    return {
+      protocol: "https:",
+      host: `${service.name}.${service.namespace}.svc:${service.port ?? 443}`,
+      path: clean(service.path ?? "") + query,
+    };
   const [, protocol = "", host = "", path = ""] = /^([^/]*)\/\/([^/]*)(.*)$/.exec(url) ?? [];
   return { protocol, host, path: clean(path) + query };
 }
 
 /** The target of a redirect. */
 export function resolveRedirect(from: UrlParts, to: string): UrlParts {
-  if (!URL.canParse(to, formatUrl(from))) throw new Error(`failed to parse Location header ${quote(to)}: parse ${quote(to)}: invalid URL`);
+  if (!URL.canParse(to, formatUrl(from)))
+    throw new Error(`failed to parse Location header ${quote(to)}: parse ${quote(to)}: invalid URL`);
   const url = new URL(to, formatUrl(from));
   return { protocol: url.protocol, host: url.host, path: url.pathname + url.search };
 }

@@ -1,15 +1,23 @@
 /**
- * Calls webhooks over HTTPS, with the limits and the exact errors of upstream's client. It does not know the content of requests.
+ * Calls webhooks over HTTPS, with the limits and the exact errors of upstream's client. It does not know the content of
+ * requests.
  * Sources: apiserver pkg/util/webhook/client.go, client-go rest/request.go and with_retry.go, Go's net/http Client.
  */
-import { connectThrough, type FindProxy, isForwarded, proxyFromEnvironment, proxyHeaders, type Target } from "../egress/proxy.js";
-import { type UrlParts, webhookUrl, resolveRedirect, formatUrl, type WebhookAddress } from "./address.js";
-import { WebhookAgent, dial, type ConnectionPeer, unreachable } from "./connections.js";
+import {
+  connectThrough,
+  type FindProxy,
+  isForwarded,
+  proxyFromEnvironment,
+  proxyHeaders,
+  type Target,
+} from "../egress/proxy.js";
+import { formatUrl, resolveRedirect, type UrlParts, type WebhookAddress, webhookUrl } from "./address.js";
+import { type ConnectionPeer, dial, unreachable, WebhookAgent } from "./connections.js";
 import { SimulatedServiceError, WebhookError } from "./errors.js";
-import { type WebhookCall, type Deadline, type WebhookReply, exchange, HEADERS } from "./exchange.js";
+import { type Deadline, exchange, HEADERS, type WebhookCall, type WebhookReply } from "./exchange.js";
 import { exchangeOverHttp2, isForHttp2 } from "./http2.js";
 import { responseErrorText } from "./status.js";
-import { type WebhookTrust, TrustCache } from "./trust.js";
+import { TrustCache, type WebhookTrust } from "./trust.js";
 
 export type { WebhookAddress } from "./address.js";
 export { SimulatedServiceError, WebhookConfigError, WebhookError } from "./errors.js";
@@ -18,13 +26,16 @@ export { SimulatedServiceError, WebhookConfigError, WebhookError } from "./error
 type ServiceAddress = Pick<ConnectionPeer, "host" | "port" | "connect">;
 
 /**
- * Finds the server behind a service. Throws an error with upstream's text when there is none, and a SimulatedService when its pods cannot answer; `connect`
- * rejects with the same errors.
+ * Finds the server behind a service. Throws an error with upstream's text when there is none, and a SimulatedService
+ * when its pods cannot answer; `connect` rejects with the same errors.
  */
 export type FindService = (namespace: string, name: string, port: number) => ServiceAddress;
 
 export interface WebhookClient {
-  /** Sends JSON and resolves with the text of a successful answer. Rejects with a WebhookError: a SimulatedService when the pods cannot answer. */
+  /**
+   * Sends JSON and resolves with the text of a successful answer. Rejects with a WebhookError: a SimulatedService when
+   * the pods cannot answer.
+   */
   post(to: WebhookAddress, body: string, timeoutSeconds: number): Promise<string>;
   close(): void;
 }
@@ -35,10 +46,15 @@ const MAX_RETRIES = 10;
 const CLIENT_SECONDS = 30;
 
 /**
- * `isClosed`: no URL can be called, whatever configured it. `findProxy`: the proxy for URLs. kube-apiserver also uses a proxy for services unless NO_PROXY has
- * `.svc`; but the cluster's own network is in this process, where no proxy is needed.
+ * `isClosed`: no URL can be called, whatever configured it. `findProxy`: the proxy for URLs. kube-apiserver also uses a
+ * proxy for services unless NO_PROXY has `.svc`; but the cluster's own network is in this process, where no proxy is
+ * needed.
  */
-export function createWebhookClient(findService: FindService, isClosed = false, findProxy: FindProxy = proxyFromEnvironment(process.env)): WebhookClient {
+export function createWebhookClient(
+  findService: FindService,
+  isClosed = false,
+  findProxy: FindProxy = proxyFromEnvironment(process.env),
+): WebhookClient {
   const agent = new WebhookAgent();
   const ways: WebhookTransports = { agent, isClosed, findProxy };
   const trusts = new TrustCache();
@@ -54,7 +70,9 @@ export function createWebhookClient(findService: FindService, isClosed = false, 
       } catch (error) {
         if (error instanceof WebhookError && !(error instanceof SimulatedServiceError)) throw error;
         const message = `Post "${conversation.asked}": ${(error as Error).message}`;
-        throw error instanceof SimulatedServiceError ? new SimulatedServiceError(message, error.warning) : new WebhookError(message);
+        throw error instanceof SimulatedServiceError
+          ? new SimulatedServiceError(message, error.warning)
+          : new WebhookError(message);
       }
     },
     close: () => agent.destroy(),
@@ -104,7 +122,12 @@ class RetryingWebhookRequest {
       const to = this.peer(location);
       const isService = instead !== undefined && host === this.first.host;
       if (this.ways.isClosed && !isService) throw unreachable(to.host, to.port);
-      const answer = await this.exchange({ ...call, host, path, ...(isService ? { peer: { ...to, ...instead } } : this.way(to, location)) });
+      const answer = await this.exchange({
+        ...call,
+        host,
+        path,
+        ...(isService ? { peer: { ...to, ...instead } } : this.way(to, location)),
+      });
       const { code, headers } = answer;
       if (![301, 302, 303, 307, 308].includes(code) || headers.location === undefined) return answer;
       if (requests === MAX_REQUESTS) {
@@ -127,7 +150,8 @@ class RetryingWebhookRequest {
   }
 
   private peer({ protocol, host }: UrlParts): ConnectionPeer {
-    if (protocol !== "https:" && protocol !== "http:") throw new Error(`unsupported protocol scheme ${JSON.stringify(protocol.slice(0, -1))}`);
+    if (protocol !== "https:" && protocol !== "http:")
+      throw new Error(`unsupported protocol scheme ${JSON.stringify(protocol.slice(0, -1))}`);
     const [, name = "", port] = /^(.*?)(?::(\d*))?$/.exec(host) ?? [];
     const to = { host: name.replace(/^\[|\]$/g, ""), port: Number(port || (protocol === "https:" ? 443 : 80)) };
     return protocol === "https:" ? { ...to, name: to.host, trust: this.trust } : to;
@@ -139,7 +163,9 @@ class RetryingWebhookRequest {
     const proxy = this.ways.findProxy(target);
     if (!proxy) return { peer: to };
     const connect: ConnectionPeer["connect"] = () =>
-      connectThrough(proxy, target, ({ host, port, isSecure }) => dial({ host, port, ...(isSecure && { name: host, trust: this.trust }) }));
+      connectThrough(proxy, target, ({ host, port, isSecure }) =>
+        dial({ host, port, ...(isSecure && { name: host, trust: this.trust }) }),
+      );
     const peer = { ...to, proxy, connect };
     return isForwarded(proxy, target) ? { peer, path: formatUrl(location), headers: proxyHeaders(proxy) } : { peer };
   }
@@ -154,6 +180,9 @@ class RetryingWebhookRequest {
 function bodyOrThrow({ code, headers, text }: WebhookReply): string {
   const type = headers["content-type"];
   if (code !== 101 && (code < 200 || code > 206)) throw new WebhookError(responseErrorText(code, type, text));
-  if (text === "") throw new WebhookError(`0-length response with status code: ${code} and content type: ${type || HEADERS["content-type"]}`);
+  if (text === "")
+    throw new WebhookError(
+      `0-length response with status code: ${code} and content type: ${type || HEADERS["content-type"]}`,
+    );
   return text;
 }

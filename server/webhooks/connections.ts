@@ -24,7 +24,8 @@ const HANDSHAKE_MS = 10_000;
 const IDLE_MS = 90_000;
 const MAX_IDLE = 25;
 
-const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer => (options as unknown as { readonly peer: ConnectionPeer }).peer;
+const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer =>
+  (options as unknown as { readonly peer: ConnectionPeer }).peer;
 
 /** Makes the connections for `request({ agent, peer })`. Errors already have Go's text. */
 export class WebhookAgent extends Agent {
@@ -37,7 +38,10 @@ export class WebhookAgent extends Agent {
     return `${host} ${port} ${name} ${trust?.id} ${proxy?.href}`;
   }
 
-  override createConnection(options: ClientRequestArgs, done: (error: Error | null, socket: Socket) => void = () => {}): undefined {
+  override createConnection(
+    options: ClientRequestArgs,
+    done: (error: Error | null, socket: Socket) => void = () => {},
+  ): undefined {
     dial(peerOf(options)).then(
       (socket) => done(null, socket),
       (error: Error) => done(error, undefined as unknown as Socket),
@@ -50,10 +54,15 @@ export class GoDialError extends Error {}
 
 /** The error on a machine that may not connect to others. */
 export const unreachable = (address: string, port: number): GoDialError =>
-  new GoDialError(goError(Object.assign(new Error(), { code: "ENETUNREACH", syscall: "connect", address, port }), address, ""));
+  new GoDialError(
+    goError(Object.assign(new Error(), { code: "ENETUNREACH", syscall: "connect", address, port }), address, ""),
+  );
 
 /** `protocol` is the protocol over TLS. */
-export async function dial({ host, port, name, trust, connect: bring }: ConnectionPeer, protocol = "http/1.1"): Promise<Socket> {
+export async function dial(
+  { host, port, name, trust, connect: bring }: ConnectionPeer,
+  protocol = "http/1.1",
+): Promise<Socket> {
   const brought = (await bring?.()) as Socket | undefined;
   return new Promise((resolve, reject) => {
     let ends = "";
@@ -88,8 +97,17 @@ export async function dial({ host, port, name, trust, connect: bring }: Connecti
   });
 }
 
-/** Judges the certificate itself, since Go's judgement has another order and says more. `done` is told what is wrong, if anything. */
-function handshake(to: ConnectionOptions, name: string, trust: WebhookTrust, protocol: string, done: (fault?: string) => void): TLSSocket {
+/**
+ * Judges the certificate itself, since Go's judgement has another order and says more. `done` is told what is wrong, if
+ * anything.
+ */
+function handshake(
+  to: ConnectionOptions,
+  name: string,
+  trust: WebhookTrust,
+  protocol: string,
+  done: (fault?: string) => void,
+): TLSSocket {
   const socket = connectSafely({
     ...to,
     servername: isIP(name) ? "" : name,

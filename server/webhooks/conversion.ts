@@ -1,6 +1,14 @@
-/** Calls the conversion webhook of a definition. Source: apiextensions-apiserver pkg/apiserver/conversion/webhook_converter.go. */
+/**
+ * Calls the conversion webhook of a definition. Source: apiextensions-apiserver
+ * pkg/apiserver/conversion/webhook_converter.go.
+ */
 import { readConvertedObject } from "../../api/kinds/apiextensions/conversion/converted.js";
-import { ConversionReviewError, convertedObjects, reviewText, reviewVersion } from "../../api/kinds/apiextensions/conversion/review.js";
+import {
+  ConversionReviewError,
+  convertedObjects,
+  reviewText,
+  reviewVersion,
+} from "../../api/kinds/apiextensions/conversion/review.js";
 import type { Conversion } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { kindText } from "../../api/kinds/reviews.js";
@@ -9,24 +17,34 @@ import { withSortedKeys } from "../codec/custom.js";
 import { storedText } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
 import { bareError } from "../errors.js";
-import { parseWebhookResponse } from "./response.js";
 import { SimulatedServiceError, type WebhookClient, WebhookError } from "./client.js";
+import { parseWebhookResponse } from "./response.js";
 
 const TIMEOUT_SECONDS = 30;
 
 /** The function that converts with a webhook. It rejects with upstream's errors, which have no reason. */
-export function createWebhookConverter(client: WebhookClient, { clientConfig, conversionReviewVersions }: WebhookConversion, uid: () => string): Conversion {
+export function createWebhookConverter(
+  client: WebhookClient,
+  { clientConfig, conversionReviewVersions }: WebhookConversion,
+  uid: () => string,
+): Conversion {
   const ask = async (object: KubeObject, apiVersion: string): Promise<readonly unknown[]> => {
     const version = reviewVersion(conversionReviewVersions);
     const id = uid();
     const question = reviewText(version, id, apiVersion, storedText(withSortedKeys(object)).trimEnd());
     try {
-      return convertedObjects(await parseWebhookResponse(await client.post(clientConfig ?? {}, question, TIMEOUT_SECONDS)), version, id);
+      return convertedObjects(
+        await parseWebhookResponse(await client.post(clientConfig ?? {}, question, TIMEOUT_SECONDS)),
+        version,
+        id,
+      );
     } catch (error) {
       if (!(error instanceof WebhookError || error instanceof ConversionReviewError)) throw error;
       // only the webhook can convert to the other version, so the request cannot continue without an answer
       const why = error instanceof SimulatedServiceError ? error.warning : error.message;
-      throw new ConversionReviewError(`conversion webhook for ${kindText(object.apiVersion ?? "", object.kind ?? "")} failed: ${why}`);
+      throw new ConversionReviewError(
+        `conversion webhook for ${kindText(object.apiVersion ?? "", object.kind ?? "")} failed: ${why}`,
+      );
     }
   };
   return async (object, apiVersion) => {

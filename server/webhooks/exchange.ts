@@ -1,8 +1,11 @@
-/** One HTTP request and its answer. Sources: Go's net/http Client and Transport; client-go rest/request.go transformResponse. */
+/**
+ * One HTTP request and its answer. Sources: Go's net/http Client and Transport; client-go rest/request.go
+ * transformResponse.
+ */
 import { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { type WebhookAgent, GoDialError, type ConnectionPeer } from "./connections.js";
+import { type ConnectionPeer, GoDialError, type WebhookAgent } from "./connections.js";
 import { WebhookError } from "./errors.js";
 import { formatSocketAddresses, goError, MAX_HEADER_BYTES } from "./go-errors.js";
 
@@ -23,28 +26,39 @@ export interface WebhookReply {
   readonly text: string;
 }
 
-/** The deadline for the answer, by `performance.now()`, and whether it is the HTTP client's own limit, for which Go has other errors. */
+/**
+ * The deadline for the answer, by `performance.now()`, and whether it is the HTTP client's own limit, for which Go has
+ * other errors.
+ */
 export interface Deadline {
   readonly at: number;
   readonly isClients: boolean;
 }
 
-export const HEADERS = { "user-agent": "kube-apiserver-admission", accept: "application/json, */*", "content-type": "application/json" };
+export const HEADERS = {
+  "user-agent": "kube-apiserver-admission",
+  accept: "application/json, */*",
+  "content-type": "application/json",
+};
 
 /**
- * One and a half times the limit of a request, which is enough for the patch of any object in base64. kube-apiserver has no limit here, and reads even 100 MB;
- * in mockube all other clients would wait.
+ * One and a half times the limit of a request, which is enough for the patch of any object in base64. kube-apiserver
+ * has no limit here, and reads even 100 MB; in mockube all other clients would wait.
  */
 const MAX_RESPONSE_BYTES = 4.5 * 1024 * 1024;
 
 /** The error for an incomplete or too long answer. */
-const readBodyError = (why: string): WebhookError => new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${why}`);
+const readBodyError = (why: string): WebhookError =>
+  new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${why}`);
 
 const LATE = "context deadline exceeded";
 
 /** Go's error after the deadline. */
 export function createTimeoutError({ isClients }: Deadline, answered: boolean): Error {
-  if (answered) return readBodyError(isClients ? "net/http: request canceled (Client.Timeout or context cancellation while reading body)" : LATE);
+  if (answered)
+    return readBodyError(
+      isClients ? "net/http: request canceled (Client.Timeout or context cancellation while reading body)" : LATE,
+    );
   return new Error(isClients ? `${LATE} (Client.Timeout exceeded while awaiting headers)` : LATE);
 }
 
@@ -63,23 +77,38 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
         reject(error);
         sent.destroy();
       });
-    const limit = setTimeout(() => fail(createTimeoutError(deadline, answered)), Math.max(deadline.at - performance.now(), 0));
+    const limit = setTimeout(
+      () => fail(createTimeoutError(deadline, answered)),
+      Math.max(deadline.at - performance.now(), 0),
+    );
     const options = {
       agent,
       peer,
       method,
       path,
       maxHeaderSize: MAX_HEADER_BYTES,
-      headers: { host, ...HEADERS, ...more, "accept-encoding": "gzip", ...(method === "POST" ? { "content-length": Buffer.byteLength(body) } : {}) },
+      headers: {
+        host,
+        ...HEADERS,
+        ...more,
+        "accept-encoding": "gzip",
+        ...(method === "POST" ? { "content-length": Buffer.byteLength(body) } : {}),
+      },
     };
     const sent: ClientRequest = request(options);
     sent.on("socket", (socket) => {
       ends = formatSocketAddresses(socket);
     });
     sent.on("error", (error: NodeJS.ErrnoException) => {
-      if (!answered && sent.reusedSocket && error.code === "ECONNRESET") end(() => exchange(agent, call, deadline).then(resolve, reject));
+      if (!answered && sent.reusedSocket && error.code === "ECONNRESET")
+        end(() => exchange(agent, call, deadline).then(resolve, reject));
       else if (answered) fail(readBodyError(bodyErrorText(error.code)));
-      else fail(error instanceof GoDialError || error instanceof WebhookError ? error : new Error(goError(error, peer.host, ends)));
+      else
+        fail(
+          error instanceof GoDialError || error instanceof WebhookError
+            ? error
+            : new Error(goError(error, peer.host, ends)),
+        );
     });
     const arrived = (response: IncomingMessage): void => {
       answered = true;
@@ -120,7 +149,10 @@ function start(bytes: Buffer): number {
   return at;
 }
 
-/** The text of an answer, without white space before it. For an answer that is too long, the beginning is enough if it is invalid anyway. */
+/**
+ * The text of an answer, without white space before it. For an answer that is too long, the beginning is enough if it
+ * is invalid anyway.
+ */
 export async function read(response: Readable, headers: IncomingHttpHeaders, isGood: boolean): Promise<string> {
   const unpacked = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
   const parts: Buffer[] = [];

@@ -1,4 +1,7 @@
-/** Translates Node's errors into Go's: the text of a failed request to a webhook. Sources: Go's net, crypto/tls, net/http ReadResponse. */
+/**
+ * Translates Node's errors into Go's: the text of a failed request to a webhook. Sources: Go's net, crypto/tls,
+ * net/http ReadResponse.
+ */
 import { quote } from "../../api/machinery/field.js";
 
 const CONNECTING: Readonly<Record<string, string>> = {
@@ -19,22 +22,36 @@ interface SocketFailure extends NodeJS.ErrnoException {
 }
 
 /** Both ends of a connection, as Go prints them. */
-export const formatSocketAddresses = (socket: { localAddress?: string; localPort?: number; remoteAddress?: string; remotePort?: number }): string =>
-  socket.remoteAddress === undefined ? "" : `${at(socket.localAddress, socket.localPort)}->${at(socket.remoteAddress, socket.remotePort)}`;
+export const formatSocketAddresses = (socket: {
+  localAddress?: string;
+  localPort?: number;
+  remoteAddress?: string;
+  remotePort?: number;
+}): string =>
+  socket.remoteAddress === undefined
+    ? ""
+    : `${at(socket.localAddress, socket.localPort)}->${at(socket.remoteAddress, socket.remotePort)}`;
 
 const at = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
-/** The error of a request without an answer, without the prefix `Post "…": `. `host` is the name that was looked up, `ends` are both ends of the connection. */
+/**
+ * The error of a request without an answer, without the prefix `Post "…": `. `host` is the name that was looked up,
+ * `ends` are both ends of the connection.
+ */
 export function goError(failure: NodeJS.ErrnoException, host: string, ends: string): string {
   const { errors: [first = failure as SocketFailure] = [] } = failure as SocketFailure;
   const { code = "", message, syscall, address = host, port, reason, rawPacket } = first;
-  if (syscall === "connect" && Object.hasOwn(CONNECTING, code)) return `dial tcp ${at(address, port)}: ${CONNECTING[code]}`;
+  if (syscall === "connect" && Object.hasOwn(CONNECTING, code))
+    return `dial tcp ${at(address, port)}: ${CONNECTING[code]}`;
   if (syscall === "getaddrinfo") return `dial tcp: lookup ${host}: no such host`;
   if (code === "ECONNRESET" && syscall === "read" && ends) return `read tcp ${ends}: read: connection reset by peer`;
   if (code === "ECONNRESET" || code === "EPIPE") return "EOF";
-  if (/wrong version number|http request|packet length too long/i.test(message)) return "http: server gave HTTP response to HTTPS client";
-  if (code.startsWith("ERR_SSL_") || code === "EPROTO") return `remote error: tls: ${ALERTS[code] ?? (reason ?? message).toLowerCase()}`;
-  if (code === "HPE_HEADER_OVERFLOW") return `${BROKEN}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
+  if (/wrong version number|http request|packet length too long/i.test(message))
+    return "http: server gave HTTP response to HTTPS client";
+  if (code.startsWith("ERR_SSL_") || code === "EPROTO")
+    return `remote error: tls: ${ALERTS[code] ?? (reason ?? message).toLowerCase()}`;
+  if (code === "HPE_HEADER_OVERFLOW")
+    return `${BROKEN}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
   return code.startsWith("HPE_") ? BROKEN + malformed(rawPacket?.toString("latin1") ?? "") : message;
 }
 
@@ -61,5 +78,7 @@ function malformed(text: string): string {
   if (!/^\d{3}$/.test(code)) return `malformed HTTP status code ${quote(code)}`;
   if (!/^HTTP\/\d\.\d$/.test(version)) return `malformed HTTP version ${quote(version)}`;
   const bare = headers.slice(0, headers.indexOf("")).find((line) => !line.includes(":"));
-  return bare === undefined ? `malformed HTTP response ${quote(first)}` : `malformed MIME header: missing colon: ${quote(bare)}`;
+  return bare === undefined
+    ? `malformed HTTP response ${quote(first)}`
+    : `malformed MIME header: missing colon: ${quote(bare)}`;
 }

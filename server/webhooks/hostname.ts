@@ -1,21 +1,29 @@
 /** Checks whether a certificate is valid for a host. Source: Go's crypto/x509 VerifyHostname. */
 import { isIP } from "node:net";
 
-const canonical = (address: string): string => (address.includes(":") ? new URL(`http://[${address}]`).hostname : address);
+const canonical = (address: string): string =>
+  address.includes(":") ? new URL(`http://[${address}]`).hostname : address;
 
 /** A star matches only the first label. */
 const covers = (pattern: string, name: string): boolean =>
-  pattern === name || (pattern.startsWith("*.") && name.includes(".") && pattern.slice(1) === name.slice(name.indexOf(".")));
+  pattern === name ||
+  (pattern.startsWith("*.") && name.includes(".") && pattern.slice(1) === name.slice(name.indexOf(".")));
 
-/** The error, undefined when the host matches. Only alternative names count, in the form that Node prints; the common name does not. */
+/**
+ * The error, undefined when the host matches. Only alternative names count, in the form that Node prints; the common
+ * name does not.
+ */
 export function verifyHostname(host: string, alternatives = "", commonName = ""): string | undefined {
   const names = alternatives.split(", ").filter(Boolean);
-  const of = (type: string): string[] => names.flatMap((name) => (name.startsWith(type) ? [name.slice(type.length)] : []));
+  const of = (type: string): string[] =>
+    names.flatMap((name) => (name.startsWith(type) ? [name.slice(type.length)] : []));
   const isAddress = isIP(host) !== 0;
   const known = of(isAddress ? "IP Address:" : "DNS:");
   const wanted = isAddress ? canonical(host) : host.toLowerCase().replace(/\.$/, "");
-  if (known.some((name) => (isAddress ? canonical(name) === wanted : covers(name.toLowerCase(), wanted)))) return undefined;
-  if (names.length === 0 && covers(commonName.toLowerCase(), wanted)) return "x509: certificate relies on legacy Common Name field, use SANs instead";
+  if (known.some((name) => (isAddress ? canonical(name) === wanted : covers(name.toLowerCase(), wanted))))
+    return undefined;
+  if (names.length === 0 && covers(commonName.toLowerCase(), wanted))
+    return "x509: certificate relies on legacy Common Name field, use SANs instead";
   if (known.length > 0) return `x509: certificate is valid for ${known.join(", ")}, not ${host}`;
   return isAddress
     ? `x509: cannot validate certificate for ${host} because it doesn't contain any IP SANs`

@@ -1,26 +1,38 @@
 /**
- * One request over HTTP/2, for webhooks that support only this. Upstream offers it only to webhooks on the same machine, because connections to several pods
- * need load balancing. Source: isLocalHost in apiserver pkg/util/webhook/client.go.
+ * One request over HTTP/2, for webhooks that support only this. Upstream offers it only to webhooks on the same
+ * machine, because connections to several pods need load balancing. Source: isLocalHost in apiserver
+ * pkg/util/webhook/client.go.
  */
 import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingHttpStatusHeader } from "node:http2";
-import { GoDialError, dial } from "./connections.js";
-import { type WebhookCall, type Deadline, type WebhookReply, HEADERS, createTimeoutError, read } from "./exchange.js";
+import { dial, GoDialError } from "./connections.js";
+import { createTimeoutError, type Deadline, HEADERS, read, type WebhookCall, type WebhookReply } from "./exchange.js";
 import { isLoopbackAddress } from "./programs.js";
 
 /** Whether a request that failed with this error can be repeated over HTTP/2. */
 export const isForHttp2 = (error: unknown, { peer }: WebhookCall): boolean =>
-  error instanceof GoDialError && error.message.endsWith("tls: no application protocol") && peer.name === peer.host && isLoopbackAddress(peer);
+  error instanceof GoDialError &&
+  error.message.endsWith("tls: no application protocol") &&
+  peer.name === peer.host &&
+  isLoopbackAddress(peer);
 
-export async function exchangeOverHttp2({ method, host, path, body, peer }: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
+export async function exchangeOverHttp2(
+  { method, host, path, body, peer }: WebhookCall,
+  deadline: Deadline,
+): Promise<WebhookReply> {
   // loaded on demand, because few webhooks need it
   const { connect } = await import("node:http2");
   const socket = await dial(peer, "h2");
   const session = connect(`https://${host}`, { createConnection: () => socket }).on("error", () => {});
   let answered = false;
-  const limit = setTimeout(() => session.destroy(createTimeoutError(deadline, answered)), Math.max(deadline.at - performance.now(), 0));
+  const limit = setTimeout(
+    () => session.destroy(createTimeoutError(deadline, answered)),
+    Math.max(deadline.at - performance.now(), 0),
+  );
   try {
-    const stream = session.request({ ":method": method, ":path": path, ...HEADERS, "accept-encoding": "gzip" }).end(body);
+    const stream = session
+      .request({ ":method": method, ":path": path, ...HEADERS, "accept-encoding": "gzip" })
+      .end(body);
     const [headers] = (await once(stream, "response")) as [IncomingHttpHeaders & IncomingHttpStatusHeader];
     answered = true;
     const code = headers[":status"] ?? 0;

@@ -7,8 +7,8 @@ export interface ProgramAddress {
 }
 
 /**
- * The options of a cluster can name programs on any host. While it runs, this annotation of a Service can only name programs on this machine, so that its users
- * cannot make mockube connect to other hosts.
+ * The options of a cluster can name programs on any host. While it runs, this annotation of a Service can only name
+ * programs on this machine, so that its users cannot make mockube connect to other hosts.
  */
 export const SERVED_AT = "mockube.dev/served-at";
 
@@ -20,4 +20,5 @@ export function parseProgramAddress(text: string): ProgramAddress | undefined {
   return isHost && Number(port) > 0 && Number(port) < 65536 ? { host, port: Number(port) } : undefined;
 }
 
-export const isLoopbackAddress = ({ host }: ProgramAddress): boolean => host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
+export const isLoopbackAddress = ({ host }: ProgramAddress): boolean =>
+  host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));

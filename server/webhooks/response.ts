@@ -3,7 +3,10 @@ import { parseJson } from "../codec/json.js";
 import { yamlToJson } from "../codec/yaml.js";
 import { WebhookError } from "./client.js";
 
-/** The value of an answer; an empty answer is an empty object. Upstream's decoder reads text as YAML unless it begins like JSON. */
+/**
+ * The value of an answer; an empty answer is an empty object. Upstream's decoder reads text as YAML unless it begins
+ * like JSON.
+ */
 export async function parseWebhookResponse(text: string): Promise<unknown> {
   try {
     return /^\s*\{/.test(text) ? parseJson(text) : ((await yamlToJson(text)).value ?? {});

@@ -2,17 +2,17 @@
 import type { Duplex } from "node:stream";
 import { service } from "../../api/kinds/core/service/index.js";
 import { endpointSlice } from "../../api/kinds/discovery/endpointslice/index.js";
-import { quote } from "../../api/machinery/field.js";
 import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
 import type { ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
-import type { StreamingRuntime } from "../streams/pods.js";
+import { quote } from "../../api/machinery/field.js";
 import type { StoreView } from "../../storage/store.js";
 import { decodeEntry } from "../pipeline/objects.js";
+import type { StreamingRuntime } from "../streams/pods.js";
+import type { FindService } from "./client.js";
 import { GoDialError, unreachable } from "./connections.js";
 import { SimulatedServiceError } from "./errors.js";
 import { goError } from "./go-errors.js";
-import type { FindService } from "./client.js";
 import { isLoopbackAddress, type ProgramAddress, parseProgramAddress, SERVED_AT } from "./programs.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
@@ -21,15 +21,24 @@ const SERVICE_NAME = "kubernetes.io/service-name";
 export interface ServiceRouting {
   /** Programs behind services, by `NAME.NAMESPACE`, or `NAME.NAMESPACE:PORT` for one port. */
   readonly programs?: ReadonlyMap<string, ProgramAddress>;
-  /** Whether simulated pods refuse connections like stopped ones. Default: no; then the caller gets a SimulatedService error. */
+  /**
+   * Whether simulated pods refuse connections like stopped ones. Default: no; then the caller gets a SimulatedService
+   * error.
+   */
   readonly strict?: boolean;
-  /** Whether only `programs` outside of the cluster can be reached: for clusters whose administrators may not use the network of this machine. */
+  /**
+   * Whether only `programs` outside of the cluster can be reached: for clusters whose administrators may not use the
+   * network of this machine.
+   */
   readonly isClosed?: boolean;
   /** Connects to running pods; undefined when no pods run. */
   pods?(): Pick<StreamingRuntime, "connect"> | undefined;
 }
 
-/** The program that a user has put behind a service. Throws when the service's annotation is not an address on this machine. */
+/**
+ * The program that a user has put behind a service. Throws when the service's annotation is not an address on this
+ * machine.
+ */
 export function findServiceProgram(
   programs: ServiceRouting["programs"],
   namespace: string,
@@ -57,15 +66,20 @@ export function resolveService(store: StoreView, namespace: string, name: string
   const { type, clusterIP = "", externalName = "", ports } = spec as ServiceSpec;
   const isExternal = type === "ExternalName";
   if (type === "ClusterIP" && clusterIP === "None") throw new Error('cannot route to service with ClusterIP "None"');
-  if (!isExternal && !ports?.some((each) => each.port === port)) throw new Error(`no service port ${port} found for service ${quote(name)}`);
+  if (!isExternal && !ports?.some((each) => each.port === port))
+    throw new Error(`no service port ${port} found for service ${quote(name)}`);
   return { host: isExternal ? externalName : clusterIP, isExternal, annotations: metadata.annotations ?? {} };
 }
 
 /**
- * A cluster IP leads to programs in pods, and never out of the cluster's own network, where the address may belong to another machine. Programs that a user has
- * named come first. Without a ready pod, the error is that of any cluster. An ExternalName leads to that name.
+ * A cluster IP leads to programs in pods, and never out of the cluster's own network, where the address may belong to
+ * another machine. Programs that a user has named come first. Without a ready pod, the error is that of any cluster. An
+ * ExternalName leads to that name.
  */
-export function createServiceResolver(store: StoreView, { programs, strict = false, isClosed = false, pods }: ServiceRouting = {}): FindService {
+export function createServiceResolver(
+  store: StoreView,
+  { programs, strict = false, isClosed = false, pods }: ServiceRouting = {},
+): FindService {
   return (namespace, name, port) => {
     const { host, isExternal, annotations } = resolveService(store, namespace, name, port);
     const program = findServiceProgram(programs, namespace, name, port, isClosed ? {} : annotations);
@@ -74,15 +88,20 @@ export function createServiceResolver(store: StoreView, { programs, strict = fal
     if (isExternal) return { host, port };
     const unanswered = (): Error => {
       const refused = goError(connectionError("ECONNREFUSED", host, port), host, "");
-      return strict ? new GoDialError(refused) : new SimulatedServiceError(refused, simulatedWarning(`${name}.${namespace}`));
+      return strict
+        ? new GoDialError(refused)
+        : new SimulatedServiceError(refused, simulatedWarning(`${name}.${namespace}`));
     };
-    if (!hasEndpoints(store, namespace, name)) throw new GoDialError(goError(connectionError("ECONNREFUSED", host, port), host, ""));
+    if (!hasEndpoints(store, namespace, name))
+      throw new GoDialError(goError(connectionError("ECONNREFUSED", host, port), host, ""));
     const running = pods?.();
     if (!running) throw unanswered();
     const connect = async (): Promise<Duplex> => {
       const connection = await running.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
         // an endpoint that is not a pod stands for a server outside
-        throw code === "EHOSTUNREACH" ? unanswered() : new GoDialError(goError(connectionError(code, host, port), host, ""));
+        throw code === "EHOSTUNREACH"
+          ? unanswered()
+          : new GoDialError(goError(connectionError(code, host, port), host, ""));
       });
       if (!connection.isSimulated) return connection;
       connection.destroy();
@@ -100,7 +119,9 @@ function annotated(name: string, text: string | undefined): ProgramAddress | und
   if (text === undefined) return undefined;
   const program = parseProgramAddress(text);
   if (program && isLoopbackAddress(program)) return program;
-  throw new Error(`annotation ${SERVED_AT} of service ${quote(name)} must be an address of this machine, such as 127.0.0.1:9443, not ${quote(text)}`);
+  throw new Error(
+    `annotation ${SERVED_AT} of service ${quote(name)} must be an address of this machine, such as 127.0.0.1:9443, not ${quote(text)}`,
+  );
 }
 
 const simulatedWarning = (known: string): string =>
@@ -109,9 +130,12 @@ const simulatedWarning = (known: string): string =>
 
 /** Whether the service has a ready endpoint. */
 function hasEndpoints(store: StoreView, namespace: string, name: string): boolean {
-  const slices = store.list(`${storagePrefix(endpointSlice)}${namespace}/`).entries.map((entry) => decodeEntry(entry, endpointSlice));
+  const slices = store
+    .list(`${storagePrefix(endpointSlice)}${namespace}/`)
+    .entries.map((entry) => decodeEntry(entry, endpointSlice));
   return slices.some(
     ({ metadata, endpoints }) =>
-      metadata.labels?.[SERVICE_NAME] === name && (endpoints as Endpoint[] | null)?.some(({ conditions }) => conditions?.ready ?? true),
+      metadata.labels?.[SERVICE_NAME] === name &&
+      (endpoints as Endpoint[] | null)?.some(({ conditions }) => conditions?.ready ?? true),
   );
 }

@@ -1,6 +1,6 @@
 /**
- * client-go's errors for answers without a 2xx code. Sources: client-go rest/request.go newUnstructuredResponseError, Result.Error;
- * errors.NewGenericServerResponse.
+ * client-go's errors for answers without a 2xx code. Sources: client-go rest/request.go newUnstructuredResponseError,
+ * Result.Error; errors.NewGenericServerResponse.
  */
 import { quote } from "../../api/machinery/field.js";
 
@@ -30,8 +30,8 @@ function statusMessage(body: string): string | undefined {
 }
 
 /**
- * The error for an answer with this code. `type` is its Content-Type. `about`: the requested resource, where client-go knows it, such as `get
- * pods.metrics.k8s.io`.
+ * The error for an answer with this code. `type` is its Content-Type. `about`: the requested resource, where client-go
+ * knows it, such as `get pods.metrics.k8s.io`.
  */
 export function responseErrorText(code: number, type: string | undefined, body: string, about?: string): string {
   const told = statusMessage(body);
@@ -42,7 +42,10 @@ export function responseErrorText(code: number, type: string | undefined, body: 
 function generalText(code: number, type: string | undefined, body: string): string {
   const said = !type || type.startsWith("text/") ? body.slice(0, MAX_TEXT).trim() : "unknown";
   if (code === 403 || code === 415) return said;
-  if (code === 406) return said === "" || said === "unknown" ? "the server was unable to respond with a content type that the client supports" : said;
+  if (code === 406)
+    return said === "" || said === "unknown"
+      ? "the server was unable to respond with a content type that the client supports"
+      : said;
   const known = TEXTS[code];
   if (known) return known;
   return code >= 500

@@ -1,4 +1,7 @@
-/** Verifies the certificates of webhooks. Sources: client-go transport rootCertPool; Go's crypto/x509 Certificate.Verify, whose order and errors these are. */
+/**
+ * Verifies the certificates of webhooks. Sources: client-go transport rootCertPool; Go's crypto/x509
+ * Certificate.Verify, whose order and errors these are.
+ */
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { quote } from "../../api/machinery/field.js";
@@ -26,7 +29,8 @@ const PEM = /^-----BEGIN CERTIFICATE-----\s+[\sA-Za-z0-9+/=]+^-----END CERTIFICA
 
 function splitPemCertificates(pem: string): readonly string[] {
   const found = pem.match(PEM) ?? [];
-  if (found.length === 0) throw new WebhookConfigError("unable to load root certificates: unable to parse bytes as PEM block");
+  if (found.length === 0)
+    throw new WebhookConfigError("unable to load root certificates: unable to parse bytes as PEM block");
   return found;
 }
 
@@ -44,11 +48,16 @@ export class TrustCache {
   of(caBundle = "", isOpen = false): WebhookTrust {
     const known = this.#known.get(caBundle);
     if (known?.isOpen === isOpen) return known;
-    const certificates = caBundle === "" ? undefined : splitPemCertificates(Buffer.from(caBundle, "base64").toString("latin1"));
+    const certificates =
+      caBundle === "" ? undefined : splitPemCertificates(Buffer.from(caBundle, "base64").toString("latin1"));
     const trust = {
       id: this.#next++,
       // Go trusts every certificate in the bundle, even if it is not an authority
-      context: createSecureContext({ ...this.identity?.(), ca: certificates && [...certificates], allowPartialTrustChain: true }),
+      context: createSecureContext({
+        ...this.identity?.(),
+        ca: certificates && [...certificates],
+        allowPartialTrustChain: true,
+      }),
       bundle: (certificates ?? []).map((pem) => new X509Certificate(pem)),
       isOpen,
     };
@@ -62,13 +71,19 @@ export class TrustCache {
 const timeText = (time: Date): string => time.toISOString().replace(/\.\d+/, "");
 
 /** Why a webhook's certificate is not valid for `host`. */
-export function verifyServerCertificate(socket: TLSSocket, host: string, { bundle }: WebhookTrust, now = new Date()): string | undefined {
+export function verifyServerCertificate(
+  socket: TLSSocket,
+  host: string,
+  { bundle }: WebhookTrust,
+  now = new Date(),
+): string | undefined {
   const { raw, subjectaltname, subject } = socket.getPeerCertificate();
   const shown = new X509Certificate(raw);
   const fault = validateValidityPeriod(shown, now) ?? verifyHostname(host, subjectaltname, String(subject.CN ?? ""));
   if (fault !== undefined || socket.authorized) return fault;
   const why = String(socket.authorizationError);
-  // OpenSSL takes a certificate with the name of its authority for a self-signed one. Knative makes such certificates, and Go looks at the signature
+  // OpenSSL takes a certificate with the name of its authority for a self-signed one. Knative makes such certificates,
+  // and Go looks at the signature
   const isSigned = why === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((one) => hasSigned(one, shown, now));
   if (isSigned && (shown.keyUsage?.some((purpose) => FOR_SERVERS.includes(purpose)) ?? true)) return undefined;
   if (isSigned || why === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
@@ -79,7 +94,10 @@ export function verifyServerCertificate(socket: TLSSocket, host: string, { bundl
 const FOR_SERVERS = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
 
 const hasSigned = (authority: X509Certificate, shown: X509Certificate, now: Date): boolean =>
-  authority.ca && authority.subject === shown.issuer && validateValidityPeriod(authority, now) === undefined && shown.verify(authority.publicKey);
+  authority.ca &&
+  authority.subject === shown.issuer &&
+  validateValidityPeriod(authority, now) === undefined &&
+  shown.verify(authority.publicKey);
 
 function validateValidityPeriod({ validFrom, validTo }: X509Certificate, now: Date): string | undefined {
   const [from, to] = [new Date(validFrom), new Date(validTo)];
@@ -88,9 +106,14 @@ function validateValidityPeriod({ validFrom, validTo }: X509Certificate, now: Da
   return `x509: certificate has expired or is not yet valid: current time ${timeText(now)} is ${where}`;
 }
 
-const FAILURES: Readonly<Record<string, string>> = { ec: "x509: ECDSA verification failure", ed25519: "x509: Ed25519 verification failure" };
+const FAILURES: Readonly<Record<string, string>> = {
+  ec: "x509: ECDSA verification failure",
+  ed25519: "x509: Ed25519 verification failure",
+};
 
-/** An authority with the right name that did not sign the certificate: the bundle is older than the current authority. */
+/**
+ * An authority with the right name that did not sign the certificate: the bundle is older than the current authority.
+ */
 function hint(shown: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
   const candidate = bundle.find(({ subject }) => subject === shown.issuer);
   if (!candidate) return "";

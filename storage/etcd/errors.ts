@@ -18,14 +18,20 @@ export const keyNotFound = (): EtcdError => invalid("etcdserver: key not found")
 export const duplicateKey = (): EtcdError => invalid("etcdserver: duplicate key given in txn request");
 export const tooManyOperations = (): EtcdError => invalid("etcdserver: too many operations in txn request");
 export const leaseNotFound = (): EtcdError => new EtcdError(status.NOT_FOUND, "etcdserver: requested lease not found");
-export const compacted = (): EtcdError => new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
-const futureRevision = (): EtcdError => new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
+export const compacted = (): EtcdError =>
+  new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
+const futureRevision = (): EtcdError =>
+  new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
 
 /** An error that etcd does not have, because it accepts any bytes. */
 export const invalidUtf8Key = (): EtcdError => invalid("mockube: a key must be text in UTF-8");
-export const invalidValue = (key: string, why: string): EtcdError => invalid(`mockube: ${key} cannot hold this value: ${why}`);
+export const invalidValue = (key: string, why: string): EtcdError =>
+  invalid(`mockube: ${key} cannot hold this value: ${why}`);
 export const leasesUnsupported = (): EtcdError =>
-  new EtcdError(status.UNIMPLEMENTED, "mockube: ignore_value and ignore_lease are of use with leases, which are not here");
+  new EtcdError(
+    status.UNIMPLEMENTED,
+    "mockube: ignore_value and ignore_lease are of use with leases, which are not here",
+  );
 
 export function asEtcdError(error: unknown): EtcdError {
   if (error instanceof EtcdError) return error;

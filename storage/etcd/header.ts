@@ -5,12 +5,22 @@ import type { KeyValue } from "../store.js";
 import type { ValueCodec } from "./types.js";
 
 /** The only member, which is the leader. Its name is that of a single etcd. */
-export const MEMBER = { clusterId: 0xcdf818194e3a8c32n, memberId: 0x8e9e05c52164694dn, name: "default", term: 2n } as const;
+export const MEMBER = {
+  clusterId: 0xcdf818194e3a8c32n,
+  memberId: 0x8e9e05c52164694dn,
+  name: "default",
+  term: 2n,
+} as const;
 /** The version of etcd whose API this is. */
 export const ETCD_VERSION = "3.6.8";
 
 export const responseHeader = (revision: number): ResponseHeader =>
-  create(ResponseHeaderSchema, { clusterId: MEMBER.clusterId, memberId: MEMBER.memberId, revision: BigInt(revision), raftTerm: MEMBER.term });
+  create(ResponseHeaderSchema, {
+    clusterId: MEMBER.clusterId,
+    memberId: MEMBER.memberId,
+    revision: BigInt(revision),
+    raftTerm: MEMBER.term,
+  });
 
 /** The version of a key. The store does not count changes, so it is 1 for a new key and 2 for a changed one. */
 export const keyVersion = ({ created, revision }: KeyValue): bigint => (created === revision ? 1n : 2n);

@@ -2,7 +2,7 @@
 import type { Socket } from "node:net";
 import { type GrpcTls, takeGrpc } from "../../api/grpc/server.js";
 import { createKvService } from "./kv.js";
-import { createMaintenanceService, createClusterService } from "./maintenance.js";
+import { createClusterService, createMaintenanceService } from "./maintenance.js";
 import type { EtcdOptions } from "./types.js";
 import { createWatchHandler } from "./watch.js";
 
@@ -11,9 +11,16 @@ export { readSnapshot } from "./snapshot.js";
 export type { ValueCodec } from "./types.js";
 
 /** Handles the connections of clients, which must show a certificate. */
-export const createEtcd = (options: EtcdOptions & { readonly tls: GrpcTls }): { enter(socket: Socket): void; stop(): void } =>
+export const createEtcd = (
+  options: EtcdOptions & { readonly tls: GrpcTls },
+): { enter(socket: Socket): void; stop(): void } =>
   takeGrpc({
-    services: [createKvService(options), createWatchHandler(options), createClusterService(options), createMaintenanceService(options)],
+    services: [
+      createKvService(options),
+      createWatchHandler(options),
+      createClusterService(options),
+      createMaintenanceService(options),
+    ],
     serving: () => true,
     tls: options.tls,
   });

@@ -1,6 +1,6 @@
 /** Reads the key ranges of etcd's clients: one key, or all between two. */
 import { isUtf8 } from "node:buffer";
-import type { KeyValue, StoreListOptions, ListResult } from "../store.js";
+import type { KeyValue, ListResult, StoreListOptions } from "../store.js";
 import { emptyKey, invalidUtf8Key } from "./errors.js";
 
 /** The keys of a request: one, or all from `key` up to `rangeEnd`. */
@@ -26,7 +26,9 @@ const isUnbounded = (end: Uint8Array): boolean => end.length === 1 && end[0] ===
 
 /** Whether a range is a prefix: its end is the same text, with the last byte one higher. */
 const isPrefix = ({ key, rangeEnd }: KeyRange): boolean =>
-  key.length > 0 && rangeEnd.length === key.length && rangeEnd.every((byte, i) => byte === key[i] + Number(i === key.length - 1));
+  key.length > 0 &&
+  rangeEnd.length === key.length &&
+  rangeEnd.every((byte, i) => byte === key[i] + Number(i === key.length - 1));
 
 /** The common prefix of all keys in the range, without an incomplete character. */
 export function rangePrefix(range: KeyRange): string {

@@ -1,12 +1,18 @@
 import { create } from "@bufbuild/protobuf";
-import { DeleteRangeResponseSchema, KV, PutResponseSchema, type ResponseOp, TxnResponseSchema } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import {
+  DeleteRangeResponseSchema,
+  KV,
+  PutResponseSchema,
+  type ResponseOp,
+  TxnResponseSchema,
+} from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { handleUnaryCall } from "../../api/grpc/server.js";
 import { type GrpcService, implement } from "../../api/grpc/service.js";
 import { asEtcdError, compacted, leaseNotFound, leasesUnsupported, tooManyOperations } from "./errors.js";
 import { responseHeader, toKeyValueMessage } from "./header.js";
-import { type TxnOperation, type TxnPlan, planTxn, collectPuts, type OperationPlan, type PutValues } from "./plan.js";
-import { executeRange } from "./range.js";
 import { decodeKey } from "./key-range.js";
+import { collectPuts, type OperationPlan, type PutValues, planTxn, type TxnOperation, type TxnPlan } from "./plan.js";
+import { executeRange } from "./range.js";
 import type { EtcdOptions } from "./types.js";
 
 /** Source: etcd embed.DefaultMaxTxnOps. */
@@ -31,7 +37,13 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
       if (lease !== 0n) throw leaseNotFound();
       if (ignoreLease || ignoreValue) throw leasesUnsupported();
     }
-    return new Map(await Promise.all(puts.map(async (put) => [put, await contents.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value))] as const)));
+    return new Map(
+      await Promise.all(
+        puts.map(
+          async (put) => [put, await contents.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value))] as const,
+        ),
+      ),
+    );
   }
 
   /** Resolves to the revision after the operation. */
@@ -61,14 +73,26 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
       case "range":
         return { case: "responseRange", value: executeRange(store, contents, step.request, before + step.after) };
       case "put":
-        return { case: "responsePut", value: create(PutResponseSchema, { header, prevKv: step.previous && toKeyValueMessage(step.previous, contents) }) };
+        return {
+          case: "responsePut",
+          value: create(PutResponseSchema, {
+            header,
+            prevKv: step.previous && toKeyValueMessage(step.previous, contents),
+          }),
+        };
       case "delete": {
         const prevKvs = step.shows ? step.deleted.map((entry) => toKeyValueMessage(entry, contents)) : [];
-        return { case: "responseDeleteRange", value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }) };
+        return {
+          case: "responseDeleteRange",
+          value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }),
+        };
       }
       case "txn": {
         const responses = step.steps.map((one) => ({ response: buildResponse(one, before, revision) }));
-        return { case: "responseTxn", value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }) };
+        return {
+          case: "responseTxn",
+          value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }),
+        };
       }
     }
   };
@@ -83,7 +107,8 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
     put: unary((value) => run({ case: "requestPut", value })),
     deleteRange: unary((value) => run({ case: "requestDeleteRange", value })),
     txn: unary((value) => {
-      if (Math.max(value.compare.length, value.success.length, value.failure.length) > MAX_TXN_OPS) throw tooManyOperations();
+      if (Math.max(value.compare.length, value.success.length, value.failure.length) > MAX_TXN_OPS)
+        throw tooManyOperations();
       return run({ case: "requestTxn", value });
     }),
     compact: unary(async ({ revision }) => {

@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { Cluster, Maintenance } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import { type GrpcHandler, type GrpcService, implement } from "../../api/grpc/service.js";
 import { asEtcdError } from "./errors.js";
-import { ETCD_VERSION, responseHeader, MEMBER } from "./header.js";
+import { ETCD_VERSION, MEMBER, responseHeader } from "./header.js";
 import { unary } from "./kv.js";
-import { snapshotChecksum, STORAGE_VERSION, writeSnapshot } from "./snapshot.js";
+import { STORAGE_VERSION, snapshotChecksum, writeSnapshot } from "./snapshot.js";
 import type { EtcdOptions } from "./types.js";
 
 /** Source: etcdserver/api/v3rpc/maintenance.go snapshotSendBufferSize. */
@@ -22,7 +22,8 @@ export function createMaintenanceService({ store, contents, size }: EtcdOptions)
         const piece = { header: said, blob, remainingBytes: BigInt(left), version: STORAGE_VERSION };
         if (!call.write(piece) && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
       };
-      for (let at = 0; at < file.length && !call.cancelled; at += SNAPSHOT_CHUNK_BYTES) await send(file.subarray(at, at + SNAPSHOT_CHUNK_BYTES), Math.max(file.length - at - SNAPSHOT_CHUNK_BYTES, 0));
+      for (let at = 0; at < file.length && !call.cancelled; at += SNAPSHOT_CHUNK_BYTES)
+        await send(file.subarray(at, at + SNAPSHOT_CHUNK_BYTES), Math.max(file.length - at - SNAPSHOT_CHUNK_BYTES, 0));
       await send(snapshotChecksum(file), 0);
       call.end();
     } catch (error) {
@@ -55,7 +56,12 @@ export function createMaintenanceService({ store, contents, size }: EtcdOptions)
 export const createClusterService = ({ store, url }: EtcdOptions): GrpcService =>
   implement(Cluster, {
     memberList: unary(() => {
-      const member = { ID: MEMBER.memberId, name: MEMBER.name, peerURLs: ["http://localhost:2380"], clientURLs: [url()] };
+      const member = {
+        ID: MEMBER.memberId,
+        name: MEMBER.name,
+        peerURLs: ["http://localhost:2380"],
+        clientURLs: [url()],
+      };
       return { header: responseHeader(store.revision), members: [member] };
     }),
   });

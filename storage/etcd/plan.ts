@@ -1,9 +1,16 @@
 /** Plans what a transaction changes. It is decided on the latest state, so a plan may be made more than once. */
-import type { WriteDecision, EncodedValue, KeyValue, StoreView } from "../store.js";
-import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+
+import type {
+  Compare,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+} from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import type { EncodedValue, KeyValue, StoreView, WriteDecision } from "../store.js";
 import { duplicateKey, keyNotFound } from "./errors.js";
 import { keyVersion } from "./header.js";
-import { readRange, decodeKey } from "./key-range.js";
+import { decodeKey, readRange } from "./key-range.js";
 import type { ValueCodec } from "./types.js";
 
 export type TxnOperation = RequestOp["request"];
@@ -29,7 +36,9 @@ export interface TxnPlan {
 /** The encoders for the values of all puts, made before the transaction. */
 export type PutValues = ReadonlyMap<PutRequest, (revision: number) => EncodedValue>;
 
-const TARGETS: Readonly<Record<number, (entry: KeyValue | undefined, contents: ValueCodec) => bigint | Buffer | undefined>> = {
+const TARGETS: Readonly<
+  Record<number, (entry: KeyValue | undefined, contents: ValueCodec) => bigint | Buffer | undefined>
+> = {
   0: (entry) => (entry ? keyVersion(entry) : 0n),
   1: (entry) => BigInt(entry?.created ?? 0),
   2: (entry) => BigInt(entry?.revision ?? 0),
@@ -39,7 +48,11 @@ const TARGETS: Readonly<Record<number, (entry: KeyValue | undefined, contents: V
 };
 
 /** Source: etcdserver/txn/txn.go applyCompare. */
-function applyCompare({ result, target, targetUnion, ...range }: Compare, view: StoreView, contents: ValueCodec): boolean {
+function applyCompare(
+  { result, target, targetUnion, ...range }: Compare,
+  view: StoreView,
+  contents: ValueCodec,
+): boolean {
   const found = readRange(view, range);
   return (found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined]).every((entry) => {
     const is = TARGETS[target]?.(entry, contents);
@@ -70,7 +83,8 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
       }
       case "requestDeleteRange": {
         const deleted = readRange(view, one.value);
-        for (const entry of deleted) write(entry.key, { action: "delete", encode: (revision) => contents.tombstone(entry, revision) });
+        for (const entry of deleted)
+          write(entry.key, { action: "delete", encode: (revision) => contents.tombstone(entry, revision) });
         return { op: "delete", deleted, shows: one.value.prevKv };
       }
       case "requestTxn": {

@@ -1,19 +1,24 @@
 import { create } from "@bufbuild/protobuf";
 import {
   type RangeRequest,
-  RangeRequest_SortOrder as SortOrder,
   type RangeResponse,
   RangeResponseSchema,
+  RangeRequest_SortOrder as SortOrder,
 } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { KeyValue, Store } from "../store.js";
-import { responseHeader, toKeyValueMessage, keyVersion } from "./header.js";
+import { keyVersion, responseHeader, toKeyValueMessage } from "./header.js";
 import { readRange } from "./key-range.js";
 import type { ValueCodec } from "./types.js";
 
-const byNumber = (of: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) => Number(of(a)) - Number(of(b));
+const byNumber = (of: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) =>
+  Number(of(a)) - Number(of(b));
 
 /** Entries arrive sorted by key. Source: etcdserver/txn/range.go executeRange. */
-function sortEntries(entries: readonly KeyValue[], { sortOrder, sortTarget }: RangeRequest, contents: ValueCodec): readonly KeyValue[] {
+function sortEntries(
+  entries: readonly KeyValue[],
+  { sortOrder, sortTarget }: RangeRequest,
+  contents: ValueCodec,
+): readonly KeyValue[] {
   const values = new Map(sortTarget === 4 ? entries.map((entry) => [entry, contents.toEtcdValue(entry)]) : []);
   const compare = [
     undefined,
@@ -26,7 +31,8 @@ function sortEntries(entries: readonly KeyValue[], { sortOrder, sortTarget }: Ra
   return sortOrder === SortOrder.DESCEND ? [...inOrder].reverse() : inOrder;
 }
 
-const within = (value: number, least: bigint, most: bigint): boolean => (least === 0n || value >= least) && (most === 0n || value <= most);
+const within = (value: number, least: bigint, most: bigint): boolean =>
+  (least === 0n || value >= least) && (most === 0n || value <= most);
 
 /** Answers a range request. `at`: the revision if the request has none. */
 export function executeRange(store: Store, contents: ValueCodec, request: RangeRequest, at?: number): RangeResponse {
@@ -34,7 +40,8 @@ export function executeRange(store: Store, contents: ValueCodec, request: RangeR
   const all = readRange(store, request, asked);
   const wanted = all.filter(
     ({ created, revision }) =>
-      within(revision, request.minModRevision, request.maxModRevision) && within(created, request.minCreateRevision, request.maxCreateRevision),
+      within(revision, request.minModRevision, request.maxModRevision) &&
+      within(created, request.minCreateRevision, request.maxCreateRevision),
   );
   const limit = Number(request.limit);
   const inOrder = request.countOnly ? [] : sortEntries(wanted, request, contents);

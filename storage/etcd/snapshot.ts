@@ -1,4 +1,7 @@
-/** Reads and writes snapshots in the format of etcdctl and etcdutl. Source: etcd server/storage/mvcc (revision.go), server/storage/schema. */
+/**
+ * Reads and writes snapshots in the format of etcdctl and etcdutl. Source: etcd server/storage/mvcc (revision.go),
+ * server/storage/schema.
+ */
 import { createHash } from "node:crypto";
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { KeyValueSchema } from "../../api/grpc/generated/etcd/api/mvccpb/kv_pb.js";
@@ -22,12 +25,15 @@ const encodeUint64 = (value: number): Buffer => {
   return bytes;
 };
 /** The format is `main_sub`, each with eight bytes. */
-const revisionKey = (revision: number): Buffer => Buffer.concat([encodeUint64(revision), Buffer.from("_"), encodeUint64(0)]);
+const revisionKey = (revision: number): Buffer =>
+  Buffer.concat([encodeUint64(revision), Buffer.from("_"), encodeUint64(0)]);
 
 /** Writes the current state, without history. */
 export function writeSnapshot(store: Store, contents: ValueCodec): Buffer {
   const entries = [...store.list("").entries].sort((a, b) => a.revision - b.revision);
-  const keys = entries.map((entry) => [revisionKey(entry.revision), toBinary(KeyValueSchema, toKeyValueMessage(entry, contents))] as const);
+  const keys = entries.map(
+    (entry) => [revisionKey(entry.revision), toBinary(KeyValueSchema, toKeyValueMessage(entry, contents))] as const,
+  );
   const compacted = revisionKey(store.revision);
   const meta: BucketEntries = [
     ["consistent_index", encodeUint64(store.revision)],
@@ -51,7 +57,8 @@ export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
   // a snapshot that was copied from a data folder has no checksum
   const isSigned = file.length % SECTOR === CHECKSUM_BYTES;
   const data = isSigned ? file.subarray(0, -CHECKSUM_BYTES) : file;
-  if (isSigned && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES))) throw new Error("the snapshot is damaged: its checksum is another one");
+  if (isSigned && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))
+    throw new Error("the snapshot is damaged: its checksum is another one");
   const last = new Map<string, SnapshotKeyValue>();
   for (const { key: revision, value } of readBolt(data, "key")) {
     const { key: bytes, value: content } = fromBinary(KeyValueSchema, value);

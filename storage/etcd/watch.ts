@@ -1,5 +1,10 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { Watch, type WatchCreateRequest, type WatchRequest, type WatchResponseSchema } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import {
+  Watch,
+  type WatchCreateRequest,
+  type WatchRequest,
+  type WatchResponseSchema,
+} from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import { Event_EventType as EventType } from "../../api/grpc/generated/etcd/api/mvccpb/kv_pb.js";
 import { type GrpcHandler, type GrpcService, implement } from "../../api/grpc/service.js";
 import { CompactedError, type StoreEvent, type Watcher } from "../store.js";
@@ -13,7 +18,10 @@ type WatchFields = Exclude<MessageInitShape<typeof WatchResponseSchema>, { $type
 const TYPE = { put: EventType.PUT, delete: EventType.DELETE } as const;
 /** The event types that a watch can leave out. */
 const FILTERS = { 0: "put", 1: "delete" } as const;
-/** The most events that wait for a slow client. Beyond that the connection is closed, because they would fill the memory. */
+/**
+ * The most events that wait for a slow client. Beyond that the connection is closed, because they would fill the
+ * memory.
+ */
 const MAX_BUFFERED_RESPONSES = 10_000;
 
 /** A client can have any number of watches in one call. Source: etcdserver/api/v3rpc/watch.go. */
@@ -44,7 +52,10 @@ const watchHandler =
         if (heard.length === 0) return;
         const told = heard.map(({ type, key, revision, entry, previous }) => ({
           type: TYPE[type],
-          kv: type === "put" ? toKeyValueMessage(entry, contents) : { key: Buffer.from(key), modRevision: BigInt(revision) },
+          kv:
+            type === "put"
+              ? toKeyValueMessage(entry, contents)
+              : { key: Buffer.from(key), modRevision: BigInt(revision) },
           prevKv: wanted.prevKv && previous ? toKeyValueMessage(previous, contents) : undefined,
         }));
         send({ watchId, events: told }, heard.at(-1)?.revision);
@@ -78,4 +89,5 @@ const watchHandler =
     call.on("error", end);
   };
 
-export const createWatchHandler = (options: EtcdOptions): GrpcService => implement(Watch, { watch: watchHandler(options) });
+export const createWatchHandler = (options: EtcdOptions): GrpcService =>
+  implement(Watch, { watch: watchHandler(options) });

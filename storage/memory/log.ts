@@ -2,10 +2,13 @@ import { entrySize } from "../entry.js";
 import { StorageError } from "../errors.js";
 import { ChangeEvent } from "../event.js";
 import { compareKeys } from "../keys.js";
-import type { LiveView, RevisionLog, LogState } from "../revision-log.js";
-import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
+import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
+import { FIRST_REVISION, type KeyValue, type StoreEvent } from "../store.js";
 
-/** A write with the entry that it replaced. The event itself is not kept, because its encodings are only for current watchers. */
+/**
+ * A write with the entry that it replaced. The event itself is not kept, because its encodings are only for current
+ * watchers.
+ */
 interface MemoryChange {
   readonly type: StoreEvent["type"];
   readonly entry: KeyValue;
@@ -17,8 +20,9 @@ const CHUNK = 64;
 /** The estimated memory of a change in addition to its entries' bytes. */
 const OVERHEAD = 300;
 /**
- * The most bytes that history may keep in memory: at least 5,000 changes, far more than between a list and the watch or next page that follows it. A watch from
- * before them gets a 410, as from kube-apiserver when its watch cache has moved on.
+ * The most bytes that history may keep in memory: at least 5,000 changes, far more than between a list and the watch or
+ * next page that follows it. A watch from before them gets a 410, as from kube-apiserver when its watch cache has moved
+ * on.
  */
 const HISTORY_BYTES = 16 * 1024 * 1024;
 
@@ -33,7 +37,9 @@ interface MemoryLogOptions {
 /** The history of a store in memory: its changes, which share their entries with the store. */
 export class MemoryLog implements RevisionLog {
   #chunks: MemoryChange[][] = [];
-  /** The revision of the first change in the first chunk. Revisions are consecutive, so they give the index of a change. */
+  /**
+   * The revision of the first change in the first chunk. Revisions are consecutive, so they give the index of a change.
+   */
   #start: number;
   #revision: number;
   #compacted: number;
@@ -75,7 +81,8 @@ export class MemoryLog implements RevisionLog {
     const before = new Map<string, KeyValue | undefined>();
     for (let revision = this.#revision; revision > at && revision >= this.#start; revision--) {
       const { entry, previous } = this.#at(revision);
-      if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0)) before.set(entry.key, previous);
+      if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0))
+        before.set(entry.key, previous);
     }
     const now = live.list(prefix, from, limit === undefined ? undefined : limit + before.size);
     if (before.size === 0) return now;
@@ -139,4 +146,5 @@ export class MemoryLog implements RevisionLog {
 }
 
 /** Only the bytes of replaced entries and tombstones count, because the store shares the others. */
-const retainedBytes = ({ type, entry, previous }: MemoryChange): number => OVERHEAD + entrySize(previous) + (type === "delete" ? entrySize(entry) : 0);
+const retainedBytes = ({ type, entry, previous }: MemoryChange): number =>
+  OVERHEAD + entrySize(previous) + (type === "delete" ? entrySize(entry) : 0);

@@ -1,4 +1,7 @@
-/** Entries of an earlier process whose values are still in the file: a large store would need many seconds, and much memory, to read them all at its start. */
+/**
+ * Entries of an earlier process whose values are still in the file: a large store would need many seconds, and much
+ * memory, to read them all at its start.
+ */
 import { StorageError } from "../errors.js";
 import type { EntryBytes } from "../pack.js";
 import { CompactedError } from "../store.js";
@@ -16,8 +19,8 @@ type JoinedRows = [revisions: string, created: string, sizes: string, values: Bu
 const MAX_READ_AHEAD_ROWS = 32;
 
 /**
- * Reads rows by their revisions. A call takes SQLite's drivers five times as long as a row, so a reader that goes from one key to the next gets more and more
- * rows with each call.
+ * Reads rows by their revisions. A call takes SQLite's drivers five times as long as a row, so a reader that goes from
+ * one key to the next gets more and more rows with each call.
  */
 export class RowReader {
   readonly #single: SqliteStatement;

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { StorageError } from "../errors.js";
-import { type NodeSqlite, openNodeSqlite } from "./node-sqlite.js";
 import { type Libsql, openLibsql } from "./libsql.js";
+import { type NodeSqlite, openNodeSqlite } from "./node-sqlite.js";
 
 /** The interface of SQLite that a store uses, which is that of better-sqlite3. */
 export interface SqliteStatement {
@@ -36,8 +36,8 @@ export interface DriverCandidate {
 }
 
 /**
- * The drivers, the best first. npm installs their binaries and compiles nothing. On Node 20 it leaves out better-sqlite3, whose binary does not run there, so
- * libsql is used.
+ * The drivers, the best first. npm installs their binaries and compiles nothing. On Node 20 it leaves out
+ * better-sqlite3, whose binary does not run there, so libsql is used.
  */
 export const candidates: readonly DriverCandidate[] = [
   { name: "better-sqlite3", find: betterSqlite3 },
@@ -88,7 +88,10 @@ function libsql(): SqliteDriver["open"] {
   return (file) => openLibsql(Installed, file);
 }
 
-/** Loads node:sqlite without Node's warning that it is experimental, because the command reports the SQLite in its own words. */
+/**
+ * Loads node:sqlite without Node's warning that it is experimental, because the command reports the SQLite in its own
+ * words.
+ */
 function nodeSqlite(): SqliteDriver["open"] {
   const { emitWarning } = process;
   process.emitWarning = () => {};
@@ -116,7 +119,10 @@ const CODES: Readonly<Record<number, string>> = {
   26: "NOTADB",
 };
 
-/** The name of SQLite's result code: better-sqlite3 and libsql give the name, node:sqlite the extended number. Undefined for other errors. */
+/**
+ * The name of SQLite's result code: better-sqlite3 and libsql give the name, node:sqlite the extended number. Undefined
+ * for other errors.
+ */
 export function sqliteErrorCode(error: unknown): string | undefined {
   const { code, errcode } = error as { readonly code?: unknown; readonly errcode?: unknown };
   if (typeof errcode === "number") return `SQLITE_${CODES[errcode & 0xff] ?? errcode}`;

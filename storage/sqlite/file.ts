@@ -13,14 +13,16 @@ const CAN_SHRINK_AT = 64;
 const APPLICATION_ID_AT = 68;
 
 /**
- * The database files that this process has open, by device and inode. POSIX locks belong to the process, and closing any descriptor of a file removes them. So
- * a file that is open here must not be opened again, not even to read its header.
+ * The database files that this process has open, by device and inode. POSIX locks belong to the process, and closing
+ * any descriptor of a file removes them. So a file that is open here must not be opened again, not even to read its
+ * header.
  */
 const openFiles = new Set<string | undefined>();
 
 /**
- * Checks a file by its header before SQLite opens it, so that a refused file and its journals stay unchanged. Makes the folder and an empty file if they are
- * missing. Throws StorageError: unwritable, locked (by this process), not-ours, unknown-version.
+ * Checks a file by its header before SQLite opens it, so that a refused file and its journals stay unchanged. Makes the
+ * folder and an empty file if they are missing. Throws StorageError: unwritable, locked (by this process), not-ours,
+ * unknown-version.
  */
 export function inspectFile(file: string, schema: SqliteSchema): void {
   try {
@@ -62,18 +64,33 @@ export function checkVersion(file: string, version: number, schema: SqliteSchema
 }
 
 export function lockedError(file: string, cause?: unknown): StorageError {
-  return new StorageError("locked", `${file} is in use by another mockube: stop that one or choose another file`, cause);
+  return new StorageError(
+    "locked",
+    `${file} is in use by another mockube: stop that one or choose another file`,
+    cause,
+  );
 }
 
 export function foreignFileError(file: string, cause?: unknown): StorageError {
-  return new StorageError("not-ours", `${file} was not written by mockube: the file is left as it is, choose another one`, cause);
+  return new StorageError(
+    "not-ours",
+    `${file} was not written by mockube: the file is left as it is, choose another one`,
+    cause,
+  );
 }
 
 export function unwritableError(file: string, cause: unknown): StorageError {
-  return new StorageError("unwritable", `${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`, cause);
+  return new StorageError(
+    "unwritable",
+    `${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
+    cause,
+  );
 }
 
-/** Makes a file that only its owner can read, because it will contain Secrets and private keys. SQLite gives its journals the same mode. */
+/**
+ * Makes a file that only its owner can read, because it will contain Secrets and private keys. SQLite gives its
+ * journals the same mode.
+ */
 function createPrivate(file: string): void {
   try {
     closeSync(openSync(file, "a", 0o600));
@@ -83,9 +100,14 @@ function createPrivate(file: string): void {
 }
 
 function checkHeader(file: string, header: Buffer, schema: SqliteSchema): void {
-  if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC) throw foreignFileError(file);
+  if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC)
+    throw foreignFileError(file);
   // prepareToShrink writes a header of its own, and if the process is killed before the tables exist, only that is left
-  if (header.readInt32BE(CAN_SHRINK_AT) !== 0 && [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)) return;
+  if (
+    header.readInt32BE(CAN_SHRINK_AT) !== 0 &&
+    [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)
+  )
+    return;
   if (header.readInt32BE(APPLICATION_ID_AT) !== APPLICATION_ID) throw foreignFileError(file);
   checkVersion(file, header.readInt32BE(USER_VERSION_AT), schema);
 }

@@ -1,5 +1,5 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from "node:fs";
-import { matchesWal, type Seal, parseSealPage } from "./seal.js";
+import { matchesWal, parseSealPage, type Seal } from "./seal.js";
 
 /** Source: sqlite.org/fileformat2.html, 4.1. */
 const WAL_HEADER_BYTES = 32;
@@ -46,9 +46,16 @@ export function inspectWal(file: string): WalStatus {
   return { isThere: true, isUnsealed: false };
 }
 
-/** Whether the WAL belongs to another file. While another process writes, the result only counts if the WAL is the same before and after. */
+/**
+ * Whether the WAL belongs to another file. While another process writes, the result only counts if the WAL is the same
+ * before and after.
+ */
 function isForeignWal(file: string, { seal, ...begins }: WalHeader): boolean {
-  return seal !== undefined && !matchesWal(seal, ...readFileSeal(file, begins)) && readWalHeader(`${file}-wal`)?.seal?.id === seal.id;
+  return (
+    seal !== undefined &&
+    !matchesWal(seal, ...readFileSeal(file, begins)) &&
+    readWalHeader(`${file}-wal`)?.seal?.id === seal.id
+  );
 }
 
 function readWalHeader(wal: string): WalHeader | undefined {
@@ -58,7 +65,13 @@ function readWalHeader(wal: string): WalHeader | undefined {
     if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { inode, size: Number(size), page: 0, pageSize: 0 };
     const pageSize = head.readUInt32BE(PAGE_SIZE_AT);
     const page = head.readUInt32BE(WAL_HEADER_BYTES);
-    return { inode, size: Number(size), page, pageSize, seal: parseSealPage(read(descriptor, head.length, Math.min(pageSize, 65536))) };
+    return {
+      inode,
+      size: Number(size),
+      page,
+      pageSize,
+      seal: parseSealPage(read(descriptor, head.length, Math.min(pageSize, 65536))),
+    };
   });
 }
 
@@ -66,7 +79,10 @@ function readWalHeader(wal: string): WalHeader | undefined {
 function readFileSeal(file: string, { page, pageSize }: WalHeader): [seal: Seal | undefined, schema: number] {
   const found = withOpenFile(file, (descriptor): [Seal | undefined, number] => {
     const version = read(descriptor, SCHEMA_VERSION_AT, 4);
-    return [parseSealPage(read(descriptor, (page - 1) * pageSize, pageSize)), version.length === 4 ? version.readUInt32BE() : 0];
+    return [
+      parseSealPage(read(descriptor, (page - 1) * pageSize, pageSize)),
+      version.length === 4 ? version.readUInt32BE() : 0,
+    ];
   });
   return found ?? [undefined, 0];
 }

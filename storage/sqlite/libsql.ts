@@ -1,7 +1,10 @@
 import type { Database, SqliteStatement } from "./driver.js";
 import type { RowMapper } from "./node-sqlite.js";
 
-/** The parts of libsql that are used. Values are passed as one list, because libsql takes a single Buffer for a list of names. */
+/**
+ * The parts of libsql that are used. Values are passed as one list, because libsql takes a single Buffer for a list of
+ * names.
+ */
 export type Libsql = new (file: string, options: { readonly timeout: number }) => LibsqlDatabase;
 interface LibsqlDatabase {
   readonly inTransaction: boolean;
@@ -55,8 +58,8 @@ function openConnection(Installed: Libsql, file: string): LibsqlDatabase {
 }
 
 /**
- * Releases the lock before closing, because libsql keeps a file open until its last statement is garbage-collected. With a WAL, SQLite would keep the lock, so
- * the WAL is first copied into the file and switched off.
+ * Releases the lock before closing, because libsql keeps a file open until its last statement is garbage-collected.
+ * With a WAL, SQLite would keep the lock, so the WAL is first copied into the file and switched off.
  */
 function releaseLock(db: LibsqlDatabase, pragma: Database["pragma"]): void {
   const steps = [
@@ -111,5 +114,7 @@ class LibsqlStatementAdapter implements SqliteStatement {
 /** Converts a row: libsql returns bytes that are not a Buffer, and an additional column about the query. */
 function normalizeRow(row: unknown): unknown {
   const { _metadata, ...columns } = row as Record<string, unknown>;
-  return Object.fromEntries(Object.entries(columns).map(([name, value]) => [name, value instanceof ArrayBuffer ? Buffer.from(value) : value]));
+  return Object.fromEntries(
+    Object.entries(columns).map(([name, value]) => [name, value instanceof ArrayBuffer ? Buffer.from(value) : value]),
+  );
 }

@@ -1,20 +1,29 @@
 import { StoredEntry } from "../entry.js";
-import { resourcePrefix, prefixEnd } from "../keys.js";
+import { prefixEnd, resourcePrefix } from "../keys.js";
 import { LazyKeyRange } from "../lazy-key-range.js";
-import type { Database, SqliteStatement } from "./driver.js";
 import { DiskEntries, type RowReader } from "./disk-entries.js";
+import type { Database, SqliteStatement } from "./driver.js";
 
 /** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
 const KEYS_PER_QUERY = 4096;
-/** Fetched values stay in the heap, and share no parts when they are parsed. Without a limit, a start could need more memory than the process before it. */
+/**
+ * Fetched values stay in the heap, and share no parts when they are parsed. Without a limit, a start could need more
+ * memory than the process before it.
+ */
 const MAX_FETCHED_BYTES = 8 * 1024 * 1024;
 /** Greater than every key, because SQLite sorts blobs after text. */
 export const BEYOND_ALL_KEYS = Buffer.alloc(0);
 
 export interface LiveOptions {
-  /** The prefix of entries that are hardly ever read. Their values stay in the file; so do their keys, if it names one resource. */
+  /**
+   * The prefix of entries that are hardly ever read. Their values stay in the file; so do their keys, if it names one
+   * resource.
+   */
   readonly seldomRead?: string | undefined;
-  /** If there are more other entries than this, their values stay in the file, too. Default: 20,000, which take half a second to read and parse. */
+  /**
+   * If there are more other entries than this, their values stay in the file, too. Default: 20,000, which take half a
+   * second to read and parse.
+   */
   readonly readAtOnce?: number | undefined;
 }
 
@@ -25,8 +34,15 @@ interface LiveState {
   readonly filed: readonly DiskEntries[];
 }
 
-/** All live entries. The index of keys is enough to find them, so a start reads nothing of the history, which can be several times larger. */
-export function readLiveEntries(db: Database, reader: RowReader, { seldomRead, readAtOnce = 20_000 }: LiveOptions): LiveState {
+/**
+ * All live entries. The index of keys is enough to find them, so a start reads nothing of the history, which can be
+ * several times larger.
+ */
+export function readLiveEntries(
+  db: Database,
+  reader: RowReader,
+  { seldomRead, readAtOnce = 20_000 }: LiveOptions,
+): LiveState {
   const keys = new LiveKeyReader(db, reader, seldomRead);
   let entries: LiveState["entries"];
   if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined) entries = keys.read("", BEYOND_ALL_KEYS);
@@ -67,7 +83,9 @@ class LiveKeyReader {
     private readonly seldomRead: string | undefined,
   ) {
     this.#following = db
-      .prepare(`SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END) FROM (${newestRows("<=")})`)
+      .prepare(
+        `SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END) FROM (${newestRows("<=")})`,
+      )
       .raw();
   }
 
@@ -76,7 +94,10 @@ class LiveKeyReader {
     this.reader.checkOpen();
     const entries: StoredEntry[] = [];
     for (let after: string | undefined = first; after !== undefined && after !== last; ) {
-      const [keys, revisions] = (this.#following.get(after, last) as string[]).map((column) => JSON.parse(column)) as [string[], number[]];
+      const [keys, revisions] = (this.#following.get(after, last) as string[]).map((column) => JSON.parse(column)) as [
+        string[],
+        number[],
+      ];
       const packs = { seldom: new DiskEntries(this.reader), often: new DiskEntries(this.reader) };
       this.filed.push(packs.seldom);
       this.often.push(packs.often);

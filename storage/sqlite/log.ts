@@ -1,18 +1,26 @@
 import { entrySize, StoredEntry } from "../entry.js";
 import { ChangeEvent } from "../event.js";
 import { compareKeys, prefixEnd } from "../keys.js";
-import type { LiveView, RevisionLog, LogState } from "../revision-log.js";
 import { MemoryLog } from "../memory/log.js";
-import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
-import type { Database, SqliteStatement } from "./driver.js";
+import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
+import { FIRST_REVISION, type KeyValue, type StoreEvent } from "../store.js";
 import { type DiskEntries, type DiskRow, RowReader } from "./disk-entries.js";
+import type { Database, SqliteStatement } from "./driver.js";
 import { BEYOND_ALL_KEYS, type LiveOptions, readLiveEntries } from "./live-entries.js";
 import { type OpenDatabase, toStorageError } from "./open.js";
 import type { FileReserve } from "./reserve.js";
 import { incrementalVacuum } from "./vacuum.js";
 import type { Wal } from "./wal.js";
 
-type EventRow = [revision: number, key: string, created: number, previous: number, deleted: number, value: Buffer, previousValue: Buffer | null];
+type EventRow = [
+  revision: number,
+  key: string,
+  created: number,
+  previous: number,
+  deleted: number,
+  value: Buffer,
+  previousValue: Buffer | null,
+];
 
 /** The revisions that one sweep checks, which takes a millisecond or two. */
 const SWEEP_REVISIONS = 256;
@@ -57,7 +65,8 @@ export class SqliteLog implements RevisionLog {
     this.#commit = db.prepare("COMMIT");
     this.#reader = new RowReader(db);
     // With a single max(), SQLite takes the other columns from the row with the maximum.
-    const stateAt = "SELECT max(revision), key, deleted FROM log WHERE key >= ? AND key < ? AND revision <= ? GROUP BY key HAVING deleted = 0";
+    const stateAt =
+      "SELECT max(revision), key, deleted FROM log WHERE key >= ? AND key < ? AND revision <= ? GROUP BY key HAVING deleted = 0";
     this.#stateAt = db.prepare(`${stateAt} ORDER BY key LIMIT ?`).raw();
     this.#countAt = db.prepare(`SELECT count(*) FROM (${stateAt})`).pluck();
     // NOT INDEXED reads the rows in the order of revisions, not of keys.
@@ -101,7 +110,14 @@ export class SqliteLog implements RevisionLog {
     const values: unknown[] = [];
     for (const { entry, previous, type } of events) {
       if (previous instanceof StoredEntry) previous.loadFromDisk();
-      values.push(entry.revision, entry.key, entry.created, previous?.revision ?? 0, type === "delete" ? 1 : 0, entry.content ?? entry.bytes);
+      values.push(
+        entry.revision,
+        entry.key,
+        entry.created,
+        previous?.revision ?? 0,
+        type === "delete" ? 1 : 0,
+        entry.content ?? entry.bytes,
+      );
     }
     // OR ROLLBACK: SQLite then keeps no journal to undo the statement alone
     this.#inserts[events.length] ??= this.#db.prepare(
@@ -113,14 +129,20 @@ export class SqliteLog implements RevisionLog {
   listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const start = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
     const range = [start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, at];
-    const rows = this.#stateAt.all(...range, limit !== undefined && Number.isFinite(limit) ? limit : -1) as [revision: number, key: string][];
+    const rows = this.#stateAt.all(...range, limit !== undefined && Number.isFinite(limit) ? limit : -1) as [
+      revision: number,
+      key: string,
+    ][];
     const entries = rows.map(([revision, key]): KeyValue => {
       const now = live.get(key);
-      return now?.revision === revision ? now : { key, revision, ...(this.#reader.read([revision], 0) as DiskRow), memo: undefined };
+      return now?.revision === revision
+        ? now
+        : { key, revision, ...(this.#reader.read([revision], 0) as DiskRow), memo: undefined };
     });
     if (rows.length !== limit) return { entries, remaining: 0 };
     const pageAt = (first: string): string => JSON.stringify([at, prefix, first]);
-    const remaining = (this.#rest?.page === pageAt(start) ? this.#rest.keys : (this.#countAt.get(...range) as number)) - rows.length;
+    const remaining =
+      (this.#rest?.page === pageAt(start) ? this.#rest.keys : (this.#countAt.get(...range) as number)) - rows.length;
     if (rows.length > 0) this.#rest = { page: pageAt(`${rows[rows.length - 1][1]}\0`), keys: remaining };
     return { entries, remaining };
   }
@@ -131,7 +153,10 @@ export class SqliteLog implements RevisionLog {
       const now = live.get(key);
       const entry: KeyValue = now?.revision === revision ? now : { key, revision, created, bytes, memo: undefined };
       // A compaction keeps, for each key, the row that was live at the floor, so the replaced row still exists.
-      const before: KeyValue | undefined = previousBytes === null ? undefined : { key, revision: previous, created, bytes: previousBytes, memo: undefined };
+      const before: KeyValue | undefined =
+        previousBytes === null
+          ? undefined
+          : { key, revision: previous, created, bytes: previousBytes, memo: undefined };
       return new ChangeEvent(deleted === 1 ? "delete" : "put", entry, before);
     });
   }

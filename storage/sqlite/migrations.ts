@@ -7,11 +7,15 @@ export interface Migration {
   up(db: Database): void;
 }
 
-/** In order and without gaps, from version 2 on. A released migration is never changed, because files of that version exist. */
+/**
+ * In order and without gaps, from version 2 on. A released migration is never changed, because files of that version
+ * exist.
+ */
 export const migrations: readonly Migration[] = [
   {
-    // The index of version 1 on (key, revision) did not say whether a row was a deletion, so a read at an old revision opened every row. Version 1 also had no
-    // `swept`, because it removed old rows at once; starting from 0 is harmless.
+    // The index of version 1 on (key, revision) did not say whether a row was a deletion, so a read at an old revision
+    // opened every row. Version 1 also had no `swept`, because it removed old rows at once; starting from 0 is
+    // harmless.
     to: 2,
     up(db) {
       db.exec(`

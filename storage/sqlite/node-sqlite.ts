@@ -47,12 +47,16 @@ function isInTransaction(db: NodeSqliteDatabase): boolean {
 }
 
 export type RowMapper = (row: unknown) => unknown;
-const asBuffer = (value: unknown): unknown => (value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value);
-/** A row is a list if the statement supports that, else an object with its columns in order, which need different names. */
+const asBuffer = (value: unknown): unknown =>
+  value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
+/**
+ * A row is a list if the statement supports that, else an object with its columns in order, which need different names.
+ */
 const rowValues = (row: unknown): unknown[] => (Array.isArray(row) ? row : Object.values(row as object)).map(asBuffer);
 
 class NodeSqliteStatementAdapter implements SqliteStatement {
-  #shape: RowMapper = (row) => Object.fromEntries(Object.entries(row as object).map(([name, value]) => [name, asBuffer(value)]));
+  #shape: RowMapper = (row) =>
+    Object.fromEntries(Object.entries(row as object).map(([name, value]) => [name, asBuffer(value)]));
   readonly #statement: NodeSqliteStatement;
 
   constructor(statement: NodeSqliteStatement) {

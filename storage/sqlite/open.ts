@@ -2,14 +2,22 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { StorageError } from "../errors.js";
 import { checkCopiedFile } from "./copy-check.js";
-import { sqliteErrorCode, type Database, type SqliteDriver, driver } from "./driver.js";
-import { checkVersion, markFileOpen, fileIdentity, inspectFile, lockedError, foreignFileError, unwritableError } from "./file.js";
+import { type Database, driver, type SqliteDriver, sqliteErrorCode } from "./driver.js";
+import {
+  checkVersion,
+  fileIdentity,
+  foreignFileError,
+  inspectFile,
+  lockedError,
+  markFileOpen,
+  unwritableError,
+} from "./file.js";
+import { inspectWal } from "./inspect-wal.js";
 import { readAhead } from "./read-ahead.js";
 import { FileReserve } from "./reserve.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
 import { firstSeal, writeSeal } from "./seal.js";
 import { enableIncrementalVacuum, vacuumIfMostlyFree } from "./vacuum.js";
-import { inspectWal } from "./inspect-wal.js";
 import { Wal } from "./wal.js";
 
 /** An open database that is locked for this process until `close`. */
@@ -34,14 +42,21 @@ export interface OpenOptions {
 
 /** The page size. Objects are a few KB of JSON, so several fit into a page of 8 KB with little waste. */
 const PAGE_BYTES = 8192;
-/** The size of SQLite's page cache. It is small, because the store keeps the live entries, and only history is read from the file. */
+/**
+ * The size of SQLite's page cache. It is small, because the store keeps the live entries, and only history is read from
+ * the file.
+ */
 const CACHE_KIB = 4096;
-/** If two processes start at the same moment, each can lock the other out. Then both release the file and try again, for about 100 ms. */
+/**
+ * If two processes start at the same moment, each can lock the other out. Then both release the file and try again, for
+ * about 100 ms.
+ */
 const LOCK_ATTEMPTS = 6;
 
 /**
- * Opens a file (made if missing) or ":memory:", migrates its schema, and locks it for this process. The lock belongs to the kernel, so it also ends with kill
- * -9. Throws StorageError: locked, unknown-version, not-ours, unwritable, corrupt, no-sqlite.
+ * Opens a file (made if missing) or ":memory:", migrates its schema, and locks it for this process. The lock belongs to
+ * the kernel, so it also ends with kill -9. Throws StorageError: locked, unknown-version, not-ours, unwritable,
+ * corrupt, no-sqlite.
  */
 export function openDatabase(name: string, schema: SqliteSchema, options: OpenOptions = {}): OpenDatabase {
   const { open } = options.sqlite ?? driver();
@@ -64,11 +79,16 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
   }
 }
 
-function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"], { fsync = false, readAheadFrom, onNotice }: OpenOptions): OpenDatabase {
+function openFile(
+  file: string,
+  schema: SqliteSchema,
+  open: SqliteDriver["open"],
+  { fsync = false, readAheadFrom, onNotice }: OpenOptions,
+): OpenDatabase {
   const beside = inspectWal(file);
   const id = fileIdentity(file);
-  // SQLite would wait for the disk nine times to make an empty file, where no data can be lost. The first checkpoint comes within seconds and waits for
-  // everything.
+  // SQLite would wait for the disk nine times to make an empty file, where no data can be lost. The first checkpoint
+  // comes within seconds and waits for everything.
   const isHurried = !fsync && statSync(file).size === 0;
   let db: Database | undefined;
   try {
@@ -76,8 +96,9 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
     // Before the first access, so that the lock is kept between transactions, and the WAL needs no shared memory file.
     db.pragma("locking_mode = EXCLUSIVE");
     initializeSchema(db, file, schema, isHurried ? "OFF" : "NORMAL");
-    // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose what the system has not put on the disk
-    // yet, but never damages the file. fsync is called only at checkpoints, or with every commit if the option is set.
+    // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose
+    // what the system has not put on the disk yet, but never damages the file. fsync is called only at checkpoints, or
+    // with every commit if the option is set.
     db.pragma("journal_mode = WAL");
     if (isHurried) db.pragma("synchronous = NORMAL");
     if (fsync) {
@@ -111,10 +132,15 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
 }
 
 /**
- * Creates or migrates the tables while the file is locked, completely or not at all. The version is read again, because another process may have been writing
- * when the header was checked.
+ * Creates or migrates the tables while the file is locked, completely or not at all. The version is read again, because
+ * another process may have been writing when the header was checked.
  */
-function initializeSchema(db: Database, file: string, schema: SqliteSchema, synchronous: "OFF" | "NORMAL" = "NORMAL"): void {
+function initializeSchema(
+  db: Database,
+  file: string,
+  schema: SqliteSchema,
+  synchronous: "OFF" | "NORMAL" = "NORMAL",
+): void {
   db.pragma(`synchronous = ${synchronous}`);
   db.pragma(`cache_size = -${CACHE_KIB}`);
   db.pragma(`page_size = ${PAGE_BYTES}`);
@@ -158,7 +184,11 @@ export function toStorageError(file: string, error: unknown): unknown {
   if (code === "SQLITE_NOTADB") return foreignFileError(file, error);
   // SQLITE_ERROR: the header is valid, but a table is missing.
   if (code.startsWith("SQLITE_CORRUPT") || code === "SQLITE_ERROR")
-    return new StorageError("corrupt", `${file} is damaged: ${(error as Error).message}. Put a copy of it back, or begin anew with another folder`, error);
+    return new StorageError(
+      "corrupt",
+      `${file} is damaged: ${(error as Error).message}. Put a copy of it back, or begin anew with another folder`,
+      error,
+    );
   if (/^SQLITE_(CANTOPEN|READONLY|PERM|AUTH|FULL|IOERR)/.test(code)) return unwritableError(file, error);
   return error;
 }

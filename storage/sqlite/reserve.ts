@@ -26,7 +26,8 @@ export class FileReserve implements DiskReserve {
   async fill(): Promise<void> {
     if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#isPlenty()) return;
     try {
-      // An incomplete file is written again. It has its final name from the start, so that `spend` can remove it at any time.
+      // An incomplete file is written again. It has its final name from the start, so that `spend` can remove it at any
+      // time.
       const descriptor = openSync(this.#file, "w", 0o600);
       await write(descriptor, Buffer.alloc(RESERVE_BYTES)).finally(() => closeSync(descriptor));
     } catch {

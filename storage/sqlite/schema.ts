@@ -2,8 +2,9 @@ import type { Database } from "./driver.js";
 import { type Migration, migrations } from "./migrations.js";
 
 /**
- * What marks a file as mockube's: the application id and the user version in SQLite's header. Both are only written with a rollback journal, never through the
- * WAL, so the header of the main file is always right, and can be checked without SQLite.
+ * What marks a file as mockube's: the application id and the user version in SQLite's header. Both are only written
+ * with a rollback journal, never through the WAL, so the header of the main file is always right, and can be checked
+ * without SQLite.
  */
 export interface SqliteSchema {
   /** The version that this program writes. Newer files are refused; older ones are migrated. */
@@ -19,10 +20,12 @@ export const APPLICATION_ID = 0x6d6b7562;
 export const schema: SqliteSchema = { version: 2, create, migrations };
 
 /**
- * log: one row for each write, never changed. `previous` is the revision of the row that it replaces (0: none), so that a compaction finds removable rows by
- * reading the rows since the last one. The index is enough to find the rows of the state at any revision.
+ * log: one row for each write, never changed. `previous` is the revision of the row that it replaces (0: none), so that
+ * a compaction finds removable rows by reading the rows since the last one. The index is enough to find the rows of the
+ * state at any revision.
  *
- * meta: `compacted` is the floor of readable revisions; `swept` is the revision up to which older rows have been removed.
+ * meta: `compacted` is the floor of readable revisions; `swept` is the revision up to which older rows have been
+ * removed.
  */
 function create(db: Database): void {
   db.exec(`

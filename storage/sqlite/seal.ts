@@ -2,8 +2,9 @@ import { randomBytes } from "node:crypto";
 import type { Database } from "./driver.js";
 
 /**
- * A mark that a file and its WAL share, so that the WAL is never applied to another file that has replaced the original. SQLite does not check this, and would
- * mix the pages of both. The seal is the only row of its table. Each new WAL begins with a new seal, which the file gets, too.
+ * A mark that a file and its WAL share, so that the WAL is never applied to another file that has replaced the
+ * original. SQLite does not check this, and would mix the pages of both. The seal is the only row of its table. Each
+ * new WAL begins with a new seal, which the file gets, too.
  */
 export interface Seal {
   readonly id: string;
@@ -28,7 +29,15 @@ const ROW_HEAD_BYTES = 5;
 
 function parseSeal(text: string): Seal | undefined {
   const match = TEXT.exec(text);
-  return match ? { id: match[1], before: match[2], schema: Number.parseInt(match[3], 16), isWhole: match[4] === "whole", made: Number(match[5]) } : undefined;
+  return match
+    ? {
+        id: match[1],
+        before: match[2],
+        schema: Number.parseInt(match[3], 16),
+        isWhole: match[4] === "whole",
+        made: Number(match[5]),
+      }
+    : undefined;
 }
 
 /** The type of a page with rows. Source: sqlite.org/fileformat2.html, 1.6. */
@@ -41,9 +50,14 @@ export function parseSealPage(page: Buffer): Seal | undefined {
   return parseSeal(page.toString("latin1", text, text + TEXT_BYTES));
 }
 
-/** Whether a WAL belongs to a file with this schema version. The process may have ended between any two steps of Wal.fold. */
+/**
+ * Whether a WAL belongs to a file with this schema version. The process may have ended between any two steps of
+ * Wal.fold.
+ */
 export const matchesWal = (wal: Seal, file: Seal | undefined, schema: number): boolean =>
-  file !== undefined && wal.schema === schema && (file.id === wal.id || file.before === wal.id || file.id === wal.before);
+  file !== undefined &&
+  wal.schema === schema &&
+  (file.id === wal.id || file.before === wal.id || file.id === wal.before);
 
 export const newSealId = (): string => randomBytes(8).toString("hex");
 
@@ -53,7 +67,8 @@ export function firstSeal(): Omit<Seal, "schema" | "made"> {
   return { id, before: id, isWhole: true };
 }
 
-const hasTable = (db: Database): boolean => db.prepare("SELECT count(*) FROM sqlite_schema WHERE name = 'seal'").pluck().get() === 1;
+const hasTable = (db: Database): boolean =>
+  db.prepare("SELECT count(*) FROM sqlite_schema WHERE name = 'seal'").pluck().get() === 1;
 
 export const readSeal = (db: Database): Seal | undefined =>
   hasTable(db) ? parseSeal((db.prepare("SELECT text FROM seal").pluck().get() as string | undefined) ?? "") : undefined;
@@ -61,6 +76,12 @@ export const readSeal = (db: Database): Seal | undefined =>
 export function writeSeal(db: Database, seal: Omit<Seal, "schema" | "made">): void {
   // files of earlier versions have no seal, and those versions ignore it
   if (!hasTable(db)) db.exec("CREATE TABLE seal (text TEXT NOT NULL) STRICT");
-  const text = formatSeal({ ...seal, schema: db.pragma("schema_version", { simple: true }) as number, made: Date.now() });
-  db.prepare("INSERT INTO seal (rowid, text) VALUES (1, ?) ON CONFLICT (rowid) DO UPDATE SET text = excluded.text").run(text);
+  const text = formatSeal({
+    ...seal,
+    schema: db.pragma("schema_version", { simple: true }) as number,
+    made: Date.now(),
+  });
+  db.prepare("INSERT INTO seal (rowid, text) VALUES (1, ?) ON CONFLICT (rowid) DO UPDATE SET text = excluded.text").run(
+    text,
+  );
 }

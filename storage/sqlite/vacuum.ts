@@ -10,7 +10,8 @@ const REWRITABLE_PAGES = 8192;
 /** SQLite's number for incremental auto_vacuum, with which the last pages can be moved to free places on demand. */
 const INCREMENTAL = 2;
 
-const readPragma = (db: Database, what: "page_count" | "freelist_count" | "auto_vacuum"): number => db.pragma(what, { simple: true }) as number;
+const readPragma = (db: Database, what: "page_count" | "freelist_count" | "auto_vacuum"): number =>
+  db.pragma(what, { simple: true }) as number;
 
 /** Allows an empty file to shrink from now on. Another file must be rewritten first. */
 export function enableIncrementalVacuum(db: Database): void {
@@ -34,7 +35,8 @@ export function incrementalVacuum(db: Database, wal?: Wal): boolean {
 }
 
 /**
- * Called after prepareToShrink: rewrites a file of an earlier version that cannot shrink and is mostly free. If that fails, the file stays as it is, and works.
+ * Called after prepareToShrink: rewrites a file of an earlier version that cannot shrink and is mostly free. If that
+ * fails, the file stays as it is, and works.
  */
 export function vacuumIfMostlyFree(db: Database): void {
   if (readPragma(db, "auto_vacuum") === INCREMENTAL) return;

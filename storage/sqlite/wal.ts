@@ -1,9 +1,12 @@
 import { statSync } from "node:fs";
 import type { Database } from "./driver.js";
-import { newSealId, readSeal, writeSeal } from "./seal.js";
 import { sealedBytes } from "./inspect-wal.js";
+import { newSealId, readSeal, writeSeal } from "./seal.js";
 
-/** The size at which the WAL is copied into the file: large enough that the fsync does not matter, small enough that a restart after a crash is quick. */
+/**
+ * The size at which the WAL is copied into the file: large enough that the fsync does not matter, small enough that a
+ * restart after a crash is quick.
+ */
 const WAL_BYTES = 16 * 1024 * 1024;
 /** Smaller on a full disk, so that the space of the WAL can be used again. */
 const WAL_BYTES_WHEN_FULL = 256 * 1024;
@@ -22,7 +25,10 @@ interface WalOptions {
   readonly fsync: boolean;
 }
 
-/** Copies the WAL into its file from time to time. SQLite's automatic checkpoints are off, because each new WAL must begin with a new seal. */
+/**
+ * Copies the WAL into its file from time to time. SQLite's automatic checkpoints are off, because each new WAL must
+ * begin with a new seal.
+ */
 export class Wal {
   readonly #pageSize: number;
   /** The id of the seal at the beginning of the WAL; undefined while it is empty. */
@@ -106,8 +112,11 @@ export class Wal {
 
   /** Returns whether the whole WAL was copied into the file, so that it begins again. */
   #checkpoint(how: CheckpointMode): boolean {
-    // If the WAL has only a seal, SQLite need not wait for the disk. A power cut that loses the seal also loses only the writes of about the next half minute.
-    const isQuick = !this.options.fsync && (statSync(`${this.options.file}-wal`, { throwIfNoEntry: false })?.size ?? 0) <= sealedBytes(this.#pageSize);
+    // If the WAL has only a seal, SQLite need not wait for the disk. A power cut that loses the seal also loses only
+    // the writes of about the next half minute.
+    const isQuick =
+      !this.options.fsync &&
+      (statSync(`${this.options.file}-wal`, { throwIfNoEntry: false })?.size ?? 0) <= sealedBytes(this.#pageSize);
     try {
       if (isQuick) this.db.pragma("synchronous = OFF");
       return this.db.pragma(`wal_checkpoint(${how})`, { simple: true }) === 0;

@@ -22,7 +22,9 @@ acceptance(
     });
     const mockube = (...words: string[]): Promise<{ code: number; stdout: string; stderr: string }> =>
       new Promise((resolve) => {
-        execFile(process.execPath, [built.cli, ...words], (error, stdout, stderr) => resolve({ code: error ? Number(error.code) : 0, stdout, stderr }));
+        execFile(process.execPath, [built.cli, ...words], (error, stdout, stderr) =>
+          resolve({ code: error ? Number(error.code) : 0, stdout, stderr }),
+        );
       });
 
     it("up, Ctrl-C and up again: the cluster is as it was, its kubeconfig still good", async () => {
@@ -34,7 +36,9 @@ acceptance(
       await kubectl.ok("rollout status sts/web --timeout=20s");
       const what = "get sts,pods,pvc,pv,svc,nodes,sc -o json";
       const identities = async (): Promise<string[]> =>
-        JSON.parse(await kubectl.ok(what)).items.map((item: Doc) => `${item.kind} ${item.metadata.name} ${item.metadata.uid}`);
+        JSON.parse(await kubectl.ok(what)).items.map(
+          (item: Doc) => `${item.kind} ${item.metadata.name} ${item.metadata.uid}`,
+        );
       const before = await identities();
       const token = /token: (\S+)/.exec(await readFile(kubectl.kubeconfig, "utf8"))?.[1];
 
@@ -58,16 +62,36 @@ acceptance(
     });
 
     it("exec gives a command a cluster and returns what it returns", async () => {
-      const found = await mockube("exec", "--environment", "kind", "--nodes", "2", "--", KUBECTL as string, "get", "nodes,sc", "-o", "name");
-      expect([found.code, found.stdout, found.stderr]).toEqual([0, "node/node-0\nnode/node-1\nstorageclass.storage.k8s.io/standard\n", ""]);
+      const found = await mockube(
+        "exec",
+        "--environment",
+        "kind",
+        "--nodes",
+        "2",
+        "--",
+        KUBECTL as string,
+        "get",
+        "nodes,sc",
+        "-o",
+        "name",
+      );
+      expect([found.code, found.stdout, found.stderr]).toEqual([
+        0,
+        "node/node-0\nnode/node-1\nstorageclass.storage.k8s.io/standard\n",
+        "",
+      ]);
       expect((await mockube("exec", "--", process.execPath, "-e", "process.exit(7)")).code).toBe(7);
       const nothing = await mockube("exec", "--", "no-such-command");
       expect([nothing.code, nothing.stderr]).toEqual([127, "mockube: no-such-command: command not found\n"]);
     });
 
     it("says what is wrong with what it was told", async () => {
-      expect((await mockube("up", "--environment", "moon")).stderr).toContain("Allowed choices are eks, gke, aks, kind, minikube, k3s, none.");
-      expect((await mockube("kubeconfig", "--state", path.join(folder, "none"))).stderr).toMatch(/^mockube: no kubeconfig in /);
+      expect((await mockube("up", "--environment", "moon")).stderr).toContain(
+        "Allowed choices are eks, gke, aks, kind, minikube, k3s, none.",
+      );
+      expect((await mockube("kubeconfig", "--state", path.join(folder, "none"))).stderr).toMatch(
+        /^mockube: no kubeconfig in /,
+      );
       expect((await mockube("--help")).stdout).toContain("mockube up");
     });
   },

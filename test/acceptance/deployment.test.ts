@@ -6,20 +6,28 @@ import { web } from "../support/manifests.js";
 const done = (kubectl: Kubectl, n: number) =>
   kubectl.until("get deploy d -o json", (text) => {
     const { metadata, spec, status } = JSON.parse(text);
-    const counts = [spec.replicas, status.replicas, status.updatedReplicas, status.availableReplicas].map((c) => c ?? 0);
+    const counts = [spec.replicas, status.replicas, status.updatedReplicas, status.availableReplicas].map(
+      (c) => c ?? 0,
+    );
     return status.observedGeneration === metadata.generation && counts.every((c) => c === n);
   });
-const image = (kubectl: Kubectl): Promise<string> => kubectl.see("get deploy d -o jsonpath={.spec.template.spec.containers[0].image}");
+const image = (kubectl: Kubectl): Promise<string> =>
+  kubectl.see("get deploy d -o jsonpath={.spec.template.spec.containers[0].image}");
 
 acceptance("Deployment", (fresh) => {
   it("rolls out, keeps history, undoes, pauses, resumes and restarts", async () => {
     const kubectl = await fresh("deploy");
     expect(await kubectl.ok("create deployment d --image=nginx:1.25 --replicas=2")).toBe("deployment.apps/d created");
-    expect(await kubectl.ok("rollout status deploy/d --timeout=30s")).toMatch(/deployment "d" successfully rolled out$/);
+    expect(await kubectl.ok("rollout status deploy/d --timeout=30s")).toMatch(
+      /deployment "d" successfully rolled out$/,
+    );
     await kubectl.ok("set image deploy/d nginx=nginx:1.26");
     await kubectl.ok("annotate deploy d kubernetes.io/change-cause='to 1.26'");
     await done(kubectl, 2);
-    await kubectl.until("rollout history deploy/d", "deployment.apps/d \nREVISION  CHANGE-CAUSE\n1         <none>\n2         to 1.26\n".trimEnd());
+    await kubectl.until(
+      "rollout history deploy/d",
+      "deployment.apps/d \nREVISION  CHANGE-CAUSE\n1         <none>\n2         to 1.26\n".trimEnd(),
+    );
     expect(await kubectl.ok("rollout undo deploy/d --to-revision=1")).toBe("deployment.apps/d rolled back");
     await done(kubectl, 2);
     expect(await image(kubectl)).toBe("nginx:1.25");
@@ -38,7 +46,10 @@ acceptance("Deployment", (fresh) => {
       (text) => text[0] === text[1],
     );
     expect(await kubectl.names("pods")).toHaveLength(2);
-    expect((await kubectl.json("get pods")).items.map((p: Doc) => p.spec.containers[0].image)).toEqual(["nginx:1.25", "nginx:1.25"]);
+    expect((await kubectl.json("get pods")).items.map((p: Doc) => p.spec.containers[0].image)).toEqual([
+      "nginx:1.25",
+      "nginx:1.25",
+    ]);
     await kubectl.ok("rollout resume deploy/d");
     await done(kubectl, 2);
     const before = await kubectl.names("pods");
@@ -65,7 +76,9 @@ acceptance("Deployment", (fresh) => {
     for (const { type, object } of events) {
       const name = object.metadata?.name as string;
       const isReady =
-        type !== "DELETED" && !object.metadata?.deletionTimestamp && object.status?.conditions?.some((c: Doc) => c.type === "Ready" && c.status === "True");
+        type !== "DELETED" &&
+        !object.metadata?.deletionTimestamp &&
+        object.status?.conditions?.some((c: Doc) => c.type === "Ready" && c.status === "True");
       if (isReady) ready.add(name);
       else if (type === "DELETED" || object.metadata?.deletionTimestamp) ready.delete(name);
       if (type === "DELETED" || object.metadata?.deletionTimestamp) there.delete(name);
@@ -82,7 +95,9 @@ acceptance("Deployment", (fresh) => {
     const from = await kubectl.revision();
     await kubectl.ok("create deployment d --image=nginx --replicas=3");
     await done(kubectl, 3);
-    const made = story(await kubectl.history("pods", from, (es) => story(es).filter((l) => l.endsWith("ready")).length === 3));
+    const made = story(
+      await kubectl.history("pods", from, (es) => story(es).filter((l) => l.endsWith("ready")).length === 3),
+    );
     expect(made.slice(0, 3).every((line) => line.endsWith("made"))).toBe(true);
     const hash = await kubectl.see("get rs -l app=d -o jsonpath={.items[0].metadata.labels.pod-template-hash}");
     const pods = await kubectl.names("pods -l app=d");
@@ -90,7 +105,9 @@ acceptance("Deployment", (fresh) => {
     await kubectl.ok(`delete pod ${pods[0]} web-0 --wait=false`);
     await kubectl.until("get pods -o json", (text) => {
       const { items } = JSON.parse(text);
-      const ready = items.filter((p: Doc) => !p.metadata.deletionTimestamp && p.status.phase === "Running").map((p: Doc) => p.metadata.name);
+      const ready = items
+        .filter((p: Doc) => !p.metadata.deletionTimestamp && p.status.phase === "Running")
+        .map((p: Doc) => p.metadata.name);
       return ready.length === 6 && !ready.includes(pods[0]);
     });
     const now = await kubectl.names("pods");
@@ -106,7 +123,9 @@ acceptance("Deployment", (fresh) => {
     await kubectl.ok("delete deploy d --cascade=orphan");
     await kubectl.until("get rs -o jsonpath={.items[*].metadata.ownerReferences}", "");
     expect(await kubectl.names("pods")).toHaveLength(2);
-    expect(await kubectl.ok("delete rs -l app=d --cascade=foreground")).toMatch(/^replicaset\.apps "d-[a-z0-9]+" deleted$/);
+    expect(await kubectl.ok("delete rs -l app=d --cascade=foreground")).toMatch(
+      /^replicaset\.apps "d-[a-z0-9]+" deleted$/,
+    );
     await kubectl.until("get rs,pods -o name", "");
   });
 });

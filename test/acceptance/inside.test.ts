@@ -6,7 +6,12 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { acceptance, type Kubectl } from "../support/kubectl.js";
 
-const pod = (name: string, spec: object, labels: object = {}) => ({ apiVersion: "v1", kind: "Pod", metadata: { name, labels }, spec });
+const pod = (name: string, spec: object, labels: object = {}) => ({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name, labels },
+  spec,
+});
 const busybox = (name: string, script: string) => ({ name, image: "busybox:1.36", command: ["sh", "-c", script] });
 const PODS = {
   apiVersion: "v1",
@@ -19,8 +24,17 @@ const PODS = {
     }),
     pod("over", { restartPolicy: "Never", containers: [busybox("main", "echo finished; exit 3")] }),
     pod("nowhere", { nodeSelector: { no: "such" }, containers: [busybox("main", "sleep 3600")] }),
-    pod("web", { containers: [{ name: "nginx", image: "nginx:1.27", ports: [{ containerPort: 80, name: "http" }] }] }, { app: "web" }),
-    { apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec: { selector: { app: "web" }, ports: [{ port: 8080, targetPort: "http" }] } },
+    pod(
+      "web",
+      { containers: [{ name: "nginx", image: "nginx:1.27", ports: [{ containerPort: 80, name: "http" }] }] },
+      { app: "web" },
+    ),
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "web" },
+      spec: { selector: { app: "web" }, ports: [{ port: 8080, targetPort: "http" }] },
+    },
   ],
 };
 
@@ -38,16 +52,33 @@ const CASES: readonly Case[] = [
   ["logs two -c a -p", undefined, 1, "", 'previous terminated container "a" in pod "two" not found'],
   ["logs nowhere", undefined, 0, ""],
   ["logs none", undefined, 1, "", 'pods "none" not found'],
-  ["exec two -c b -- sh -c 'echo out; echo err >&2; exit 42'", undefined, 42, "out\n", "err\ncommand terminated with exit code 42"],
+  [
+    "exec two -c b -- sh -c 'echo out; echo err >&2; exit 42'",
+    undefined,
+    42,
+    "out\n",
+    "err\ncommand terminated with exit code 42",
+  ],
   ["exec -i two -c b -- sh -c 'read x; cat; echo $x'", "first\nrest\n", 0, "rest\nfirst\n"],
   ["exec two -c b -- no-such-command", undefined, 1, "", 'exec: "no-such-command": executable file not found in $PATH'],
   ["exec over -- ls", undefined, 1, "", "cannot exec into a container in a completed pod; current phase is Failed"],
   ["exec nowhere -- ls", undefined, 1, "", "pod nowhere does not have a host assigned"],
   ["exec two -c first -- ls", undefined, 1, "", 'container not found ("first")'],
   ["attach over", undefined, 1, "", "cannot attach a container in a completed pod"],
-  ["port-forward over :80", undefined, 1, "", "unable to forward port because pod is not running. Current status=Failed"],
+  [
+    "port-forward over :80",
+    undefined,
+    1,
+    "",
+    "unable to forward port because pod is not running. Current status=Failed",
+  ],
   ["run quick -i --rm --restart=Never --image=busybox:1.36 -- echo hello", undefined, 0, "hello\n"],
-  ["run typed -i --rm --restart=Never --image=busybox:1.36 -- sh -c 'echo begun; cat; exit 5'", "typed\n", 5, "begun\ntyped\n"],
+  [
+    "run typed -i --rm --restart=Never --image=busybox:1.36 -- sh -c 'echo begun; cat; exit 5'",
+    "typed\n",
+    5,
+    "begun\ntyped\n",
+  ],
   ["debug -i two --image=busybox:1.36 -c look -- hostname", undefined, 0, "two\n"],
 ];
 
@@ -86,21 +117,28 @@ acceptance(
       await writeFile(path.join(there, "한국어", "파일 이름"), large);
       await writeFile(path.join(there, "empty"), "");
       await kubectl.ok(`cp '${there}' 'two:/tmp/a copy' -c b`);
-      expect(await kubectl.ok("exec two -c b -- find '/tmp/a copy' -type f")).toBe("/tmp/a copy/empty\n/tmp/a copy/한국어/파일 이름");
+      expect(await kubectl.ok("exec two -c b -- find '/tmp/a copy' -type f")).toBe(
+        "/tmp/a copy/empty\n/tmp/a copy/한국어/파일 이름",
+      );
       await kubectl.ok(`cp 'two:/tmp/a copy' '${back}' -c b`);
       expect((await readFile(path.join(back, "한국어", "파일 이름"))).equals(large)).toBe(true);
     });
 
-    it.each(["pod/web :80", "pod/web :http", "svc/web :8080"])("port-forward %s carries connections side by side", async (what) => {
-      const child = kubectl.start(`port-forward ${what}`);
-      try {
-        const [, port] = /127\.0\.0\.1:(\d+) -> 80/.exec(await first(child)) ?? [];
-        const pages = await Promise.all(Array.from({ length: 10 }, async () => (await fetch(`http://127.0.0.1:${port}/`)).text()));
-        for (const page of pages) expect(page).toContain("Welcome to nginx!");
-      } finally {
-        child.kill();
-      }
-    });
+    it.each(["pod/web :80", "pod/web :http", "svc/web :8080"])(
+      "port-forward %s carries connections side by side",
+      async (what) => {
+        const child = kubectl.start(`port-forward ${what}`);
+        try {
+          const [, port] = /127\.0\.0\.1:(\d+) -> 80/.exec(await first(child)) ?? [];
+          const pages = await Promise.all(
+            Array.from({ length: 10 }, async () => (await fetch(`http://127.0.0.1:${port}/`)).text()),
+          );
+          for (const page of pages) expect(page).toContain("Welcome to nginx!");
+        } finally {
+          child.kill();
+        }
+      },
+    );
   },
   { nodes: 1 },
 );

@@ -2,31 +2,62 @@ import { expect, it } from "vitest";
 import { acceptance } from "../support/kubectl.js";
 import { web } from "../support/manifests.js";
 
-const configMap = (data: object, name = "a"): object => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data });
+const configMap = (data: object, name = "a"): object => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name },
+  data,
+});
 
 acceptance("kubectl: reading", (fresh) => {
   it("get prints tables, wide ones, sorted and selected ones", async () => {
     const kubectl = await fresh("tables");
     await kubectl.ok("apply -f -", web({ replicas: 2 }));
     await kubectl.ok("rollout status sts/web --timeout=30s");
-    const table = async (line: string): Promise<string[][]> => (await kubectl.ok(line)).split("\n").map((row) => row.trim().split(/ {2,}/));
+    const table = async (line: string): Promise<string[][]> =>
+      (await kubectl.ok(line)).split("\n").map((row) => row.trim().split(/ {2,}/));
     expect((await table("get sts"))[0]).toEqual(["NAME", "READY", "AGE"]);
     expect((await table("get sts web -o wide")).map((row) => [row[0], row[1], row[3], row[4]])).toEqual([
       ["NAME", "READY", "CONTAINERS", "IMAGES"],
       ["web", "2/2", "nginx", "nginx:1.25"],
     ]);
     expect((await table("get pods"))[0]).toEqual(["NAME", "READY", "STATUS", "RESTARTS", "AGE"]);
-    expect((await table("get pods -o wide"))[0]).toEqual(["NAME", "READY", "STATUS", "RESTARTS", "AGE", "IP", "NODE", "NOMINATED NODE", "READINESS GATES"]);
+    expect((await table("get pods -o wide"))[0]).toEqual([
+      "NAME",
+      "READY",
+      "STATUS",
+      "RESTARTS",
+      "AGE",
+      "IP",
+      "NODE",
+      "NOMINATED NODE",
+      "READINESS GATES",
+    ]);
     expect((await table("get pods --no-headers")).map((row) => row.slice(0, 4))).toEqual([
       ["web-0", "1/1", "Running", "0"],
       ["web-1", "1/1", "Running", "0"],
     ]);
-    expect((await table("get pvc"))[0]).toEqual(["NAME", "STATUS", "VOLUME", "CAPACITY", "ACCESS MODES", "STORAGECLASS", "VOLUMEATTRIBUTESCLASS", "AGE"]);
+    expect((await table("get pvc"))[0]).toEqual([
+      "NAME",
+      "STATUS",
+      "VOLUME",
+      "CAPACITY",
+      "ACCESS MODES",
+      "STORAGECLASS",
+      "VOLUMEATTRIBUTESCLASS",
+      "AGE",
+    ]);
     expect(await kubectl.ok("get pods -l apps.kubernetes.io/pod-index=1 -o name")).toBe("pod/web-1");
-    expect(await kubectl.ok("get pods -l 'app in (nginx),app!=x' --field-selector status.phase=Running,metadata.name!=web-0 -o name")).toBe("pod/web-1");
-    expect(await kubectl.ok("get pods --sort-by=.metadata.name -o custom-columns=N:.metadata.name,C:.spec.containers[*].name")).toBe(
-      "N       C\nweb-0   nginx\nweb-1   nginx",
-    );
+    expect(
+      await kubectl.ok(
+        "get pods -l 'app in (nginx),app!=x' --field-selector status.phase=Running,metadata.name!=web-0 -o name",
+      ),
+    ).toBe("pod/web-1");
+    expect(
+      await kubectl.ok(
+        "get pods --sort-by=.metadata.name -o custom-columns=N:.metadata.name,C:.spec.containers[*].name",
+      ),
+    ).toBe("N       C\nweb-0   nginx\nweb-1   nginx");
     const none = await kubectl.run("get pods -l app=none");
     expect([none.stdout, none.stderr]).toEqual(["", `No resources found in ${kubectl.namespace} namespace.\n`]);
     expect(await kubectl.fails("get pods none")).toBe('Error from server (NotFound): pods "none" not found');
@@ -66,7 +97,9 @@ acceptance("kubectl: reading", (fresh) => {
   it("get -w shows changes as they come, wait ends when they have, delete waits", async () => {
     const kubectl = await fresh("watch");
     await kubectl.ok("create cm first");
-    const child = kubectl.start("get cm -w --output-watch-events -o custom-columns=E:.type,N:.object.metadata.name,V:.object.data.v --no-headers");
+    const child = kubectl.start(
+      "get cm -w --output-watch-events -o custom-columns=E:.type,N:.object.metadata.name,V:.object.data.v --no-headers",
+    );
     let text = "";
     const lines = (): string[] =>
       text
@@ -94,22 +127,30 @@ acceptance("kubectl: reading", (fresh) => {
 
     await kubectl.ok("run p --image=nginx");
     expect(await kubectl.ok("wait pod/p --for=condition=Ready --timeout=20s")).toBe("pod/p condition met");
-    expect(await kubectl.ok("wait pod/p --for=jsonpath={.status.phase}=Running --timeout=5s")).toBe("pod/p condition met");
+    expect(await kubectl.ok("wait pod/p --for=jsonpath={.status.phase}=Running --timeout=5s")).toBe(
+      "pod/p condition met",
+    );
     expect(await kubectl.ok("delete pod p --grace-period=1")).toBe('pod "p" deleted');
     expect(await kubectl.fails("get pod p")).toBe('Error from server (NotFound): pods "p" not found');
-    expect(await kubectl.fails("wait pod/p --for=condition=Ready --timeout=1s")).toBe('Error from server (NotFound): pods "p" not found');
+    expect(await kubectl.fails("wait pod/p --for=condition=Ready --timeout=1s")).toBe(
+      'Error from server (NotFound): pods "p" not found',
+    );
   });
 
   it("explain, api-resources, api-versions and version speak of what is served", async () => {
     const kubectl = await fresh("explain");
     const explained = await kubectl.ok("explain sts.spec.updateStrategy");
-    expect(explained).toMatch(/^GROUP: +apps\nKIND: +StatefulSet\nVERSION: +v1\n\nFIELD: updateStrategy <StatefulSetUpdateStrategy>/);
+    expect(explained).toMatch(
+      /^GROUP: +apps\nKIND: +StatefulSet\nVERSION: +v1\n\nFIELD: updateStrategy <StatefulSetUpdateStrategy>/,
+    );
     expect(explained).toMatch(/^ {2}rollingUpdate\t<RollingUpdateStatefulSetStrategy>$/m);
     expect(await kubectl.ok("explain pvc.spec --recursive")).toMatch(/^ {4}requests\t<map\[string\]Quantity>$/m);
     expect(await kubectl.fails("explain sts.spec.nonsense")).toBe('error: field "nonsense" does not exist');
     expect(await kubectl.ok("api-resources --api-group=apps -o name")).toContain("statefulsets.apps");
     expect(await kubectl.ok("api-resources --namespaced=false -o name")).toMatch(/^persistentvolumes$/m);
-    expect((await kubectl.ok("api-versions")).split("\n")).toEqual(expect.arrayContaining(["apps/v1", "storage.k8s.io/v1", "v1"]));
+    expect((await kubectl.ok("api-versions")).split("\n")).toEqual(
+      expect.arrayContaining(["apps/v1", "storage.k8s.io/v1", "v1"]),
+    );
     expect(JSON.parse(await kubectl.ok("version -o json")).serverVersion).toMatchObject({ major: "1" });
   });
 });
@@ -123,8 +164,14 @@ acceptance("kubectl: writing", (fresh) => {
     expect(await kubectl.ok("apply -f -", configMap({ a: "9" }))).toBe("configmap/a configured");
     expect(await kubectl.ok("get cm a -o jsonpath={.data}")).toBe('{"a":"9","c":"3"}');
     const diff = await kubectl.run("diff -f -", configMap({ a: "10" }));
-    expect([diff.code, /^-\s+a: "9"$/m.test(diff.stdout), /^\+\s+a: "10"$/m.test(diff.stdout)]).toEqual([1, true, true]);
-    expect(await kubectl.ok("apply --dry-run=server -f -", configMap({ a: "11" }))).toBe("configmap/a configured (server dry run)");
+    expect([diff.code, /^-\s+a: "9"$/m.test(diff.stdout), /^\+\s+a: "10"$/m.test(diff.stdout)]).toEqual([
+      1,
+      true,
+      true,
+    ]);
+    expect(await kubectl.ok("apply --dry-run=server -f -", configMap({ a: "11" }))).toBe(
+      "configmap/a configured (server dry run)",
+    );
     expect(await kubectl.ok("get cm a -o jsonpath={.data.a}")).toBe("9");
   });
 
@@ -134,10 +181,14 @@ acceptance("kubectl: writing", (fresh) => {
     expect(await kubectl.fails("apply --server-side --field-manager=other -f -", configMap({ a: "2" }))).toContain(
       'Apply failed with 1 conflict: conflict with "kubectl": .data.a',
     );
-    expect(await kubectl.ok("apply --server-side --field-manager=other --force-conflicts -f -", configMap({ a: "2" }))).toBe("configmap/a serverside-applied");
-    expect(await kubectl.ok("get cm a --show-managed-fields -o jsonpath='{range .metadata.managedFields[*]}{.manager} {.operation};{end}'")).toBe(
-      "other Apply;",
-    );
+    expect(
+      await kubectl.ok("apply --server-side --field-manager=other --force-conflicts -f -", configMap({ a: "2" })),
+    ).toBe("configmap/a serverside-applied");
+    expect(
+      await kubectl.ok(
+        "get cm a --show-managed-fields -o jsonpath='{range .metadata.managedFields[*]}{.manager} {.operation};{end}'",
+      ),
+    ).toBe("other Apply;");
   });
 
   it("patches of three kinds, labels, annotations, replace, and typed creates in protobuf", async () => {
@@ -190,7 +241,9 @@ acceptance(
     it("is refused at once and by name", async () => {
       const kubectl = await fresh("missing");
       const [node] = await kubectl.names("nodes");
-      expect(await kubectl.fails(`get --raw /api/v1/nodes/${node}/proxy/checkpoint/a/b/c`)).toContain("mockube does not support /checkpoint of a kubelet");
+      expect(await kubectl.fails(`get --raw /api/v1/nodes/${node}/proxy/checkpoint/a/b/c`)).toContain(
+        "mockube does not support /checkpoint of a kubelet",
+      );
     });
   },
   { oursBecause: "it is about what we leave out" },

@@ -7,8 +7,10 @@ const pod = (name: string) => ({
   metadata: { name, labels: { app: name } },
   spec: { containers: [{ name: "c", image: "nginx" }] },
 });
-const nodeOf = (kubectl: Kubectl, name: string): Promise<string> => kubectl.see(`get pod ${name} -o jsonpath={.spec.nodeName}`);
-const taintsOf = (node: string): string => `get node ${node} -o jsonpath='{range .spec.taints[*]}{.key}:{.effect} {end}'`;
+const nodeOf = (kubectl: Kubectl, name: string): Promise<string> =>
+  kubectl.see(`get pod ${name} -o jsonpath={.spec.nodeName}`);
+const taintsOf = (node: string): string =>
+  `get node ${node} -o jsonpath='{range .spec.taints[*]}{.key}:{.effect} {end}'`;
 
 acceptance(
   "kubectl and nodes",
@@ -37,11 +39,15 @@ acceptance(
       const node = await nodeOf(kubectl, name);
       await kubectl.ok("create -f -", { ...pod("bare"), spec: { ...pod("bare").spec, nodeName: node } });
       await kubectl.ready("bare");
-      expect(await kubectl.fails(`drain ${node} --timeout=20s`)).toContain("cannot delete Pods that declare no controller (use --force to override)");
+      expect(await kubectl.fails(`drain ${node} --timeout=20s`)).toContain(
+        "cannot delete Pods that declare no controller (use --force to override)",
+      );
 
       await kubectl.ok("create poddisruptionbudget web --selector=app=web --min-available=2");
       await kubectl.until("get pdb web -o jsonpath={.status.currentHealthy}", "2");
-      expect(await kubectl.fails(`drain ${node} --force --timeout=1s`)).toContain("Cannot evict pod as it would violate the pod's disruption budget.");
+      expect(await kubectl.fails(`drain ${node} --force --timeout=1s`)).toContain(
+        "Cannot evict pod as it would violate the pod's disruption budget.",
+      );
       expect(await kubectl.names(`pods ${name}`)).toEqual([name]);
 
       await kubectl.ok("delete pdb web");

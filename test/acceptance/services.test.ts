@@ -7,7 +7,9 @@ import { web } from "../support/manifests.js";
 async function endpoints(kubectl: Kubectl, service: string): Promise<{ pods: string[]; ports: string[] }> {
   const { items } = await kubectl.json(`get endpointslices -l kubernetes.io/service-name=${service}`);
   return {
-    pods: items.flatMap((s: Doc) => (s.endpoints ?? []).map((e: Doc) => `${e.targetRef.name} ${e.conditions.ready}`)).sort(),
+    pods: items
+      .flatMap((s: Doc) => (s.endpoints ?? []).map((e: Doc) => `${e.targetRef.name} ${e.conditions.ready}`))
+      .sort(),
     ports: items.flatMap((s: Doc) => (s.ports ?? []).map((p: Doc) => `${p.name} ${p.port}`)),
   };
 }
@@ -17,10 +19,13 @@ acceptance("services", (fresh) => {
     const kubectl = await fresh("slices");
     await kubectl.ok("apply -f -", web({ replicas: 2, claims: false }));
     await kubectl.ok("rollout status sts/web --timeout=30s");
-    const slice = "get endpointslices -l kubernetes.io/service-name=nginx -o jsonpath='{.items[*].endpoints[*].targetRef.name}'";
+    const slice =
+      "get endpointslices -l kubernetes.io/service-name=nginx -o jsonpath='{.items[*].endpoints[*].targetRef.name}'";
     await kubectl.until(slice, (text) => text.trim().split(" ").sort().join() === "web-0,web-1");
     expect(await endpoints(kubectl, "nginx")).toEqual({ pods: ["web-0 true", "web-1 true"], ports: ["web 80"] });
-    const hostnames = await kubectl.see("get endpointslices -l kubernetes.io/service-name=nginx -o jsonpath='{.items[0].endpoints[*].hostname}'");
+    const hostnames = await kubectl.see(
+      "get endpointslices -l kubernetes.io/service-name=nginx -o jsonpath='{.items[0].endpoints[*].hostname}'",
+    );
     expect(hostnames.split(" ").sort()).toEqual(["web-0", "web-1"]);
     await kubectl.ok("scale sts web --replicas=1");
     await kubectl.until(slice, "web-0");
@@ -35,11 +40,23 @@ acceptance("services", (fresh) => {
     const ip = await kubectl.see("get svc d -o jsonpath={.spec.clusterIP}");
     expect(ip).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
     await kubectl.ok("rollout status deploy/d --timeout=30s");
-    await kubectl.until("get endpointslices -l kubernetes.io/service-name=d -o jsonpath='{.items[0].endpoints[0].conditions.ready}'", "true");
-    expect(await kubectl.see("get endpointslices -l kubernetes.io/service-name=d -o jsonpath='{.items[0].ports[0].port}'")).toBe("8080");
+    await kubectl.until(
+      "get endpointslices -l kubernetes.io/service-name=d -o jsonpath='{.items[0].endpoints[0].conditions.ready}'",
+      "true",
+    );
     expect(
-      await kubectl.fails(`create -f -`, { apiVersion: "v1", kind: "Service", metadata: { name: "other" }, spec: { clusterIP: ip, ports: [{ port: 80 }] } }),
-    ).toContain(`spec.clusterIPs: Invalid value: ["${ip}"]: failed to allocate IP ${ip}: provided IP is already allocated`);
+      await kubectl.see("get endpointslices -l kubernetes.io/service-name=d -o jsonpath='{.items[0].ports[0].port}'"),
+    ).toBe("8080");
+    expect(
+      await kubectl.fails(`create -f -`, {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name: "other" },
+        spec: { clusterIP: ip, ports: [{ port: 80 }] },
+      }),
+    ).toContain(
+      `spec.clusterIPs: Invalid value: ["${ip}"]: failed to allocate IP ${ip}: provided IP is already allocated`,
+    );
     expect(await kubectl.fails(`patch svc d -p '{"spec":{"ports":[{"port":99999}]}}'`)).toContain(
       "Invalid value: 99999: must be between 1 and 65535, inclusive",
     );
@@ -64,7 +81,9 @@ acceptance("namespaces", (fresh) => {
       `get namespace ${kubectl.namespace} -o jsonpath='{.status.conditions[?(@.type=="NamespaceFinalizersRemaining")].message}'`,
       "Some content in the namespace has finalizers remaining: example.com/hold in 1 resource instances",
     );
-    expect(await kubectl.fails("create cm late")).toContain(`namespace ${kubectl.namespace} because it is being terminated`);
+    expect(await kubectl.fails("create cm late")).toContain(
+      `namespace ${kubectl.namespace} because it is being terminated`,
+    );
     await kubectl.ok(`patch cm held -p '{"metadata":{"finalizers":null}}'`);
     await kubectl.gone(`namespace/${kubectl.namespace}`);
     for (const name of volumes) await kubectl.gone(`pv/${name}`);

@@ -10,7 +10,9 @@ acceptance(
       await kubectl.ok("wait --for=condition=Complete job/long --timeout=20s");
       await kubectl.ok("create cronjob yearly --image=busybox --schedule=@yearly -- true");
       await kubectl.ok("wait --for=jsonpath={.status.lastSuccessfulTime} cronjob/yearly --timeout=20s");
-      expect(await kubectl.see("get cronjob yearly -o jsonpath={.status.lastScheduleTime}")).toMatch(/-01-01T00:00:00Z$/);
+      expect(await kubectl.see("get cronjob yearly -o jsonpath={.status.lastScheduleTime}")).toMatch(
+        /-01-01T00:00:00Z$/,
+      );
     });
   },
   { clock: "skipping", nodes: 1, oursBecause: "time does not skip elsewhere" },

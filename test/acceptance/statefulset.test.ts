@@ -14,13 +14,22 @@ async function up(kubectl: Kubectl, options: Parameters<typeof web>[0] = {}): Pr
 const settled = (kubectl: Kubectl, n: number) =>
   kubectl.until("get sts web -o json", (text) => {
     const { metadata, spec, status } = JSON.parse(text);
-    return status.observedGeneration === metadata.generation && spec.replicas === n && (status.readyReplicas ?? 0) === n && status.replicas === n;
+    return (
+      status.observedGeneration === metadata.generation &&
+      spec.replicas === n &&
+      (status.readyReplicas ?? 0) === n &&
+      status.replicas === n
+    );
   });
 /** "name image" of each pod. */
 const images = async (kubectl: Kubectl): Promise<string[]> =>
-  (await kubectl.json("get pods -l app=nginx")).items.map((pod: Doc) => `${pod.metadata.name} ${pod.spec.containers[0].image}`);
+  (await kubectl.json("get pods -l app=nginx")).items.map(
+    (pod: Doc) => `${pod.metadata.name} ${pod.spec.containers[0].image}`,
+  );
 const identities = async (kubectl: Kubectl, what: string): Promise<Record<string, string>> =>
-  Object.fromEntries((await kubectl.json(`get ${what}`)).items.map((item: Doc) => [item.metadata.name, item.metadata.uid]));
+  Object.fromEntries(
+    (await kubectl.json(`get ${what}`)).items.map((item: Doc) => [item.metadata.name, item.metadata.uid]),
+  );
 
 acceptance("StatefulSet: identity and order", (fresh) => {
   it("a deleted pod comes back with its name, its host name and its claim", async () => {
@@ -34,7 +43,10 @@ acceptance("StatefulSet: identity and order", (fresh) => {
     const again = await kubectl.json("get pod web-1");
     expect(again.spec).toMatchObject({ hostname: "web-1", subdomain: "nginx" });
     expect(again.spec.volumes).toContainEqual({ name: "www", persistentVolumeClaim: { claimName: "www-web-1" } });
-    expect(again.metadata.labels).toMatchObject({ "statefulset.kubernetes.io/pod-name": "web-1", "apps.kubernetes.io/pod-index": "1" });
+    expect(again.metadata.labels).toMatchObject({
+      "statefulset.kubernetes.io/pod-name": "web-1",
+      "apps.kubernetes.io/pod-index": "1",
+    });
     expect(await identities(kubectl, "pvc")).toEqual(claims);
     expect(await kubectl.see("get pvc www-web-1 -o jsonpath={.spec.volumeName}")).toBe(volume);
     const others = await identities(kubectl, "pods");
@@ -47,10 +59,17 @@ acceptance("StatefulSet: identity and order", (fresh) => {
     const claims = await identities(kubectl, "pvc");
     expect(await kubectl.ok("scale sts web --replicas=1")).toBe("statefulset.apps/web scaled");
     const events = await kubectl.history("pods", from, (es) => story(es).includes("web-1 gone"));
-    expect(story(events).filter((line) => /ending|gone/.test(line))).toEqual(["web-2 ending", "web-2 gone", "web-1 ending", "web-1 gone"]);
+    expect(story(events).filter((line) => /ending|gone/.test(line))).toEqual([
+      "web-2 ending",
+      "web-2 gone",
+      "web-1 ending",
+      "web-1 gone",
+    ]);
     await settled(kubectl, 1);
     expect(await identities(kubectl, "pvc")).toEqual(claims);
-    expect(await kubectl.fails("scale sts web --current-replicas=5 --replicas=2")).toBe("error: Expected replicas to be 5, was 1");
+    expect(await kubectl.fails("scale sts web --current-replicas=5 --replicas=2")).toBe(
+      "error: Expected replicas to be 5, was 1",
+    );
     await kubectl.ok("scale sts web --replicas=3");
     await settled(kubectl, 3);
     expect(await identities(kubectl, "pvc")).toEqual(claims);
@@ -60,7 +79,10 @@ acceptance("StatefulSet: identity and order", (fresh) => {
     const nowhere = { nodeSelector: { "example.com/there": "is-none" } };
     const ordered = await fresh("ordered");
     await ordered.ok("apply -f -", web({ claims: false, pod: nowhere }));
-    await ordered.until("get events --field-selector reason=FailedScheduling -o jsonpath={.items[0].message}", /didn't match Pod's node affinity\/selector/);
+    await ordered.until(
+      "get events --field-selector reason=FailedScheduling -o jsonpath={.items[0].message}",
+      /didn't match Pod's node affinity\/selector/,
+    );
     expect(await ordered.names("pods")).toEqual(["web-0"]);
     const parallel = await fresh("parallel");
     await parallel.ok("apply -f -", web({ claims: false, pod: nowhere, spec: { podManagementPolicy: "Parallel" } }));
@@ -105,21 +127,38 @@ acceptance("StatefulSet: updates", (fresh) => {
     const second = await kubectl.revision();
     await kubectl.ok(`patch sts web -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":0}}}}'`);
     await kubectl.ok("rollout status sts/web --timeout=30s");
-    const events = await kubectl.history("pods", second, (es) => story(es).filter((l) => l === "web-0 ready").length === 1);
-    expect(story(events).filter((line) => /gone|ready/.test(line))).toEqual(["web-1 gone", "web-1 ready", "web-0 gone", "web-0 ready"]);
+    const events = await kubectl.history(
+      "pods",
+      second,
+      (es) => story(es).filter((l) => l === "web-0 ready").length === 1,
+    );
+    expect(story(events).filter((line) => /gone|ready/.test(line))).toEqual([
+      "web-1 gone",
+      "web-1 ready",
+      "web-0 gone",
+      "web-0 ready",
+    ]);
     expect(await images(kubectl)).toEqual(["web-0 nginx:1.26", "web-1 nginx:1.26", "web-2 nginx:1.26"]);
     expect(Number(second)).toBeGreaterThan(Number(from));
 
-    expect(await kubectl.ok("rollout history sts/web")).toBe("statefulset.apps/web \nREVISION  CHANGE-CAUSE\n1         <none>\n2         <none>");
+    expect(await kubectl.ok("rollout history sts/web")).toBe(
+      "statefulset.apps/web \nREVISION  CHANGE-CAUSE\n1         <none>\n2         <none>",
+    );
     expect(await kubectl.ok("rollout undo sts/web")).toBe("statefulset.apps/web rolled back");
     await kubectl.until("get sts web -o json", (text) => {
       const { metadata, status } = JSON.parse(text);
-      return status.observedGeneration === metadata.generation && status.updatedReplicas === 3 && status.readyReplicas === 3;
+      return (
+        status.observedGeneration === metadata.generation && status.updatedReplicas === 3 && status.readyReplicas === 3
+      );
     });
     expect(await images(kubectl)).toEqual(["web-0 nginx:1.25", "web-1 nginx:1.25", "web-2 nginx:1.25"]);
-    expect(await kubectl.ok("rollout history sts/web")).toBe("statefulset.apps/web \nREVISION  CHANGE-CAUSE\n2         <none>\n3         <none>");
+    expect(await kubectl.ok("rollout history sts/web")).toBe(
+      "statefulset.apps/web \nREVISION  CHANGE-CAUSE\n2         <none>\n3         <none>",
+    );
     expect(await kubectl.names("controllerrevisions")).toHaveLength(2);
-    expect(await kubectl.fails("rollout undo sts/web --to-revision=9")).toBe("error: unable to find specified revision 9 in history");
+    expect(await kubectl.fails("rollout undo sts/web --to-revision=9")).toBe(
+      "error: unable to find specified revision 9 in history",
+    );
   });
 
   it("OnDelete changes a pod only when it is deleted", async () => {
@@ -131,7 +170,9 @@ acceptance("StatefulSet: updates", (fresh) => {
       return status.observedGeneration === metadata.generation && status.updateRevision !== status.currentRevision;
     });
     expect(await images(kubectl)).toEqual(["web-0 nginx:1.25", "web-1 nginx:1.25"]);
-    expect(await kubectl.fails("rollout status sts/web")).toBe("error: rollout status is only available for RollingUpdate strategy type");
+    expect(await kubectl.fails("rollout status sts/web")).toBe(
+      "error: rollout status is only available for RollingUpdate strategy type",
+    );
     await kubectl.ok("delete pod web-0 --wait=false");
     await kubectl.until("get sts web -o jsonpath={.status.updatedReplicas}/{.status.readyReplicas}", "1/2");
     expect(await images(kubectl)).toEqual(["web-0 nginx:1.26", "web-1 nginx:1.25"]);
@@ -142,7 +183,10 @@ acceptance("StatefulSet: updates", (fresh) => {
     await up(kubectl, { replicas: 2 });
     const [pods, claims] = [await identities(kubectl, "pods"), await identities(kubectl, "pvc")];
     expect(await kubectl.ok("rollout restart sts web")).toBe("statefulset.apps/web restarted");
-    await kubectl.until("get sts web -o jsonpath={.status.updatedReplicas}/{.status.readyReplicas}/{.status.observedGeneration}", "2/2/2");
+    await kubectl.until(
+      "get sts web -o jsonpath={.status.updatedReplicas}/{.status.readyReplicas}/{.status.observedGeneration}",
+      "2/2/2",
+    );
     const now = await identities(kubectl, "pods");
     expect([now["web-0"] === pods["web-0"], now["web-1"] === pods["web-1"]]).toEqual([false, false]);
     expect(await identities(kubectl, "pvc")).toEqual(claims);
@@ -151,8 +195,13 @@ acceptance("StatefulSet: updates", (fresh) => {
   it("a reverted bad template does nothing until the broken pod is deleted", async () => {
     const kubectl = await fresh("trap");
     await up(kubectl, { replicas: 2, claims: false });
-    await kubectl.ok(`patch sts web -p '{"spec":{"template":{"spec":{"nodeSelector":{"example.com/there":"is-none"}}}}}'`);
-    await kubectl.until("get events --field-selector reason=FailedScheduling,involvedObject.name=web-1 -o jsonpath={.items[0].reason}", "FailedScheduling");
+    await kubectl.ok(
+      `patch sts web -p '{"spec":{"template":{"spec":{"nodeSelector":{"example.com/there":"is-none"}}}}}'`,
+    );
+    await kubectl.until(
+      "get events --field-selector reason=FailedScheduling,involvedObject.name=web-1 -o jsonpath={.items[0].reason}",
+      "FailedScheduling",
+    );
     const broken = (await identities(kubectl, "pods"))["web-1"];
     await kubectl.ok(`patch sts web -p '{"spec":{"template":{"spec":{"nodeSelector":null}}}}'`);
     await kubectl.until("get sts web -o jsonpath={.status.observedGeneration}", "3");
@@ -178,8 +227,15 @@ acceptance("StatefulSet: what it leaves", (fresh) => {
 
   it("persistentVolumeClaimRetentionPolicy: whenScaled and whenDeleted take claims away", async () => {
     const kubectl = await fresh("policy");
-    await up(kubectl, { replicas: 2, spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete", whenScaled: "Delete" } } });
-    expect(await kubectl.see("get pvc www-web-0 -o jsonpath={.metadata.ownerReferences[0].kind}/{.metadata.ownerReferences[0].name}")).toBe("StatefulSet/web");
+    await up(kubectl, {
+      replicas: 2,
+      spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete", whenScaled: "Delete" } },
+    });
+    expect(
+      await kubectl.see(
+        "get pvc www-web-0 -o jsonpath={.metadata.ownerReferences[0].kind}/{.metadata.ownerReferences[0].name}",
+      ),
+    ).toBe("StatefulSet/web");
     await kubectl.ok("scale sts web --replicas=1");
     await kubectl.until("get pvc -o name", "persistentvolumeclaim/www-web-0");
     await kubectl.ok("delete sts web");

@@ -12,27 +12,43 @@ acceptance("kubectl: tokens of service accounts", (fresh) => {
     const kubectl = await fresh("tokens");
     await kubectl.ok("create serviceaccount robot");
     await kubectl.ok("create secret generic life");
-    const token = await kubectl.ok("create token robot --duration=20m --audience=vault --bound-object-kind=Secret --bound-object-name=life");
-    const known = async (...audiences: string[]) => JSON.parse(await kubectl.ok("create -o json -f -", review(token, ...audiences))).status;
+    const token = await kubectl.ok(
+      "create token robot --duration=20m --audience=vault --bound-object-kind=Secret --bound-object-name=life",
+    );
+    const known = async (...audiences: string[]) =>
+      JSON.parse(await kubectl.ok("create -o json -f -", review(token, ...audiences))).status;
     expect(await known("vault", "bank")).toMatchObject({
       authenticated: true,
       audiences: ["vault"],
       user: { username: `system:serviceaccount:${kubectl.namespace}:robot` },
     });
-    expect((await known("bank")).error).toContain('token audiences ["vault"] is invalid for the target audiences ["bank"]');
+    expect((await known("bank")).error).toContain(
+      'token audiences ["vault"] is invalid for the target audiences ["bank"]',
+    );
   });
   it("are refused where they cannot be", async () => {
     const kubectl = await fresh("no-tokens");
     await kubectl.ok("create serviceaccount robot");
-    expect(await kubectl.fails("create token nobody")).toBe('error: failed to create token: serviceaccounts "nobody" not found');
-    expect(await kubectl.fails("create token robot --duration=1m")).toContain("may not specify a duration less than 10 minutes");
-    expect(await kubectl.fails("create token robot --bound-object-kind=Pod --bound-object-name=web")).toContain('pods "web" not found');
+    expect(await kubectl.fails("create token nobody")).toBe(
+      'error: failed to create token: serviceaccounts "nobody" not found',
+    );
+    expect(await kubectl.fails("create token robot --duration=1m")).toContain(
+      "may not specify a duration less than 10 minutes",
+    );
+    expect(await kubectl.fails("create token robot --bound-object-kind=Pod --bound-object-name=web")).toContain(
+      'pods "web" not found',
+    );
   });
   it("can stand in a Secret, until the account or the Secret goes", async () => {
     const kubectl = await fresh("kept-tokens");
     await kubectl.ok("create serviceaccount robot");
     const metadata = { name: "key", annotations: { "kubernetes.io/service-account.name": "robot" } };
-    await kubectl.ok("create -f -", { apiVersion: "v1", kind: "Secret", type: "kubernetes.io/service-account-token", metadata });
+    await kubectl.ok("create -f -", {
+      apiVersion: "v1",
+      kind: "Secret",
+      type: "kubernetes.io/service-account-token",
+      metadata,
+    });
     await kubectl.ok("wait secret/key --for=jsonpath={.data.token} --timeout=20s");
     const token = Buffer.from(await kubectl.see("get secret key -o jsonpath={.data.token}"), "base64").toString();
     expect(JSON.parse(await kubectl.ok("create -o json -f -", review(token))).status).toMatchObject({
@@ -41,6 +57,8 @@ acceptance("kubectl: tokens of service accounts", (fresh) => {
     });
     await kubectl.ok("delete serviceaccount robot");
     await kubectl.gone("secret/key");
-    expect(JSON.parse(await kubectl.ok("create -o json -f -", review(token))).status.error).toContain("Token has been invalidated");
+    expect(JSON.parse(await kubectl.ok("create -o json -f -", review(token))).status.error).toContain(
+      "Token has been invalidated",
+    );
   });
 });

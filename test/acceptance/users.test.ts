@@ -11,7 +11,10 @@ const words = (type: string, text: string): Buffer[] => [attribute(type, stringV
 /** kubectl of who has a certificate. */
 async function as(admin: Kubectl, certificate: string): Promise<Kubectl> {
   const config = JSON.parse(await admin.ok("config view --raw --minify --flatten -o json"));
-  config.users[0].user = { "client-certificate-data": certificate, "client-key-data": Buffer.from(requestKey).toString("base64") };
+  config.users[0].user = {
+    "client-certificate-data": certificate,
+    "client-key-data": Buffer.from(requestKey).toString("base64"),
+  };
   const file = path.join(path.dirname(admin.cache), "john.kubeconfig");
   await writeFile(file, JSON.stringify(config), { mode: 0o600 });
   return new Kubectl(file, `${admin.cache}-john`, admin.namespace, admin.cluster);
@@ -24,7 +27,12 @@ acceptance("kubectl: a user who asks for a certificate", (fresh) => {
     expirationSeconds: 3600,
     usages: ["client auth"],
   };
-  const request = (name: string): object => ({ apiVersion: "certificates.k8s.io/v1", kind: "CertificateSigningRequest", metadata: { name }, spec });
+  const request = (name: string): object => ({
+    apiVersion: "certificates.k8s.io/v1",
+    kind: "CertificateSigningRequest",
+    metadata: { name },
+    spec,
+  });
 
   it("logs in when it is approved, and does what roles allow", async () => {
     const kubectl = await fresh("users");
@@ -32,9 +40,15 @@ acceptance("kubectl: a user who asks for a certificate", (fresh) => {
     await kubectl.ok("create -f -", request(name));
     expect(await kubectl.ok(`get csr ${name} --no-headers`)).toMatch(/kube-apiserver-client .* 60m +Pending$/);
     await kubectl.ok(`certificate approve ${name}`);
-    const john = await as(kubectl, await kubectl.until(`get csr ${name} -o jsonpath={.status.certificate}`, (text) => text !== ""));
+    const john = await as(
+      kubectl,
+      await kubectl.until(`get csr ${name} -o jsonpath={.status.certificate}`, (text) => text !== ""),
+    );
     expect(await kubectl.ok(`get csr ${name} --no-headers`)).toMatch(/Approved,Issued$/);
-    expect((await john.json("auth whoami")).status.userInfo).toMatchObject({ username: "john", groups: ["developers", "system:authenticated"] });
+    expect((await john.json("auth whoami")).status.userInfo).toMatchObject({
+      username: "john",
+      groups: ["developers", "system:authenticated"],
+    });
 
     expect(await john.fails("get pods")).toContain('pods is forbidden: User "john" cannot list resource "pods"');
     await kubectl.ok("create role reader --verb=list --resource=pods");
@@ -50,7 +64,9 @@ acceptance("kubectl: a user who asks for a certificate", (fresh) => {
     const name = `john-${kubectl.namespace}`;
     await kubectl.ok("create -f -", request(name));
     await kubectl.ok(`certificate deny ${name}`);
-    expect(await kubectl.fails(`certificate approve ${name}`)).toContain(`certificate signing request "${name}" is already Denied`);
+    expect(await kubectl.fails(`certificate approve ${name}`)).toContain(
+      `certificate signing request "${name}" is already Denied`,
+    );
     expect(await kubectl.ok(`get csr ${name} --no-headers`)).toMatch(/Denied$/);
     await kubectl.ok(`delete csr ${name}`);
   });

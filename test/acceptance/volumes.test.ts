@@ -9,9 +9,13 @@ import { claim, claimSpec, several, user, volume } from "../support/manifests.js
 
 /** Names of cluster objects of one test. */
 const unique = (name: string): string => `${name}-${randomBytes(3).toString("hex")}`;
-const phase = (kubectl: Kubectl, what: string, is: string) => kubectl.until(`get ${what} -o jsonpath={.status.phase}`, is);
+const phase = (kubectl: Kubectl, what: string, is: string) =>
+  kubectl.until(`get ${what} -o jsonpath={.status.phase}`, is);
 const message = (kubectl: Kubectl, about: string, reason: string) =>
-  kubectl.until(`get events --field-selector involvedObject.name=${about},reason=${reason} -o jsonpath={.items[0].message}`, (text) => text !== "");
+  kubectl.until(
+    `get events --field-selector involvedObject.name=${about},reason=${reason} -o jsonpath={.items[0].message}`,
+    (text) => text !== "",
+  );
 
 acceptance("volumes: bound by hand", (fresh) => {
   it("a claim takes the smallest volume that fits, and a volume serves one claim only", async () => {
@@ -22,17 +26,24 @@ acceptance("volumes: bound by hand", (fresh) => {
       [big, "8Gi"],
       [small, "2Gi"],
     ];
-    await kubectl.ok("create -f -", several(...sizes.map(([name, storage]) => volume(name, { capacity: { storage }, storageClassName: className }))));
+    await kubectl.ok(
+      "create -f -",
+      several(...sizes.map(([name, storage]) => volume(name, { capacity: { storage }, storageClassName: className }))),
+    );
     await phase(kubectl, `pv ${small}`, "Available");
     await phase(kubectl, `pv ${big}`, "Available");
     await kubectl.ok("create -f -", claim("first", { storageClassName: className }));
     await phase(kubectl, "pvc first", "Bound");
-    expect(await kubectl.see("get pvc first -o jsonpath={.spec.volumeName}/{.status.capacity.storage}")).toBe(`${small}/2Gi`);
+    expect(await kubectl.see("get pvc first -o jsonpath={.spec.volumeName}/{.status.capacity.storage}")).toBe(
+      `${small}/2Gi`,
+    );
     await kubectl.ok("create -f -", claim("second", { storageClassName: className }));
     await phase(kubectl, "pvc second", "Bound");
     expect(await kubectl.see("get pvc second -o jsonpath={.spec.volumeName}")).toBe(big);
     await kubectl.ok("create -f -", claim("third", { storageClassName: className }));
-    expect(await message(kubectl, "third", "ProvisioningFailed")).toBe(`storageclass.storage.k8s.io "${className}" not found`);
+    expect(await message(kubectl, "third", "ProvisioningFailed")).toBe(
+      `storageclass.storage.k8s.io "${className}" not found`,
+    );
     expect(await kubectl.see("get pvc third -o jsonpath={.status.phase}")).toBe("Pending");
     await kubectl.ok("delete pvc first second third");
     await kubectl.ok(`delete pv ${small} ${big}`);
@@ -61,11 +72,20 @@ acceptance("volumes: bound by hand", (fresh) => {
     const kubectl = await fresh("inuse");
     const className = unique("hand");
     const name = unique("used");
-    await kubectl.ok("create -f -", several(volume(name, { storageClassName: className }), claim("c", { storageClassName: className }), user("p", "c")));
+    await kubectl.ok(
+      "create -f -",
+      several(
+        volume(name, { storageClassName: className }),
+        claim("c", { storageClassName: className }),
+        user("p", "c"),
+      ),
+    );
     await kubectl.ready("p");
     await kubectl.ok("delete pvc c --wait=false");
     await kubectl.ok(`delete pv ${name} --wait=false`);
-    expect(await kubectl.see("get pvc c -o jsonpath={.metadata.finalizers[0]}/{.status.phase}")).toBe("kubernetes.io/pvc-protection/Bound");
+    expect(await kubectl.see("get pvc c -o jsonpath={.metadata.finalizers[0]}/{.status.phase}")).toBe(
+      "kubernetes.io/pvc-protection/Bound",
+    );
     expect((await kubectl.ok("get pvc")).split("\n")[1]).toMatch(/^c +Terminating /);
     expect((await kubectl.ok(`get pv ${name}`)).split("\n")[1]).toMatch(/ Terminating /);
     await kubectl.ok("delete pod p");
@@ -78,13 +98,17 @@ acceptance("volumes: made on demand", (fresh) => {
   it("WaitForFirstConsumer waits for a pod, says so, and then binds where the pod goes", async () => {
     const kubectl = await fresh("wait");
     await kubectl.ok("create -f -", claim("c"));
-    expect(await message(kubectl, "c", "WaitForFirstConsumer")).toBe("waiting for first consumer to be created before binding");
+    expect(await message(kubectl, "c", "WaitForFirstConsumer")).toBe(
+      "waiting for first consumer to be created before binding",
+    );
     expect(await kubectl.see("get pvc c -o jsonpath={.status.phase}")).toBe("Pending");
     await kubectl.ok("create -f -", user("p", "c"));
     await kubectl.ready("p");
     const { metadata, spec, status } = await kubectl.json("get pvc c");
     expect(status.phase).toBe("Bound");
-    expect(metadata.annotations["volume.kubernetes.io/selected-node"]).toBe(await kubectl.see("get pod p -o jsonpath={.spec.nodeName}"));
+    expect(metadata.annotations["volume.kubernetes.io/selected-node"]).toBe(
+      await kubectl.see("get pod p -o jsonpath={.spec.nodeName}"),
+    );
     // Delete: the volume goes with its claim
     await kubectl.ok("delete pod p");
     await kubectl.ok("delete pvc c");
@@ -94,7 +118,12 @@ acceptance("volumes: made on demand", (fresh) => {
   it("an unknown provisioner leaves the claim Pending, with its Event", async () => {
     const kubectl = await fresh("unknown");
     const name = unique("nobody");
-    const unknown = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, provisioner: "example.com/nobody" };
+    const unknown = {
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata: { name },
+      provisioner: "example.com/nobody",
+    };
     await kubectl.ok("create -f -", several(unknown, claim("c", { storageClassName: name })));
     expect(await message(kubectl, "c", "ExternalProvisioning")).toBe(
       "Waiting for a volume to be created either by the external provisioner 'example.com/nobody' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.",
@@ -102,7 +131,9 @@ acceptance("volumes: made on demand", (fresh) => {
     await kubectl.ok("create -f -", user("p", "c"));
     await message(kubectl, "p", "FailedScheduling");
     expect(await kubectl.see("get pvc c -o jsonpath={.status.phase}")).toBe("Pending");
-    expect(await kubectl.see("get pod p -o jsonpath={.status.phase}/{.status.conditions[0].reason}")).toBe("Pending/Unschedulable");
+    expect(await kubectl.see("get pod p -o jsonpath={.status.phase}/{.status.conditions[0].reason}")).toBe(
+      "Pending/Unschedulable",
+    );
     await kubectl.ok(`delete sc ${name}`);
   });
 
@@ -125,9 +156,14 @@ acceptance(
       const gp2 = await kubectl.json("get sc gp2");
       const claims = [claim("gone", { storageClassName: "gp2" }), claim("kept", { storageClassName: keeping })];
       const retaining = { ...gp2, metadata: { name: keeping }, reclaimPolicy: "Retain" };
-      await kubectl.ok("create -f -", several(retaining, ...claims, user("pod-gone", "gone"), user("pod-kept", "kept")));
+      await kubectl.ok(
+        "create -f -",
+        several(retaining, ...claims, user("pod-gone", "gone"), user("pod-kept", "kept")),
+      );
       await kubectl.ready("pod-gone", "pod-kept");
-      const [gone, kept] = await Promise.all(["gone", "kept"].map((name) => kubectl.see(`get pvc ${name} -o jsonpath={.spec.volumeName}`)));
+      const [gone, kept] = await Promise.all(
+        ["gone", "kept"].map((name) => kubectl.see(`get pvc ${name} -o jsonpath={.spec.volumeName}`)),
+      );
       expect(readdirSync(at).sort()).toEqual([gone, kept].sort());
       await kubectl.ok("delete pod pod-gone pod-kept");
       await kubectl.ok("delete pvc gone kept");
@@ -184,13 +220,22 @@ for (const [environment, classes] of ENVIRONMENTS) {
         expect(items.map(line)).toEqual(classes);
         const chosen = classes.find((c) => c.includes("*"))?.split("*")[0];
         const { storageClassName: _, ...spec } = claimSpec() as { storageClassName: string };
-        await kubectl.ok("create -f -", several({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "c" }, spec }, user("p", "c")));
+        await kubectl.ok(
+          "create -f -",
+          several({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "c" }, spec }, user("p", "c")),
+        );
         if (chosen) {
           await kubectl.ready("p");
-          expect(await kubectl.see("get pvc c -o jsonpath={.status.phase}/{.spec.storageClassName}")).toBe(`Bound/${chosen}`);
+          expect(await kubectl.see("get pvc c -o jsonpath={.status.phase}/{.spec.storageClassName}")).toBe(
+            `Bound/${chosen}`,
+          );
         } else {
-          expect(await message(kubectl, "c", "FailedBinding")).toBe("no persistent volumes available for this claim and no storage class is set");
-          expect(await message(kubectl, "p", "FailedScheduling")).toContain("pod has unbound immediate PersistentVolumeClaims");
+          expect(await message(kubectl, "c", "FailedBinding")).toBe(
+            "no persistent volumes available for this claim and no storage class is set",
+          );
+          expect(await message(kubectl, "p", "FailedScheduling")).toContain(
+            "pod has unbound immediate PersistentVolumeClaims",
+          );
         }
       });
     },

@@ -24,8 +24,14 @@ describe("the flags of the audit log", () => {
       .trimEnd()
       .split("\n")
       .map((line) => JSON.parse(line));
-    expect(events.filter(({ stage }) => stage === "ResponseComplete").map(({ requestObject }) => requestObject.metadata.name)).toContain("default");
-    expect(new Set(events.map(({ verb, objectRef }) => `${verb} ${objectRef.resource}`))).toEqual(new Set(["create serviceaccounts"]));
+    expect(
+      events
+        .filter(({ stage }) => stage === "ResponseComplete")
+        .map(({ requestObject }) => requestObject.metadata.name),
+    ).toContain("default");
+    expect(new Set(events.map(({ verb, objectRef }) => `${verb} ${objectRef.resource}`))).toEqual(
+      new Set(["create serviceaccounts"]),
+    );
   });
 
   it("write lines of text to standard output", async () => {
@@ -38,7 +44,8 @@ describe("the flags of the audit log", () => {
   it("say what is wrong with a policy, and that one alone has no effect", async () => {
     const policy = path.join(home, "wrong.yaml");
     writeFileSync(policy, POLICY.replace("Request", "All"));
-    const problem = 'rules[0].level: Unsupported value: "All": supported values: "None", "Metadata", "Request", "RequestResponse"';
+    const problem =
+      'rules[0].level: Unsupported value: "All": supported values: "None", "Metadata", "Request", "RequestResponse"';
     expect(await exec("--audit-policy-file", policy)).toMatchObject({
       code: 1,
       stderr: `mockube: loading audit policy file: ${problem}: from file ${policy}\n`,

@@ -1,5 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import net from "node:net";
 import os from "node:os";
 import path from "node:path";
@@ -83,7 +93,9 @@ describe("CLI: help", () => {
     for (const word of [...words, "Examples:"]) expect(end.stdout).toContain(word);
   });
   it("says its version", async () => {
-    const { version } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")) as { version: string };
+    const { version } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")) as {
+      version: string;
+    };
     expect(await run(["--version"])).toMatchObject({ code: 0, stdout: `${version}\n` });
   });
 });
@@ -101,12 +113,21 @@ describe("CLI: mistakes get one clear line", () => {
     [["up", "--memory", "--grpc-plaintext"], /--grpc-plaintext is about --grpc-port, which is not given/],
     [["up", "--dns-port", "-1"], /whole number from 0 to 65535/],
     [["up", "--nodes", "1.5"], /'--nodes <count>' argument '1\.5' is invalid/],
-    [["up", "--nodes", "2", "--node-pools", "pools.yaml"], /'--node-pools <file>' cannot be used with option '--nodes <count>'/],
+    [
+      ["up", "--nodes", "2", "--node-pools", "pools.yaml"],
+      /'--node-pools <file>' cannot be used with option '--nodes <count>'/,
+    ],
     [["exec", "--node-pools", "none.yaml", "--", "true"], /there is no none\.yaml/],
     [["up", "--pace", "slow"], /Allowed choices are instant, brisk, real/],
     [["up", "--environment", "moon"], /Allowed choices are eks, gke, aks, kind, minikube, k3s, none/],
-    [["up", "--service", "hook.default"], /write it as NAME\.NAMESPACE=HOST:PORT, such as webhook\.default=127\.0\.0\.1:9443/],
-    [["up", "--service", "hook=127.0.0.1:1"], /"hook" is no Service: write NAME\.NAMESPACE, or NAME\.NAMESPACE:PORT for one of its ports/],
+    [
+      ["up", "--service", "hook.default"],
+      /write it as NAME\.NAMESPACE=HOST:PORT, such as webhook\.default=127\.0\.0\.1:9443/,
+    ],
+    [
+      ["up", "--service", "hook=127.0.0.1:1"],
+      /"hook" is no Service: write NAME\.NAMESPACE, or NAME\.NAMESPACE:PORT for one of its ports/,
+    ],
     [["up", "--service", "a.b=:1"], /":1" is no address of a program: write HOST:PORT, such as 127\.0\.0\.1:9443/],
     [["up", "--service", "a.b=localhost:1", "--service", "a.b=localhost:2"], /a\.b is named twice/],
     [["exec"], /missing required argument 'command'/],
@@ -118,8 +139,14 @@ describe("CLI: mistakes get one clear line", () => {
     await new Promise((resolve) => server.once("listening", resolve));
     const { port } = server.address() as net.AddressInfo;
     try {
-      expectLine(await run(["up", "--memory", "--port", `${port}`, "--dns-port", "0"]), new RegExp(`^mockube: port ${port} on 127\\.0\\.0\\.1 is in use`));
-      expectLine(await run(["up", "--memory", "--port", "0", "--dns-port", `${port}`]), new RegExp(`^mockube: port ${port} on 127\\.0\\.0\\.1 is in use`));
+      expectLine(
+        await run(["up", "--memory", "--port", `${port}`, "--dns-port", "0"]),
+        new RegExp(`^mockube: port ${port} on 127\\.0\\.0\\.1 is in use`),
+      );
+      expectLine(
+        await run(["up", "--memory", "--port", "0", "--dns-port", `${port}`]),
+        new RegExp(`^mockube: port ${port} on 127\\.0\\.0\\.1 is in use`),
+      );
     } finally {
       server.close();
     }
@@ -135,24 +162,39 @@ describe("CLI: mistakes get one clear line", () => {
     it("a state folder that may not be written", async () => {
       const closed = mkdtempSync(path.join(dir, "closed-"));
       chmodSync(closed, 0o500);
-      expectLine(await run(["up", ...FREE, "--state", path.join(closed, "state")]), /^mockube: cannot write .*: permission denied/);
+      expectLine(
+        await run(["up", ...FREE, "--state", path.join(closed, "state")]),
+        /^mockube: cannot write .*: permission denied/,
+      );
     });
   if (existsSync("/proc/self"))
-    it.each(["/proc/mockube", "/proc/mockube/deep"])("a state folder nobody can write, not even root: %s", async (state) => {
-      expectLine(await run(["up", ...FREE, "--state", state]), /^mockube: cannot write \/proc\/mockube: the system lets nobody create it/);
-    });
+    it.each(["/proc/mockube", "/proc/mockube/deep"])(
+      "a state folder nobody can write, not even root: %s",
+      async (state) => {
+        expectLine(
+          await run(["up", ...FREE, "--state", state]),
+          /^mockube: cannot write \/proc\/mockube: the system lets nobody create it/,
+        );
+      },
+    );
   it("a state folder that another one uses", async () => {
     const state = path.join(dir, "taken");
     await ready(up("--state", state));
     expectLine(await run(["up", ...FREE, "--state", state]), /^mockube: .*taken/);
   });
   it("no cluster to print the kubeconfig of", async () => {
-    expectLine(await run(["kubeconfig", "--state", path.join(dir, "none")]), /^mockube: no kubeconfig in .*none: start a cluster there with/);
+    expectLine(
+      await run(["kubeconfig", "--state", path.join(dir, "none")]),
+      /^mockube: no kubeconfig in .*none: start a cluster there with/,
+    );
   });
   it("a kubeconfig that cannot be written", async () => {
     const file = path.join(dir, "file2");
     writeFileSync(file, "");
-    expectLine(await run(["up", "--memory", ...FREE, "--kubeconfig", path.join(file, "kubeconfig")]), /^mockube: .*file2 is not a folder/);
+    expectLine(
+      await run(["up", "--memory", ...FREE, "--kubeconfig", path.join(file, "kubeconfig")]),
+      /^mockube: .*file2 is not a folder/,
+    );
   });
 });
 
@@ -164,7 +206,9 @@ describe("CLI: up", () => {
     expect(first.output()).toMatch(
       /^mockube is ready \(Kubernetes 1\.36, \d\.\d\d s\)\n {2}API +https:\/\/127\.0\.0\.1:\d+\n {2}page +http:\/\/127\.0\.0\.1:\d+\/#\S+\n {2}DNS +127\.0\.0\.1:\d+ \(UDP and TCP\)\n/,
     );
-    expect(first.output()).toContain(`  state       ${state}\n  cluster     3 nodes, storage classes of eks, pace brisk\n  kubeconfig  ${state}/kubeconfig\n`);
+    expect(first.output()).toContain(
+      `  state       ${state}\n  cluster     3 nodes, storage classes of eks, pace brisk\n  kubeconfig  ${state}/kubeconfig\n`,
+    );
     const config = readFileSync(path.join(state, "kubeconfig"), "utf8");
     expect(parse(config).clusters[0].cluster.server).toBe(api(first));
     expect(statSync(path.join(state, "kubeconfig")).mode & 0o777).toBe(0o600);
@@ -175,7 +219,9 @@ describe("CLI: up", () => {
     await ready(second);
     const again = readFileSync(path.join(state, "kubeconfig"), "utf8");
     expect(parse(again).users).toEqual(parse(config).users);
-    expect(parse(again).clusters[0].cluster["certificate-authority-data"]).toBe(parse(config).clusters[0].cluster["certificate-authority-data"]);
+    expect(parse(again).clusters[0].cluster["certificate-authority-data"]).toBe(
+      parse(config).clusters[0].cluster["certificate-authority-data"],
+    );
     expect((await run(["kubeconfig", "--state", state])).stdout).toBe(again);
     expect((await run(["kubeconfig", "--state", state, "--path"])).stdout).toBe(`${state}/kubeconfig\n`);
     second.kill("SIGTERM");
@@ -193,10 +239,13 @@ describe("CLI: up", () => {
   });
   it("Ctrl-C while it starts ends it with 0 and leaves nothing", async () => {
     const home = mkdtempSync(path.join(dir, "early-"));
-    const started = mockube(["up", "--memory", ...FREE, "--log-level", "silent"], { env: { HOME: home, TMPDIR: home } });
+    const started = mockube(["up", "--memory", ...FREE, "--log-level", "silent"], {
+      env: { HOME: home, TMPDIR: home },
+    });
     running.push(started);
     // its temporary folder is there: it is in the middle of the start
-    while (!readdirSync(home).some((name) => name.startsWith("mockube-"))) await new Promise((resolve) => setImmediate(resolve));
+    while (!readdirSync(home).some((name) => name.startsWith("mockube-")))
+      await new Promise((resolve) => setImmediate(resolve));
     started.kill("SIGINT");
     expect((await started.ended).code).toBe(0);
     expect(readdirSync(home)).toEqual([]);
@@ -208,7 +257,10 @@ describe("CLI: up", () => {
   });
   it("--memory leaves nothing but the kubeconfig it was asked for, written where it was said", async () => {
     const home = mkdtempSync(path.join(dir, "home-"));
-    const started = mockube(["up", "--memory", ...FREE, "--kubeconfig", "config/here"], { cwd: home, env: { HOME: home, TMPDIR: home } });
+    const started = mockube(["up", "--memory", ...FREE, "--kubeconfig", "config/here"], {
+      cwd: home,
+      env: { HOME: home, TMPDIR: home },
+    });
     running.push(started);
     await ready(started);
     expect(started.output()).toContain(`export KUBECONFIG=${path.join(home, "config/here")}`);
@@ -229,7 +281,8 @@ describe("CLI: up", () => {
 });
 
 describe("CLI: exec", () => {
-  const sh = (script: string, ...flags: string[]) => run(["exec", ...flags, "--", "sh", "-c", script], { env: { TMPDIR: dir } });
+  const sh = (script: string, ...flags: string[]) =>
+    run(["exec", ...flags, "--", "sh", "-c", script], { env: { TMPDIR: dir } });
 
   it("returns the command's exit code, output and errors", async () => {
     expect(await sh("echo out; echo err >&2; exit 7")).toEqual({ code: 7, stdout: "out\n", stderr: "err\n" });
@@ -245,7 +298,12 @@ describe("CLI: exec", () => {
     expect(end).toEqual({ code: 127, stdout: "", stderr: "mockube: no-such-command: command not found\n" });
   });
   it("leads to its cluster, whatever leads its caller to another, and leaves nothing behind", async () => {
-    const theirs = { KUBECONFIG: "/theirs", KUBE_CONFIG_PATH: "/theirs", KUBERNETES_SERVICE_HOST: "10.96.0.1", HELM_KUBEAPISERVER: "https://production" };
+    const theirs = {
+      KUBECONFIG: "/theirs",
+      KUBE_CONFIG_PATH: "/theirs",
+      KUBERNETES_SERVICE_HOST: "10.96.0.1",
+      HELM_KUBEAPISERVER: "https://production",
+    };
     const show =
       'printf "%s " "$KUBECONFIG" "$MOCKUBE_URL" "$MOCKUBE_DNS" "$KUBE_CONFIG_PATH" $KUBERNETES_SERVICE_HOST $HELM_KUBEAPISERVER; test -s "$KUBECONFIG"';
     const { code, stdout } = await run(["exec", "--", "sh", "-c", show], { env: { ...theirs, TMPDIR: dir } });
@@ -258,7 +316,11 @@ describe("CLI: exec", () => {
   });
   it.runIf(kubectl)("kubectl finds the cluster, which is as the flags say", async () => {
     const end = await sh("kubectl get nodes,sc -o name", "--nodes", "2", "--environment", "kind");
-    expect(end).toEqual({ code: 0, stdout: "node/node-0\nnode/node-1\nstorageclass.storage.k8s.io/standard\n", stderr: "" });
+    expect(end).toEqual({
+      code: 0,
+      stdout: "node/node-0\nnode/node-1\nstorageclass.storage.k8s.io/standard\n",
+      stderr: "",
+    });
   });
   it("two at once do not know of each other", async () => {
     const [a, b] = await Promise.all([sh("echo $MOCKUBE_URL"), sh("echo $MOCKUBE_URL")]);

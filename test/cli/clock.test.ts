@@ -10,8 +10,11 @@ let cluster: Started;
 const state = (): string => path.join(home, "state");
 
 const up = (...more: string[]): Started =>
-  mockube(["up", "--state", state(), "--port", "0", "--dns-port", "0", "--nodes", "1", ...more], { env: { HOME: home } });
-const clock = (...args: string[]): Promise<Ended> => run(["clock", ...args, "--state", state()], { env: { HOME: home } });
+  mockube(["up", "--state", state(), "--port", "0", "--dns-port", "0", "--nodes", "1", ...more], {
+    env: { HOME: home },
+  });
+const clock = (...args: string[]): Promise<Ended> =>
+  run(["clock", ...args, "--state", state()], { env: { HOME: home } });
 /** The time that a command says, and the rest of its line. */
 async function says(...args: string[]): Promise<{ at: number; rest: string }> {
   const end = await clock(...args);
@@ -41,7 +44,11 @@ describe("mockube clock", () => {
     expect((await says("settle")).rest).toMatch(/^\([\d.]+ s passed, nothing is left to do\)$/);
   });
   it("refuses what is no time, in the server's words", async () => {
-    expect(await clock("advance", "soon")).toMatchObject({ code: 1, stdout: "", stderr: 'mockube: time: invalid duration "soon"\n' });
+    expect(await clock("advance", "soon")).toMatchObject({
+      code: 1,
+      stdout: "",
+      stderr: 'mockube: time: invalid duration "soon"\n',
+    });
   });
   it("goes on where it stood after kill -9, and is not taken back by the machine's", async () => {
     const { at } = await says("advance", "100h");
@@ -50,7 +57,9 @@ describe("mockube clock", () => {
     expect(Date.parse(readFileSync(path.join(state(), "clock"), "utf8").trim())).toBe(at);
     const real = await up().ended;
     expect(real.code).toBe(1);
-    expect(real.stderr).toContain('its clock was moved ahead. Start it with the clock "manual" or "skipping" (--clock)');
+    expect(real.stderr).toContain(
+      'its clock was moved ahead. Start it with the clock "manual" or "skipping" (--clock)',
+    );
     cluster = up("--clock", "manual");
     await cluster.shows(/export KUBECONFIG=/);
     expect((await says("now")).at).toBe(at);

@@ -11,7 +11,19 @@ let cluster: Started;
 beforeAll(async () => {
   buildOnce();
   home = mkdtempSync(path.join(os.tmpdir(), "mockube-control-"));
-  const flags = ["--memory", "--port", "0", "--dns-port", "0", "--control-port", "0", "--nodes", "0", "--kubeconfig", path.join(home, "config")];
+  const flags = [
+    "--memory",
+    "--port",
+    "0",
+    "--dns-port",
+    "0",
+    "--control-port",
+    "0",
+    "--nodes",
+    "0",
+    "--kubeconfig",
+    path.join(home, "config"),
+  ];
   cluster = mockube(["up", ...flags], { env: { HOME: home } });
 });
 afterAll(async () => {
@@ -27,7 +39,9 @@ it("mockube up --control-port answers over gRPC, as the built package does", asy
   const control = new Control(address, ca, users[0].user.token);
   const fork = await control.call("CreateFork");
   const inner = new Control(fork.control, ca, fork.token);
-  expect((await inner.call("Load", { manifests: "{ apiVersion: v1, kind: Secret, metadata: { name: a } }" })).objects).toHaveLength(1);
+  expect(
+    (await inner.call("Load", { manifests: "{ apiVersion: v1, kind: Secret, metadata: { name: a } }" })).objects,
+  ).toHaveLength(1);
   // a fork records the requests of its test from the beginning
   expect(await inner.call("ListRequests")).toEqual({});
   for (const client of [inner, control]) client.close();

@@ -4,25 +4,44 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { mockube, run, type Started } from "./mockube.js";
 
-const config = (name: string, more = ""): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n${more}`;
+const config = (name: string, more = ""): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n${more}`;
 
 describe("mockube up --from, export and import", () => {
   let folder = "";
   let cluster: Started;
-  const call = (args: string[], input?: string) => run(args, { cwd: folder, env: { KUBECONFIG: path.join(folder, "kubeconfig") }, input });
+  const call = (args: string[], input?: string) =>
+    run(args, { cwd: folder, env: { KUBECONFIG: path.join(folder, "kubeconfig") }, input });
   beforeAll(async () => {
     folder = await mkdtemp(path.join(os.tmpdir(), "data-"));
     await writeFile(path.join(folder, "a.yaml"), config("first"));
-    const flags = ["--nodes", "0", "--environment", "none", "--port", "0", "--dns-port", "0", "--kubeconfig", "kubeconfig"];
+    const flags = [
+      "--nodes",
+      "0",
+      "--environment",
+      "none",
+      "--port",
+      "0",
+      "--dns-port",
+      "0",
+      "--kubeconfig",
+      "kubeconfig",
+    ];
     cluster = mockube(["up", "--memory", ...flags, "--from", "a.yaml", "--export-on-exit", "left"], { cwd: folder });
     await cluster.shows(/export KUBECONFIG=/);
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
   it("writes what is there, and what has changed since", async () => {
-    expect(await call(["export", "out"])).toEqual({ code: 0, stdout: "1 object: 1 file written, 0 removed\n", stderr: "" });
+    expect(await call(["export", "out"])).toEqual({
+      code: 0,
+      stdout: "1 object: 1 file written, 0 removed\n",
+      stderr: "",
+    });
     expect(await call(["export", "out"])).toMatchObject({ stdout: "1 object: 0 files written, 0 removed\n" });
-    expect(await readFile(path.join(folder, "out/default/configmaps/first.yaml"), "utf8")).toBe(config("first", "  namespace: default\n"));
+    expect(await readFile(path.join(folder, "out/default/configmaps/first.yaml"), "utf8")).toBe(
+      config("first", "  namespace: default\n"),
+    );
   });
   it("takes the standard input, and makes the namespace", async () => {
     expect(await call(["import", "-", "-n", "shop"], config("second"))).toEqual({
@@ -37,7 +56,9 @@ describe("mockube up --from, export and import", () => {
     expect(stderr).toMatch(/^mockube: 1 object refused:\nstandard input: ConfigMap third: .*unknown field "dato"\n$/);
   });
   it("a template is no file with objects", async () => {
-    expect((await call(["import", "-"], config("{{ .Release.Name }}"))).stderr).toContain("standard input, line 4: this still holds {{ … }}");
+    expect((await call(["import", "-"], config("{{ .Release.Name }}"))).stderr).toContain(
+      "standard input, line 4: this still holds {{ … }}",
+    );
   });
   it("leaves the objects behind when it stops", async () => {
     cluster.kill("SIGINT");
@@ -46,10 +67,29 @@ describe("mockube up --from, export and import", () => {
     expect(await readdir(path.join(folder, "left"))).toEqual([".mockube-export", "_cluster", "default", "shop"]);
   });
   it("mockube exec has both flags, and returns the exit code of its command", async () => {
-    const done = await run(["exec", "--from", "left", "--export-on-exit", "again", "--nodes", "0", "--environment", "none", "--", "sh", "-c", "exit 3"], {
-      cwd: folder,
-    });
+    const done = await run(
+      [
+        "exec",
+        "--from",
+        "left",
+        "--export-on-exit",
+        "again",
+        "--nodes",
+        "0",
+        "--environment",
+        "none",
+        "--",
+        "sh",
+        "-c",
+        "exit 3",
+      ],
+      {
+        cwd: folder,
+      },
+    );
     expect(done).toEqual({ code: 3, stdout: "", stderr: "3 objects: 3 files written, 0 removed\n" });
-    expect(await readFile(path.join(folder, "again/.mockube-export"), "utf8")).toBe(await readFile(path.join(folder, "left/.mockube-export"), "utf8"));
+    expect(await readFile(path.join(folder, "again/.mockube-export"), "utf8")).toBe(
+      await readFile(path.join(folder, "left/.mockube-export"), "utf8"),
+    );
   });
 });

@@ -3,9 +3,17 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { install, type ResolverMachine, machineAt, oursAmong, remove } from "../../cli/dns/install.js";
 import { type MachineFiles, resolverOf, wayOf } from "../../cli/dns/detect.js";
-import { installScript, type ResolverRemoval, placesOf, RESOLVERS, type ResolverName, setupOf, type WayName } from "../../cli/dns/plan.js";
+import { install, machineAt, oursAmong, type ResolverMachine, remove } from "../../cli/dns/install.js";
+import {
+  installScript,
+  placesOf,
+  RESOLVERS,
+  type ResolverName,
+  type ResolverRemoval,
+  setupOf,
+  type WayName,
+} from "../../cli/dns/plan.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 const AT = { address: "127.0.0.1", port: 10053, domain: "cluster.local" };
@@ -24,7 +32,11 @@ const INSTALLED = ["delegate", "link", "macos", "dnsmasq", "networkmanager"] as 
 const filesOf = (texts: Readonly<Record<string, string>>): MachineFiles => ({
   read: (file) => texts[file],
   list: (folder) => [
-    ...new Set(Object.keys(texts).flatMap((file) => (file.startsWith(`${folder}/`) ? (file.slice(folder.length + 1).split("/")[0] ?? []) : []))),
+    ...new Set(
+      Object.keys(texts).flatMap((file) =>
+        file.startsWith(`${folder}/`) ? (file.slice(folder.length + 1).split("/")[0] ?? []) : [],
+      ),
+    ),
   ],
 });
 
@@ -65,12 +77,24 @@ describe("dns install: what a resolver is told", () => {
       "ExecStart=resolvectl domain mockube ~cluster.local",
       "ExecStopPost=-ip link delete mockube",
     ]);
-    expect(wants).toEqual({ file: "/etc/systemd/system/systemd-resolved.service.d/mockube.conf", text: `${MARK}[Unit]\nWants=mockube-dns.service\n` });
-    expect(commands.map((c) => c.join(" "))).toEqual(["systemctl daemon-reload", "systemctl restart mockube-dns.service"]);
+    expect(wants).toEqual({
+      file: "/etc/systemd/system/systemd-resolved.service.d/mockube.conf",
+      text: `${MARK}[Unit]\nWants=mockube-dns.service\n`,
+    });
+    expect(commands.map((c) => c.join(" "))).toEqual([
+      "systemctl daemon-reload",
+      "systemctl restart mockube-dns.service",
+    ]);
   });
   it("an IPv6 address, as each has it", () => {
-    const texts = (["delegate", "macos", "dnsmasq"] as const).map((way) => setupOf({ way }, { ...AT, address: "::1" }).files[0]?.text.replace(MARK, ""));
-    expect(texts).toEqual(["[Delegate]\nDNS=[::1]:10053\nDomains=~cluster.local\n", "nameserver ::1\nport 10053\n", "server=/cluster.local/::1#10053\n"]);
+    const texts = (["delegate", "macos", "dnsmasq"] as const).map((way) =>
+      setupOf({ way }, { ...AT, address: "::1" }).files[0]?.text.replace(MARK, ""),
+    );
+    expect(texts).toEqual([
+      "[Delegate]\nDNS=[::1]:10053\nDomains=~cluster.local\n",
+      "nameserver ::1\nport 10053\n",
+      "server=/cluster.local/::1#10053\n",
+    ]);
   });
   it.each<[string, Record<string, string>, ResolverName | undefined]>([
     ["darwin", { "/etc/dnsmasq.conf": "" }, "macos"],
@@ -81,29 +105,53 @@ describe("dns install: what a resolver is told", () => {
   ])("found on %s with %j: %s", (platform, there, resolver) => {
     expect(resolverOf(platform, filesOf(there))).toBe(resolver);
   });
-  const UNREAD = { fault: "dnsmasq reads no folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again" };
+  const UNREAD = {
+    fault:
+      "dnsmasq reads no folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
+  };
   it.each<[ResolverName, Record<string, string>, object]>([
     ["systemd-resolved", { "/usr/lib/systemd/libsystemd-shared-258.1-1.so": "" }, { way: "delegate" }],
     ["systemd-resolved", { "/usr/lib/x86_64-linux-gnu/systemd/libsystemd-shared-260.so": "" }, { way: "delegate" }],
     ["systemd-resolved", { "/usr/lib64/systemd/libsystemd-shared-257.so": "" }, { way: "link" }],
     ["systemd-resolved", {}, { way: "link" }],
     ["dnsmasq", {}, { way: "dnsmasq", folder: "/etc/dnsmasq.d" }],
-    ["dnsmasq", { "/etc/dnsmasq.conf": "port=53\nconf-dir=/etc/dns.d/,*.conf\n" }, { way: "dnsmasq", folder: "/etc/dns.d" }],
-    ["dnsmasq", { "/etc/dnsmasq.conf": "conf-dir=/etc/dnsmasq.d,.rpmnew,.rpmsave\n" }, { way: "dnsmasq", folder: "/etc/dnsmasq.d" }],
-    ["dnsmasq", { "/etc/dnsmasq.conf": "", "/etc/default/dnsmasq": "CONFIG_DIR=/etc/dnsmasq.d,.dpkg-dist\n" }, { way: "dnsmasq", folder: "/etc/dnsmasq.d" }],
+    [
+      "dnsmasq",
+      { "/etc/dnsmasq.conf": "port=53\nconf-dir=/etc/dns.d/,*.conf\n" },
+      { way: "dnsmasq", folder: "/etc/dns.d" },
+    ],
+    [
+      "dnsmasq",
+      { "/etc/dnsmasq.conf": "conf-dir=/etc/dnsmasq.d,.rpmnew,.rpmsave\n" },
+      { way: "dnsmasq", folder: "/etc/dnsmasq.d" },
+    ],
+    [
+      "dnsmasq",
+      { "/etc/dnsmasq.conf": "", "/etc/default/dnsmasq": "CONFIG_DIR=/etc/dnsmasq.d,.dpkg-dist\n" },
+      { way: "dnsmasq", folder: "/etc/dnsmasq.d" },
+    ],
     ["dnsmasq", { "/etc/dnsmasq.conf": "#conf-dir=/etc/dnsmasq.d\n" }, UNREAD],
     ["dnsmasq", { "/etc/dnsmasq.conf": "conf-dir=/etc/dnsmasq.d,*.dns\n" }, UNREAD],
-    ["dnsmasq", { "/etc/NetworkManager/NetworkManager.conf": "[main]\ndns = dnsmasq\n", "/etc/dnsmasq.conf": "" }, { way: "networkmanager" }],
+    [
+      "dnsmasq",
+      { "/etc/NetworkManager/NetworkManager.conf": "[main]\ndns = dnsmasq\n", "/etc/dnsmasq.conf": "" },
+      { way: "networkmanager" },
+    ],
   ])("%s with %j: %j", (resolver, there, way) => {
     expect(wayOf(resolver, filesOf(there))).toEqual(way);
   });
   it.each(INSTALLED)("%s: the script that is printed writes what --yes writes", (way) => {
     const [byScript, byHand] = [fresh(), fresh()];
     const setup = setupOf({ way }, AT);
-    const script = installScript({ ...setup, files: setup.files.map(({ file, text }) => ({ file: byScript + file, text })), commands: [] });
+    const script = installScript({
+      ...setup,
+      files: setup.files.map(({ file, text }) => ({ file: byScript + file, text })),
+      commands: [],
+    });
     execFileSync("sh", ["-eu"], { input: script });
     install(machineAt(byHand), setup, "");
-    for (const { file } of setup.files) expect(readFileSync(byScript + file, "utf8")).toBe(readFileSync(byHand + file, "utf8"));
+    for (const { file } of setup.files)
+      expect(readFileSync(byScript + file, "utf8")).toBe(readFileSync(byHand + file, "utf8"));
   });
 });
 
@@ -160,7 +208,10 @@ describe("dns install --yes: the machine", () => {
   });
   it("removes and restarts", () => {
     const m = machine({ [file]: setup.files[0]?.text ?? "" });
-    expect(remove(m, place as ResolverRemoval, "")).toEqual([`removed ${file}`, "ran systemctl restart systemd-resolved"]);
+    expect(remove(m, place as ResolverRemoval, "")).toEqual([
+      `removed ${file}`,
+      "ran systemctl restart systemd-resolved",
+    ]);
     expect(m.texts).toEqual({});
   });
   it("stops the service of the link before its files go", () => {
@@ -168,7 +219,11 @@ describe("dns install --yes: the machine", () => {
     const m = machine(Object.fromEntries(link.map((one) => [one.file, one.text])));
     const [found] = oursAmong(m, placesOf("cluster.local"));
     const gone = link.map((one) => `removed ${one.file}`);
-    expect(remove(m, found as ResolverRemoval, "")).toEqual(["ran systemctl stop mockube-dns.service", ...gone, "ran systemctl daemon-reload"]);
+    expect(remove(m, found as ResolverRemoval, "")).toEqual([
+      "ran systemctl stop mockube-dns.service",
+      ...gone,
+      "ran systemctl daemon-reload",
+    ]);
     expect(m.texts).toEqual({});
   });
   it("says how it may, where it may not", () => {
@@ -180,7 +235,9 @@ describe("dns install --yes: the machine", () => {
     );
   });
   it("says what is done when a command fails", () => {
-    expect(() => install(machine({}, { run: new Error("Unit dnsmasq.service not found.") }), setupOf({ way: "dnsmasq" }, AT), "")).toThrow(
+    expect(() =>
+      install(machine({}, { run: new Error("Unit dnsmasq.service not found.") }), setupOf({ way: "dnsmasq" }, AT), ""),
+    ).toThrow(
       "/etc/dnsmasq.d/mockube.conf is written, but `systemctl restart dnsmasq` failed: Unit dnsmasq.service not found.",
     );
   });
@@ -236,8 +293,12 @@ systemctl restart systemd-resolved
     const old = path.join(root, FILES.global);
     mkdirSync(path.dirname(old), { recursive: true });
     writeFileSync(old, `${MARK}[Resolve]\nDNS=127.0.0.1:10053\nDomains=~cluster.local\n`);
-    expect((await dns("remove", "--root", root)).stdout).toBe(`# systemd-resolved\nrm ${FILES.global}\nsystemctl restart systemd-resolved\n`);
-    expect((await dns("install", "--yes", "--for", "systemd-resolved", "--root", root)).stdout).toContain(`removed ${FILES.global}\n`);
+    expect((await dns("remove", "--root", root)).stdout).toBe(
+      `# systemd-resolved\nrm ${FILES.global}\nsystemctl restart systemd-resolved\n`,
+    );
+    expect((await dns("install", "--yes", "--for", "systemd-resolved", "--root", root)).stdout).toContain(
+      `removed ${FILES.global}\n`,
+    );
     expect([existsSync(old), existsSync(path.join(root, FILES.delegate))]).toEqual([false, true]);
   });
   it.each(RESOLVERS)("--yes for %s: there, for the port of the running cluster, and gone again", async (resolver) => {
@@ -251,12 +312,18 @@ systemctl restart systemd-resolved
     expect(existsSync(file)).toBe(true);
     expect(await dns("remove", "--yes", "--root", root)).toMatchObject({ code: 0, stderr: "" });
     expect(existsSync(file)).toBe(false);
-    expect(await dns("remove", "--yes", "--root", root)).toMatchObject({ code: 0, stdout: "", stderr: "there is nothing to remove\n" });
+    expect(await dns("remove", "--yes", "--root", root)).toMatchObject({
+      code: 0,
+      stdout: "",
+      stderr: "there is nothing to remove\n",
+    });
   });
   it.runIf(process.platform === "linux")("takes the resolver that is there", async () => {
     const root = fresh();
     mkdirSync(path.join(root, "etc/dnsmasq.d"), { recursive: true });
-    expect((await dns("install", "--root", root, "--dns-port", "53")).stdout).toContain("server=/cluster.local/127.0.0.1#53\n");
+    expect((await dns("install", "--root", root, "--dns-port", "53")).stdout).toContain(
+      "server=/cluster.local/127.0.0.1#53\n",
+    );
     expect(await dns("install", "--root", fresh())).toMatchObject({
       code: 1,
       stdout: "",

@@ -4,9 +4,9 @@ import path from "node:path";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandsFor } from "../../cli/commands.js";
-import { forgetLab } from "../../labs/engine/forget.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { STOPPED } from "../../kubelet/node/status.js";
+import { forgetLab } from "../../labs/engine/forget.js";
 
 let home: string;
 let cluster: Cluster;
@@ -42,15 +42,23 @@ describe("an unset shell variable", () => {
     ALL.flatMap(([words, command]) =>
       required(command)
         .filter((argument) => argument.name() !== "command")
-        .map((argument) => [words, argument.name(), required(command).map((one) => (one === argument ? "" : "x"))] as const),
+        .map(
+          (argument) =>
+            [words, argument.name(), required(command).map((one) => (one === argument ? "" : "x"))] as const,
+        ),
     ),
   )("is refused by `%s` as <%s>", async (words, name, args) => {
     await expect(run([...words.split(" "), ...args], true)).rejects.toThrow(`<${name}> may not be empty`);
   });
 
-  it.each(ALL.filter(([, { options }]) => options.some(({ long }) => long === "--state")))("is refused by `%s` as --state", async (words, command) => {
-    await expect(run([...words.split(" "), "--state", "", ...required(command).map(() => "x")], true)).rejects.toThrow("--state may not be empty");
-  });
+  it.each(ALL.filter(([, { options }]) => options.some(({ long }) => long === "--state")))(
+    "is refused by `%s` as --state",
+    async (words, command) => {
+      await expect(
+        run([...words.split(" "), "--state", "", ...required(command).map(() => "x")], true),
+      ).rejects.toThrow("--state may not be empty");
+    },
+  );
 
   it("may be an argument of the user's own command", async () => {
     await expect(run(["exec", "--", "echo", ""], true)).resolves.toBeUndefined();
@@ -70,7 +78,9 @@ it.each(
     ].map((row) => [verb, ...row]),
   ),
 )("`node %s node-0 %j` changes no node", async (verb, name, message) => {
-  await expect(run(["node", verb, "node-0", name, "--kubeconfig", path.join(home, "kubeconfig")])).rejects.toThrow(message);
+  await expect(run(["node", verb, "node-0", name, "--kubeconfig", path.join(home, "kubeconfig")])).rejects.toThrow(
+    message,
+  );
   const nodes = await cluster.list("nodes");
   expect(nodes.map(({ metadata }) => metadata.annotations?.[STOPPED])).toEqual([undefined, undefined, undefined]);
 });

@@ -69,10 +69,14 @@ describe("commands", () => {
   it("up --end-with-parent ends when whoever started it is killed", async () => {
     const log = path.join(home, "log");
     const flags = "--memory --port 0 --dns-port 0 --nodes 0 --end-with-parent";
-    const parent = spawn("sh", ["-c", `"$0" up ${flags} > "$1" & echo $!; wait`, path.join(buildOnce(), "mockube"), log], {
-      env: { ...process.env, ...env() },
-      stdio: ["ignore", "pipe", "ignore"],
-    });
+    const parent = spawn(
+      "sh",
+      ["-c", `"$0" up ${flags} > "$1" & echo $!; wait`, path.join(buildOnce(), "mockube"), log],
+      {
+        env: { ...process.env, ...env() },
+        stdio: ["ignore", "pipe", "ignore"],
+      },
+    );
     const pid = await new Promise<number>((resolve) => parent.stdout.once("data", (text) => resolve(Number(text))));
     await until(
       () => existsSync(log) && readFileSync(log, "utf8"),
@@ -87,11 +91,15 @@ describe("commands", () => {
     expect(left()).toEqual([]);
   });
   it("exec --keep-on-failure keeps the cluster of a command that fails, and says how to open it", async () => {
-    const exec = (script: string) => run(["exec", "--nodes", "0", "--clock", "skipping", "--keep-on-failure", "--", "sh", "-c", script], { env: env() });
+    const exec = (script: string) =>
+      run(["exec", "--nodes", "0", "--clock", "skipping", "--keep-on-failure", "--", "sh", "-c", script], {
+        env: env(),
+      });
     expect(await exec("true")).toEqual({ code: 0, stdout: "", stderr: "" });
     expect(left()).toEqual([]);
     const { code, stderr } = await exec("exit 4");
-    const [, folder = "", words = ""] = /^mockube: the command failed\. Its cluster is in (\S+); to open it: mockube (.*)\n$/.exec(stderr) ?? [];
+    const [, folder = "", words = ""] =
+      /^mockube: the command failed\. Its cluster is in (\S+); to open it: mockube (.*)\n$/.exec(stderr) ?? [];
     expect([code, left()]).toEqual([4, [path.basename(folder)]]);
     const again = mockube([...words.split(" "), "--port", "0", "--dns-port", "0"], { env: env() });
     await again.shows(/as it was, 0 nodes/);

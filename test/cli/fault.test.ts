@@ -12,7 +12,9 @@ const ask = (...args: string[]): Promise<Ended> => run([...args, "--state", stat
 beforeAll(async () => {
   buildOnce();
   home = mkdtempSync(path.join(os.tmpdir(), "mockube-fault-"));
-  cluster = mockube(["up", "--state", state(), "--port", "0", "--dns-port", "0", "--nodes", "1"], { env: { HOME: home } });
+  cluster = mockube(["up", "--state", state(), "--port", "0", "--dns-port", "0", "--nodes", "1"], {
+    env: { HOME: home },
+  });
   await cluster.shows(/export KUBECONFIG=/);
 });
 afterAll(async () => {
@@ -23,7 +25,10 @@ afterAll(async () => {
 
 describe("mockube fault", () => {
   it("adds faults, lists and removes them", async () => {
-    expect(await ask("fault", "add", "verb=get", "resource=nodes", "error=503", "times=1")).toMatchObject({ code: 0, stdout: "fault-1\n" });
+    expect(await ask("fault", "add", "verb=get", "resource=nodes", "error=503", "times=1")).toMatchObject({
+      code: 0,
+      stdout: "fault-1\n",
+    });
     // a command that asks for a node is a client, too
     expect((await ask("node", "stop", "node-0")).stderr).toContain("apiserver is shutting down");
     expect((await ask("fault", "list")).stdout).toBe("fault-1  1 hit  verb=get resource=nodes error=503 times=1\n");
@@ -32,7 +37,13 @@ describe("mockube fault", () => {
   });
 
   it("says what is wrong", async () => {
-    expect(await ask("fault", "add", "error=200")).toMatchObject({ code: 1, stderr: "mockube: error must be a whole number, from 400 to 599\n" });
-    expect(await ask("fault", "remove", "fault-7")).toMatchObject({ code: 1, stderr: 'mockube: faults.mockube.dev "fault-7" not found\n' });
+    expect(await ask("fault", "add", "error=200")).toMatchObject({
+      code: 1,
+      stderr: "mockube: error must be a whole number, from 400 to 599\n",
+    });
+    expect(await ask("fault", "remove", "fault-7")).toMatchObject({
+      code: 1,
+      stderr: 'mockube: faults.mockube.dev "fault-7" not found\n',
+    });
   });
 });

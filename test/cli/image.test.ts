@@ -23,12 +23,14 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-const image = (...args: string[]): Promise<Ended> => run(["image", ...args], { env: { HOME: home, KUBECONFIG: path.join(home, "state/kubeconfig") } });
+const image = (...args: string[]): Promise<Ended> =>
+  run(["image", ...args], { env: { HOME: home, KUBECONFIG: path.join(home, "state/kubeconfig") } });
 /** Creates a pod that does not pull its image, and returns why it waits. */
 async function waits(name: string, nodeName: string, of: string): Promise<string | undefined> {
   const spec = { nodeName, containers: [{ name: "c", image: of, imagePullPolicy: "Never" }] };
   await api.ask("POST", "/api/v1/namespaces/default/pods", { apiVersion: "v1", kind: "Pod", metadata: { name }, spec });
-  const state = async () => (await api.ask("GET", `/api/v1/namespaces/default/pods/${name}`)).body.status?.containerStatuses?.[0].state ?? {};
+  const state = async () =>
+    (await api.ask("GET", `/api/v1/namespaces/default/pods/${name}`)).body.status?.containerStatuses?.[0].state ?? {};
   const { waiting } = await until(state, (now) => now.running !== undefined || /^Err/.test(now.waiting?.reason));
   return waiting && `${waiting.reason}: ${waiting.message}`;
 }
@@ -42,12 +44,17 @@ describe("mockube image", () => {
       stdout: "image docker.io/library/my-app:1 loaded on node node-1\n",
       stderr: "",
     });
-    expect([await waits("other", "node-0", "my-app:1"), await waits("there", "node-1", "my-app:1")]).toEqual([missing, undefined]);
+    expect([await waits("other", "node-0", "my-app:1"), await waits("there", "node-1", "my-app:1")]).toEqual([
+      missing,
+      undefined,
+    ]);
     expect((await image("load", "my-app:1", "example.com/worker")).stdout).toBe(
       "image docker.io/library/my-app:1 loaded on 2 nodes\nimage example.com/worker:latest loaded on 2 nodes\n",
     );
     expect(await waits("late", "node-0", "docker.io/library/my-app:1")).toBeUndefined();
-    expect((await image("list")).stdout).toBe("docker.io/library/my-app:1  2 nodes\nexample.com/worker:latest   2 nodes\n");
+    expect((await image("list")).stdout).toBe(
+      "docker.io/library/my-app:1  2 nodes\nexample.com/worker:latest   2 nodes\n",
+    );
     const { images } = (await api.ask("GET", "/api/v1/nodes/node-1")).body.status;
     expect(images).toHaveLength(2);
     expect(images[0]).toEqual({

@@ -33,14 +33,29 @@ describe("mockube exec --image", () => {
     ["mjs", "export default {"],
     ["cjs", "module.exports = {"],
   ])("an error in a timer ends the container of the module, and nothing else: %s", async (end, first) => {
-    const file = module(`own.${end}`, `${first} fetch() {\n  setTimeout(() => { throw new Error("late"); }, 1);\n  return new Response("hello\\n");\n} };\n`);
+    const file = module(
+      `own.${end}`,
+      `${first} fetch() {\n  setTimeout(() => { throw new Error("late"); }, 1);\n  return new Response("hello\\n");\n} };\n`,
+    );
     const other = module("other.mjs", "export default (process) => process.until(new Promise(() => {}));\n");
-    const { code, stdout } = await run(["exec", "--image", `example.com/own=${file}`, "--image", `other=${other}`, "--", "sh", "-c", STORY]);
+    const { code, stdout } = await run([
+      "exec",
+      "--image",
+      `example.com/own=${file}`,
+      "--image",
+      `other=${other}`,
+      "--",
+      "sh",
+      "-c",
+      STORY,
+    ]);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^hello\nError: late\n +at .*own\.[cm]js.*\n0$/);
   });
   it("says what is wrong with the flag", async () => {
     expect((await run(["exec", "--image", "shop", "--", "true"])).stderr).toContain("write it as NAME=FILE");
-    expect((await run(["exec", "--image", "shop=/nowhere.js", "--", "true"])).stderr).toContain("there is no file /nowhere.js");
+    expect((await run(["exec", "--image", "shop=/nowhere.js", "--", "true"])).stderr).toContain(
+      "there is no file /nowhere.js",
+    );
   });
 });

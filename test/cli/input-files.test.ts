@@ -3,17 +3,17 @@ import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { admissionSettings } from "../../cluster/options/admission-config.js";
-import { openAuditLog } from "../../cluster/audit/flags.js";
 import { commandsFor } from "../../cli/commands.js";
-import { describeError } from "../../client/user-error.js";
-import { readDescription } from "../../testing/load/description.js";
 import { warn } from "../../cli/print.js";
+import { describeError } from "../../client/user-error.js";
+import { openAuditLog } from "../../cluster/audit/flags.js";
 import { createClientCaProvider } from "../../cluster/identity/client-ca.js";
-import { startCluster } from "../../cluster/index.js";
-import { readNodePools } from "../../cluster/options/node-pools.js";
 import { tokenSettings } from "../../cluster/identity/service-accounts.js";
+import { startCluster } from "../../cluster/index.js";
+import { admissionSettings } from "../../cluster/options/admission-config.js";
+import { readNodePools } from "../../cluster/options/node-pools.js";
 import { generateCertificates } from "../../server/auth/ca.js";
+import { readDescription } from "../../testing/load/description.js";
 
 let folder = "";
 let count = 0;
@@ -42,10 +42,18 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
   [
     "the configuration of an admission plugin",
     "apiVersion: pod-security.admission.config.k8s.io/v1\nkind: PodSecurityConfiguration\n",
-    async (file) => admissionSettings(await saved(`${ADMISSION}plugins: [{name: PodSecurity, path: ${JSON.stringify(file)}}]\n`), warn),
+    async (file) =>
+      admissionSettings(
+        await saved(`${ADMISSION}plugins: [{name: PodSecurity, path: ${JSON.stringify(file)}}]\n`),
+        warn,
+      ),
   ],
   ["a load description", "objects:\n- template: {apiVersion: v1, kind: Pod}\n", readDescription],
-  ["a load template", POD, async (file) => readDescription(await saved(`objects: [{template: ${JSON.stringify(file)}}]\n`))],
+  [
+    "a load template",
+    POD,
+    async (file) => readDescription(await saved(`objects: [{template: ${JSON.stringify(file)}}]\n`)),
+  ],
 ])("%s", (name, text, read) => {
   const lines = text.split("\n").length - 1;
   const failure = (file: string): Promise<string> => read(file).then(() => "accepted", describeError);
@@ -58,7 +66,11 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
   it.each<[string, string | Uint8Array, string]>([
     ["a second document", `${text}---\n${text}`, `, line ${lines + 2}: a second document begins here`],
     ["a second document after ...", `${text}...\n${text}`, `, line ${lines + 2}: a second document begins here`],
-    ["text after the document", `${text.replace(/^(?=.)/gm, "  ")}more: 1\n`, `, line ${lines + 1}: unexpected text after the end of the document`],
+    [
+      "text after the document",
+      `${text.replace(/^(?=.)/gm, "  ")}more: 1\n`,
+      `, line ${lines + 1}: unexpected text after the end of the document`,
+    ],
   ])("reports %s, by file and line", async (_, content, message) => {
     const file = await saved(content);
     if (!/audit|admission/.test(name)) return expect(await failure(file)).toContain(file + message);
@@ -83,13 +95,16 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
 
 describe("PEM files in UTF-16, as PowerShell's > writes them", () => {
   const { ca } = generateCertificates([], [], Date.now());
-  const utf16 = (pem: string): Promise<string> => saved(Buffer.from(`\ufeff${pem.replaceAll("\n", "\r\n")}`, "utf16le"));
+  const utf16 = (pem: string): Promise<string> =>
+    saved(Buffer.from(`\ufeff${pem.replaceAll("\n", "\r\n")}`, "utf16le"));
 
   it("--client-ca-file", async () => {
     expect(createClientCaProvider("", await utf16(ca.cert), () => {})().certificates).toHaveLength(1);
   });
   it("--service-account-signing-key-file", async () => {
-    await expect(tokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty("keys");
+    await expect(tokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty(
+      "keys",
+    );
   });
 });
 
@@ -103,7 +118,14 @@ describe("an option for one file that is given twice", () => {
     const [command] = await commandsFor(name);
     const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     try {
-      (command.commands.find((one) => one.name() === subcommand) ?? command).parseOptions([flag, "a", flag, "b", flag, "b"]);
+      (command.commands.find((one) => one.name() === subcommand) ?? command).parseOptions([
+        flag,
+        "a",
+        flag,
+        "b",
+        flag,
+        "b",
+      ]);
       expect(write.mock.calls.flat()).toEqual(warnings);
     } finally {
       write.mockRestore();

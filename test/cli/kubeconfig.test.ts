@@ -68,13 +68,22 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     writeFileSync(file, MINE);
     const started = await up("--kubeconfig", file);
     expect(started.output()).toContain("  context     mockube (prod before)\n");
-    expect(parse(readFileSync(file, "utf8"))).toMatchObject({ "current-context": "mockube", users: [{ name: "me" }, { name: "mockube-admin" }] });
+    expect(parse(readFileSync(file, "utf8"))).toMatchObject({
+      "current-context": "mockube",
+      users: [{ name: "me" }, { name: "mockube-admin" }],
+    });
     // the lines below the empty one are for a shell
     const [exported, back] = started.output().split("\n\n")[1].split("\n");
     expect(shell(`${exported}; printf %s "$KUBECONFIG"`)).toBe(file);
     // the state folder has one of its own all the same, by which commands find the cluster
     expect((await run(["clock", "now"], { env: { HOME: home } })).stdout).toMatch(/the clock is real/);
-    expect((await run(["clock", "now"], { env: { HOME: home, KUBECONFIG: [here("missing"), "", file].join(path.delimiter) } })).code).toBe(0);
+    expect(
+      (
+        await run(["clock", "now"], {
+          env: { HOME: home, KUBECONFIG: [here("missing"), "", file].join(path.delimiter) },
+        })
+      ).code,
+    ).toBe(0);
 
     // that of the state folder is the cluster's own, whoever names it
     const own = here(".mockube/kubeconfig");
@@ -82,15 +91,23 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     expect((await run(["kubeconfig", "--remove", "--kubeconfig", own])).stderr).toBe(
       `mockube: ${own} belongs to the cluster itself; to remove both, delete ${here(".mockube")}\n`,
     );
-    expect((await run(["kubeconfig", "--remove"], { env: { HOME: here("empty"), KUBECONFIG: own } })).stdout).toMatch(/^no cluster of mockube's in .*empty/);
+    expect((await run(["kubeconfig", "--remove"], { env: { HOME: here("empty"), KUBECONFIG: own } })).stdout).toMatch(
+      /^no cluster of mockube's in .*empty/,
+    );
     expect(readFileSync(own, "utf8")).toBe(text);
 
     const words = shell(`for word in ${back.replace("mockube ", "")}\ndo printf '%s\\n' "$word"; done`)
       .trim()
       .split("\n");
-    expect(await run(words)).toEqual({ code: 0, stdout: `removed mockube from ${file}; the current context is prod\n`, stderr: "" });
+    expect(await run(words)).toEqual({
+      code: 0,
+      stdout: `removed mockube from ${file}; the current context is prod\n`,
+      stderr: "",
+    });
     expect(readFileSync(file, "utf8")).toBe(MINE);
-    expect((await run(["kubeconfig", "--remove"], { env: { HOME: home } })).stdout).toBe(`no cluster of mockube's in ${file}\n`);
+    expect((await run(["kubeconfig", "--remove"], { env: { HOME: home } })).stdout).toBe(
+      `no cluster of mockube's in ${file}\n`,
+    );
   });
   it("leaves one alone that it cannot read, and says so in one line", async () => {
     const file = here("broken");

@@ -3,8 +3,8 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
-import { buildOnce, run } from "./mockube.js";
 import { WAIT_MS } from "../support/wait-for.js";
+import { buildOnce, run } from "./mockube.js";
 
 beforeAll(() => {
   buildOnce();
@@ -18,7 +18,9 @@ describe("library", () => {
     try {
       await clusters[0].client.resource(NAMESPACES).create("", { metadata: { name: "only-here" } });
       const names = await Promise.all(
-        clusters.map(async (c) => (await c.client.resource(NAMESPACES).list("")).items.map((n) => n.metadata.name).includes("only-here")),
+        clusters.map(async (c) =>
+          (await c.client.resource(NAMESPACES).list("")).items.map((n) => n.metadata.name).includes("only-here"),
+        ),
       );
       expect(names).toEqual([true, false, false]);
       expect(new Set(clusters.flatMap((c) => [c.port, c.dnsPort])).size).toBe(6);
@@ -59,7 +61,11 @@ describe("library", () => {
     ];
     writeFileSync(script, lines.join("\n"));
     const { spawnSync } = await import("node:child_process");
-    expect(spawnSync(process.execPath, [script], { encoding: "utf8", timeout: WAIT_MS })).toMatchObject({ status: 0, stdout: "true true\n", stderr: "" });
+    expect(spawnSync(process.execPath, [script], { encoding: "utf8", timeout: WAIT_MS })).toMatchObject({
+      status: 0,
+      stdout: "true true\n",
+      stderr: "",
+    });
   });
   it("a start that fails leaves nothing open", async () => {
     const cluster = await startCluster({ dnsPort: false, nodes: 0 });

@@ -4,8 +4,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { describeError } from "../../client/user-error.js";
-import { buildOnce, mockube, run, type Started } from "./mockube.js";
 import { WAIT_MS } from "../support/wait-for.js";
+import { buildOnce, mockube, run, type Started } from "./mockube.js";
 
 const UP = ["up", "--port", "0", "--dns-port", "0"];
 let home: string;
@@ -41,7 +41,9 @@ describe("flags that have no effect", () => {
     const third = await up("--state", state, "--nodes", "5", "--environment", "gke");
     const second = await run([...UP, "--state", state]);
     expect(second).toMatchObject({ code: 1, stdout: "" });
-    expect(second.stderr).toMatch(/^mockube: .*state is in use by another mockube: .* mockube up --state DIR --port 0 --dns-port 0\n$/);
+    expect(second.stderr).toMatch(
+      /^mockube: .*state is in use by another mockube: .* mockube up --state DIR --port 0 --dns-port 0\n$/,
+    );
     expect(await stopped(third)).toBe(
       "mockube: --nodes 5 has no effect: the cluster is there already, and has 2 nodes\nmockube: --environment gke has no effect on storage classes: the cluster is there already, and keeps its own\nmockube: for a new cluster, name another folder: --state DIR\n\nStopping\n",
     );
@@ -71,16 +73,25 @@ describe("mistakes are explained", () => {
     const file = path.join(home, "admission.yaml");
     const start = () => run([...UP, "--memory", "--admission-control-config-file", file]);
     expect(await start()).toMatchObject({ code: 1, stderr: `mockube: there is no ${file}\n` });
-    const own = { apiVersion: "pod-security.admission.config.k8s.io/v1", kind: "PodSecurityConfiguration", defaults: { warn: "all" } };
+    const own = {
+      apiVersion: "pod-security.admission.config.k8s.io/v1",
+      kind: "PodSecurityConfiguration",
+      defaults: { warn: "all" },
+    };
     writeFileSync(path.join(home, "own.json"), JSON.stringify(own));
-    writeFileSync(file, "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins: [{name: PodSecurity, path: own.json}]");
+    writeFileSync(
+      file,
+      "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins: [{name: PodSecurity, path: own.json}]",
+    );
     expect((await start()).stderr).toBe(
       'mockube: failed to apply admission: failed to initialize admission plugin "PodSecurity": PodSecurity configuration error: warn: must be one of privileged, baseline, restricted\n',
     );
   });
   it("exec without --", async () => {
     const end = await run(["exec", "kubectl", "get", "nodes", "-o", "wide"]);
-    expect(end.stderr).toMatch(/^error: unknown option '-o'\. Write -- before the command, and its options are left to it: mockube exec -- /);
+    expect(end.stderr).toMatch(
+      /^error: unknown option '-o'\. Write -- before the command, and its options are left to it: mockube exec -- /,
+    );
     expect((await run(["exec", "--nodez", "1", "--", "true"])).stderr).toMatch(/^error: unknown option '--nodez'\n/);
   });
   it.each([
@@ -100,7 +111,9 @@ describe("mistakes are explained", () => {
     );
   });
   it("a host that nobody knows", () => {
-    expect(describeError(Object.assign(new Error("getaddrinfo"), { code: "ENOTFOUND", hostname: "box" }))).toMatch(/^this machine knows no host "box"/);
+    expect(describeError(Object.assign(new Error("getaddrinfo"), { code: "ENOTFOUND", hostname: "box" }))).toMatch(
+      /^this machine knows no host "box"/,
+    );
   });
 });
 
@@ -112,7 +125,11 @@ describe("an unsupported version of Node", () => {
   const required = "mockube requires Node 20 (from 20.19), 22 (from 22.13), or 24 and newer";
 
   it("is refused if mockube cannot run on it", async () => {
-    expect(await run(["up", "--memory"], onNode("18.20.5"))).toEqual({ code: 1, stdout: "", stderr: `${required}, but this is Node 18.20.5\n` });
+    expect(await run(["up", "--memory"], onNode("18.20.5"))).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: `${required}, but this is Node 18.20.5\n`,
+    });
   });
   it("gets a warning if mockube may run on it", async () => {
     const started = mockube([...UP, "--memory"], onNode("21.7.3"));
@@ -126,8 +143,12 @@ it("ends without a word when its reader has gone", () => {
   const errors = path.join(home, "errors");
   const script = `"$0" up --memory --port 0 --dns-port 0 2>"$1" | head -1`;
   const env = { ...process.env, HOME: home };
-  expect(execFileSync("sh", ["-c", script, path.join(buildOnce(), "mockube"), errors], { encoding: "utf8", env, timeout: WAIT_MS })).toMatch(
-    /^mockube is ready .*\n$/,
-  );
+  expect(
+    execFileSync("sh", ["-c", script, path.join(buildOnce(), "mockube"), errors], {
+      encoding: "utf8",
+      env,
+      timeout: WAIT_MS,
+    }),
+  ).toMatch(/^mockube is ready .*\n$/);
   expect(readFileSync(errors, "utf8")).toBe("");
 });

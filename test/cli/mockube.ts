@@ -65,10 +65,14 @@ export function mockube(args: readonly string[], { cwd, env, input }: Surroundin
         };
         watchers.add(look);
         look();
-        ended.then((end) => reject(new Error(`ended with ${end.code} before ${pattern}: ${end.stdout}${end.stderr}`)), reject);
+        ended.then(
+          (end) => reject(new Error(`ended with ${end.code} before ${pattern}: ${end.stdout}${end.stderr}`)),
+          reject,
+        );
       }),
   };
 }
 
 /** `mockube ARGS` from start to end. */
-export const run = (args: readonly string[], surroundings?: Surroundings): Promise<Ended> => mockube(args, surroundings).ended;
+export const run = (args: readonly string[], surroundings?: Surroundings): Promise<Ended> =>
+  mockube(args, surroundings).ended;

@@ -13,7 +13,10 @@ let cluster: Started;
 let api: ClusterApi;
 
 async function up(): Promise<void> {
-  cluster = mockube(["up", "--state", path.join(home, "state"), "--port", "0", "--dns-port", "0", "--pace", "instant"], { env: { HOME: home } });
+  cluster = mockube(
+    ["up", "--state", path.join(home, "state"), "--port", "0", "--dns-port", "0", "--pace", "instant"],
+    { env: { HOME: home } },
+  );
   await cluster.shows(/export KUBECONFIG=/);
   api = await connect(config);
 }
@@ -42,7 +45,8 @@ const complains = async (args: readonly string[], env?: NodeJS.ProcessEnv): Prom
   expect(end.code).toBe(1);
   return end.stderr;
 };
-const annotation = async (name: string): Promise<string | undefined> => (await api.ask("GET", `/api/v1/nodes/${name}`)).body.metadata.annotations?.[STOPPED];
+const annotation = async (name: string): Promise<string | undefined> =>
+  (await api.ask("GET", `/api/v1/nodes/${name}`)).body.metadata.annotations?.[STOPPED];
 const pod = async (): Promise<{ code: number; phase: string | undefined }> => {
   const { code, body } = await api.ask("GET", "/api/v1/namespaces/default/pods/p");
   return { code, phase: body.status?.phase };
@@ -53,7 +57,9 @@ describe("mockube node", () => {
     expect(await says(["stop", "node-0", "node-1"])).toBe("node/node-0 stopped\nnode/node-1 stopped\n");
     expect(await annotation("node-0")).toBe("true");
     expect(await says(["stop", "node-1", "node-2"])).toBe("node/node-1 is stopped already\nnode/node-2 stopped\n");
-    expect(await says(["start", "node-0", "node-1", "node-2"])).toBe("node/node-0 started\nnode/node-1 started\nnode/node-2 started\n");
+    expect(await says(["start", "node-0", "node-1", "node-2"])).toBe(
+      "node/node-0 started\nnode/node-1 started\nnode/node-2 started\n",
+    );
     expect(await annotation("node-0")).toBeUndefined();
     expect(await says(["start", "node-0"])).toBe("node/node-0 is not stopped\n");
   });
@@ -65,13 +71,24 @@ describe("mockube node", () => {
       [[], { KUBECONFIG: `${config}${path.delimiter}/none` }],
     ] as const)
       expect(await says(["start", "node-0", ...args], env)).toBe("node/node-0 is not stopped\n");
-    expect(await complains(["start", "node-0"], { KUBECONFIG: undefined })).toContain(`no kubeconfig in ${path.join(home, ".mockube")}: start a cluster with`);
+    expect(await complains(["start", "node-0"], { KUBECONFIG: undefined })).toContain(
+      `no kubeconfig in ${path.join(home, ".mockube")}: start a cluster with`,
+    );
   });
 
   it("a stopped node starts and ends no pod, also over kill -9; started again it does both", async () => {
     await says(["stop", "node-0"]);
-    const spec = { nodeName: "node-0", containers: [{ name: "c", image: "nginx" }], tolerations: [{ operator: "Exists" }] };
-    const made = await api.ask("POST", "/api/v1/namespaces/default/pods", { apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec });
+    const spec = {
+      nodeName: "node-0",
+      containers: [{ name: "c", image: "nginx" }],
+      tolerations: [{ operator: "Exists" }],
+    };
+    const made = await api.ask("POST", "/api/v1/namespaces/default/pods", {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "p" },
+      spec,
+    });
     expect(made.code).toBe(201);
     cluster.kill("SIGKILL");
     await cluster.ended;
@@ -92,14 +109,18 @@ describe("mockube node", () => {
   });
 
   it("complains in one line of what is not there, and touches nothing then", async () => {
-    expect(await complains(["stop", "node-0", "nope"])).toBe("mockube: no node nope; there are node-0, node-1, node-2\n");
+    expect(await complains(["stop", "node-0", "nope"])).toBe(
+      "mockube: no node nope; there are node-0, node-1, node-2\n",
+    );
     expect(await annotation("node-0")).toBeUndefined();
     expect(await complains(["stop", "node-0", "--kubeconfig", "/none"])).toMatch(
       /^mockube: no kubeconfig at \/none: start a cluster with `mockube up`, or say where it is with --kubeconfig or --state\n$/,
     );
     const broken = path.join(home, "broken");
     writeFileSync(broken, "clusters: []\n");
-    expect(await complains(["stop", "node-0", "--kubeconfig", broken])).toMatch(/^mockube: \S+broken cannot be read as a kubeconfig: /);
+    expect(await complains(["stop", "node-0", "--kubeconfig", broken])).toMatch(
+      /^mockube: \S+broken cannot be read as a kubeconfig: /,
+    );
     writeFileSync(broken, readFileSync(config, "utf8").replace(/(server: https:\/\/127\.0\.0\.1):\d+/, "$1:1"));
     expect(await complains(["stop", "node-0", "--kubeconfig", broken])).toMatch(
       /^mockube: nobody answers at https:\/\/127\.0\.0\.1:1 \(ECONNREFUSED\), where \S+ says that the cluster is\n$/,
@@ -115,26 +136,40 @@ describe("mockube node", () => {
     await api.ask("POST", "/api/v1/nodes", real);
     const status = { status: { nodeInfo: { osImage: "Debian GNU/Linux 12" } } };
     await api.ask("PATCH", "/api/v1/nodes/real/status", status, "application/merge-patch+json");
-    expect(await complains(["start", "real"])).toBe("mockube: node real is not simulated by mockube (it runs Debian GNU/Linux 12): it would not listen\n");
+    expect(await complains(["start", "real"])).toBe(
+      "mockube: node real is not simulated by mockube (it runs Debian GNU/Linux 12): it would not listen\n",
+    );
     await api.ask("DELETE", "/api/v1/nodes/real");
   });
 
   it("adds nodes like those of a pool, or with other sizes, each where the fewest are", async () => {
     const file = path.join(home, "pools.yaml");
-    writeFileSync(file, "nodePools: [{ name: gpu, count: 0, capacity: { nvidia.com/gpu: 1 }, zones: [a, b], taints: [{ key: gpu, effect: NoSchedule }] }]");
+    writeFileSync(
+      file,
+      "nodePools: [{ name: gpu, count: 0, capacity: { nvidia.com/gpu: 1 }, zones: [a, b], taints: [{ key: gpu, effect: NoSchedule }] }]",
+    );
     expect(await says(["add"])).toBe("node/node-3 added\n");
-    expect(await complains(["add", "--pool", "gpu"])).toBe("mockube: no node is in a pool gpu. If a file describes the pool, name it with --node-pools\n");
-    expect(await says(["add", "--pool", "gpu", "--node-pools", file, "--count", "2"])).toBe("node/gpu-0 added\nnode/gpu-1 added\n");
+    expect(await complains(["add", "--pool", "gpu"])).toBe(
+      "mockube: no node is in a pool gpu. If a file describes the pool, name it with --node-pools\n",
+    );
+    expect(await says(["add", "--pool", "gpu", "--node-pools", file, "--count", "2"])).toBe(
+      "node/gpu-0 added\nnode/gpu-1 added\n",
+    );
     // taints that the control plane sets are not those of the pool
     const cordon = { spec: { unschedulable: true } };
-    for (const name of ["gpu-0", "gpu-1"]) await api.ask("PATCH", `/api/v1/nodes/${name}`, cordon, "application/merge-patch+json");
+    for (const name of ["gpu-0", "gpu-1"])
+      await api.ask("PATCH", `/api/v1/nodes/${name}`, cordon, "application/merge-patch+json");
     expect(await says(["add", "--pool", "gpu", "--capacity", "cpu=4,memory=16Gi"])).toBe("node/gpu-2 added\n");
     // admission taints each new node as not ready, until the node controller has seen it
     const { metadata, spec, status } = await until(
       async () => (await api.ask("GET", "/api/v1/nodes/gpu-2")).body,
       ({ spec }) => !spec.taints?.some(({ key }: { key: string }) => key === "node.kubernetes.io/not-ready"),
     );
-    expect(metadata.labels).toMatchObject({ "mockube.dev/node-pool": "gpu", "topology.kubernetes.io/zone": "a", "kubernetes.io/hostname": "gpu-2" });
+    expect(metadata.labels).toMatchObject({
+      "mockube.dev/node-pool": "gpu",
+      "topology.kubernetes.io/zone": "a",
+      "kubernetes.io/hostname": "gpu-2",
+    });
     expect(spec.taints).toEqual([{ key: "gpu", effect: "NoSchedule" }]);
     expect(status.capacity).toMatchObject({ cpu: "4", memory: "16Gi", "nvidia.com/gpu": "1" });
     expect(await complains(["add", "--pool", "cpu"])).toContain("no node is in a pool cpu; there are gpu.");
@@ -144,7 +179,16 @@ describe("mockube node", () => {
 
   it("removes nodes, or none if one is not there; a name is free again when the pods of the old node are gone", async () => {
     const spec = { nodeName: "node-3", containers: [{ name: "c", image: "nginx" }] };
-    expect((await api.ask("POST", "/api/v1/namespaces/default/pods", { apiVersion: "v1", kind: "Pod", metadata: { name: "left" }, spec })).code).toBe(201);
+    expect(
+      (
+        await api.ask("POST", "/api/v1/namespaces/default/pods", {
+          apiVersion: "v1",
+          kind: "Pod",
+          metadata: { name: "left" },
+          spec,
+        })
+      ).code,
+    ).toBe(201);
     expect(await complains(["remove", "node-3", "nope"])).toContain("no node nope; there are ");
     expect(await says(["remove", "node-3", "gpu-0", "gpu-0"])).toBe("node/node-3 removed\nnode/gpu-0 removed\n");
     expect((await api.ask("GET", "/api/v1/nodes/node-3")).code).toBe(404);
@@ -154,9 +198,12 @@ describe("mockube node", () => {
     await says(["remove", "node-3", "node-4", "gpu-1", "gpu-2"]);
   });
 
-  it.each([["node"], ["node add"], ["node remove"], ["node stop"], ["node start"]])("%s has examples", async (words) => {
-    const end = await run([...words.split(" "), "--help"]);
-    expect(end).toMatchObject({ code: 0, stderr: "" });
-    for (const word of ["Examples:", "mockube node stop node-1", STOPPED]) expect(end.stdout).toContain(word);
-  });
+  it.each([["node"], ["node add"], ["node remove"], ["node stop"], ["node start"]])(
+    "%s has examples",
+    async (words) => {
+      const end = await run([...words.split(" "), "--help"]);
+      expect(end).toMatchObject({ code: 0, stderr: "" });
+      for (const word of ["Examples:", "mockube node stop node-1", STOPPED]) expect(end.stdout).toContain(word);
+    },
+  );
 });

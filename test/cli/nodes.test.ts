@@ -17,7 +17,20 @@ beforeAll(async () => {
   buildOnce();
   home = mkdtempSync(path.join(os.tmpdir(), "mockube-nodes-"));
   config = path.join(home, "kubeconfig");
-  const flags = ["--memory", "--port", "0", "--dns-port", "0", "--no-page", "--nodes", "0", "--environment", "none", "--kubeconfig", config];
+  const flags = [
+    "--memory",
+    "--port",
+    "0",
+    "--dns-port",
+    "0",
+    "--no-page",
+    "--nodes",
+    "0",
+    "--environment",
+    "none",
+    "--kubeconfig",
+    config,
+  ];
   // any other API server has no kubelets either
   cluster = mockube(["up", ...flags, "--controllers", "*,-kubelet"], { env: { HOME: home } });
   await cluster.shows(/export KUBECONFIG=/);
@@ -29,17 +42,26 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-const nodes = (...args: readonly string[]): Promise<Ended> => run(["nodes", "--kubeconfig", config, ...args], { env: { HOME: home } });
+const nodes = (...args: readonly string[]): Promise<Ended> =>
+  run(["nodes", "--kubeconfig", config, ...args], { env: { HOME: home } });
 const TOKEN = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 const POD = "/api/v1/namespaces/default/pods/p";
 
 it("joins nodes that run pods, with logs, exec and volumes through the API server, until Ctrl-C", async () => {
-  const joined = mockube(["nodes", "--kubeconfig", config, "--count", "2", "--pace", "instant"], { env: { HOME: home } });
+  const joined = mockube(["nodes", "--kubeconfig", config, "--count", "2", "--pace", "instant"], {
+    env: { HOME: home },
+  });
   try {
     await joined.shows(/^2 of 2 simulated nodes run in this process/m);
     const { items } = (await api.ask("GET", "/api/v1/nodes")).body;
     expect(items).toMatchObject([
-      { metadata: { name: "mockube-0" }, spec: { podCIDR: "10.244.0.0/24", taints: [{ key: "mockube.dev/node", value: "simulated", effect: "NoSchedule" }] } },
+      {
+        metadata: { name: "mockube-0" },
+        spec: {
+          podCIDR: "10.244.0.0/24",
+          taints: [{ key: "mockube.dev/node", value: "simulated", effect: "NoSchedule" }],
+        },
+      },
       { metadata: { name: "mockube-1" }, spec: { podCIDR: "10.244.1.0/24" } },
     ]);
     const resources = { requests: { storage: "1Gi" } };
@@ -58,7 +80,9 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
       tolerations: [{ key: "mockube.dev/node", operator: "Exists" }],
       volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }],
     };
-    expect((await api.ask("POST", "/api/v1/namespaces/default/pods", { metadata: { name: "p" }, spec })).code).toBe(201);
+    expect((await api.ask("POST", "/api/v1/namespaces/default/pods", { metadata: { name: "p" }, spec })).code).toBe(
+      201,
+    );
     await until(
       async () => (await api.ask("GET", POD)).body.status?.phase,
       (phase) => phase === "Running",
@@ -72,8 +96,12 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
     const shell = exec(target, "p", ["sh", "-c", "read word; echo $word > /data/file; cat /data/file; exit 3"]);
     shell.type("hello\n");
     expect(await shell.ended).toEqual({ text: "hello\n", code: 3 });
-    await expect(exec(target, "p", ["nope"]).ended).rejects.toThrow(/exec: "nope": executable file not found in \$PATH$/);
-    expect((await api.ask("GET", "/api/v1/nodes/mockube-0/proxy/stats/summary")).body).toMatchObject({ node: { nodeName: "mockube-0" } });
+    await expect(exec(target, "p", ["nope"]).ended).rejects.toThrow(
+      /exec: "nope": executable file not found in \$PATH$/,
+    );
+    expect((await api.ask("GET", "/api/v1/nodes/mockube-0/proxy/stats/summary")).body).toMatchObject({
+      node: { nodeName: "mockube-0" },
+    });
   } finally {
     joined.kill("SIGINT");
   }
@@ -87,14 +115,18 @@ it("does not write to a cluster with real nodes unless the user agrees, and remo
   await api.ask("POST", "/api/v1/nodes", { apiVersion: "v1", kind: "Node", metadata: { name: "real" } });
   const refused = await nodes("--count", "5");
   expect(refused).toMatchObject({ code: 1, stdout: "" });
-  expect(refused.stderr).toMatch(/^mockube: https:\S+ has a node that is not simulated: real\. Add --yes to join simulated nodes to it\n$/);
+  expect(refused.stderr).toMatch(
+    /^mockube: https:\S+ has a node that is not simulated: real\. Add --yes to join simulated nodes to it\n$/,
+  );
   expect(await nodes("--remove")).toMatchObject({ code: 0, stdout: "2 simulated nodes removed\n" });
   const { items } = (await api.ask("GET", "/api/v1/nodes")).body;
   expect(items.map(({ metadata }: { metadata: { name: string } }) => metadata.name)).toEqual(["real"]);
 });
 
 it("complains in one line of what cannot work", async () => {
-  expect((await nodes("--taint", "a=b")).stderr).toContain("write it as key=value:effect, with NoSchedule, PreferNoSchedule, NoExecute for the effect.");
+  expect((await nodes("--taint", "a=b")).stderr).toContain(
+    "write it as key=value:effect, with NoSchedule, PreferNoSchedule, NoExecute for the effect.",
+  );
   expect((await nodes("--name-prefix", "A")).stderr).toContain("must be lower case letters, digits and -");
   expect((await nodes("--context", "nope")).stderr).toMatch(/^mockube: .*nope.*\n$/);
   expect((await run(["nodes", "--kubeconfig", "/none"], { env: { HOME: home } })).stderr).toBe(

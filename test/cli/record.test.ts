@@ -10,20 +10,43 @@ import { run } from "./mockube.js";
 const verbs = ["create", "list"];
 const resource = (name: string, kind: string, namespaced = true) => ({ name, kind, namespaced, verbs });
 const version = (groupVersion: string) => ({ groupVersion });
-const config = (name: string) => ({ metadata: { name, namespace: "shop", uid: name, resourceVersion: "1" }, data: { a: name } });
-const denied = { code: 403, body: { kind: "Status", message: 'nodes is forbidden: User "jane" cannot list resource "nodes"', reason: "Forbidden" } };
+const config = (name: string) => ({
+  metadata: { name, namespace: "shop", uid: name, resourceVersion: "1" },
+  data: { a: name },
+});
+const denied = {
+  code: 403,
+  body: {
+    kind: "Status",
+    message: 'nodes is forbidden: User "jane" cannot list resource "nodes"',
+    reason: "Forbidden",
+  },
+};
 
 /** What another cluster answers. */
 const ANSWERS: Record<string, object> = {
   "/apis": {
     groups: [
       // the version that the server prefers lacks one of the two
-      { name: "batch", preferredVersion: version("batch/v1"), versions: [version("batch/v1"), version("batch/v1beta1")] },
-      { name: "metrics.k8s.io", preferredVersion: version("metrics.k8s.io/v1"), versions: [version("metrics.k8s.io/v1")] },
+      {
+        name: "batch",
+        preferredVersion: version("batch/v1"),
+        versions: [version("batch/v1"), version("batch/v1beta1")],
+      },
+      {
+        name: "metrics.k8s.io",
+        preferredVersion: version("metrics.k8s.io/v1"),
+        versions: [version("metrics.k8s.io/v1")],
+      },
     ],
   },
   "/api/v1": {
-    resources: [resource("configmaps", "ConfigMap"), resource("secrets", "Secret"), resource("nodes", "Node", false), resource("events", "Event")],
+    resources: [
+      resource("configmaps", "ConfigMap"),
+      resource("secrets", "Secret"),
+      resource("nodes", "Node", false),
+      resource("events", "Event"),
+    ],
   },
   "/apis/batch/v1": { resources: [resource("jobs", "Job")] },
   "/apis/batch/v1beta1": { resources: [resource("jobs", "Job"), resource("cronjobs", "CronJob")] },
@@ -33,7 +56,9 @@ const ANSWERS: Record<string, object> = {
   "/api/v1/secrets?limit=500": { items: [{ metadata: { name: "password", namespace: "shop" }, data: { a: "Yg==" } }] },
   "/api/v1/nodes?limit=500": denied,
   "/apis/batch/v1/jobs?limit=500": { items: [] },
-  "/apis/batch/v1beta1/cronjobs?limit=500": { items: [{ metadata: { name: "nightly", namespace: "shop" }, spec: { schedule: "0 0 * * *" } }] },
+  "/apis/batch/v1beta1/cronjobs?limit=500": {
+    items: [{ metadata: { name: "nightly", namespace: "shop" }, spec: { schedule: "0 0 * * *" } }],
+  },
 };
 
 describe("mockube record", () => {
@@ -44,8 +69,13 @@ describe("mockube record", () => {
     folder = await mkdtemp(path.join(os.tmpdir(), "record-"));
     const { ca, server: own } = await generateCertificates([], ["127.0.0.1"], Date.now());
     server = createServer(own, (request, response) => {
-      asked.push(`${request.method} ${request.url} ${request.headers.authorization} as ${request.headers["impersonate-user"]}`);
-      const answer = (ANSWERS[request.url ?? ""] ?? { code: 404, body: "404 page not found" }) as { code?: number; body?: unknown };
+      asked.push(
+        `${request.method} ${request.url} ${request.headers.authorization} as ${request.headers["impersonate-user"]}`,
+      );
+      const answer = (ANSWERS[request.url ?? ""] ?? { code: 404, body: "404 page not found" }) as {
+        code?: number;
+        body?: unknown;
+      };
       response.statusCode = answer.code ?? 200;
       response.end(typeof answer.body === "string" ? answer.body : JSON.stringify(answer.body ?? answer));
     });
@@ -68,11 +98,20 @@ describe("mockube record", () => {
         }),
         entry("lost", { user: { exec: { ...exec, command: "./none", installHint: "Install it." } } }),
       ],
-      contexts: [entry("staging", { context: { cluster: "far", user: "jane" } }), entry("lost", { context: { cluster: "far", user: "lost" } })],
+      contexts: [
+        entry("staging", { context: { cluster: "far", user: "jane" } }),
+        entry("lost", { context: { cluster: "far", user: "lost" } }),
+      ],
     };
     await writeFile(path.join(folder, "config"), JSON.stringify(kubeconfig));
-    const credential = JSON.stringify({ kind: "ExecCredential", apiVersion: exec.apiVersion, status: { token: "TOKEN" } });
-    await writeFile(path.join(folder, "login"), `#!/bin/sh\necho '${credential}' | sed "s/TOKEN/$1-$A/"\n`, { mode: 0o755 });
+    const credential = JSON.stringify({
+      kind: "ExecCredential",
+      apiVersion: exec.apiVersion,
+      status: { token: "TOKEN" },
+    });
+    await writeFile(path.join(folder, "login"), `#!/bin/sh\necho '${credential}' | sed "s/TOKEN/$1-$A/"\n`, {
+      mode: 0o755,
+    });
   });
   beforeEach(() => {
     asked.length = 0;
@@ -82,7 +121,10 @@ describe("mockube record", () => {
     await rm(folder, { recursive: true, force: true });
   });
   const record = (...args: string[]) =>
-    run(["record", "out", "--context", "staging", ...args], { cwd: folder, env: { KUBECONFIG: path.join(folder, "config") } });
+    run(["record", "out", "--context", "staging", ...args], {
+      cwd: folder,
+      env: { KUBECONFIG: path.join(folder, "config") },
+    });
 
   it("only reads, all pages, as the user of the context, and names what it may not read", async () => {
     const { code, stdout, stderr } = await record();
@@ -100,7 +142,9 @@ describe("mockube record", () => {
     expect(await readFile(path.join(folder, "out/shop/configmaps/c.yaml"), "utf8")).toBe(
       "apiVersion: v1\ndata:\n  a: c\nkind: ConfigMap\nmetadata:\n  name: c\n  namespace: shop\n",
     );
-    expect(await readFile(path.join(folder, "out/shop/cronjobs.batch/nightly.yaml"), "utf8")).toContain("apiVersion: batch/v1beta1\n");
+    expect(await readFile(path.join(folder, "out/shop/cronjobs.batch/nightly.yaml"), "utf8")).toContain(
+      "apiVersion: batch/v1beta1\n",
+    );
   });
   it("takes Secrets when it is told to, and keeps the files of what it could not read this time", async () => {
     expect((await record("--secrets")).stdout).toMatch(/^5 objects: 1 file written, 0 removed\n/);
@@ -112,15 +156,26 @@ describe("mockube record", () => {
   });
   it("says what is wrong with the kubeconfig", async () => {
     expect((await record("--context", "typo")).stderr).toContain('context "typo" does not exist');
-    expect((await record("--context", "lost")).stderr).toMatch(/getting credentials: exec: executable .*\/none not found\n.*\n\nInstall it\.\n$/s);
+    expect((await record("--context", "lost")).stderr).toMatch(
+      /getting credentials: exec: executable .*\/none not found\n.*\n\nInstall it\.\n$/s,
+    );
     expect(asked).toEqual([]);
   });
   it("import and export are for mockube's clusters only: nothing is written to others", async () => {
     const env = { KUBECONFIG: path.join(folder, "proxy") };
-    const text = (await readFile(path.join(folder, "config"), "utf8")).replace('"current-context":"none"', '"current-context":"staging"');
+    const text = (await readFile(path.join(folder, "config"), "utf8")).replace(
+      '"current-context":"none"',
+      '"current-context":"staging"',
+    );
     await writeFile(path.join(folder, "proxy"), text);
-    expect(await run(["import", "out"], { cwd: folder, env })).toMatchObject({ code: 1, stderr: expect.stringContaining("kubectl apply -R -f out") });
-    expect(await run(["export", "out"], { cwd: folder, env })).toMatchObject({ code: 1, stderr: expect.stringContaining("mockube record out") });
+    expect(await run(["import", "out"], { cwd: folder, env })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("kubectl apply -R -f out"),
+    });
+    expect(await run(["export", "out"], { cwd: folder, env })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("mockube record out"),
+    });
     expect(asked.filter((line) => !line.startsWith("GET "))).toEqual([]);
   });
 });

@@ -11,7 +11,19 @@ it("mockube up leaves no folder and no kubeconfig where the port of its page is 
   await new Promise<void>((resolve) => taken.listen(0, "127.0.0.1", resolve));
   const { port } = taken.address() as { port: number };
   const at = (name: string): string => path.join(home, name);
-  const args = ["up", "--state", at("a/state"), "--port", "0", "--dns-port", "0", "--page-port", String(port), "--kubeconfig", at("b/config")];
+  const args = [
+    "up",
+    "--state",
+    at("a/state"),
+    "--port",
+    "0",
+    "--dns-port",
+    "0",
+    "--page-port",
+    String(port),
+    "--kubeconfig",
+    at("b/config"),
+  ];
   const { code, stderr } = await run(args);
   expect([code, stderr]).toEqual([1, expect.stringContaining(`port ${port} on 127.0.0.1 is in use`)]);
   expect([existsSync(at("a")), existsSync(at("b"))]).toEqual([false, false]);

@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { written } from "../../cli/print.js";
-import { isWanted, formatRequest as coloured } from "../../cli/requests.js";
-import type { AuditEvent } from "../../cluster/index.js";
-import { requestRoutes } from "../../cluster/control/requests.js";
 import { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { written } from "../../cli/print.js";
+import { formatRequest as coloured, isWanted } from "../../cli/requests.js";
+import { requestRoutes } from "../../cluster/control/requests.js";
+import type { AuditEvent } from "../../cluster/index.js";
 import { AuditBroadcaster } from "../../server/audit/index.js";
 
 const shown = (event: AuditEvent): string =>
@@ -38,7 +38,11 @@ describe("mockube requests", () => {
     [{ all: true }, [event({}), path, own], [event({ requestURI: "/mockube/requests", objectRef: undefined })]],
     [{ failed: true }, [event({ responseStatus: { code: 409 } })], [event({})]],
     [{ writes: true }, [event({})], [event({ verb: "list" })]],
-    [{ user: "operator" }, [event({})], [event({ user: { username: "admin" } }), event({ impersonatedUser: { username: "jane" } })]],
+    [
+      { user: "operator" },
+      [event({})],
+      [event({ user: { username: "admin" } }), event({ impersonatedUser: { username: "jane" } })],
+    ],
     [{ namespace: "shop" }, [event({})], [event({ objectRef: { resource: "deployments", namespace: "default" } })]],
     [{}, [event({ verb: "watch", stage: "ResponseStarted" })], [event({ verb: "watch" })]],
   ])("%j", (flags, wanted, others) => {
@@ -63,7 +67,9 @@ describe("mockube requests", () => {
       { verb: forged },
     ])
       expect(shown(event(more))).toMatch(/^12:00:01\P{Cc}*\n$/u);
-    expect(shown(event({ responseStatus: { code: 400, message: forged } }))).toMatch(/^12:00:01.*\n {14}x\\n12:00:00.*\n$/);
+    expect(shown(event({ responseStatus: { code: 400, message: forged } }))).toMatch(
+      /^12:00:01.*\n {14}x\\n12:00:00.*\n$/,
+    );
   });
 
   it("names the program of a person's request: several may have the same kubeconfig", () => {
@@ -84,11 +90,21 @@ describe("mockube requests", () => {
     ) as import("node:stream").Readable;
     expect(audience.isEmpty).toBe(false);
     const attributes = { user: { name: "jane", groups: [] }, verb: "get", path: "/version" };
-    const request = audience.record({ auditID: "1", requestURI: "/version", userAgent: "", sourceIPs: [], getAttributes: () => ({ attributes, version: "" }) });
+    const request = audience.record({
+      auditID: "1",
+      requestURI: "/version",
+      userAgent: "",
+      sourceIPs: [],
+      getAttributes: () => ({ attributes, version: "" }),
+    });
     request.authenticated(attributes.user);
     request.started(200);
     const [line] = await once(lines, "data");
-    expect(JSON.parse(line)).toMatchObject({ requestURI: "/version", user: { username: "jane" }, responseStatus: { code: 200 } });
+    expect(JSON.parse(line)).toMatchObject({
+      requestURI: "/version",
+      user: { username: "jane" },
+      responseStatus: { code: 200 },
+    });
     lines.destroy();
     await once(lines, "close");
     expect(audience.isEmpty).toBe(true);

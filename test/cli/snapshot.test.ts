@@ -8,9 +8,12 @@ import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js"
 let home: string;
 let cluster: Started;
 const state = (): string => path.join(home, "state");
-const ask = (...args: string[]): Promise<Ended> => run(["snapshot", ...args, "--state", state()], { env: { HOME: home } });
+const ask = (...args: string[]): Promise<Ended> =>
+  run(["snapshot", ...args, "--state", state()], { env: { HOME: home } });
 const start = async (): Promise<void> => {
-  cluster = mockube(["up", "--state", state(), "--port", "0", "--dns-port", "0", "--nodes", "1"], { env: { HOME: home } });
+  cluster = mockube(["up", "--state", state(), "--port", "0", "--dns-port", "0", "--nodes", "1"], {
+    env: { HOME: home },
+  });
   await cluster.shows(/export KUBECONFIG=/);
 };
 const kill = async (): Promise<void> => {
@@ -35,11 +38,19 @@ describe("mockube snapshot", () => {
     expect(await ask("save", "two")).toMatchObject({ stdout: "two saved\n" });
     expect((await ask("list")).stdout).toMatch(/^lesson-1 {2}20\S+Z\ntwo {7}20\S+Z\n$/);
     expect(await ask("restore", "lesson-1")).toMatchObject({ code: 0, stdout: "lesson-1 restored\n" });
-    expect(await ask("remove", "lesson-1", "two")).toMatchObject({ code: 0, stdout: "lesson-1 removed\ntwo removed\n" });
+    expect(await ask("remove", "lesson-1", "two")).toMatchObject({
+      code: 0,
+      stdout: "lesson-1 removed\ntwo removed\n",
+    });
   });
   it("says what is wrong", async () => {
-    expect(await ask("restore", "none")).toMatchObject({ code: 1, stderr: 'mockube: snapshots.mockube.dev "none" not found\n' });
-    expect((await ask("save", "Lesson 1")).stderr).toMatch(/^mockube: a snapshot cannot be called "Lesson 1": a lowercase RFC 1123 label must/);
+    expect(await ask("restore", "none")).toMatchObject({
+      code: 1,
+      stderr: 'mockube: snapshots.mockube.dev "none" not found\n',
+    });
+    expect((await ask("save", "Lesson 1")).stderr).toMatch(
+      /^mockube: a snapshot cannot be called "Lesson 1": a lowercase RFC 1123 label must/,
+    );
   });
   it("leaves no half snapshot when it is killed, wherever it is", async () => {
     const folder = path.join(state(), "snapshots");

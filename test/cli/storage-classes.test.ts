@@ -1,18 +1,34 @@
 import { expect, it } from "vitest";
 import { missingClasses } from "../../cli/data/storage-classes.js";
 
-const claim = (name: string, storageClassName?: string) => ({ metadata: { namespace: "shop", name }, spec: { storageClassName } });
-const standard = { metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } } };
+const claim = (name: string, storageClassName?: string) => ({
+  metadata: { namespace: "shop", name },
+  spec: { storageClassName },
+});
+const standard = {
+  metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+};
 const gp2 = { metadata: { name: "gp2" } };
 
 it("imported claims that want a class of another cluster are told which ones are here", () => {
-  const claims = [claim("a"), claim("b", "standard"), claim("c", "fast"), claim("d", "fast"), claim("e", "manual"), claim("f", "")];
-  const sets = [{ metadata: { namespace: "shop", name: "db" }, spec: { volumeClaimTemplates: [claim("data", "ssd")] } }];
+  const claims = [
+    claim("a"),
+    claim("b", "standard"),
+    claim("c", "fast"),
+    claim("d", "fast"),
+    claim("e", "manual"),
+    claim("f", ""),
+  ];
+  const sets = [
+    { metadata: { namespace: "shop", name: "db" }, spec: { volumeClaimTemplates: [claim("data", "ssd")] } },
+  ];
   const volumes = [{ metadata: { name: "own" }, spec: { storageClassName: "manual" } }];
   expect(missingClasses({ claims, sets, volumes, classes: [gp2, standard] })).toEqual([
     "claim shop/c waits for the storage class fast, which is not here: there are gp2, standard (default). --environment chooses others",
     "StatefulSet shop/db waits for the storage class ssd, which is not here: there are gp2, standard (default). --environment chooses others",
   ]);
   expect(missingClasses({ claims, sets: [], volumes, classes: [standard] })).toHaveLength(1);
-  expect(missingClasses({ claims: [claim("c", "fast")], sets: [], volumes, classes: [] })[0]).toMatch(/: there are none\./);
+  expect(missingClasses({ claims: [claim("c", "fast")], sets: [], volumes, classes: [] })[0]).toMatch(
+    /: there are none\./,
+  );
 });

@@ -3,8 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { connect } from "../../client/remote/cluster-api.js";
 import { renderUserKubeconfig } from "../../client/kubeconfig/index.js";
+import { connect } from "../../client/remote/cluster-api.js";
 import { authority, issue } from "../support/pki.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
@@ -13,7 +13,8 @@ let config: string;
 let cluster: Started;
 const others = authority("CN=others");
 const here = (name: string): string => path.join(home, name);
-const user = (...args: string[]): Promise<Ended> => run(["user", "add", ...args], { cwd: home, env: { HOME: home, KUBECONFIG: config } });
+const user = (...args: string[]): Promise<Ended> =>
+  run(["user", "add", ...args], { cwd: home, env: { HOME: home, KUBECONFIG: config } });
 
 /** Name and groups of whom a kubeconfig is for, as the server sees them. */
 async function whoIs(file: string): Promise<string> {
@@ -31,7 +32,10 @@ describe("mockube user", () => {
     writeFileSync(here("ca.crt"), others.cert);
     writeFileSync(here("users.csv"), 'abc123,till,2,"guests,testers"\n');
     const known = ["--client-ca-file", here("ca.crt"), "--token-auth-file", here("users.csv")];
-    cluster = mockube(["up", ...known, "--memory", "--nodes", "0", "--port", "0", "--dns-port", "0", "--kubeconfig", config], { env: { HOME: home } });
+    cluster = mockube(
+      ["up", ...known, "--memory", "--nodes", "0", "--port", "0", "--dns-port", "0", "--kubeconfig", config],
+      { env: { HOME: home } },
+    );
     await cluster.shows(/is ready[\s\S]*KUBECONFIG/);
   });
   afterAll(async () => {
@@ -51,16 +55,25 @@ describe("mockube user", () => {
     expect(await whoIs(here("jane.kubeconfig"))).toBe("jane: ops developers system:authenticated; shop");
     expect(statSync(here("jane.kubeconfig")).mode & 0o777).toBe(0o600);
     const api = await connect(config);
-    const binding = { metadata: { name: "ops" }, roleRef: { kind: "ClusterRole", name: "view" }, subjects: [{ kind: "Group", name: "ops" }] };
-    expect((await api.ask("POST", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", binding)).code).toBe(201);
+    const binding = {
+      metadata: { name: "ops" },
+      roleRef: { kind: "ClusterRole", name: "view" },
+      subjects: [{ kind: "Group", name: "ops" }],
+    };
+    expect(
+      (await api.ask("POST", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", binding)).code,
+    ).toBe(201);
     expect((await user("jane", "-g", "ops")).stdout).toContain("jane has these roles: view in default\n");
   });
 
   it("gives a role in a namespace", async () => {
     const add = () => user("rose", "--role", "edit", "-n", "kube-public");
     // a second time, too
-    for (const { stdout } of [await add(), await add()]) expect(stdout).toContain("rose has these roles: edit in kube-public\n");
-    expect((await (await connect(here("rose.kubeconfig"))).ask("GET", "/api/v1/namespaces/kube-public/configmaps")).code).toBe(200);
+    for (const { stdout } of [await add(), await add()])
+      expect(stdout).toContain("rose has these roles: edit in kube-public\n");
+    expect(
+      (await (await connect(here("rose.kubeconfig"))).ask("GET", "/api/v1/namespaces/kube-public/configmaps")).code,
+    ).toBe(200);
   });
 
   it("writes to the standard output, or into the kubeconfig of the cluster, which stays as it was else", async () => {
@@ -70,14 +83,24 @@ describe("mockube user", () => {
     expect(await whoIs(here("printed"))).toBe("system:kube-scheduler: system:authenticated; default");
 
     const before = readFileSync(config, "utf8");
-    expect((await user("root", "-g", "system:masters", "--merge")).stdout).toMatch(/: kubectl --context root@mockube\nroot may do everything\n$/);
+    expect((await user("root", "-g", "system:masters", "--merge")).stdout).toMatch(
+      /: kubectl --context root@mockube\nroot may do everything\n$/,
+    );
     expect(await whoIs(config)).toBe("admin: system:masters system:authenticated; default");
-    writeFileSync(here("as-root"), readFileSync(config, "utf8").replace("current-context: mockube", "current-context: root@mockube"));
+    writeFileSync(
+      here("as-root"),
+      readFileSync(config, "utf8").replace("current-context: mockube", "current-context: root@mockube"),
+    );
     expect(await whoIs(here("as-root"))).toBe("root: system:masters system:authenticated; default");
     // kubectl does not look into this file by itself
-    const elsewhere = await run(["user", "add", "eve", "--merge", "--kubeconfig", config], { cwd: home, env: { HOME: home, KUBECONFIG: here("as-root") } });
+    const elsewhere = await run(["user", "add", "eve", "--merge", "--kubeconfig", config], {
+      cwd: home,
+      env: { HOME: home, KUBECONFIG: here("as-root") },
+    });
     expect(elsewhere.stdout).toContain(`: kubectl --kubeconfig ${config} --context eve@mockube\n`);
-    expect((await run(["kubeconfig", "--remove", "--kubeconfig", here("as-root")])).stdout).toContain("removed mockube, root@mockube from");
+    expect((await run(["kubeconfig", "--remove", "--kubeconfig", here("as-root")])).stdout).toContain(
+      "removed mockube, root@mockube from",
+    );
     writeFileSync(config, before);
   });
 
@@ -89,11 +112,16 @@ describe("mockube user", () => {
   });
 
   it("users of another authority log in where --client-ca-file names it", async () => {
-    const { server, ca } = parse(readFileSync(config, "utf8")).clusters.map(({ cluster: its }: { cluster: Record<string, string> }) => ({
-      server: its.server,
-      ca: Buffer.from(its["certificate-authority-data"] ?? "", "base64").toString(),
-    }))[0];
-    writeFileSync(here("till"), renderUserKubeconfig({ server, ca }, { name: "till", ...issue("CN=till O=guests", {}, others) }));
+    const { server, ca } = parse(readFileSync(config, "utf8")).clusters.map(
+      ({ cluster: its }: { cluster: Record<string, string> }) => ({
+        server: its.server,
+        ca: Buffer.from(its["certificate-authority-data"] ?? "", "base64").toString(),
+      }),
+    )[0];
+    writeFileSync(
+      here("till"),
+      renderUserKubeconfig({ server, ca }, { name: "till", ...issue("CN=till O=guests", {}, others) }),
+    );
     expect(await whoIs(here("till"))).toBe("till: guests system:authenticated; default");
   });
 
@@ -103,7 +131,10 @@ describe("mockube user", () => {
   });
 
   it.each<[string[], string]>([
-    [["taken"], "taken.kubeconfig is there already and holds something else: choose another file with --output, or --merge"],
+    [
+      ["taken"],
+      "taken.kubeconfig is there already and holds something else: choose another file with --output, or --merge",
+    ],
     [["x", "--merge", "-o", "y"], "--merge and --output do not go together"],
     [["x", "--role", "king"], 'clusterroles.rbac.authorization.k8s.io "king" not found'],
     [["x", "--role", "view", "-n", "nowhere"], 'namespaces "nowhere" not found'],

@@ -10,21 +10,43 @@ import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js"
 
 let home: string;
 let cluster: Started;
-const why = (...args: string[]): Promise<Ended> => run(["why", ...args, "--state", path.join(home, "state")], { env: { HOME: home } });
-const mockubeClock = (...args: string[]): Promise<Ended> => run(["clock", ...args, "--state", path.join(home, "state")], { env: { HOME: home } });
+const why = (...args: string[]): Promise<Ended> =>
+  run(["why", ...args, "--state", path.join(home, "state")], { env: { HOME: home } });
+const mockubeClock = (...args: string[]): Promise<Ended> =>
+  run(["clock", ...args, "--state", path.join(home, "state")], { env: { HOME: home } });
 
 beforeAll(async () => {
   buildOnce();
   home = mkdtempSync(path.join(os.tmpdir(), "mockube-why-"));
-  cluster = mockube(["up", "--state", path.join(home, "state"), "--port", "0", "--dns-port", "0", "--clock", "manual", "--pace", "instant"], {
-    env: { HOME: home },
-  });
+  cluster = mockube(
+    [
+      "up",
+      "--state",
+      path.join(home, "state"),
+      "--port",
+      "0",
+      "--dns-port",
+      "0",
+      "--clock",
+      "manual",
+      "--pace",
+      "instant",
+    ],
+    {
+      env: { HOME: home },
+    },
+  );
   await cluster.shows(/export KUBECONFIG=/);
   const { readKubeconfig } = await import("../../client/kubeconfig/server-access.js");
   const { url, ca, token } = await readKubeconfig(path.join(home, "state/kubeconfig"));
   const api = new Api(url, { ca: String(ca), token: token ?? "" });
-  const made = await api.ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", { body: set("StatefulSet", "web", { annotations: tell("exit", "1") }) });
-  const pod = { metadata: { name: "forged" }, spec: { containers: [{ name: "a", image: "\x1b[2Jno\nweb-0 waits for nothing" }] } };
+  const made = await api.ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
+    body: set("StatefulSet", "web", { annotations: tell("exit", "1") }),
+  });
+  const pod = {
+    metadata: { name: "forged" },
+    spec: { containers: [{ name: "a", image: "\x1b[2Jno\nweb-0 waits for nothing" }] },
+  };
   await api.ask("POST", "/api/v1/namespaces/default/pods", { body: pod });
   api.close();
   expect(made.code).toBe(201);
@@ -36,7 +58,8 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-const SENTENCE = "web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 5 s";
+const SENTENCE =
+  "web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 5 s";
 
 describe("mockube why", () => {
   it.each([
@@ -65,7 +88,9 @@ describe("mockube why", () => {
       "web-1은 생성되지 않았습니다: web-0이 준비되지 않았습니다 (OrderedReady). web-0의 컨테이너가 CrashLoopBackOff 상태입니다",
     );
     expect(JSON.parse((await ask("-o", "json")).stdout)).toMatchObject({ reasons: [{ state: "is not created" }] });
-    expect(JSON.parse((await ask("-o", "json", "--language", "ko")).stdout)).toMatchObject({ reasons: [{ state: "생성되지 않았습니다" }] });
+    expect(JSON.parse((await ask("-o", "json", "--language", "ko")).stdout)).toMatchObject({
+      reasons: [{ state: "생성되지 않았습니다" }],
+    });
   });
   it("an image's name can neither clear the screen nor say anything of another pod", async () => {
     const { stdout } = await why("pod/forged");
@@ -74,7 +99,9 @@ describe("mockube why", () => {
   });
   it("a word of the command line that is wrong is shown as it is", async () => {
     expect((await run(["up", "--\x1b[2J\nx"])).stderr).toBe("error: unknown option '--\\x1b[2J\\nx'\n(try --help)\n");
-    expect((await run(["snapshots"])).stderr).toBe("error: unknown command 'snapshots'\n(Did you mean snapshot?)\n(try --help)\n");
+    expect((await run(["snapshots"])).stderr).toBe(
+      "error: unknown command 'snapshots'\n(Did you mean snapshot?)\n(try --help)\n",
+    );
     expect((await why("pod/a\x1b[2J")).stderr).toMatch(/^mockube: \P{Cc}*\\x1b\[2J\P{Cc}*\n$/u);
   });
   it("as JSON, with all there is", async () => {
@@ -93,7 +120,9 @@ describe("mockube why", () => {
           waitsFor: [{ kind: "Pod", namespace: "default", name: "web-0" }],
           unblocks: "web-0 is Ready",
           sentence: SENTENCE,
-          below: [{ by: "kubelet", because: "container is in CrashLoopBackOff", next: { what: "next try" }, below: [] }],
+          below: [
+            { by: "kubelet", because: "container is in CrashLoopBackOff", next: { what: "next try" }, below: [] },
+          ],
         },
       ],
     });
@@ -101,7 +130,9 @@ describe("mockube why", () => {
     expect(Date.parse(below[0].next?.at ?? "") - Date.parse(since ?? "")).toBe(10_000);
   });
   it("several objects, a list of them as JSON", async () => {
-    expect((await why("node", "node-0", "node-1")).stdout).toBe("node node-0 waits for nothing\nnode node-1 waits for nothing\n");
+    expect((await why("node", "node-0", "node-1")).stdout).toBe(
+      "node node-0 waits for nothing\nnode node-1 waits for nothing\n",
+    );
     expect(JSON.parse((await why("node/node-0", "sts/web", "-o", "json")).stdout)).toMatchObject({
       kind: "List",
       items: [{ reasons: [] }, { object: { kind: "StatefulSet" } }],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createClient, createInformers } from "../../client/index.js";
 import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
+import { createClient, createInformers } from "../../client/index.js";
 import { world } from "../server/pipeline/world.js";
 import { describeClient, MAPS } from "./contract.js";
 
@@ -19,8 +19,10 @@ describe("informers in the same process", () => {
   it("can pass over what is there already and does not mention something; what comes later is told all the same", async () => {
     const made = await world();
     const maps = createClient(made.services).resource(MAPS);
-    for (const [name, k] of Object.entries({ a: "green", b: "blue" })) await maps.create("default", { metadata: { name }, data: { k } });
-    for (const { entries } of [made.services.store.list("/registry/configmaps/")]) for (const entry of entries) entry.memo = undefined;
+    for (const [name, k] of Object.entries({ a: "green", b: "blue" }))
+      await maps.create("default", { metadata: { name }, data: { k } });
+    for (const { entries } of [made.services.store.list("/registry/configmaps/")])
+      for (const entry of entries) entry.memo = undefined;
     const seen: string[] = [];
     createInformers(made.services)
       .informer(MAPS)
@@ -32,7 +34,9 @@ describe("informers in the same process", () => {
   async function restarted(old: number) {
     const { services } = await world();
     const maps = createClient(services).resource(MAPS);
-    await Promise.all(Array.from({ length: old }, (_, i) => maps.create("default", { metadata: { name: `old-${i}` } })));
+    await Promise.all(
+      Array.from({ length: old }, (_, i) => maps.create("default", { metadata: { name: `old-${i}` } })),
+    );
     const objects = new DeferredInitialSync(services.store);
     objects.markRevision();
     await maps.create("default", { metadata: { name: "new" } });
@@ -71,6 +75,8 @@ describe("informers in the same process", () => {
   });
   it("are there for what is served, and for nothing else", async () => {
     const { services } = await world();
-    expect(() => createInformers(services).informer({ group: "", version: "v1", resource: "nothing" })).toThrow("not served");
+    expect(() => createInformers(services).informer({ group: "", version: "v1", resource: "nothing" })).toThrow(
+      "not served",
+    );
   });
 });

@@ -1,7 +1,7 @@
 /** What holds for every `Client` and every `Informers`, wherever the API server is. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Client, type Informers, isAlreadyExists, isConflict, isInvalid, isNotFound } from "../../client/index.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { type Client, type Informers, isAlreadyExists, isConflict, isInvalid, isNotFound } from "../../client/index.js";
 import { podSpec, type World, world } from "../server/pipeline/world.js";
 import { waitFor } from "../support/wait-for.js";
 
@@ -20,7 +20,10 @@ export interface ClientUnderTest {
 
 export const nameOf = ({ metadata }: KubeObject): string | undefined => metadata.name;
 
-export function describeClient(name: string, connect: (made: World) => Promise<ClientUnderTest> | ClientUnderTest): void {
+export function describeClient(
+  name: string,
+  connect: (made: World) => Promise<ClientUnderTest> | ClientUnderTest,
+): void {
   let made: World;
   let under: ClientUnderTest;
   let client: Client;
@@ -37,13 +40,21 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       const given = Object.freeze({ metadata: Object.freeze({ name: "way" }), data: Object.freeze({ k: "1" }) });
       const map = await maps.create("default", given);
       expect(map).toMatchObject({ kind: "ConfigMap", apiVersion: "v1", data: { k: "1" } });
-      expect(map.metadata.managedFields?.[0]).toMatchObject({ manager: "kube-controller-manager", operation: "Update" });
+      expect(map.metadata.managedFields?.[0]).toMatchObject({
+        manager: "kube-controller-manager",
+        operation: "Update",
+      });
       await expect(maps.create("default", given)).rejects.toSatisfy(isAlreadyExists);
       await expect(maps.create("nowhere", given)).rejects.toSatisfy(isNotFound);
       await expect(maps.create("default", { metadata: { name: "No" } })).rejects.toSatisfy(isInvalid);
-      await expect(maps.update("default", { ...map, metadata: { ...map.metadata, resourceVersion: "1" } })).rejects.toSatisfy(isConflict);
+      await expect(
+        maps.update("default", { ...map, metadata: { ...map.metadata, resourceVersion: "1" } }),
+      ).rejects.toSatisfy(isConflict);
       const changed = await maps.update("default", { ...map, data: { k: "2" } }, { fieldManager: "me" });
-      expect([changed.data.k, changed.metadata.managedFields?.map(({ manager }) => manager)]).toEqual(["2", ["kube-controller-manager", "me"]]);
+      expect([changed.data.k, changed.metadata.managedFields?.map(({ manager }) => manager)]).toEqual([
+        "2",
+        ["kube-controller-manager", "me"],
+      ]);
       expect((await maps.list("default", { fieldSelector: "metadata.name=way" })).items).toEqual([changed]);
       await expect(maps.delete("default", "way", { preconditions: { uid: "another" } })).rejects.toSatisfy(isConflict);
       await maps.delete("default", "way", { preconditions: { uid: map.metadata.uid } });
@@ -53,7 +64,10 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
     it("modifies without conflicts: nothing is lost among writers of one turn", async () => {
       const maps = client.resource(MAPS);
       await maps.create("default", { metadata: { name: "sum" }, data: { n: "0" } });
-      const more = (current: KubeObject): KubeObject => ({ ...current, data: { n: String(Number(current.data.n) + 1) } });
+      const more = (current: KubeObject): KubeObject => ({
+        ...current,
+        data: { n: String(Number(current.data.n) + 1) },
+      });
       await Promise.all(Array.from({ length: 20 }, () => maps.modify("default", "sum", more)));
       expect((await maps.get("default", "sum")).data.n).toBe("20");
       const before = made.store.revision;
@@ -67,7 +81,12 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       const pods = client.resource(PODS);
       const pod = await pods.create("default", { metadata: { name: "view" }, spec: podSpec });
       const metadata = { ...pod.metadata, labels: { x: "y" } };
-      const written = await pods.updateStatus("default", { ...pod, metadata, spec: { ...pod.spec, nodeName: "n" }, status: { phase: "Running" } });
+      const written = await pods.updateStatus("default", {
+        ...pod,
+        metadata,
+        spec: { ...pod.spec, nodeName: "n" },
+        status: { phase: "Running" },
+      });
       expect([written.status.phase, written.spec.nodeName]).toEqual(["Running", undefined]);
       const change = (now: KubeObject): KubeObject => ({ ...now, spec: {}, status: { phase: "Failed" } });
       const failed = await pods.modify("default", "view", change, { subresource: "status" });
@@ -84,8 +103,16 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
 
     it("patches, applies, scales, and writes to subresources", async () => {
       const deployments = client.resource(DEPLOYMENTS);
-      const [selector, template] = [{ matchLabels: { app: "x" } }, { metadata: { labels: { app: "x" } }, spec: podSpec }];
-      const object = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { selector, template } };
+      const [selector, template] = [
+        { matchLabels: { app: "x" } },
+        { metadata: { labels: { app: "x" } }, spec: podSpec },
+      ];
+      const object = {
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: { name: "web" },
+        spec: { selector, template },
+      };
       await deployments.patch("default", "web", "application/apply-patch+yaml", object, { fieldManager: "me" });
       const scale = await deployments.getScale("default", "web");
       expect((await deployments.updateScale("default", { ...scale, spec: { replicas: 3 } })).spec.replicas).toBe(3);
@@ -93,12 +120,19 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       const patched = await deployments.patch("default", "web", "application/merge-patch+json", merge);
       expect([patched.metadata.labels, patched.spec.replicas]).toEqual([{ a: "b" }, 3]);
       const rival = { ...object, metadata: { name: "web", labels: { a: "c" } } };
-      await expect(deployments.patch("default", "web", "application/apply-patch+yaml", rival, { fieldManager: "they" })).rejects.toSatisfy(isConflict);
-      const forced = await deployments.patch("default", "web", "application/apply-patch+yaml", rival, { fieldManager: "they", force: true });
+      await expect(
+        deployments.patch("default", "web", "application/apply-patch+yaml", rival, { fieldManager: "they" }),
+      ).rejects.toSatisfy(isConflict);
+      const forced = await deployments.patch("default", "web", "application/apply-patch+yaml", rival, {
+        fieldManager: "they",
+        force: true,
+      });
       expect(forced.metadata.labels).toEqual({ a: "c" });
       await client.resource(PODS).create("default", { metadata: { name: "bound" }, spec: podSpec });
       const binding = { metadata: { name: "bound" }, target: { kind: "Node", name: "node-0" } };
-      expect((await client.resource(PODS).createSubresource("default", "bound", "binding", binding)).status).toBe("Success");
+      expect((await client.resource(PODS).createSubresource("default", "bound", "binding", binding)).status).toBe(
+        "Success",
+      );
       expect((await client.resource(PODS).get("default", "bound")).spec.nodeName).toBe("node-0");
     });
 
@@ -108,7 +142,10 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       const spec = { ...podSpec, terminationGracePeriodSeconds: seconds as unknown as number };
       const pod = await pods.create("default", { metadata: { name: "patient" }, spec });
       expect(pod.spec.terminationGracePeriodSeconds).toBe(seconds);
-      const changed = await pods.modify("default", "patient", (now) => ({ ...now, metadata: { ...now.metadata, labels: { a: "b" } } }));
+      const changed = await pods.modify("default", "patient", (now) => ({
+        ...now,
+        metadata: { ...now.metadata, labels: { a: "b" } },
+      }));
       expect([changed.metadata.labels, changed.spec.terminationGracePeriodSeconds]).toEqual([{ a: "b" }, seconds]);
     });
   });
@@ -125,7 +162,8 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       await maps.create("kube-system", { metadata: { name: "z" } });
       const stop = informer.handle({
         add: (o) => note(`add ${o.metadata.name}`, o),
-        update: (o, old) => note(`update ${old.data?.k ?? ""}→${o.data?.k ?? ""} ${informer.get("kube-system", "a") === o}`, o),
+        update: (o, old) =>
+          note(`update ${old.data?.k ?? ""}→${o.data?.k ?? ""} ${informer.get("kube-system", "a") === o}`, o),
         delete: (o) => note(`delete ${o.metadata.name} ${informer.get("kube-system", "a") === undefined}`, o),
       });
       await maps.create("kube-system", { metadata: { name: "a" }, data: { k: "1" } });
@@ -151,7 +189,10 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       const seen: unknown[] = [];
       const stop = informer.handle({ update: () => seen.push(at("x"), at("y")) });
       expect([at("x"), at("y")]).toEqual([["a"], []]);
-      await pods.modify("default", "a", (o) => ({ ...o, metadata: { ...o.metadata, labels: { app: "y", also: "x2" } } }));
+      await pods.modify("default", "a", (o) => ({
+        ...o,
+        metadata: { ...o.metadata, labels: { app: "y", also: "x2" } },
+      }));
       expect(seen).toEqual([[], ["a"]]);
       await pods.modify("default", "a", (o) => ({ ...o, metadata: { ...o.metadata, annotations: { n: "1" } } }));
       expect(informer.byIndex("app", "x2")[0]?.metadata.annotations).toEqual({ n: "1" });
@@ -161,7 +202,9 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
         .as("", "another")
         .resource(PODS)
         .modify("default", "a", (o) => ({ ...o, metadata: { ...o.metadata, finalizers: ["a/b"] } }));
-      expect(new Set(changed.metadata.managedFields?.map(({ manager }) => manager))).toEqual(new Set(["mockube", "another"]));
+      expect(new Set(changed.metadata.managedFields?.map(({ manager }) => manager))).toEqual(
+        new Set(["mockube", "another"]),
+      );
       await pods.patch("default", "a", "application/merge-patch+json", { metadata: { finalizers: null } });
       await pods.delete("default", "a", { gracePeriodSeconds: 0 });
       await waitFor(() => expect([at("x"), at("y"), at("x2")]).toEqual([[], [], []]));

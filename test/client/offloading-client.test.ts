@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createClient } from "../../client/index.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { createClient } from "../../client/index.js";
 import type { PipelineReplicas } from "../../server/pipeline/types.js";
 import { type World, world } from "../server/pipeline/world.js";
 import { replicaOf } from "../server/replica/direct.js";
@@ -29,7 +29,10 @@ describe("long writes of controllers", () => {
     await maps.create("default", { metadata: { name: "a" }, data: { a: "1", b: "2" } });
     const changed = await maps.modify("default", "a", (current) => ({ ...current, data: { b: "3" } }));
     expect(changed).toBe(made.get("configmaps/a"));
-    expect([changed.data, changed.metadata.managedFields?.map(({ manager }) => manager)]).toEqual([{ b: "3" }, ["manager"]]);
+    expect([changed.data, changed.metadata.managedFields?.map(({ manager }) => manager)]).toEqual([
+      { b: "3" },
+      ["manager"],
+    ]);
   });
 
   it("resolve also where the last finalizer goes, and the object with it", async () => {
@@ -37,7 +40,10 @@ describe("long writes of controllers", () => {
     const maps = clientOf(made).resource({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "a", finalizers: ["a.com/b"] } });
     await maps.delete("default", "a");
-    const last = await maps.modify("default", "a", (current) => ({ ...current, metadata: { ...current.metadata, finalizers: undefined } }));
+    const last = await maps.modify("default", "a", (current) => ({
+      ...current,
+      metadata: { ...current.metadata, finalizers: undefined },
+    }));
     expect([last.metadata.name, made.has("configmaps/a")]).toEqual(["a", false]);
   });
 
@@ -46,7 +52,12 @@ describe("long writes of controllers", () => {
     await made.create("pods/web", { spec: { containers: [{ name: "web", image: "nginx" }] } });
     const accepted: string[] = [];
     const pods = clientOf(made, accepted).resource({ group: "", version: "v1", resource: "pods" });
-    const binding = { apiVersion: "v1", kind: "Binding", metadata: { name: "web" }, target: { kind: "Node", name: "node-0" } };
+    const binding = {
+      apiVersion: "v1",
+      kind: "Binding",
+      metadata: { name: "web" },
+      target: { kind: "Node", name: "node-0" },
+    };
     expect((await pods.createSubresource("default", "web", "binding", binding)).status).toBe("Success");
     expect([accepted, made.get("pods/web").spec?.nodeName]).toEqual([["all"], "node-0"]);
   });

@@ -9,7 +9,8 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 const NGINX = { name: "a", image: "nginx" };
-const apply = (name: string, spec: object): Promise<unknown> => cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec });
+const apply = (name: string, spec: object): Promise<unknown> =>
+  cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec });
 const readyOf = async (name: string): Promise<readonly boolean[]> =>
   (await cluster.get(`pod/${name}`)).status?.containerStatuses?.map(({ ready }) => ready) ?? [];
 
@@ -42,7 +43,13 @@ it.each<[string, boolean, object]>([
     false,
     {
       volumes: [{ name: "cache", emptyDir: {} }],
-      containers: [{ ...NGINX, securityContext: { runAsUser: 101 }, volumeMounts: [{ name: "cache", mountPath: "/var/cache/nginx", readOnly: true }] }],
+      containers: [
+        {
+          ...NGINX,
+          securityContext: { runAsUser: 101 },
+          volumeMounts: [{ name: "cache", mountPath: "/var/cache/nginx", readOnly: true }],
+        },
+      ],
     },
   ],
 ])("%s: %s", async (name, isReady, spec) => {
@@ -53,7 +60,11 @@ it.each<[string, boolean, object]>([
 
 it.each<[string, readonly object[], readonly boolean[]]>([
   ["two-servers", [NGINX, { name: "b", image: "httpd" }], [true, false]],
-  ["other-ports", [NGINX, { name: "b", image: "redis" }, { name: "c", image: "nginxinc/nginx-unprivileged" }], [true, true, true]],
+  [
+    "other-ports",
+    [NGINX, { name: "b", image: "redis" }, { name: "c", image: "nginxinc/nginx-unprivileged" }],
+    [true, true, true],
+  ],
 ])("containers of a pod share their ports: %s", async (name, containers, ready) => {
   await apply(name, { containers });
   await cluster.settle();

@@ -29,11 +29,19 @@ it("a cluster runs on, and starts again, with objects in a version that their de
       async () => (await w.api.get(cars("v1"))).code,
       (code) => code === 200,
     );
-    expect((await w.api.ask("POST", cars("v1"), { body: { apiVersion: "traffic.example.com/v1", kind: "Car", metadata: { name: "old" } } })).code).toBe(201);
+    expect(
+      (
+        await w.api.ask("POST", cars("v1"), {
+          body: { apiVersion: "traffic.example.com/v1", kind: "Car", metadata: { name: "old" } },
+        })
+      ).code,
+    ).toBe(201);
 
     // as somebody does who forgets to write the objects again
     await w.api.ask("PATCH", `${DEFINITION}/status`, { type: MERGE, body: { status: { storedVersions: ["v2"] } } });
-    expect((await w.api.ask("PATCH", DEFINITION, { type: MERGE, body: { spec: definition("v2").spec } })).code).toBe(200);
+    expect((await w.api.ask("PATCH", DEFINITION, { type: MERGE, body: { spec: definition("v2").spec } })).code).toBe(
+      200,
+    );
     expect((await w.api.get(cars("v2"))).body).toMatchObject(lost);
     await w.stop();
 
@@ -42,7 +50,9 @@ it("a cluster runs on, and starts again, with objects in a version that their de
     // with its version the object is there again
     const versions = [...definition("v2").spec.versions, { ...definition("v1").spec.versions[0], storage: false }];
     await w.api.ask("PATCH", DEFINITION, { type: MERGE, body: { spec: { versions } } });
-    expect((await w.api.get(cars("v2"))).body.items).toMatchObject([{ apiVersion: "traffic.example.com/v2", metadata: { name: "old" } }]);
+    expect((await w.api.get(cars("v2"))).body.items).toMatchObject([
+      { apiVersion: "traffic.example.com/v2", metadata: { name: "old" } },
+    ]);
   } finally {
     await w.stop();
     await rm(state, { recursive: true, force: true });

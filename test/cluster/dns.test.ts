@@ -25,7 +25,11 @@ function resolver(port: number | undefined): Resolver {
   return it;
 }
 
-function get(cluster: Cluster, path: string, token = cluster.token): Promise<{ code: number | undefined; type: string | undefined; text: string }> {
+function get(
+  cluster: Cluster,
+  path: string,
+  token = cluster.token,
+): Promise<{ code: number | undefined; type: string | undefined; text: string }> {
   return new Promise((resolve, reject) => {
     const headers = token ? { authorization: `Bearer ${token}` } : {};
     https
@@ -49,7 +53,8 @@ async function change(cluster: Cluster, text: string, changed: () => Promise<boo
   while (!(await changed())) await new Promise((resolve) => setImmediate(resolve));
 }
 
-const ttlOf = async (cluster: Cluster): Promise<number> => (await resolver(cluster.dnsPort).resolve4(KUBERNETES, { ttl: true }))[0].ttl;
+const ttlOf = async (cluster: Cluster): Promise<number> =>
+  (await resolver(cluster.dnsPort).resolve4(KUBERNETES, { ttl: true }))[0].ttl;
 
 describe("DNS: metrics", () => {
   it("are at /metrics of the API, under CoreDNS's names, for whoever may read them", async () => {
@@ -62,10 +67,13 @@ describe("DNS: metrics", () => {
     expect([code, type]).toEqual([200, "text/plain; version=0.0.4; charset=utf-8; escaping=underscores"]);
     const lines = text.split("\n");
     const place = 'server="dns://:53",view="",zone="cluster.local."';
-    expect(lines).toContain('coredns_dns_requests_total{family="1",proto="udp",server="dns://:53",type="A",view="",zone="cluster.local."} 3');
+    expect(lines).toContain(
+      'coredns_dns_requests_total{family="1",proto="udp",server="dns://:53",type="A",view="",zone="cluster.local."} 3',
+    );
     expect(lines).toContain(`coredns_dns_responses_total{plugin="errors",rcode="NOERROR",${place}} 2`);
     expect(lines).toContain(`coredns_dns_responses_total{plugin="errors",rcode="NXDOMAIN",${place}} 1`);
-    for (const plugin of ["errors", "kubernetes", "loadbalance"]) expect(lines).toContain(`coredns_plugin_enabled{name="${plugin}",${place}} 1`);
+    for (const plugin of ["errors", "kubernetes", "loadbalance"])
+      expect(lines).toContain(`coredns_plugin_enabled{name="${plugin}",${place}} 1`);
     expect((await get(cluster, "/metrics", "")).code).toBe(403);
     expect((await get(cluster, "/metrics/x")).code).toBe(404);
   });
@@ -84,12 +92,19 @@ describe("DNS: the Corefile", () => {
   it("of the ConfigMap counts, and each change of it; one that is wrong changes nothing", async () => {
     const errors: string[] = [];
     const quiet = (): void => {};
-    const log = { debug: quiet, info: quiet, warn: quiet, error: (_: object, message: string) => void errors.push(message) };
+    const log = {
+      debug: quiet,
+      info: quiet,
+      warn: quiet,
+      error: (_: object, message: string) => void errors.push(message),
+    };
     const cluster = await start({ log });
     expect(await ttlOf(cluster)).toBe(5);
     await change(cluster, corefile(77), async () => (await ttlOf(cluster)) === 77);
     await change(cluster, "cluster.local {\n  kubernetes {\n    podz\n  }\n}\n", async () => errors.length > 0);
-    expect(errors).toEqual(["the Corefile of the ConfigMap kube-system/coredns is not used: Corefile:3: plugin/kubernetes: unknown property 'podz'"]);
+    expect(errors).toEqual([
+      "the Corefile of the ConfigMap kube-system/coredns is not used: Corefile:3: plugin/kubernetes: unknown property 'podz'",
+    ]);
     expect(await ttlOf(cluster)).toBe(77);
     await change(cluster, corefile(88), async () => (await ttlOf(cluster)) === 88);
     // one that goes away leaves what it said
@@ -105,7 +120,9 @@ describe("DNS: the Corefile", () => {
     const cluster = await start({ dns: { corefile: file } });
     expect(await ttlOf(cluster)).toBe(99);
     await writeFile(file, "cluster.local {\n  whoami\n}\n");
-    await expect(start({ dns: { corefile: file } })).rejects.toThrow(`${file}:2: plugin 'whoami' is not supported here`);
+    await expect(start({ dns: { corefile: file } })).rejects.toThrow(
+      `${file}:2: plugin 'whoami' is not supported here`,
+    );
     await expect(start({ dns: { corefile: path.join(folder, "none") } })).rejects.toMatchObject({ code: "ENOENT" });
   });
 });
@@ -123,7 +140,9 @@ describe("DNS: names of pods", () => {
 
   it("a mode that is asked for goes before what the Corefile says", async () => {
     const cluster = await start({ dns: { pods: "disabled" } });
-    await expect(resolver(cluster.dnsPort).resolve4("10-1-2-3.default.pod.cluster.local")).rejects.toMatchObject({ code: "ENOTFOUND" });
+    await expect(resolver(cluster.dnsPort).resolve4("10-1-2-3.default.pod.cluster.local")).rejects.toMatchObject({
+      code: "ENOTFOUND",
+    });
   });
 });
 
@@ -134,7 +153,10 @@ describe("DNS: names outside the cluster", () => {
     const foreign = "kubernetes.default.svc.corp.test";
     await configMaps(outside).modify("kube-system", "coredns", (map) => ({
       ...map,
-      data: { Corefile: "corp.test in-addr.arpa {\n kubernetes corp.test {\n ttl 30\n }\n hosts {\n 192.0.2.7 printer.corp.test\n fallthrough\n }\n}" },
+      data: {
+        Corefile:
+          "corp.test in-addr.arpa {\n kubernetes corp.test {\n ttl 30\n }\n hosts {\n 192.0.2.7 printer.corp.test\n fallthrough\n }\n}",
+      },
     }));
     await expect
       .poll(
@@ -150,7 +172,9 @@ describe("DNS: names outside the cluster", () => {
 
     await expect(resolver((await start()).dnsPort).resolve4(foreign)).rejects.toMatchObject({ code: "EREFUSED" });
     const cluster = await start({ dns: { upstream: at } });
-    expect(await resolver(cluster.dnsPort).resolve4(foreign, { ttl: true })).toEqual([{ address: "10.96.0.1", ttl: 30 }]);
+    expect(await resolver(cluster.dnsPort).resolve4(foreign, { ttl: true })).toEqual([
+      { address: "10.96.0.1", ttl: 30 },
+    ]);
     expect(await resolver(cluster.dnsPort).resolve4(KUBERNETES)).toEqual(["10.96.0.1"]);
     // addresses, too, as in a cluster that kubeadm made
     expect(await resolver(cluster.dnsPort).reverse("192.0.2.7")).toEqual(["printer.corp.test"]);

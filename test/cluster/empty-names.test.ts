@@ -41,7 +41,9 @@ describe.each(NAMES)("the name %j", (name) => {
     ["GET why", "Why", "object"],
   ])("is refused by %s and %s", async (route, rpc, field) => {
     const [method, at] = route.split(" ");
-    expect([400, 404]).toContain((await wired.api.ask(method, `/mockube/${at}?${new URLSearchParams({ [field]: name })}`)).code);
+    expect([400, 404]).toContain(
+      (await wired.api.ask(method, `/mockube/${at}?${new URLSearchParams({ [field]: name })}`)).code,
+    );
     await expect(control.call(rpc, { [field]: name })).rejects.toThrow(/INVALID_ARGUMENT|NOT_FOUND/);
   });
 
@@ -63,7 +65,10 @@ describe("a reference that no object can have", () => {
   ])("does not count as deleted: %s in %s", async (object, namespace, message) => {
     await expect(wired.cluster.wait(object, "deleted", { namespace })).rejects.toThrow(message);
     const query = new URLSearchParams({ object, for: "deleted", namespace: namespace ?? "" });
-    expect((await wired.api.ask("POST", `/mockube/wait?${query}`)).body).toMatchObject({ code: 400, message: expect.stringContaining(message) });
+    expect((await wired.api.ask("POST", `/mockube/wait?${query}`)).body).toMatchObject({
+      code: 400,
+      message: expect.stringContaining(message),
+    });
   });
 
   it.each(["..", "a/b"])("makes no URL: the namespace %s", (namespace) => {
@@ -75,5 +80,7 @@ it("an empty namespace means the default one, as for kubectl", async () => {
   const { cluster } = wired;
   await cluster.apply("{ apiVersion: v1, kind: Secret, metadata: { name: kept } }", { namespace: "" });
   expect((await cluster.get("secret/kept", { namespace: "" })).metadata.namespace).toBe("default");
-  await expect(cluster.wait("secret/kept", "deleted", { namespace: "", timeoutMs: 1 })).rejects.toThrow("secret/kept in namespace default");
+  await expect(cluster.wait("secret/kept", "deleted", { namespace: "", timeoutMs: 1 })).rejects.toThrow(
+    "secret/kept in namespace default",
+  );
 });

@@ -11,7 +11,9 @@ afterAll(() => w.stop());
 
 it("a pod is evicted when a volume of it holds more than it may", async () => {
   const volumes = [{ name: "v", emptyDir: { sizeLimit: "1Mi" } }];
-  const containers = [{ name: "c", image: "busybox", command: ["sleep", "infinity"], volumeMounts: [{ name: "v", mountPath: "/v" }] }];
+  const containers = [
+    { name: "c", image: "busybox", command: ["sleep", "infinity"], volumeMounts: [{ name: "v", mountPath: "/v" }] },
+  ];
   await w.api.ask("POST", PODS, { body: { metadata: { name: "p" }, spec: { containers, volumes } } });
   const status = async () => (await w.api.get(`${PODS}/p`)).body.status;
   await until(status, ({ phase }) => phase === "Running");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { giveBack, heapGrowth, idleRule, type IdleSample } from "../../cluster/gc-tuning.js";
+import { giveBack, heapGrowth, type IdleSample, idleRule } from "../../cluster/gc-tuning.js";
 
 const MB = 1024 * 1024;
 const quiet: IdleSample = { busy: 0.01, total: 90 * MB, live: 50 * MB };
@@ -10,8 +10,16 @@ describe("memory of a server that idles", () => {
   it.each<[what: string, looks: readonly IdleSample[], at: readonly number[]]>([
     ["when it has been quiet for a while, once", times(60, quiet), [18]],
     ["not while there is work now and then", [...times(17, quiet), busy, ...times(17, quiet), busy], []],
-    ["again after the heap has grown", [...times(18, quiet), busy, ...times(18, { ...quiet, total: 120 * MB })], [18, 37]],
-    ["again after the next load, once it was of use", [...times(18, quiet), { ...quiet, total: 52 * MB }, busy, ...times(18, quiet)], [18, 38]],
+    [
+      "again after the heap has grown",
+      [...times(18, quiet), busy, ...times(18, { ...quiet, total: 120 * MB })],
+      [18, 37],
+    ],
+    [
+      "again after the next load, once it was of use",
+      [...times(18, quiet), { ...quiet, total: 52 * MB }, busy, ...times(18, quiet)],
+      [18, 38],
+    ],
     ["not for little", times(40, { ...quiet, live: 80 * MB }), []],
     ["not where the pause would be long", times(40, { ...quiet, total: 900 * MB, live: 300 * MB }), []],
   ])("is given back %s", (_what, looks, at) => {

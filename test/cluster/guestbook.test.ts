@@ -4,8 +4,17 @@ import { type Cluster, startCluster } from "../../cluster/index.js";
 /** The images of Kubernetes' guestbook tutorial, by the names of their Services. */
 const PARTS = {
   "redis-leader": { image: "docker.io/redis:6.0.5", port: 6379, replicas: 1 },
-  "redis-follower": { image: "us-docker.pkg.dev/google-samples/containers/gke/gb-redis-follower:v2", port: 6379, replicas: 2 },
-  frontend: { image: "us-docker.pkg.dev/google-samples/containers/gke/gb-frontend:v5", port: 80, replicas: 3, env: [{ name: "GET_HOSTS_FROM", value: "dns" }] },
+  "redis-follower": {
+    image: "us-docker.pkg.dev/google-samples/containers/gke/gb-redis-follower:v2",
+    port: 6379,
+    replicas: 2,
+  },
+  frontend: {
+    image: "us-docker.pkg.dev/google-samples/containers/gke/gb-frontend:v5",
+    port: 80,
+    replicas: 3,
+    env: [{ name: "GET_HOSTS_FROM", value: "dns" }],
+  },
 };
 
 describe("the guestbook tutorial", () => {
@@ -15,10 +24,18 @@ describe("the guestbook tutorial", () => {
     await cluster.apply(
       Object.entries(PARTS).flatMap(([name, { port, replicas, ...container }]) => {
         const labels = { app: name };
-        const template = { metadata: { labels }, spec: { containers: [{ name: "main", ...container, ports: [{ containerPort: port }] }] } };
+        const template = {
+          metadata: { labels },
+          spec: { containers: [{ name: "main", ...container, ports: [{ containerPort: port }] }] },
+        };
         return [
           { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { selector: labels, ports: [{ port }] } },
-          { apiVersion: "apps/v1", kind: "Deployment", metadata: { name }, spec: { replicas, selector: { matchLabels: labels }, template } },
+          {
+            apiVersion: "apps/v1",
+            kind: "Deployment",
+            metadata: { name },
+            spec: { replicas, selector: { matchLabels: labels }, template },
+          },
         ];
       }),
     );
@@ -27,7 +44,13 @@ describe("the guestbook tutorial", () => {
   afterAll(() => cluster.stop());
 
   const get = async (path: string): Promise<string> =>
-    (await cluster.exec("deployment/redis-leader", ["sh", "-c", `apt-get install -y curl > /dev/null; curl -s 'http://frontend${path}'`])).stdout;
+    (
+      await cluster.exec("deployment/redis-leader", [
+        "sh",
+        "-c",
+        `apt-get install -y curl > /dev/null; curl -s 'http://frontend${path}'`,
+      ])
+    ).stdout;
 
   it("shows what somebody has written", async () => {
     expect(await get("/")).toContain("<h1>Guestbook</h1>");

@@ -10,11 +10,18 @@ it.each([
   const cluster = await startCluster({ images, dnsPort: false, clock: "manual", environment: "none" });
   try {
     const pods = cluster.client.resource(PODS);
-    await pods.create("default", { apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec: { containers: [{ name: "c", image: "ngnix" }] } });
+    await pods.create("default", {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "p" },
+      spec: { containers: [{ name: "c", image: "ngnix" }] },
+    });
     await cluster.settle();
     const { status } = await pods.get("default", "p");
     const { waiting } = status.containerStatuses[0].state;
-    expect(waiting ? (/ErrImagePull/.exec(waiting.message ?? waiting.reason)?.[0] ?? waiting.reason) : status.phase).toBe(expected);
+    expect(
+      waiting ? (/ErrImagePull/.exec(waiting.message ?? waiting.reason)?.[0] ?? waiting.reason) : status.phase,
+    ).toBe(expected);
   } finally {
     await cluster.stop();
   }
@@ -40,11 +47,19 @@ it.each<[string, object, string]>([
 it("where every image runs, one whose program ends at once runs, too, and can be looked into", async () => {
   const cluster = await startCluster({ images: "any", dnsPort: false, clock: "manual", environment: "none" });
   try {
-    await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec: { containers: [{ name: "c", image: "busybox" }] } });
+    await cluster.apply({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "p" },
+      spec: { containers: [{ name: "c", image: "busybox" }] },
+    });
     await cluster.settle();
     expect((await cluster.exec("pod/p", ["echo", "hi"])).stdout).toBe("hi\n");
     await cluster.settle();
-    expect((await cluster.get("pod/p")).status).toMatchObject({ phase: "Running", containerStatuses: [{ ready: true, restartCount: 0 }] });
+    expect((await cluster.get("pod/p")).status).toMatchObject({
+      phase: "Running",
+      containerStatuses: [{ ready: true, restartCount: 0 }],
+    });
     await cluster.client.resource(PODS).delete("default", "p");
     await cluster.wait("pod/p", "deleted");
   } finally {

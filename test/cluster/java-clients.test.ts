@@ -1,4 +1,7 @@
-/** The official Java client (io.kubernetes.client) and fabric8's speak to pods in ways of their own. Sources: their classes that are named here. */
+/**
+ * The official Java client (io.kubernetes.client) and fabric8's speak to pods in ways of their own. Sources: their
+ * classes that are named here.
+ */
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
@@ -33,7 +36,10 @@ interface Talk {
 
 async function open(path: string, protocols: readonly string[]): Promise<Talk> {
   const { url, ca, token } = wired.cluster;
-  const socket = new WebSocket(url.replace("https", "wss") + POD + path, [...protocols], { ca, headers: { authorization: `Bearer ${token}` } });
+  const socket = new WebSocket(url.replace("https", "wss") + POD + path, [...protocols], {
+    ca,
+    headers: { authorization: `Bearer ${token}` },
+  });
   const messages: Buffer[] = [];
   socket.on("message", (message: Buffer) => messages.push(message));
   const closed = new Promise<number>((resolve) => socket.on("close", resolve));
@@ -42,12 +48,14 @@ async function open(path: string, protocols: readonly string[]): Promise<Talk> {
     socket,
     messages,
     closed,
-    on: (channel) => Buffer.concat(messages.filter(([first]) => first === channel).map((message) => message.subarray(1))),
+    on: (channel) =>
+      Buffer.concat(messages.filter(([first]) => first === channel).map((message) => message.subarray(1))),
     send: (channel, text) => socket.send(Buffer.concat([Buffer.of(channel), Buffer.from(text)])),
   };
 }
 
-const commandOf = (words: readonly string[]): string => words.map((word) => `command=${encodeURIComponent(word)}`).join("&");
+const commandOf = (words: readonly string[]): string =>
+  words.map((word) => `command=${encodeURIComponent(word)}`).join("&");
 
 describe("the official Java client", () => {
   const exec = (script: string, more = "stdin=false&stdout=true&stderr=true&tty=false"): Promise<Talk> =>
@@ -56,8 +64,15 @@ describe("the official Java client", () => {
   it("Exec: reads the exit code from the status", async () => {
     const talk = await exec("echo out; echo err >&2; exit 3");
     expect(await talk.closed).toBe(1000);
-    expect([talk.socket.protocol, talk.on(1).toString(), talk.on(2).toString()]).toEqual([OFFICIAL[0], "out\n", "err\n"]);
-    expect(JSON.parse(talk.on(3).toString())).toMatchObject({ reason: "NonZeroExitCode", details: { causes: [{ reason: "ExitCode", message: "3" }] } });
+    expect([talk.socket.protocol, talk.on(1).toString(), talk.on(2).toString()]).toEqual([
+      OFFICIAL[0],
+      "out\n",
+      "err\n",
+    ]);
+    expect(JSON.parse(talk.on(3).toString())).toMatchObject({
+      reason: "NonZeroExitCode",
+      details: { causes: [{ reason: "ExitCode", message: "3" }] },
+    });
   });
 
   it("ExecProcess: sets the size of the terminal, in small letters", async () => {
@@ -91,7 +106,13 @@ describe("the official Java client", () => {
       () => talk.messages.length,
       (length) => length >= 4,
     );
-    expect([talk.socket.protocol, ...[0, 1, 2, 3].map((channel) => talk.on(channel).readUInt16LE())]).toEqual([OFFICIAL[1], 80, 80, 81, 81]);
+    expect([talk.socket.protocol, ...[0, 1, 2, 3].map((channel) => talk.on(channel).readUInt16LE())]).toEqual([
+      OFFICIAL[1],
+      80,
+      80,
+      81,
+      81,
+    ]);
     talk.send(0, "GET / HTTP/1.1\r\nHost: web\r\nConnection: close\r\n\r\n");
     expect(await talk.closed).toBe(1000);
     expect([talk.on(0).toString("utf8", 2), talk.on(3).toString("utf8", 2)]).toEqual([
@@ -117,7 +138,8 @@ describe("the official Java client", () => {
 });
 
 describe("fabric8's Java client", () => {
-  const exec = (script: string, streams: string): Promise<Talk> => open(`/exec?${commandOf(["sh", "-c", script])}&container=nginx&${streams}`, FABRIC8);
+  const exec = (script: string, streams: string): Promise<Talk> =>
+    open(`/exec?${commandOf(["sh", "-c", script])}&container=nginx&${streams}`, FABRIC8);
 
   it("PodUpload: closes the connection after the last byte, and compares the size", async () => {
     const talk = await exec("mkdir -p '/tmp/up/' && cat - > '/tmp/up/file' && echo $?", "stdin=true&stderr=true");

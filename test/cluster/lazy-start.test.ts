@@ -21,5 +21,8 @@ it("ends an idle container whose program cannot start when a client needs it", a
   await cluster.settle();
 
   const { status } = await cluster.get("pod/web");
-  expect(status?.containerStatuses?.[0]).toMatchObject({ ready: false, state: { terminated: { reason: "StartError", exitCode: 128 } } });
+  expect(status?.containerStatuses?.[0]).toMatchObject({
+    ready: false,
+    state: { terminated: { reason: "StartError", exitCode: 128 } },
+  });
 });

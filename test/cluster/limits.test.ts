@@ -13,7 +13,13 @@ const EVENTS = { group: "", version: "v1", resource: "events" };
 
 let cluster: Cluster;
 beforeEach(async () => {
-  cluster = await startCluster({ dnsPort: false, nodes: 1, clock: "manual", maxPods: 3, programMemory: 2 * 1024 * 1024 });
+  cluster = await startCluster({
+    dnsPort: false,
+    nodes: 1,
+    clock: "manual",
+    maxPods: 3,
+    programMemory: 2 * 1024 * 1024,
+  });
 });
 afterEach(() => cluster.stop());
 
@@ -31,10 +37,15 @@ describe("a workload with a huge number of pods", () => {
     await cluster.settle();
     expect(await pods()).toHaveLength(3);
     expect((await cluster.client.resource(EVENTS).list("default")).items).toContainEqual(
-      expect.objectContaining({ reason: "FailedCreate", message: expect.stringContaining("this cluster can have at most 3 pods") }),
+      expect.objectContaining({
+        reason: "FailedCreate",
+        message: expect.stringContaining("this cluster can have at most 3 pods"),
+      }),
     );
     const [version, group = ""] = apiVersion.split("/").reverse();
-    await cluster.client.resource({ group, version, resource: `${kind.toLowerCase()}s` }).delete("default", "huge", { propagationPolicy: "Background" });
+    await cluster.client
+      .resource({ group, version, resource: `${kind.toLowerCase()}s` })
+      .delete("default", "huge", { propagationPolicy: "Background" });
     await cluster.settle();
     expect(await pods()).toEqual([]);
   });
@@ -61,17 +72,23 @@ describe("a container that runs out of memory", () => {
     ...{ apiVersion: "v1", kind: "Pod", metadata: { name: "hog" } },
     spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox:1.36", command, resources }] },
   });
-  const terminated = async () => (await cluster.wait("pod/hog", ({ status }) => status?.phase === "Failed")).status?.containerStatuses?.[0].state?.terminated;
+  const terminated = async () =>
+    (await cluster.wait("pod/hog", ({ status }) => status?.phase === "Failed")).status?.containerStatuses?.[0].state
+      ?.terminated;
 
   it("is OOMKilled at its memory limit", async () => {
-    await cluster.apply(pod(["sh", "-c", "head -c 1500000 /dev/zero | tail > /dev/null"], { limits: { memory: "1Mi" } }));
+    await cluster.apply(
+      pod(["sh", "-c", "head -c 1500000 /dev/zero | tail > /dev/null"], { limits: { memory: "1Mi" } }),
+    );
     expect(await terminated()).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
   });
 
   it("cannot fill this process through the output of an exec", async () => {
     await cluster.apply(pod(["sleep", "infinity"]));
     await cluster.wait("pod/hog", "ready");
-    await expect(cluster.exec("pod/hog", ["head", "-c", "300M", "/dev/zero"]).then(({ code }) => code)).rejects.toThrow("more than 256 MiB of output");
+    await expect(cluster.exec("pod/hog", ["head", "-c", "300M", "/dev/zero"]).then(({ code }) => code)).rejects.toThrow(
+      "more than 256 MiB of output",
+    );
   });
 
   it("is OOMKilled without a limit, together with the exec that caused it", async () => {

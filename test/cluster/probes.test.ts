@@ -18,22 +18,57 @@ const SITE = `server { listen 443 ssl; ssl_certificate /tls/tls.crt; ssl_certifi
 const TOLD = "simulate.mockube.dev/ready";
 
 /** Containers, and whether they become ready. */
-const CASES: readonly (readonly [what: string, isReady: boolean, container: object, annotations?: Record<string, string>])[] = [
+const CASES: readonly (readonly [
+  what: string,
+  isReady: boolean,
+  container: object,
+  annotations?: Record<string, string>,
+])[] = [
   ["nginx", true, { image: "nginx", readinessProbe: { httpGet: { path: "/index.html", port: 80 } } }],
   ["nginx without the page", false, { image: "nginx", readinessProbe: { httpGet: { path: "/healthz", port: 80 } } }],
   ["httpd", true, { image: "httpd", readinessProbe: { httpGet: { path: "/index.html", port: 80 } } }],
   ["TLS", true, { ...secure, readinessProbe: { httpGet: { path: "/", port: 443, scheme: "HTTPS" } } }],
-  ["TLS without the page", false, { ...secure, readinessProbe: { httpGet: { path: "/healthz", port: 443, scheme: "HTTPS" } } }],
-  ["TLS where there is none", false, { image: "nginx", readinessProbe: { httpGet: { path: "/", port: 80, scheme: "HTTPS" } } }],
+  [
+    "TLS without the page",
+    false,
+    { ...secure, readinessProbe: { httpGet: { path: "/healthz", port: 443, scheme: "HTTPS" } } },
+  ],
+  [
+    "TLS where there is none",
+    false,
+    { image: "nginx", readinessProbe: { httpGet: { path: "/", port: 80, scheme: "HTTPS" } } },
+  ],
   ["a port", true, { image: "redis", readinessProbe: { tcpSocket: { port: 6379 } } }],
   ["another port", false, { image: "redis", readinessProbe: { tcpSocket: { port: 6380 } } }],
-  ["a command", true, { image: "redis", readinessProbe: { exec: { command: ["sh", "-c", "redis-cli ping | grep PONG"] } } }],
-  ["a command that fails", false, { image: "redis", args: ["--port", "7000"], readinessProbe: { exec: { command: ["redis-cli", "ping"] } } }],
+  [
+    "a command",
+    true,
+    { image: "redis", readinessProbe: { exec: { command: ["sh", "-c", "redis-cli ping | grep PONG"] } } },
+  ],
+  [
+    "a command that fails",
+    false,
+    { image: "redis", args: ["--port", "7000"], readinessProbe: { exec: { command: ["redis-cli", "ping"] } } },
+  ],
   ["grpc", true, { ...grpc, readinessProbe: { grpc: { port: 5000 } } }],
   ["grpc, of no such service", false, { ...grpc, readinessProbe: { grpc: { port: 5000, service: "nobody" } } }],
-  ["no program of ours", true, { image: "example.com/shop", readinessProbe: { httpGet: { path: "/healthz", port: 81 } } }],
-  ["told to be ready", true, { image: "nginx", readinessProbe: { httpGet: { path: "/healthz", port: 80 } } }, { [TOLD]: "0s" }],
-  ["told never to be ready", false, { image: "nginx", readinessProbe: { httpGet: { path: "/", port: 80 } } }, { [TOLD]: "never" }],
+  [
+    "no program of ours",
+    true,
+    { image: "example.com/shop", readinessProbe: { httpGet: { path: "/healthz", port: 81 } } },
+  ],
+  [
+    "told to be ready",
+    true,
+    { image: "nginx", readinessProbe: { httpGet: { path: "/healthz", port: 80 } } },
+    { [TOLD]: "0s" },
+  ],
+  [
+    "told never to be ready",
+    false,
+    { image: "nginx", readinessProbe: { httpGet: { path: "/", port: 80 } } },
+    { [TOLD]: "never" },
+  ],
 ];
 
 describe("probes ask programs", () => {
@@ -55,13 +90,25 @@ describe("probes ask programs", () => {
         apiVersion: "v1",
         kind: "Pod",
         metadata: { name: `p${i}`, annotations },
-        spec: { volumes, containers: [{ name: "c", ...container, readinessProbe: { ...(container as { readinessProbe: object }).readinessProbe, ...often } }] },
+        spec: {
+          volumes,
+          containers: [
+            {
+              name: "c",
+              ...container,
+              readinessProbe: { ...(container as { readinessProbe: object }).readinessProbe, ...often },
+            },
+          ],
+        },
       })),
     );
   });
   afterAll(() => cluster.stop());
 
-  /** Whether a pod is ready after some rounds of its probe, or after more where it is not yet as wanted: what is asked over the network answers in real time. */
+  /**
+   * Whether a pod is ready after some rounds of its probe, or after more where it is not yet as wanted: what is asked
+   * over the network answers in real time.
+   */
   const becomes = async (name: string, wanted: boolean): Promise<boolean> => {
     const until = performance.now() + WAIT_MS;
     for (let round = 1; ; round++) {
@@ -78,7 +125,12 @@ describe("probes ask programs", () => {
   });
   it("a hook finds the server that has only just started", async () => {
     const lifecycle = { postStart: { httpGet: { port: 443, path: "/hook", scheme: "HTTPS" } } };
-    await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "hooked" }, spec: { volumes, containers: [{ name: "c", ...secure, lifecycle }] } });
+    await cluster.apply({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "hooked" },
+      spec: { volumes, containers: [{ name: "c", ...secure, lifecycle }] },
+    });
     await cluster.wait("pod/hooked", "ready");
     expect(await cluster.logs("pod/hooked")).toMatch(/"GET \/hook HTTP\/1\.1" 404 153 "-" "kube-lifecycle\/1\.36"/);
   });
@@ -94,11 +146,20 @@ describe("probes ask programs", () => {
     ["nginx", "/usr/share/nginx/html"],
     ["httpd", "/usr/local/apache2/htdocs"],
   ])("%s serves a ConfigMap, and what becomes of it", async (image, mountPath) => {
-    const page = (text: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: image }, data: { "index.html": text } });
-    const spec = { containers: [{ name: "c", image, volumeMounts: [{ name: "page", mountPath }] }], volumes: [{ name: "page", configMap: { name: image } }] };
+    const page = (text: string) => ({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: image },
+      data: { "index.html": text },
+    });
+    const spec = {
+      containers: [{ name: "c", image, volumeMounts: [{ name: "page", mountPath }] }],
+      volumes: [{ name: "page", configMap: { name: image } }],
+    };
     await cluster.apply([page("one"), { apiVersion: "v1", kind: "Pod", metadata: { name: image }, spec }]);
     const { status } = await cluster.wait(`pod/${image}`, "ready");
-    const get = async (): Promise<string> => (await cluster.exec("pod/p0", ["curl", "-s", String(status?.podIP)])).stdout;
+    const get = async (): Promise<string> =>
+      (await cluster.exec("pod/p0", ["curl", "-s", String(status?.podIP)])).stdout;
     expect(await get()).toBe("one");
     await cluster.apply(page("two"));
     expect(await get()).toBe("two");

@@ -10,11 +10,15 @@ const programs: Programs = {
       const { pathname } = new URL(request.url);
       if (pathname === "/broken") throw new Error("no such thing");
       if (pathname === "/price") return pod.fetch("http://prices/today?of=tea", { method: "POST", body: "please" });
-      if (pathname === "/visits") return Response.json({ visits: ++visits }, { status: 201, headers: { "x-pod": pod.process.machine.hostname } });
+      if (pathname === "/visits")
+        return Response.json({ visits: ++visits }, { status: 201, headers: { "x-pod": pod.process.machine.hostname } });
       return new Response(`${request.method} ${pathname} ${await request.text()}`);
     },
   },
-  "example.com/prices": { port: 8080, fetch: async (request) => new Response(`${request.method} ${new URL(request.url).search} ${await request.text()}`) },
+  "example.com/prices": {
+    port: 8080,
+    fetch: async (request) => new Response(`${request.method} ${new URL(request.url).search} ${await request.text()}`),
+  },
   "example.com/worker:2": async (process) => {
     await process.stdout.write(`${process.args.join(" ")} in ${process.env.get("COLOR")}\n`);
     process.files.write("/tmp/done", "yes");
@@ -57,10 +61,18 @@ describe("a user's own program", () => {
     await cluster.apply([
       pod("shop", "example.com/shop:7", { readinessProbe: { httpGet: { path: "/healthz", port: 3000 } } }),
       pod("prices", "example.com/prices", { command: ["node", "server.js"] }, labels),
-      { apiVersion: "v1", kind: "Service", metadata: { name: "prices" }, spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }] } },
+      {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name: "prices" },
+        spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }] },
+      },
       pod("worker", "example.com/worker:2", { args: ["--fast"], env: [{ name: "COLOR", value: "blue" }] }),
       pod("other-worker", "example.com/worker:3"),
-      pod("waiter", "registry.local/team/waiter@sha256:0123456789012345678901234567890123456789012345678901234567890123"),
+      pod(
+        "waiter",
+        "registry.local/team/waiter@sha256:0123456789012345678901234567890123456789012345678901234567890123",
+      ),
       ...["start", "later", "answer"].map((name) => pod(name, `broken/${name}`)),
       pod("client", "busybox", { command: ["sleep", "infinity"] }),
     ]);
@@ -70,14 +82,20 @@ describe("a user's own program", () => {
 
   const get = async (pod: string, path: string, port = 80): Promise<string> => {
     const { status } = await cluster.wait(`pod/${pod}`, "running");
-    const { stdout, stderr } = await cluster.exec("pod/client", ["wget", "-SqO-", `http://${status?.podIP}:${port}${path}`]);
+    const { stdout, stderr } = await cluster.exec("pod/client", [
+      "wget",
+      "-SqO-",
+      `http://${status?.podIP}:${port}${path}`,
+    ]);
     return stdout + stderr;
   };
 
   it("answers on any port, and only on its own where it names one", async () => {
     await cluster.wait("pod/shop", "ready");
     expect(await get("shop", "/tea")).toContain("GET /tea ");
-    expect(await get("shop", "/visits", 3000)).toMatch(/^\{"visits":1\}[\s\S]*HTTP\/1\.1 201 Created[\s\S]*x-pod: shop/);
+    expect(await get("shop", "/visits", 3000)).toMatch(
+      /^\{"visits":1\}[\s\S]*HTTP\/1\.1 201 Created[\s\S]*x-pod: shop/,
+    );
     expect(await get("prices", "/", 80)).toContain("Connection refused");
   });
   it("reaches others by their names", async () => {
@@ -104,7 +122,9 @@ describe("a user's own program", () => {
     if (name === "answer") await get(name, "/");
     const { status } = await cluster.wait(`pod/${name}`, "failed");
     expect(status?.containerStatuses?.[0].state?.terminated?.exitCode).toBe(1);
-    expect(await cluster.logs(`pod/${name}`)).toMatch(new RegExp(`^Error: ${message}\\n +at .*programs\\.test\\.ts:\\d+`));
+    expect(await cluster.logs(`pod/${name}`)).toMatch(
+      new RegExp(`^Error: ${message}\\n +at .*programs\\.test\\.ts:\\d+`),
+    );
   });
   it("an error in an answer is a 500", async () => {
     expect(await get("shop", "/broken")).toContain("HTTP/1.1 500 Internal Server Error");
@@ -113,13 +133,21 @@ describe("a user's own program", () => {
   });
   it("is there in forks, too", async () => {
     await using fork = await cluster.fork();
-    await fork.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "fresh" }, spec: { containers: [{ name: "main", image: "example.com/shop" }] } });
+    await fork.apply({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "fresh" },
+      spec: { containers: [{ name: "main", image: "example.com/shop" }] },
+    });
     const { status } = await fork.wait("pod/fresh", "ready");
     expect((await fork.exec("pod/client", ["wget", "-qO-", String(status?.podIP)])).stdout).toBe("GET / ");
     expect((await fork.exec("pod/shop", ["curl", "-s", "localhost/x"])).stdout).toBe("GET /x ");
   });
   it.each([
-    [{ shop: "shop.js" }, /^programs is an object of programs by the names of images: functions, or objects with a function `fetch`, not /],
+    [
+      { shop: "shop.js" },
+      /^programs is an object of programs by the names of images: functions, or objects with a function `fetch`, not /,
+    ],
     [[], /^programs is /],
     [{ shop: null }, /^programs is /],
   ])("%j is none", async (wrong, message) => {

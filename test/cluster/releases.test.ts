@@ -1,13 +1,17 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { startCluster } from "../../cluster/index.js";
 import { findRelease } from "../../api/kinds/releases/index.js";
+import { startCluster } from "../../cluster/index.js";
 import { scratch } from "../storage/helpers.js";
 import { type Wired, wire } from "../support/cluster.js";
 import type { Doc } from "../support/http.js";
 
 const VERSIONS = ["1.33", "1.34", "1.35", "1.36"];
 const IN_DEFAULT = "namespaces/default";
-const [PODS, SERVICES, DEPLOYMENTS] = [`/api/v1/${IN_DEFAULT}/pods`, `/api/v1/${IN_DEFAULT}/services`, `/apis/apps/v1/${IN_DEFAULT}/deployments`];
+const [PODS, SERVICES, DEPLOYMENTS] = [
+  `/api/v1/${IN_DEFAULT}/pods`,
+  `/api/v1/${IN_DEFAULT}/services`,
+  `/apis/apps/v1/${IN_DEFAULT}/deployments`,
+];
 
 // all in one process: a version is no module state
 let clusters: Wired[];
@@ -21,22 +25,37 @@ const inEach = <T>(ask: (wired: Wired) => Promise<T>): Promise<T[]> => Promise.a
 const tried = <T>(path: string, body: object, pick: (body: Doc) => T) =>
   inEach(async ({ api }) => {
     const answer = await api.ask("POST", `${path}?dryRun=All`, { body });
-    return answer.code === 201 ? pick(answer.body) : answer.body.details.causes.map(({ field }: Doc) => `invalid ${field}`).join();
+    return answer.code === 201
+      ? pick(answer.body)
+      : answer.body.details.causes.map(({ field }: Doc) => `invalid ${field}`).join();
   });
 
-const podSpec = (more: object = {}, container: object = {}) => ({ containers: [{ name: "a", image: "nginx", ...container }], ...more });
-const pod = (...spec: Parameters<typeof podSpec>) => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "a", labels: { k: "v" } }, spec: podSpec(...spec) });
+const podSpec = (more: object = {}, container: object = {}) => ({
+  containers: [{ name: "a", image: "nginx", ...container }],
+  ...more,
+});
+const pod = (...spec: Parameters<typeof podSpec>) => ({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "a", labels: { k: "v" } },
+  spec: podSpec(...spec),
+});
 const deployment = (name: string, more?: object) => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { name },
   spec: { selector: { matchLabels: { name } }, template: { metadata: { labels: { name } }, spec: podSpec(more) } },
 });
-const service = (name: string, more?: object) => ({ metadata: { name }, spec: { clusterIP: "None", ports: [{ port: 80 }], ...more } });
+const service = (name: string, more?: object) => ({
+  metadata: { name },
+  spec: { clusterIP: "None", ports: [{ port: 80 }], ...more },
+});
 
 describe("the version of a cluster", () => {
   it("is read as kind and envtest write it", () => {
-    expect(["1.33", "v1.34.9", "1.35.x", "1.32", "1.330", "33", ""].map((text) => findRelease(text)?.version).join()).toBe("1.33,1.34,1.35,,,,");
+    expect(
+      ["1.33", "v1.34.9", "1.35.x", "1.32", "1.330", "33", ""].map((text) => findRelease(text)?.version).join(),
+    ).toBe("1.33,1.34,1.35,,,,");
   });
 
   it("must be one that mockube has", async () => {
@@ -63,8 +82,12 @@ describe("the version of a cluster", () => {
 
   it("decides about the fields in OpenAPI, and so about the hash of its documents", async () => {
     const [oldest, newest] = [clusters[0].api, clusters[3].api];
-    const fieldsIn = async (api: Wired["api"]) => (await api.get("/openapi/v3/api/v1")).body.components.schemas["io.k8s.api.core.v1.PodSpec"].properties;
-    expect(["hostnameOverride" in (await fieldsIn(oldest)), "hostnameOverride" in (await fieldsIn(newest))]).toEqual([false, true]);
+    const fieldsIn = async (api: Wired["api"]) =>
+      (await api.get("/openapi/v3/api/v1")).body.components.schemas["io.k8s.api.core.v1.PodSpec"].properties;
+    expect(["hostnameOverride" in (await fieldsIn(oldest)), "hostnameOverride" in (await fieldsIn(newest))]).toEqual([
+      false,
+      true,
+    ]);
     const tagOf = async (api: Wired["api"]) => (await api.get("/openapi/v3/api/v1")).headers.etag;
     expect(await tagOf(oldest)).not.toBe(await tagOf(newest));
   });
@@ -76,21 +99,36 @@ describe("a field that 1.33 does not have", () => {
 
   it("is refused by strict validation, and else dropped with a warning", async () => {
     const { api } = clusters[0];
-    expect((await api.ask("POST", `${DEPLOYMENTS}?fieldValidation=Strict`, { body })).body.message).toContain(`strict decoding error: ${FINDING}`);
+    expect((await api.ask("POST", `${DEPLOYMENTS}?fieldValidation=Strict`, { body })).body.message).toContain(
+      `strict decoding error: ${FINDING}`,
+    );
     const made = await api.ask("POST", DEPLOYMENTS, { body });
-    expect([made.headers.warning, made.text.includes("hostnameOverride")]).toEqual([`299 - ${JSON.stringify(FINDING)}`, false]);
+    expect([made.headers.warning, made.text.includes("hostnameOverride")]).toEqual([
+      `299 - ${JSON.stringify(FINDING)}`,
+      false,
+    ]);
     for (const type of ["application/merge-patch+json", "application/strategic-merge-patch+json"])
-      expect((await api.ask("PATCH", `${DEPLOYMENTS}/new?fieldValidation=Strict`, { body, type })).body.message).toContain(FINDING);
+      expect(
+        (await api.ask("PATCH", `${DEPLOYMENTS}/new?fieldValidation=Strict`, { body, type })).body.message,
+      ).toContain(FINDING);
   });
 
   it("is refused by the library's apply", () => expect(clusters[0].cluster.apply(body)).rejects.toThrow(FINDING));
 
   it("is refused by server-side apply, dropped in silence by 1.34, and kept by 1.35", async () => {
     const said = await inEach(async ({ api }) => {
-      const answer = await api.ask("PATCH", `${DEPLOYMENTS}/new?fieldManager=m&dryRun=All`, { body, type: "application/apply-patch+yaml" });
+      const answer = await api.ask("PATCH", `${DEPLOYMENTS}/new?fieldManager=m&dryRun=All`, {
+        body,
+        type: "application/apply-patch+yaml",
+      });
       return answer.body.message ?? answer.body.spec.template.spec.hostnameOverride;
     });
-    expect(said).toEqual([expect.stringMatching(/\.spec\.template\.spec\.hostnameOverride: field not declared in schema$/), undefined, "x", "x"]);
+    expect(said).toEqual([
+      expect.stringMatching(/\.spec\.template\.spec\.hostnameOverride: field not declared in schema$/),
+      undefined,
+      "x",
+      "x",
+    ]);
   });
 });
 
@@ -100,23 +138,34 @@ describe("rules that have changed", () => {
       { volumes: [{ name: "i", image: { reference: "a" } }], automountServiceAccountToken: false },
       { volumeMounts: [{ name: "i", mountPath: "/i" }] },
     );
-    expect(await tried(PODS, given, ({ spec }) => `${spec.volumes?.length} ${spec.containers[0].volumeMounts?.length}`)).toEqual([
-      ...["undefined undefined", "undefined undefined"],
-      ...["1 1", "1 1"],
-    ]);
+    expect(
+      await tried(PODS, given, ({ spec }) => `${spec.volumes?.length} ${spec.containers[0].volumeMounts?.length}`),
+    ).toEqual([...["undefined undefined", "undefined undefined"], ...["1 1", "1 1"]]);
   });
 
   it("restart rules of containers", async () => {
-    const rules = (action: string) => pod({}, { restartPolicy: "Never", restartPolicyRules: [{ action, exitCodes: { operator: "In", values: [1] } }] });
+    const rules = (action: string) =>
+      pod({}, { restartPolicy: "Never", restartPolicyRules: [{ action, exitCodes: { operator: "In", values: [1] } }] });
     const pick = ({ spec }: Doc) => spec.containers[0].restartPolicy;
-    expect(await tried(PODS, rules("Restart"), pick)).toEqual(["invalid spec.containers[0].restartPolicy", undefined, "Never", "Never"]);
-    expect((await tried(PODS, rules("RestartAllContainers"), pick)).slice(2)).toEqual(["invalid spec.containers[0].restartPolicyRules[0].action", "Never"]);
+    expect(await tried(PODS, rules("Restart"), pick)).toEqual([
+      "invalid spec.containers[0].restartPolicy",
+      undefined,
+      "Never",
+      "Never",
+    ]);
+    expect((await tried(PODS, rules("RestartAllContainers"), pick)).slice(2)).toEqual([
+      "invalid spec.containers[0].restartPolicyRules[0].action",
+      "Never",
+    ]);
   });
 
   it("names of Services, and their traffic distribution", async () => {
     const isMade = () => "made";
     expect(await tried(SERVICES, service("1a"), isMade)).toEqual([...Array(3).fill("invalid metadata.name"), "made"]);
-    const ingress = { metadata: { name: "a" }, spec: { defaultBackend: { service: { name: "1a", port: { number: 80 } } } } };
+    const ingress = {
+      metadata: { name: "a" },
+      spec: { defaultBackend: { service: { name: "1a", port: { number: 80 } } } },
+    };
     expect(await tried(`/apis/networking.k8s.io/v1/${IN_DEFAULT}/ingresses`, ingress, isMade)).toEqual([
       ...Array(3).fill("invalid spec.defaultBackend.service.name"),
       "made",
@@ -127,7 +176,8 @@ describe("rules that have changed", () => {
       "made",
       "made",
     ]);
-    const warned = ({ api }: Wired) => api.ask("POST", `${SERVICES}?dryRun=All`, { body: service("a", { trafficDistribution: "PreferClose" }) });
+    const warned = ({ api }: Wired) =>
+      api.ask("POST", `${SERVICES}?dryRun=All`, { body: service("a", { trafficDistribution: "PreferClose" }) });
     expect((await inEach(warned)).map(({ headers }) => "warning" in headers)).toEqual([false, false, true, true]);
   });
 
@@ -137,9 +187,18 @@ describe("rules that have changed", () => {
   });
 
   it("what a new pod gets: the zone of its node, and its labels in the selectors of spread constraints", async () => {
-    const spread = { maxSkew: 1, topologyKey: "z", whenUnsatisfiable: "DoNotSchedule", labelSelector: {}, matchLabelKeys: ["k"] };
+    const spread = {
+      maxSkew: 1,
+      topologyKey: "z",
+      whenUnsatisfiable: "DoNotSchedule",
+      labelSelector: {},
+      matchLabelKeys: ["k"],
+    };
     const pick = ({ metadata, spec }: Doc) =>
-      ["topology.kubernetes.io/zone" in metadata.labels, "matchExpressions" in spec.topologySpreadConstraints[0].labelSelector].join();
+      [
+        "topology.kubernetes.io/zone" in metadata.labels,
+        "matchExpressions" in spec.topologySpreadConstraints[0].labelSelector,
+      ].join();
     expect(await tried(PODS, pod({ nodeName: "node-0", topologySpreadConstraints: [spread] }), pick)).toEqual([
       "false,false",
       "false,true",
@@ -151,8 +210,15 @@ describe("rules that have changed", () => {
   it("the resources of a suspended Job", async () => {
     const jobs = `/apis/batch/v1/${IN_DEFAULT}/jobs`;
     const codes = await inEach(async ({ api }) => {
-      await api.ask("POST", jobs, { body: { metadata: { name: "a" }, spec: { suspend: true, template: { spec: podSpec({ restartPolicy: "Never" }) } } } });
-      const body = [{ op: "add", path: "/spec/template/spec/containers/0/resources", value: { requests: { cpu: "1" } } }];
+      await api.ask("POST", jobs, {
+        body: {
+          metadata: { name: "a" },
+          spec: { suspend: true, template: { spec: podSpec({ restartPolicy: "Never" }) } },
+        },
+      });
+      const body = [
+        { op: "add", path: "/spec/template/spec/containers/0/resources", value: { requests: { cpu: "1" } } },
+      ];
       return (await api.ask("PATCH", `${jobs}/a`, { body, type: "application/json-patch+json" })).code;
     });
     expect(codes).toEqual([422, 422, 422, 200]);
@@ -161,7 +227,9 @@ describe("rules that have changed", () => {
   it("1.33 has no streaming lists, so that client-go lists instead", async () => {
     const { api } = clusters[0];
     const refused = await api.get(`${SERVICES}?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan`);
-    expect(refused.body.message).toContain("sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled");
+    expect(refused.body.message).toContain(
+      "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled",
+    );
     expect((await api.watch(`${SERVICES}?watch=1`, (events) => events.length > 0))[0]).toMatchObject({ type: "ADDED" });
   });
 });
@@ -191,7 +259,12 @@ describe("a state folder", () => {
       return status?.nodeInfo?.kubeletVersion.slice(1, 5) ?? "";
     }
     try {
-      expect([await start("1.33"), await start(), await start("1.36"), await start()]).toEqual(["1.33", "1.33", "1.36", "1.36"]);
+      expect([await start("1.33"), await start(), await start("1.36"), await start()]).toEqual([
+        "1.33",
+        "1.33",
+        "1.36",
+        "1.36",
+      ]);
       await expect(start("1.35")).rejects.toThrow("is Kubernetes 1.36, and no cluster can go back to 1.35");
     } finally {
       folder.remove();

@@ -10,7 +10,9 @@ it("a cluster that restarts with the same seed does not repeat UIDs", async () =
   const uids = new Set();
   for (const name of ["a", "b", "c"]) {
     const cluster = await startCluster({ state, seed: 1, controllers: false, dnsPort: false });
-    const [created] = await cluster.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } }).finally(() => cluster.stop());
+    const [created] = await cluster
+      .apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } })
+      .finally(() => cluster.stop());
     uids.add(created.metadata.uid);
   }
   expect(uids.size).toBe(3);

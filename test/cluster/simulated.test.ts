@@ -20,7 +20,10 @@ async function outcomeOf(name: string, main: object, more: object = {}, labels =
 describe("a program that an init container brings, as in Tekton's pods", () => {
   const volumeMounts = [{ name: "bin", mountPath: "/tools" }];
   const step = { image: "busybox", command: ["/tools/entrypoint", "-wait"], volumeMounts };
-  const withInit = (init: object) => ({ initContainers: [{ name: "prepare", volumeMounts, ...init }], volumes: [{ name: "bin", emptyDir: {} }] });
+  const withInit = (init: object) => ({
+    initContainers: [{ name: "prepare", volumeMounts, ...init }],
+    volumes: [{ name: "bin", emptyDir: {} }],
+  });
   const labels = { "tekton.dev/taskRun": "build" };
 
   it("is simulated where that container is, and the task succeeds", async () => {
@@ -29,12 +32,25 @@ describe("a program that an init container brings, as in Tekton's pods", () => {
   });
 
   it("is missing where that container has really run", async () => {
-    expect((await outcomeOf("missing", step, withInit({ image: "busybox", command: ["echo", "nothing"] }), labels)).exitCode).toBe(128);
+    expect(
+      (await outcomeOf("missing", step, withInit({ image: "busybox", command: ["echo", "nothing"] }), labels)).exitCode,
+    ).toBe(128);
   });
 });
 
 it("curl tries again after --retry-delay, until --retry-max-time is over", async () => {
-  const command = ["curl", "-sS", "--retry", "999", "--retry-connrefused", "--retry-delay", "100", "--retry-max-time", "250", "http://localhost:1"];
+  const command = [
+    "curl",
+    "-sS",
+    "--retry",
+    "999",
+    "--retry-connrefused",
+    "--retry-delay",
+    "100",
+    "--retry-max-time",
+    "250",
+    "http://localhost:1",
+  ];
   const { exitCode, log } = await outcomeOf("curl", { image: "curlimages/curl", command });
   expect([exitCode, log.match(/curl: \(7\)/g)?.length]).toEqual([7, 4]);
 });

@@ -36,7 +36,10 @@ afterAll(() => wired.stop());
 
 async function bySocket(path: string, protocol: string): Promise<Talk> {
   const { url, ca, token } = wired.cluster;
-  const socket = new WebSocket(url.replace("https", "wss") + path, [protocol], { ca, headers: { authorization: `Bearer ${token}` } });
+  const socket = new WebSocket(url.replace("https", "wss") + path, [protocol], {
+    ca,
+    headers: { authorization: `Bearer ${token}` },
+  });
   const isBase64 = protocol.includes("base64");
   const heard = new Map<number, Buffer[]>();
   socket.on("message", (message: Buffer) => {
@@ -51,7 +54,11 @@ async function bySocket(path: string, protocol: string): Promise<Talk> {
     text: (channel) => Buffer.concat(heard.get(CHANNELS.indexOf(channel)) ?? []).toString(),
     send(channel, text) {
       const number = CHANNELS.indexOf(channel);
-      socket.send(isBase64 ? `${number}${Buffer.from(text).toString("base64")}` : Buffer.concat([Buffer.of(number), Buffer.from(text)]));
+      socket.send(
+        isBase64
+          ? `${number}${Buffer.from(text).toString("base64")}`
+          : Buffer.concat([Buffer.of(number), Buffer.from(text)]),
+      );
     },
     end: () => (protocol.startsWith("v5") ? socket.send(Buffer.of(255, 0)) : socket.close()),
     pause: () => socket.pause(),
@@ -61,7 +68,11 @@ async function bySocket(path: string, protocol: string): Promise<Talk> {
 
 async function bySpdy(path: string, protocol: string): Promise<Talk> {
   const { url, ca, token } = wired.cluster;
-  const { socket, text } = await upgrade(url + path, { "x-stream-protocol-version": protocol, authorization: `Bearer ${token}` }, ca);
+  const { socket, text } = await upgrade(
+    url + path,
+    { "x-stream-protocol-version": protocol, authorization: `Bearer ${token}` },
+    ca,
+  );
   if (!socket) throw new Error(text);
   const client = new SpdyClient(socket);
   const { searchParams } = new URL(url + path);
@@ -86,7 +97,10 @@ describe.each([
   ["SPDY", "v3.channel.k8s.io", bySpdy],
 ])("streams: over %s, %s", (carrier, protocol, open) => {
   const exec = (script: string, streams: string): Promise<Talk> =>
-    open(`${PODS}/web/exec?${["sh", "-c", script].map((word) => `command=${encodeURIComponent(word)}`).join("&")}&${streams}`, protocol);
+    open(
+      `${PODS}/web/exec?${["sh", "-c", script].map((word) => `command=${encodeURIComponent(word)}`).join("&")}&${streams}`,
+      protocol,
+    );
 
   it.each([0, 1, 42, 126, 127, 130, 255])("exit code %d", async (code) => {
     const talk = await exec(`echo out; echo err >&2; exit ${code}`, "stdout=1&stderr=1");

@@ -1,8 +1,8 @@
 import { request } from "node:https";
 import { afterEach, describe, expect, it } from "vitest";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import { type Hook, type Webhook, webhook } from "../support/webhook.js";
 
@@ -51,9 +51,16 @@ describe("webhooks of a cluster", () => {
     ],
   });
   const map = (name: string, hook?: string): object => ({ metadata: { name, labels: hook ? { hook } : {} } });
-  const service = (name: string, annotations = {}): object => ({ metadata: { name, annotations }, spec: { ports: [{ port: 443 }] } });
+  const service = (name: string, annotations = {}): object => ({
+    metadata: { name, annotations },
+    spec: { ports: [{ port: 443 }] },
+  });
   async function program(hook: Hook): Promise<Webhook> {
-    const made = await webhook(hook, 0, await generateCertificates(["hook.default.svc", "late.default.svc"], [], Date.now()));
+    const made = await webhook(
+      hook,
+      0,
+      await generateCertificates(["hook.default.svc", "late.default.svc"], [], Date.now()),
+    );
     undo.push(() => made.stop());
     return made;
   }
@@ -68,9 +75,12 @@ describe("webhooks of a cluster", () => {
       const { code, warning, body } = await send("POST", MAPS, map("a", "hook"));
       const failed = `Post "https://hook.default.svc:443/?timeout=10s": dial tcp ${clusterIP}:443: connect: connection refused`;
       if (webhooks === "strict") {
-        expect(body.message).toBe(`Internal error occurred: failed calling webhook "hook.example.com": failed to call webhook: ${failed}`);
+        expect(body.message).toBe(
+          `Internal error occurred: failed calling webhook "hook.example.com": failed to call webhook: ${failed}`,
+        );
       } else {
-        const said = 'the webhook behind service \\"hook.default\\" was not asked, because its pods are only simulated; ';
+        const said =
+          'the webhook behind service \\"hook.default\\" was not asked, because its pods are only simulated; ';
         expect([code, warning]).toEqual([
           201,
           `299 - "${said}to run it on this machine, use mockube run, or start mockube with --service hook.default=127.0.0.1:PORT"`,
@@ -83,7 +93,12 @@ describe("webhooks of a cluster", () => {
     const { made, send } = await cluster();
     await send("POST", SERVICES, service("hook"));
     await send("POST", SLICES, READY);
-    const version = (name: string, storage: boolean): object => ({ name, served: true, storage, schema: { openAPIV3Schema: { type: "object" } } });
+    const version = (name: string, storage: boolean): object => ({
+      name,
+      served: true,
+      storage,
+      schema: { openAPIV3Schema: { type: "object" } },
+    });
     await send("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
       metadata: { name: "things.example.com" },
       spec: {
@@ -91,12 +106,22 @@ describe("webhooks of a cluster", () => {
         scope: "Namespaced",
         names: { kind: "Thing", plural: "things" },
         versions: [version("v1", true), version("v1beta1", false)],
-        conversion: { strategy: "Webhook", webhook: { conversionReviewVersions: ["v1"], clientConfig: { service: { namespace: "default", name: "hook" } } } },
+        conversion: {
+          strategy: "Webhook",
+          webhook: {
+            conversionReviewVersions: ["v1"],
+            clientConfig: { service: { namespace: "default", name: "hook" } },
+          },
+        },
       },
     });
     await made.settle();
     const make = (name: string) =>
-      send("POST", `/apis/example.com/${name}/namespaces/default/things`, { apiVersion: `example.com/${name}`, kind: "Thing", metadata: { name: "a" } });
+      send("POST", `/apis/example.com/${name}/namespaces/default/things`, {
+        apiVersion: `example.com/${name}`,
+        kind: "Thing",
+        metadata: { name: "a" },
+      });
     expect((await make("v1beta1")).body.message).toMatch(
       /^conversion webhook for example.com\/v1beta1, Kind=Thing failed: the webhook behind service "hook.default" was not asked, because its pods are only simulated; /,
     );
@@ -116,7 +141,9 @@ describe("webhooks of a cluster", () => {
     }
     expect((await send("POST", MAPS, map("a", "hook"))).code).toBe(201);
     expect((await send("POST", MAPS, map("b", "late"))).code).toBe(500);
-    await send("PATCH", `${SERVICES}/late`, { metadata: { annotations: { "mockube.dev/served-at": `localhost:${made.port}` } } });
+    await send("PATCH", `${SERVICES}/late`, {
+      metadata: { annotations: { "mockube.dev/served-at": `localhost:${made.port}` } },
+    });
     expect((await send("POST", MAPS, map("b", "late"))).code).toBe(201);
     expect(asked).toEqual(["hook.default.svc:443", "late.default.svc:443"]);
   });
@@ -128,7 +155,8 @@ describe("webhooks of a cluster", () => {
     await send("POST", SERVICES, service("hook", { "mockube.dev/served-at": `127.0.0.1:${made.port}` }));
     await send("POST", WEBHOOKS, guard("hook", made));
     await send("POST", WEBHOOKS, guard("odd", { caBundle: Buffer.from("no PEM").toString("base64") }));
-    const said = async (name: string): Promise<string> => (await send("POST", MAPS, map("a", name))).body.message.replace(/^.*?example.com": /, "");
+    const said = async (name: string): Promise<string> =>
+      (await send("POST", MAPS, map("a", name))).body.message.replace(/^.*?example.com": /, "");
     const found: string[] = [];
     for (const text of ["null", " ", "{}", ""]) {
       answer = text;
@@ -137,7 +165,9 @@ describe("webhooks of a cluster", () => {
     const absent = "received invalid webhook response: webhook response was absent";
     const empty = "failed to call webhook: 0-length response with status code: 200 and content type: application/json";
     expect(found).toEqual([absent, absent, absent, empty]);
-    expect(await said("odd")).toBe("could not get REST client: unable to load root certificates: unable to parse bytes as PEM block");
+    expect(await said("odd")).toBe(
+      "could not get REST client: unable to load root certificates: unable to parse bytes as PEM block",
+    );
   });
 
   it("others are answered while a webhook hangs", async () => {
@@ -148,7 +178,9 @@ describe("webhooks of a cluster", () => {
       reached = resolve;
     });
     const made = await program((body, request, response) => {
-      waiting.push(() => response.setHeader("content-type", "application/json").end(JSON.stringify(allow(body, request, response))));
+      waiting.push(() =>
+        response.setHeader("content-type", "application/json").end(JSON.stringify(allow(body, request, response))),
+      );
       reached();
     });
     await send("POST", SERVICES, service("hook", { "mockube.dev/served-at": `127.0.0.1:${made.port}` }));
@@ -168,9 +200,17 @@ const sender =
   (method: string, path: string, body?: object): Promise<{ code?: number; warning?: string; body: KubeObject }> =>
     new Promise((resolve, reject) => {
       const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
-      const sent = request(`${url}${path}`, { method, ca, headers: { authorization: `Bearer ${token}`, "content-type": type } }, async (response) => {
-        const text = (await response.toArray()).join("");
-        resolve({ code: response.statusCode, warning: response.headers.warning as string | undefined, body: JSON.parse(text) });
-      });
+      const sent = request(
+        `${url}${path}`,
+        { method, ca, headers: { authorization: `Bearer ${token}`, "content-type": type } },
+        async (response) => {
+          const text = (await response.toArray()).join("");
+          resolve({
+            code: response.statusCode,
+            warning: response.headers.warning as string | undefined,
+            body: JSON.parse(text),
+          });
+        },
+      );
       sent.on("error", reject).end(body && JSON.stringify(body));
     });

@@ -62,10 +62,28 @@ export interface Result {
 }
 
 /** A container without a program of its own, as its first process is the one that the test runs. */
-export function boot({ layer = folder({}), mounts = [], user = ROOT, env = {}, programs = {}, ask = async () => new Uint8Array(), route }: BootOptions = {}) {
+export function boot({
+  layer = folder({}),
+  mounts = [],
+  user = ROOT,
+  env = {},
+  programs = {},
+  ask = async () => new Uint8Array(),
+  route,
+}: BootOptions = {}) {
   const clock = manualClock(Date.parse("2026-01-02T03:04:05Z"));
-  const bin = folder(Object.fromEntries(Object.entries({ ...COMMANDS, ...programs }).map(([name, program]) => [name, executable(program)])));
-  const system = folder({ bin, etc: folder({}), tmp: folder({}, { mode: 0o1777 }), dev: folder({}), root: folder({}, { mode: 0o700 }) });
+  const bin = folder(
+    Object.fromEntries(
+      Object.entries({ ...COMMANDS, ...programs }).map(([name, program]) => [name, executable(program)]),
+    ),
+  );
+  const system = folder({
+    bin,
+    etc: folder({}),
+    tmp: folder({}, { mode: 0o1777 }),
+    dev: folder({}),
+    root: folder({}, { mode: 0o700 }),
+  });
   const volume = memoryVolume({ layer: merged(system, layer), size: 64 * 1024 * 1024, now: () => clock.now() });
   const tree = new FileTree(volume, mounts);
   const wires = new Wires(route ? { route } : {});

@@ -2,7 +2,7 @@
 import { request } from "node:http";
 import { PassThrough } from "node:stream";
 import { manualClock } from "../../client/clock/clock.js";
-import type { RunningContainer, ContainerConfig } from "../../containers/container.js";
+import type { ContainerConfig, RunningContainer } from "../../containers/container.js";
 import { createContainers } from "../../containers/runtime.js";
 import { collector } from "./boot.js";
 
@@ -27,7 +27,9 @@ export function cluster(state = "/nowhere", options = {}) {
   return {
     clock,
     containers,
-    start(config: Omit<Partial<ContainerConfig>, "env"> & { readonly env?: Readonly<Record<string, string>> }): Started {
+    start(
+      config: Omit<Partial<ContainerConfig>, "env"> & { readonly env?: Readonly<Record<string, string>> },
+    ): Started {
       const [out, error] = [collector(), collector()];
       const { env = {}, ...rest } = config;
       const container = containers.start({
@@ -52,11 +54,18 @@ export function cluster(state = "/nowhere", options = {}) {
       const connection = await containers.connect("10.244.1.2", port);
       const { method = "GET", headers = {}, body } = options;
       return new Promise((resolve, reject) => {
-        const asked = request({ createConnection: () => connection as never, host: "10.244.1.2", port, path, method, headers }, async (response) => {
-          const chunks: Buffer[] = await response.toArray();
-          connection.destroy();
-          resolve({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks).toString() });
-        });
+        const asked = request(
+          { createConnection: () => connection as never, host: "10.244.1.2", port, path, method, headers },
+          async (response) => {
+            const chunks: Buffer[] = await response.toArray();
+            connection.destroy();
+            resolve({
+              status: response.statusCode ?? 0,
+              headers: response.headers,
+              body: Buffer.concat(chunks).toString(),
+            });
+          },
+        );
         asked.on("error", reject);
         asked.end(body);
       });
@@ -65,14 +74,21 @@ export function cluster(state = "/nowhere", options = {}) {
 }
 
 /** Runs a command in a container to its end. */
-export async function execute(container: RunningContainer, command: readonly string[]): Promise<{ code: number; out: string; error: string }> {
+export async function execute(
+  container: RunningContainer,
+  command: readonly string[],
+): Promise<{ code: number; out: string; error: string }> {
   const [stdout, stderr] = [new PassThrough({ highWaterMark: 1e8 }), new PassThrough({ highWaterMark: 1e8 })];
   const code = await container.exec(command, { stdout, stderr }).exited;
   return { code, out: String(stdout.read() ?? ""), error: String(stderr.read() ?? "") };
 }
 
 /** What a user sees who types these lines. */
-export async function typed(container: RunningContainer, command: readonly string[], lines: readonly string[]): Promise<string> {
+export async function typed(
+  container: RunningContainer,
+  command: readonly string[],
+  lines: readonly string[],
+): Promise<string> {
   const [stdin, stdout] = [new PassThrough(), new PassThrough()];
   const running = container.exec(command, { stdin, stdout }, { columns: 120, rows: 40 });
   for (const line of lines) {

@@ -16,12 +16,20 @@ describe("UDP between pods", () => {
     [NETSHOOT, `nc -zvu ${SERVER} 8082 2>&1`, 1, ""],
     [AGNHOST, `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8081`, 0, ""],
     [AGNHOST, `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8082 2>&1`, 1, "REFUSED\n"],
-    [NETSHOOT, `curl -s "${SERVER}:8080/dial?host=${SERVER}&port=8081&protocol=udp&request=serverport&tries=2"`, 0, '{"responses":["8081","8081"]}'],
+    [
+      NETSHOOT,
+      `curl -s "${SERVER}:8080/dial?host=${SERVER}&port=8081&protocol=udp&request=serverport&tries=2"`,
+      0,
+      '{"responses":["8081","8081"]}',
+    ],
   ])("%s: %s", async (image, script, code, out) => {
     const { start, clock } = cluster();
     const server = start({ image: AGNHOST, args: ["netexec"], hostname: "web", address: SERVER });
     await server.container.rest();
-    const { container } = start({ image: image === "busybox" ? "docker.io/library/busybox:1.36" : image, command: ["sleep", "100000"] });
+    const { container } = start({
+      image: image === "busybox" ? "docker.io/library/busybox:1.36" : image,
+      command: ["sleep", "100000"],
+    });
     const result = execute(container, ["sh", "-c", script]);
     await container.rest();
     clock.advance(1000);
@@ -30,10 +38,19 @@ describe("UDP between pods", () => {
 
   it("serve-hostname answers over TCP and UDP at the same port", async () => {
     const { start, clock } = cluster();
-    await start({ image: AGNHOST, args: ["serve-hostname", "--http=false", "--tcp", "--udp"], hostname: "web", address: SERVER }).container.rest();
+    await start({
+      image: AGNHOST,
+      args: ["serve-hostname", "--http=false", "--tcp", "--udp"],
+      hostname: "web",
+      address: SERVER,
+    }).container.rest();
     const { container } = start({ image: NETSHOOT, command: ["sleep", "100000"] });
     for (const flag of ["-t", "-u"]) {
-      const result = execute(container, ["sh", "-c", `echo hostName | nc -v ${flag} -w 2 ${SERVER} 9376 2>/dev/null | head -c 3`]);
+      const result = execute(container, [
+        "sh",
+        "-c",
+        `echo hostName | nc -v ${flag} -w 2 ${SERVER} 9376 2>/dev/null | head -c 3`,
+      ]);
       await container.rest();
       clock.advance(2000);
       expect(await result).toMatchObject({ out: "web" });
@@ -42,9 +59,15 @@ describe("UDP between pods", () => {
 
   it("porter says over UDP what its variables say", async () => {
     const { start } = cluster();
-    await start({ image: AGNHOST, args: ["porter"], env: { SERVE_UDP_PORT_81: "foo", SERVE_PORT_80: "bar" }, address: SERVER }).container.rest();
+    await start({
+      image: AGNHOST,
+      args: ["porter"],
+      env: { SERVE_UDP_PORT_81: "foo", SERVE_PORT_80: "bar" },
+      address: SERVER,
+    }).container.rest();
     const { container } = start({ image: AGNHOST, args: ["pause"] });
-    const connect = (port: number) => execute(container, ["/agnhost", "connect", "--protocol=udp", "--timeout=3s", `${SERVER}:${port}`]);
+    const connect = (port: number) =>
+      execute(container, ["/agnhost", "connect", "--protocol=udp", "--timeout=3s", `${SERVER}:${port}`]);
     expect(await connect(81)).toMatchObject({ code: 0 });
     expect(await connect(80)).toMatchObject({ code: 1, error: "REFUSED\n" });
   });
@@ -67,7 +90,8 @@ describe("UDP and services", () => {
   /** What each of two endpoints is sent, and what the client hears. */
   function world(options: WiresOptions = {}) {
     let turn = 0;
-    const route: WiresOptions["route"] = ({ address }) => (address === SERVICE.address ? { places: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined);
+    const route: WiresOptions["route"] = ({ address }) =>
+      address === SERVICE.address ? { places: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined;
     const wires = new Wires({ route, ...options });
     const at = (address: string) => wires.at(address, async () => undefined);
     const heard: string[] = [];
@@ -78,8 +102,16 @@ describe("UDP and services", () => {
       });
     }
     const answers: string[] = [];
-    const client = at("10.244.1.2").bind(0, (message, from) => void answers.push(`${Buffer.from(message)} ${from.address}:${from.port}`));
-    return { client, heard, answers, send: (text: string) => client.send(Buffer.from(text), SERVICE.address, SERVICE.port) };
+    const client = at("10.244.1.2").bind(
+      0,
+      (message, from) => void answers.push(`${Buffer.from(message)} ${from.address}:${from.port}`),
+    );
+    return {
+      client,
+      heard,
+      answers,
+      send: (text: string) => client.send(Buffer.from(text), SERVICE.address, SERVICE.port),
+    };
   }
   it("a client stays with one endpoint, and hears the service", async () => {
     const { send, heard, answers } = world();

@@ -52,7 +52,11 @@ describe("folders of the machine", () => {
     after.write("/data/mine/key", "y");
     after.setMode("/data", 0o755);
     renameSync(state, `${state}-copy`);
-    const copy = start(undefined, { folder: folder.replace(state, `${state}-copy`) }, new Disks(`${state}-copy`, () => TIME));
+    const copy = start(
+      undefined,
+      { folder: folder.replace(state, `${state}-copy`) },
+      new Disks(`${state}-copy`, () => TIME),
+    );
     expect(copy.stat("/data/mine/key")).toMatchObject({ uid: 0, gid: 0, mode: 0o644 });
     expect(copy.stat("/data/mine")).toMatchObject({ uid: 1000 });
     expect(copy.stat("/data")).toMatchObject({ mode: 0o755 });
@@ -94,7 +98,9 @@ describe("folders of the machine", () => {
     files.makeFolder("/data/all", 0o777);
     files.setMode("/data/all", 0o1777);
     expect([files.stat("/data/sh").mode, files.stat("/data/all").mode]).toEqual([0o6777, 0o1777]);
-    expect([folder, join(folder, "sh"), join(folder, "all")].map((path) => lstatSync(path).mode & 0o7022)).toEqual([0, 0, 0]);
+    expect([folder, join(folder, "sh"), join(folder, "all")].map((path) => lstatSync(path).mode & 0o7022)).toEqual([
+      0, 0, 0,
+    ]);
   });
   it("belong to the pod's fsGroup", () => {
     const { start } = machine();
@@ -104,7 +110,10 @@ describe("folders of the machine", () => {
     expect(files.stat("/data/old")).toMatchObject({ uid: 0, gid: 2000, mode: 0o660 });
     files.makeFolder("/data/new");
     files.write("/data/new/x", "");
-    expect([files.stat("/data/new"), files.stat("/data/new/x")]).toMatchObject([{ gid: 2000, mode: 0o2755 }, { gid: 2000 }]);
+    expect([files.stat("/data/new"), files.stat("/data/new/x")]).toMatchObject([
+      { gid: 2000, mode: 0o2755 },
+      { gid: 2000 },
+    ]);
   });
   it("are full at the size of the volume", () => {
     const files = machine().start(undefined, { size: () => 1000 });
@@ -164,15 +173,19 @@ describe("nothing leads out", () => {
     rmSync(folder);
     mkdirSync(folder);
     symlinkSync(outside, join(folder, "deep"));
-    for (const path of ["deep", "deep/er"]) expect(() => start(undefined, { folder: join(folder, path) }), path).toThrow("No such file or directory");
+    for (const path of ["deep", "deep/er"])
+      expect(() => start(undefined, { folder: join(folder, path) }), path).toThrow("No such file or directory");
     expect(existsSync(join(outside, "er"))).toBe(false);
     isUntouched();
   });
-  it.each(["", ".", "..", "volumes", "../outside", "volumes/../../outside/x", "volumes/pvc-1/../../../outside"])("for a volume at %j", (path) => {
-    const { start, state, isUntouched } = machine();
-    expect(() => start(undefined, { folder: `${state}/${path}` })).toThrow("Permission denied");
-    isUntouched();
-  });
+  it.each(["", ".", "..", "volumes", "../outside", "volumes/../../outside/x", "volumes/pvc-1/../../../outside"])(
+    "for a volume at %j",
+    (path) => {
+      const { start, state, isUntouched } = machine();
+      expect(() => start(undefined, { folder: `${state}/${path}` })).toThrow("Permission denied");
+      isUntouched();
+    },
+  );
   it.each(["..", "../..", "../../..", "../../../outside", "x/../../../../outside"])("by %s", (path) => {
     const { start } = machine();
     const files = start();
@@ -186,9 +199,23 @@ describe("nothing leads out", () => {
     const files = start();
     expect(() => files.write("/data/x\0y", "")).toThrow("Invalid argument");
     expect(() => files.makeLink("/data/x", "a\0b")).toThrow("Invalid argument");
-    for (const name of ["..\\..\\outside", "C:", "__proto__", "constructor", "~", "$HOME", "...", " ", "a\nb", "%2e%2e", "-rf"])
+    for (const name of [
+      "..\\..\\outside",
+      "C:",
+      "__proto__",
+      "constructor",
+      "~",
+      "$HOME",
+      "...",
+      " ",
+      "a\nb",
+      "%2e%2e",
+      "-rf",
+    ])
       files.write(`/data/${name}`, name);
-    expect(files.names("/data").map((name) => text(files.read(`/data/${name}`)) === name)).toEqual(Array(11).fill(true));
+    expect(files.names("/data").map((name) => text(files.read(`/data/${name}`)) === name)).toEqual(
+      Array(11).fill(true),
+    );
     expect(files.names("/")).toEqual(["data"]);
     expect(existsSync(join(folder, "__proto__"))).toBe(true);
   });

@@ -44,8 +44,11 @@ export function machine() {
   mkdirSync(outside);
   writeFileSync(join(outside, "diary"), "private");
   const folder = join(state, "volumes", "pvc-1");
-  const start = (user?: ProcessUser, source: Partial<FolderSource> = {}, disks = new Disks(state, () => TIME)): FileTreeView =>
-    mounted([{ path: "/data", source: { kind: "folder", folder, ...source } }], { disks, user });
+  const start = (
+    user?: ProcessUser,
+    source: Partial<FolderSource> = {},
+    disks = new Disks(state, () => TIME),
+  ): FileTreeView => mounted([{ path: "/data", source: { kind: "folder", folder, ...source } }], { disks, user });
   const isUntouched = (): void => {
     expect(readdirSync(outside)).toEqual(["diary"]);
     expect(readFileSync(join(outside, "diary"), "utf8")).toBe("private");

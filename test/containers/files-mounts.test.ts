@@ -15,7 +15,11 @@ describe("volumes made of objects", () => {
     const [folderName, ...names] = view.names("/etc/config");
     expect(folderName).toMatch(/^\.\.2026_01_02_03_04_05\.\d+$/);
     expect(names).toEqual(["..data", "a.conf", "more"]);
-    expect(["..data", "a.conf", "more"].map((name) => view.readLink(`/etc/config/${name}`))).toEqual([folderName, "..data/a.conf", "..data/more"]);
+    expect(["..data", "a.conf", "more"].map((name) => view.readLink(`/etc/config/${name}`))).toEqual([
+      folderName,
+      "..data/a.conf",
+      "..data/more",
+    ]);
     expect(text(view.read("/etc/config/more/deep/c"))).toBe("three");
     expect(view.stat("/etc/config/more/b")).toMatchObject({ mode: 0o400, uid: 0, gid: 0 });
     expect(() => view.write("/etc/config/a.conf", "mine")).toThrow("Read-only file system");
@@ -39,7 +43,11 @@ describe("volumes made of objects", () => {
     expect([text(view.read("/all/a")), text(view.read("/one")), text(open.read(9))]).toEqual(["2", "1", "1"]);
   });
   it("belong to the pod's fsGroup, and tokens to their user", () => {
-    const source: VolumeSource = { kind: "files", group: 2000, files: () => [key("a", "", 0o400), { ...key("token", "", 0o600), uid: 1000 }] };
+    const source: VolumeSource = {
+      kind: "files",
+      group: 2000,
+      files: () => [key("a", "", 0o400), { ...key("token", "", 0o600), uid: 1000 }],
+    };
     const view = mounted([{ path: "/x", source }], { user: { uid: 7, gid: 7, groups: [2000] } });
     expect([view.stat("/x"), view.stat("/x/a"), view.stat("/x/token")]).toMatchObject([
       { gid: 2000, mode: 0o2777 },
@@ -49,8 +57,14 @@ describe("volumes made of objects", () => {
     expect(text(view.read("/x/a"))).toBe("");
   });
   it("can have any name", () => {
-    const view = mounted([{ path: "/x", source: files(key("__proto__", "1"), key("constructor", "2"), key(".hidden", "3")) }]);
-    expect(["__proto__", "constructor", ".hidden"].map((name) => text(view.read(`/x/${name}`)))).toEqual(["1", "2", "3"]);
+    const view = mounted([
+      { path: "/x", source: files(key("__proto__", "1"), key("constructor", "2"), key(".hidden", "3")) },
+    ]);
+    expect(["__proto__", "constructor", ".hidden"].map((name) => text(view.read(`/x/${name}`)))).toEqual([
+      "1",
+      "2",
+      "3",
+    ]);
   });
 });
 
@@ -82,7 +96,11 @@ describe("mounts", () => {
       { path: "/secret", source: { kind: "files", files: () => [], isInMemory: true } },
     ]);
     const all = Object.fromEntries(view.mounts().map(({ path, device, type }) => [path, `${device} ${type}`]));
-    expect(all).toMatchObject({ "/etc/hosts": "/dev/sda1 ext4", "/config": "/dev/sda1 ext4", "/secret": "tmpfs tmpfs" });
+    expect(all).toMatchObject({
+      "/etc/hosts": "/dev/sda1 ext4",
+      "/config": "/dev/sda1 ext4",
+      "/secret": "tmpfs tmpfs",
+    });
     expect(["/config", "/secret"].map((path) => view.stat(path).mode)).toEqual([0o777, 0o1777]);
   });
   it.each<[string, readonly Mount[], string]>([
@@ -107,7 +125,10 @@ describe("mounts", () => {
       { path: "/c/d", source: files(key("b", "2")) },
       { path: "/c/e/f/", source: files(key("b", "3")) },
     ]);
-    const all = (): unknown[] => [view.names("/c").slice(2), ...["/c/a", "/c/d/b", "/c/e/f/b"].map((path) => text(view.read(path)))];
+    const all = (): unknown[] => [
+      view.names("/c").slice(2),
+      ...["/c/a", "/c/d/b", "/c/e/f/b"].map((path) => text(view.read(path))),
+    ];
     expect(all()).toEqual([["a", "d", "e"], "1", "2", "3"]);
     list = [key("a", "4")];
     expect(all()).toEqual([["a", "d", "e"], "4", "2", "3"]);
@@ -135,7 +156,10 @@ describe("subPath", () => {
   const setUp = () => {
     const disks = new Disks(scratch(), now);
     const source: VolumeSource = { kind: "folder", folder: `${disks.root}/volumes/pvc-1`, group: 5 };
-    return { whole: mounted([{ path: "/v", source }], { disks }), part: (subPath: string) => mounted([{ path: "/p", source, subPath }], { disks }) };
+    return {
+      whole: mounted([{ path: "/v", source }], { disks }),
+      part: (subPath: string) => mounted([{ path: "/p", source, subPath }], { disks }),
+    };
   };
   it("is made as a folder like its volume", () => {
     const { whole, part } = setUp();

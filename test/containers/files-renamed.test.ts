@@ -6,7 +6,10 @@ import { Disks } from "../../containers/files/disk.js";
 import type { FileTreeView } from "../../containers/files/view.js";
 import { machine, mounted, TIME, text } from "./files-mounted.js";
 
-/** Where a part of `/all` is mounted from, as `/part`. Its name is that of the folder outside, so that a link above it would lead there, too. */
+/**
+ * Where a part of `/all` is mounted from, as `/part`. Its name is that of the folder outside, so that a link above it
+ * would lead there, too.
+ */
 const PARTS: Readonly<Record<string, (folder: string) => Omit<Mount, "path">>> = {
   "a subPath": (folder) => ({ source: { kind: "folder", folder }, subPath: "a/outside" }),
   "a folder of the disk": (folder) => ({ source: { kind: "folder", folder: join(folder, "a", "outside") } }),
@@ -17,7 +20,12 @@ function sharing(part: (folder: string) => Omit<Mount, "path">) {
   const { state, outside, folder, isUntouched } = machine();
   const disks = new Disks(state, () => TIME);
   const start = (path: string, mount: Omit<Mount, "path">): FileTreeView => mounted([{ path, ...mount }], { disks });
-  return { outside, isUntouched, all: start("/all", { source: { kind: "folder", folder } }), part: start("/part", part(folder)) };
+  return {
+    outside,
+    isUntouched,
+    all: start("/all", { source: { kind: "folder", folder } }),
+    part: start("/part", part(folder)),
+  };
 }
 
 const answers = (...calls: readonly (() => unknown)[]): unknown[] =>
@@ -43,7 +51,11 @@ describe.each(Object.entries(PARTS))("%s", (_, mount) => {
     part.write("/part/diary", "mine");
     part.write("diary", " too", { append: true });
     open.write(Buffer.from("22"));
-    expect([part.names("/part"), text(part.read("/part/x")), text(all.read(`${now}/diary`))]).toEqual([["diary", "x"], "22", "mine too"]);
+    expect([part.names("/part"), text(part.read("/part/x")), text(all.read(`${now}/diary`))]).toEqual([
+      ["diary", "x"],
+      "22",
+      "mine too",
+    ]);
     for (const name of ["diary", "x"]) part.remove(`/part/${name}`);
     part.setMode("/part", 0o700);
     part.setTime("/part", 0);
@@ -74,7 +86,9 @@ describe.each(Object.entries(PARTS))("%s", (_, mount) => {
 });
 
 it("a file that is mounted alone follows no link that takes its place", () => {
-  const { all, part, outside, isUntouched } = sharing((folder) => ({ source: { kind: "folder", folder: join(folder, "diary"), isFile: true } }));
+  const { all, part, outside, isUntouched } = sharing((folder) => ({
+    source: { kind: "folder", folder: join(folder, "diary"), isFile: true },
+  }));
   part.write("/part", "1");
   all.remove("/all/diary");
   all.makeLink("/all/diary", join(outside, "diary"));

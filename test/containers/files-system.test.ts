@@ -46,7 +46,11 @@ describe("/proc", () => {
     expect(read("stat").split(" ")).toHaveLength(52);
     expect(files.names("/proc/1/fd")).toEqual(["0", "1", "2"]);
     files.pid = 1;
-    expect([files.readLink("/proc/self"), files.real("/proc/self/"), files.readLink("/proc/self/exe")]).toEqual(["1", "/proc/1", "/bin/waits"]);
+    expect([files.readLink("/proc/self"), files.real("/proc/self/"), files.readLink("/proc/self/exe")]).toEqual([
+      "1",
+      "/proc/1",
+      "/bin/waits",
+    ]);
     kernel.kill();
     expect((await first).code).toBe(137);
     expect(files.kind("/proc/1")).toBeUndefined();
@@ -63,7 +67,8 @@ describe("/proc", () => {
       "tmpfs /dev tmpfs rw,relatime 0 0",
       "tmpfs /a\\040b tmpfs ro,relatime 0 0",
     ]);
-    for (const path of ["/proc/new", "/proc/sys/new"]) expect(() => files.write(path, ""), path).toThrow("No such file or directory");
+    for (const path of ["/proc/new", "/proc/sys/new"])
+      expect(() => files.write(path, ""), path).toThrow("No such file or directory");
     expect(() => files.write("/proc/uptime", "")).toThrow(/Read-only file system|Operation not permitted/);
   });
   it("has devices that keep nothing", () => {

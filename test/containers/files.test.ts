@@ -15,7 +15,9 @@ describe("files", () => {
     expect([text(one.read("/etc/motd")), text(other.read("/etc/motd"))]).toEqual(["hello\nyou\n", "hello\n"]);
   });
   it("follows links within the tree only", () => {
-    const { files } = boot({ layer: folder({ up: link("../../../../tmp"), loop: link("loop"), data: folder({ here: link(".") }) }) });
+    const { files } = boot({
+      layer: folder({ up: link("../../../../tmp"), loop: link("loop"), data: folder({ here: link(".") }) }),
+    });
     files.write("/up/x", "1");
     expect(files.real("/up/x")).toBe("/tmp/x");
     expect(files.real("/data/here/../../..")).toBe("/");
@@ -23,14 +25,20 @@ describe("files", () => {
   });
   it("keeps what is mounted read-only", () => {
     const volume = memoryVolume({ layer: folder({ key: file("secret") }), size: 100, now: () => 0 });
-    const { files } = boot({ mounts: [{ path: "/etc/keys", volume, readOnly: true }], layer: folder({ etc: folder({ keys: folder({}) }) }) });
+    const { files } = boot({
+      mounts: [{ path: "/etc/keys", volume, readOnly: true }],
+      layer: folder({ etc: folder({ keys: folder({}) }) }),
+    });
     expect(text(files.read("/etc/keys/key"))).toBe("secret");
     expect(() => files.write("/etc/keys/key", "x")).toThrow("Read-only file system");
     expect(() => files.remove("/etc/keys/key")).toThrow("Read-only file system");
     expect(() => files.removeFolder("/etc/keys")).toThrow("Resource busy");
   });
   it("asks for rights", () => {
-    const layer = folder({ private: folder({ own: file("x") }, { mode: 0o700 }), note: file("x", { mode: 0o640, gid: 5 }) });
+    const layer = folder({
+      private: folder({ own: file("x") }, { mode: 0o700 }),
+      note: file("x", { mode: 0o640, gid: 5 }),
+    });
     const { files } = boot({ layer, user: { uid: 1000, gid: 1000, groups: [5] } });
     expect(() => files.read("/private/own")).toThrow("Permission denied");
     expect(text(files.read("/note"))).toBe("x");
@@ -86,7 +94,11 @@ describe("files", () => {
   it("names can be anything", () => {
     const layer = folder({ ["__proto__"]: folder({ a: file("1") }), constructor: file("2") });
     const { files } = boot({ layer: merged(layer, folder({ ["__proto__"]: folder({ b: file("3") }) })) });
-    expect([files.names("/__proto__"), files.kind("/toString"), text(files.read("/constructor"))]).toEqual([["a", "b"], undefined, "2"]);
+    expect([files.names("/__proto__"), files.kind("/toString"), text(files.read("/constructor"))]).toEqual([
+      ["a", "b"],
+      undefined,
+      "2",
+    ]);
   });
 });
 
@@ -140,7 +152,12 @@ describe("files behave as on Linux", () => {
     files.rename("/d/sub/", "/e/");
     files.rename("/e", "/e");
     files.rename("/l", "/k");
-    expect([text(files.read("/g")), text(files.read("/e/x")), files.readLink("/k"), files.kind("/f")]).toEqual(["f", "x", "d", undefined]);
+    expect([text(files.read("/g")), text(files.read("/e/x")), files.readLink("/k"), files.kind("/f")]).toEqual([
+      "f",
+      "x",
+      "d",
+      undefined,
+    ]);
     files.join("/h", "/g");
     files.rename("/h", "/g");
     expect([files.stat("/h").links, files.stat("/h").inode]).toEqual([2, files.stat("/g").inode]);
@@ -161,7 +178,10 @@ describe("files behave as on Linux", () => {
     const files = start(7);
     files.makeFolder("/group/d");
     files.write("/group/d/x", "");
-    expect([files.stat("/group/d"), files.stat("/group/d/x")]).toMatchObject([{ uid: 7, gid: 9, mode: 0o2755 }, { gid: 9 }]);
+    expect([files.stat("/group/d"), files.stat("/group/d/x")]).toMatchObject([
+      { uid: 7, gid: 9, mode: 0o2755 },
+      { gid: 9 },
+    ]);
     expect(() => files.setOwner("/group/d/x", 7, 0)).toThrow("Operation not permitted");
     expect(() => files.setOwner("/group/d/x", 0, 9)).toThrow("Operation not permitted");
     files.setMode("/group/d/x", 0o2755);

@@ -33,7 +33,9 @@ describe("processes", () => {
     expect(await child.exited).toBe(0);
   });
   it("a pipe's writer waits for its reader, and ends when nobody reads", async () => {
-    const { start, kernel } = boot({ programs: { first: async (process) => (await process.stdin.read())?.[0] ?? 1, yes, idle: sleeper } });
+    const { start, kernel } = boot({
+      programs: { first: async (process) => (await process.stdin.read())?.[0] ?? 1, yes, idle: sleeper },
+    });
     start(["idle"], NULL, NULL, NULL);
     const { reader, writer } = pipe();
     const [writes, reads] = [start(["yes"], NULL, writer, NULL), start(["first"], reader, NULL, NULL)];

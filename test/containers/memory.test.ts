@@ -40,7 +40,11 @@ describe("a program that buffers without bound", () => {
     const { start } = cluster();
     const [small, large] = [start({ command, ...limited(2 * MIB) }), start({ command, ...limited(4 * MIB) })];
     expect([await small.container.exited, small.container.isOomKilled]).toEqual([137, true]);
-    expect([await large.container.exited, large.container.isOomKilled, large.out.text]).toEqual([0, false, "3000000\n"]);
+    expect([await large.container.exited, large.container.isOomKilled, large.out.text]).toEqual([
+      0,
+      false,
+      "3000000\n",
+    ]);
   });
 
   it("is the victim when a smaller container needs the last of the shared memory", async () => {
@@ -53,7 +57,10 @@ describe("a program that buffers without bound", () => {
 
   it("does not take a learner's machine with it", async () => {
     const { container } = cluster(undefined, { memory: 2 * MIB, laptop: {} }).start(idle);
-    expect(await execute(container, ["sh", "-c", "tail /dev/zero; echo $?"])).toMatchObject({ code: 0, out: expect.stringMatching(/137\n$/) });
+    expect(await execute(container, ["sh", "-c", "tail /dev/zero; echo $?"])).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/137\n$/),
+    });
   });
 });
 
@@ -84,19 +91,29 @@ describe("files in memory", () => {
 
   it("are limited in number, and deleted ones do not count", async () => {
     const { container } = cluster(undefined, { memory: MIB / 8 }).start(idle);
-    expect((await execute(container, ["sh", "-ec", "for i in $(seq 300); do touch /tmp/$i; rm /tmp/$i; done"])).code).toBe(0);
-    expect((await execute(container, ["sh", "-c", "cd /tmp; touch $(seq 300)"])).error).toContain("No space left on device");
+    expect(
+      (await execute(container, ["sh", "-ec", "for i in $(seq 300); do touch /tmp/$i; rm /tmp/$i; done"])).code,
+    ).toBe(0);
+    expect((await execute(container, ["sh", "-c", "cd /tmp; touch $(seq 300)"])).error).toContain(
+      "No space left on device",
+    );
   });
 });
 
 describe("a huge field width", () => {
   it.each(["expand -t 400000000", "nl -w 400000000", "stat -c %400000000s /"])("is refused: %s", async (script) => {
     const { container } = cluster().start(idle);
-    expect(await execute(container, ["sh", "-c", script])).toMatchObject({ code: 1, error: expect.stringContaining("is not in 0..10000 range") });
+    expect(await execute(container, ["sh", "-c", script])).toMatchObject({
+      code: 1,
+      error: expect.stringContaining("is not in 0..10000 range"),
+    });
   });
 
-  it.each(["seq -f %400000000g 1", "printf '%*s\\n' -400000000 x", `awk 'BEGIN { printf "%.400000000d\\n", 1 }'`])("is reduced: %s", async (script) => {
-    const { container } = cluster().start(idle);
-    expect((await execute(container, ["sh", "-c", `${script} | wc -c`])).out).toBe("1000001\n");
-  });
+  it.each(["seq -f %400000000g 1", "printf '%*s\\n' -400000000 x", `awk 'BEGIN { printf "%.400000000d\\n", 1 }'`])(
+    "is reduced: %s",
+    async (script) => {
+      const { container } = cluster().start(idle);
+      expect((await execute(container, ["sh", "-c", `${script} | wc -c`])).out).toBe("1000001\n");
+    },
+  );
 });

@@ -10,7 +10,11 @@ describe("nvidia-smi", () => {
   const { container } = cluster().start({ command: ["sleep", "9"], gpus });
   it.each([
     ["-L", "GPU 0: NVIDIA A100-SXM4-80GB (UUID: GPU-1)\nGPU 1: Tesla T4 (UUID: GPU-2)\n", 0],
-    ["--query-gpu=name,memory.total --format=csv", "name, memory.total [MiB]\nNVIDIA A100-SXM4-80GB, 81920 MiB\nTesla T4, 16384 MiB\n", 0],
+    [
+      "--query-gpu=name,memory.total --format=csv",
+      "name, memory.total [MiB]\nNVIDIA A100-SXM4-80GB, 81920 MiB\nTesla T4, 16384 MiB\n",
+      0,
+    ],
     ["--query-gpu=memory.total --format=csv,noheader,nounits", "81920\n16384\n", 0],
     ["--query-gpu=colour --format=csv", 'Field "colour" is not a valid field to query.\n\n', 2],
     ["--no-such", "Invalid combination of input arguments. Please run 'nvidia-smi -h' for help.\n\n", 2],

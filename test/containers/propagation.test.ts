@@ -19,9 +19,17 @@ function node() {
     { path: "proc/1/comm", mode: 0o444, content: "systemd\n" },
     { path: "proc/221/comm", mode: 0o444, content: "kubelet\n" },
   ];
-  const disk = (folder: string): FolderSource => ({ kind: "folder", folder: path.join(state, "nodes/one", folder), first });
+  const disk = (folder: string): FolderSource => ({
+    kind: "folder",
+    folder: path.join(state, "nodes/one", folder),
+    first,
+  });
   const run = (more: Partial<Mount> = {}, config: object = { isPrivileged: true }) => {
-    const { container } = start({ command: ["sleep", "9"], mounts: [{ path: "/data", source: disk("srv/data"), ...more }], ...config });
+    const { container } = start({
+      command: ["sleep", "9"],
+      mounts: [{ path: "/data", source: disk("srv/data"), ...more }],
+      ...config,
+    });
     return async (command: string) => {
       const { out, error, code } = await execute(container, ["sh", "-c", command]);
       return [out + error, code];
@@ -29,7 +37,12 @@ function node() {
   };
   /** It has the node's whole disk, and programs for the node. */
   const admin = () => {
-    const programs: Mount = { path: "/rootfs/bin", source: { kind: "image", image: "docker.io/library/busybox:latest" }, subPath: "bin", readOnly: true };
+    const programs: Mount = {
+      path: "/rootfs/bin",
+      source: { kind: "image", image: "docker.io/library/busybox:latest" },
+      subPath: "bin",
+      readOnly: true,
+    };
     return run({}, { isPrivileged: true, mounts: [{ path: "/rootfs", source: disk(""), readOnly: true }, programs] });
   };
   return { run, admin };
@@ -40,9 +53,15 @@ const MISSING = "cat: can't open '/data/a/file': No such file or directory\n";
 describe("mounts that programs make", () => {
   it("are shared as the propagation of their volume says", async () => {
     const { run } = node();
-    const [master, slave, alone] = [run({ propagation: "Bidirectional" }), run({ propagation: "HostToContainer" }), run()];
+    const [master, slave, alone] = [
+      run({ propagation: "Bidirectional" }),
+      run({ propagation: "HostToContainer" }),
+      run(),
+    ];
     expect(
-      await master("mkdir /data/a && mount -t tmpfs mine /data/a && echo one > /data/a/file && mv /data/a/file /data/a/x && mv /data/a/x /data/a/file"),
+      await master(
+        "mkdir /data/a && mount -t tmpfs mine /data/a && echo one > /data/a/file && mv /data/a/file /data/a/x && mv /data/a/x /data/a/file",
+      ),
     ).toEqual(["", 0]);
     for (const one of [master, slave]) expect(await one("cat /data/a/file")).toEqual(["one\n", 0]);
     expect(await alone("cat /data/a/file")).toEqual([MISSING, 1]);
@@ -66,9 +85,14 @@ describe("mounts that programs make", () => {
     await master("mkdir /data/a && mount -t tmpfs mine /data/a && echo one > /data/a/file");
     const host = admin();
     const enter = (command: string) => host(`nsenter --mount=/rootfs/proc/1/ns/mnt -- ${command}`);
-    expect(await host("mkdir /rootfs/srv/new")).toEqual(["mkdir: can't create directory '/rootfs/srv/new': Read-only file system\n", 1]);
+    expect(await host("mkdir /rootfs/srv/new")).toEqual([
+      "mkdir: can't create directory '/rootfs/srv/new': Read-only file system\n",
+      1,
+    ]);
     expect(await enter("cat /srv/data/a/file")).toEqual(["one\n", 0]);
-    expect(await enter("sh -c 'mkdir /srv/data/b; mount -t tmpfs node /srv/data/b; echo two > /srv/data/b/file'")).toEqual(["", 0]);
+    expect(
+      await enter("sh -c 'mkdir /srv/data/b; mount -t tmpfs node /srv/data/b; echo two > /srv/data/b/file'"),
+    ).toEqual(["", 0]);
     expect(await master("cat /data/b/file")).toEqual(["two\n", 0]);
     expect(await enter("pidof kubelet")).toEqual(["221\n", 0]);
     expect(await enter("nsenter -t 221 -m cat /srv/data/b/file")).toEqual(["two\n", 0]);
@@ -83,14 +107,26 @@ describe("mounts that programs make", () => {
   });
   it("need the right to make them", async () => {
     const plain = node().run({}, {});
-    expect(await plain("mkdir /data/a; mount -t tmpfs mine /data/a")).toEqual(["mount: permission denied (are you root?)\n", 1]);
+    expect(await plain("mkdir /data/a; mount -t tmpfs mine /data/a")).toEqual([
+      "mount: permission denied (are you root?)\n",
+      1,
+    ]);
     expect(await plain("umount /data")).toEqual(["umount: can't unmount /data: Operation not permitted\n", 1]);
-    expect(await plain("nsenter -t 1 -m true")).toEqual(["nsenter: can't open '/proc/1/ns/mnt': Permission denied\n", 1]);
+    expect(await plain("nsenter -t 1 -m true")).toEqual([
+      "nsenter: can't open '/proc/1/ns/mnt': Permission denied\n",
+      1,
+    ]);
   });
   it("can be another folder, and fail for what does not exist", async () => {
     const own = node().run();
     expect(await own("mkdir /a /b; echo x > /a/file; mount --bind /a /b; cat /b/file")).toEqual(["x\n", 0]);
-    expect(await own("mount -t tmpfs mine /nowhere")).toEqual(["mount: mounting mine on /nowhere failed: No such file or directory\n", 255]);
-    expect(await own("mount -t ext4 /dev/sdb /b")).toEqual(["mount: mounting /dev/sdb on /b failed: No such device\n", 255]);
+    expect(await own("mount -t tmpfs mine /nowhere")).toEqual([
+      "mount: mounting mine on /nowhere failed: No such file or directory\n",
+      255,
+    ]);
+    expect(await own("mount -t ext4 /dev/sdb /b")).toEqual([
+      "mount: mounting /dev/sdb on /b failed: No such device\n",
+      255,
+    ]);
   });
 });

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { ContainerConfig } from "../../containers/container.js";
 import { cluster, execute } from "./containers.js";
 
-const idle = (config: Partial<Omit<ContainerConfig, "env">>) => cluster().start({ command: ["sleep", "9"], ...config }).container;
+const idle = (config: Partial<Omit<ContainerConfig, "env">>) =>
+  cluster().start({ command: ["sleep", "9"], ...config }).container;
 
 describe("the rights of a container's programs", () => {
   it.each<[Partial<Omit<ContainerConfig, "env">>, string, string, number]>([

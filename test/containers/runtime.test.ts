@@ -8,7 +8,10 @@ describe("containers", () => {
     const { container, out } = cluster().start({
       command: ["cat", "/etc/config/a/key", "/etc/hostname"],
       mounts: [
-        { path: "/etc/config", source: { kind: "files", files: () => [{ path: "a/key", content: "value\n", mode: 0o644 }] } },
+        {
+          path: "/etc/config",
+          source: { kind: "files", files: () => [{ path: "a/key", content: "value\n", mode: 0o644 }] },
+        },
         { path: "/etc/hostname", source: { kind: "file", content: () => "web-0\n" } },
       ],
       uid: 1000,
@@ -20,14 +23,22 @@ describe("containers", () => {
     const map = "vm.max_map_count";
     const { start } = cluster();
     const sysctls = new Map([["kernel.shm_rmid_forced", "1"]]);
-    const [plain, privileged] = [{}, { isPrivileged: true }].map((more) => start({ command: ["sleep", "9"], sysctls, ...more }).container);
+    const [plain, privileged] = [{}, { isPrivileged: true }].map(
+      (more) => start({ command: ["sleep", "9"], sysctls, ...more }).container,
+    );
     const sysctl = async (container: typeof plain, ...words: string[]) => {
       const { out, error, code } = await execute(container, ["sysctl", ...words]);
       return [out + error, code];
     };
-    expect(await sysctl(plain, "kernel.shm_rmid_forced", "no.such")).toEqual(["kernel.shm_rmid_forced = 1\nsysctl: error: 'no.such' is an unknown key\n", 1]);
+    expect(await sysctl(plain, "kernel.shm_rmid_forced", "no.such")).toEqual([
+      "kernel.shm_rmid_forced = 1\nsysctl: error: 'no.such' is an unknown key\n",
+      1,
+    ]);
     expect(await sysctl(plain, "-n", "kernel/hostname")).toEqual(["web-0\n", 0]);
-    expect(await sysctl(plain, "-w", `${map}=7`)).toEqual([`sysctl: error setting key '${map}': Read-only file system\n`, 1]);
+    expect(await sysctl(plain, "-w", `${map}=7`)).toEqual([
+      `sysctl: error setting key '${map}': Read-only file system\n`,
+      1,
+    ]);
     expect(await sysctl(privileged, "-w", `${map}=7`)).toEqual([`${map} = 7\n`, 0]);
     expect((await execute(privileged, ["cat", "/proc/sys/vm/max_map_count"])).out).toBe("7\n");
     expect((await sysctl(plain, "-a"))[0]).toContain(`\n${map} = 1048576\n`);
@@ -36,7 +47,11 @@ describe("containers", () => {
     [{}, "Effective uid: 0\n"],
     [{ isBound: true }, "Effective uid: 1000\n"],
   ])("a program can run as the owner of its file, unless that is forbidden: %j", async (more, text) => {
-    const { container, out } = cluster().start({ image: "registry.k8s.io/e2e-test-images/nonewprivs:1.4", uid: 1000, ...more });
+    const { container, out } = cluster().start({
+      image: "registry.k8s.io/e2e-test-images/nonewprivs:1.4",
+      uid: 1000,
+      ...more,
+    });
     expect(await container.exited).toBe(0);
     expect(out.text).toBe(text);
   });
@@ -46,12 +61,16 @@ describe("containers", () => {
     const [one, other, debugged] = [share(true), share(true), share(false)].map((config) => start(config).container);
     const debugger_ = start({ ...share(false), command: ["sleep", "8"] }).container;
     const ps = async (container: typeof one) =>
-      (await execute(container, ["ps"])).out.split("\n").flatMap((line) => /^ *(\d+) \w+ +\S+ (?!ps)(.*)$/.exec(line)?.slice(1).join(" ") ?? []);
+      (await execute(container, ["ps"])).out
+        .split("\n")
+        .flatMap((line) => /^ *(\d+) \w+ +\S+ (?!ps)(.*)$/.exec(line)?.slice(1).join(" ") ?? []);
     expect(await ps(one)).toEqual(["1 /pause", "2 sleep 9", "3 sleep 9"]);
     expect(await ps(debugger_)).toEqual(["1 sleep 9", "2 sleep 8"]);
     expect(await ps(debugged)).toEqual(["1 sleep 9", "2 sleep 8"]);
     await execute(debugged, ["sh", "-c", "echo here > /tmp/x"]);
-    expect((await execute(debugger_, ["sh", "-c", "cd /proc/1/root && cat tmp/x; cd /proc/2/root && ls tmp"])).out).toBe("here\n");
+    expect(
+      (await execute(debugger_, ["sh", "-c", "cd /proc/1/root && cat tmp/x; cd /proc/2/root && ls tmp"])).out,
+    ).toBe("here\n");
     await execute(one, ["kill", "3"]);
     expect(await other.exited).toBe(143);
     expect(await ps(one)).toEqual(["1 /pause", "2 sleep 9"]);
@@ -68,7 +87,9 @@ describe("containers", () => {
     expect(await ask()).toBe("max 100000\n1\nmax\n0\n");
     limits = { cpuShares: 1024, cpuQuota: 50_000, memory: 1e6, oomScoreAdj: 900 };
     expect(await ask()).toBe("50000 100000\n100\n1000000\n900\n");
-    expect((await execute(container, ["mount", "-t", "cgroup2"])).out).toMatch(/^cgroup on \/sys\/fs\/cgroup type cgroup2 /);
+    expect((await execute(container, ["mount", "-t", "cgroup2"])).out).toMatch(
+      /^cgroup on \/sys\/fs\/cgroup type cgroup2 /,
+    );
   });
   it("the files of another image can be mounted, and only read", async () => {
     const image = "registry.k8s.io/e2e-test-images/kitten:1.9";
@@ -80,7 +101,10 @@ describe("containers", () => {
       ],
     });
     expect(await container.exited).toBe(1);
-    expect([out.text, error.text]).toEqual(['  "image": "kitten.jpg"\nNAME="Alpine Linux"\n', "sh: can't create /v/x: Read-only file system\n"]);
+    expect([out.text, error.text]).toEqual([
+      '  "image": "kitten.jpg"\nNAME="Alpine Linux"\n',
+      "sh: can't create /v/x: Read-only file system\n",
+    ]);
   });
   it("says what cannot be started", () => {
     const { start } = cluster();
@@ -124,7 +148,10 @@ describe("containers", () => {
     expect(out.text).toMatch(/^mockube simulates this container: tools\r\n.*exit 3/s);
   });
   it("a script with a command that nobody has is not run, and says so", async () => {
-    const { container, out } = cluster().start({ image: "docker.io/library/debian:12", command: ["sh", "-c", "echo one; ruby app.rb"] });
+    const { container, out } = cluster().start({
+      image: "docker.io/library/debian:12",
+      command: ["sh", "-c", "echo one; ruby app.rb"],
+    });
     await container.rest();
     expect(out.text).toBe("mockube simulates this container: sh -c echo one; ruby app.rb\n");
     expect(await execute(container, ["ls", "-d", "/proc/1"])).toMatchObject({ code: 0 });
@@ -170,7 +197,10 @@ describe("containers", () => {
 });
 
 describe("scripts in volumes", () => {
-  const script = (text: string) => [{ path: "/scripts", source: { kind: "files", files: () => [{ path: "start.sh", content: text, mode: 0o755 }] } }] as const;
+  const script = (text: string) =>
+    [
+      { path: "/scripts", source: { kind: "files", files: () => [{ path: "start.sh", content: text, mode: 0o755 }] } },
+    ] as const;
   it.each<[ProgramActivity, string, string[]]>([
     ["acts", "#!/bin/sh\nexec redis-server --port 7000\n", ["/scripts/start.sh"]],
     ["acts", "#!/bin/bash\nexec redis-server\n", ["sh", "-c", "/scripts/start.sh 1"]],
@@ -184,7 +214,9 @@ describe("scripts in volumes", () => {
     expect(containers.classifyCommand(image, command, undefined, { mounts: () => mounts })).toBe(nature);
     const { container, out } = start({ image, command, mounts });
     await container.rest();
-    expect(out.text).toContain(nature === "acts" ? "Ready to accept connections tcp\n" : "mockube simulates this container: ");
+    expect(out.text).toContain(
+      nature === "acts" ? "Ready to accept connections tcp\n" : "mockube simulates this container: ",
+    );
     container.kill();
   });
 });
@@ -210,7 +242,11 @@ describe("what runs before anybody looks", () => {
     ["none", "docker.io/library/debian:12", ["sh", "-c", "apt-get install -y ruby && exec ruby app.rb"]],
     ["none", "docker.io/library/debian:12", ["sh", "-c", "echo $(ruby app.rb)"]],
     ["acts", "docker.io/library/debian:12", ["bash", "-c", "items=(foo bar)\necho $items > /input/data.txt"]],
-    ["acts", "docker.io/library/bash:5", ["bash", "-c", 'declare -A id; id[a]=1; shopt -s nullglob; mapfile -t p < /x; echo "$id"']],
+    [
+      "acts",
+      "docker.io/library/bash:5",
+      ["bash", "-c", 'declare -A id; id[a]=1; shopt -s nullglob; mapfile -t p < /x; echo "$id"'],
+    ],
     ["acts", "docker.io/library/debian:12", ["sh", "-c", "cat > /x <<END\nkey value\nEND\nwork() { sleep 5; }\nwork"]],
     ["acts", "docker.io/library/debian:12", ["sh", "-c", "if true; then"]],
     ["waits", "docker.io/library/debian:12", ["sh", "-c", "echo hello >&2; exec sleep infinity"]],

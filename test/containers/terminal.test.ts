@@ -1,12 +1,16 @@
 import { PassThrough, Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { RunningContainer, Execution, WindowSize, ProcessStreams } from "../../containers/container.js";
+import type { Execution, ProcessStreams, RunningContainer, WindowSize } from "../../containers/container.js";
 import { cluster } from "./containers.js";
 
 const SIZE: WindowSize = { columns: 80, rows: 24 };
-const container = (config: object = {}): RunningContainer => cluster().start({ command: ["sleep", "3600"], ...config }).container;
+const container = (config: object = {}): RunningContainer =>
+  cluster().start({ command: ["sleep", "3600"], ...config }).container;
 
-/** Types one after the other, each when all programs wait for it. Returns what is seen, and the exit code; undefined where it still runs. */
+/**
+ * Types one after the other, each when all programs wait for it. Returns what is seen, and the exit code; undefined
+ * where it still runs.
+ */
 async function converse(
   inside: RunningContainer,
   start: (streams: ProcessStreams) => Execution,
@@ -33,18 +37,48 @@ async function converse(
 
 describe("exec: on a terminal", () => {
   it.each<[string, string[], (string | WindowSize)[], string, number | undefined]>([
-    ["lines are read when they are finished, and ^D ends them", ["cat"], ["one\r", "two\n", "\x04"], "one\r\none\r\ntwo\r\ntwo\r\n", 0],
+    [
+      "lines are read when they are finished, and ^D ends them",
+      ["cat"],
+      ["one\r", "two\n", "\x04"],
+      "one\r\none\r\ntwo\r\ntwo\r\n",
+      0,
+    ],
     ["^D in a line sends what there is of it", ["cat"], ["one\x04", "\x04"], "oneone", 0],
     ["what is erased is not read", ["cat"], ["a\x7f한\x7f글\r", "\x04"], "a\b \b한\b \b글\r\n글\r\n", 0],
-    ["a word can be erased at once, or all", ["cat"], ["a b\x17c\r", "xy\x15z\r", "\x04"], "a b\b \bc\r\na c\r\nxy\b \b\b \bz\r\nz\r\n", 0],
+    [
+      "a word can be erased at once, or all",
+      ["cat"],
+      ["a b\x17c\r", "xy\x15z\r", "\x04"],
+      "a b\b \bc\r\na c\r\nxy\b \b\b \bz\r\nz\r\n",
+      0,
+    ],
     ["^C ends what runs", ["cat"], ["some\x03"], "some^C", 130],
     ["^\\ does too", ["sleep", "60"], ["\x1c"], "^\\", 131],
     ["^C reaches a program while it does not read", ["sleep", "60"], ["typed ahead", "\x03"], "typed ahead^C", 130],
     ["output brings the cursor back", ["sh", "-c", "echo a; echo b >&2; exit 3"], [], "a\r\nb\r\n", 3],
     ["it has a size", ["stty", "size"], [], "24 80\r\n", 0],
-    ["and another one later", ["sh", "-c", "read x; stty size"], [{ columns: 132, rows: 50 }, "\r"], "\r\n50 132\r\n", 0],
-    ["a program hears of that", ["sh", "-c", "trap 'echo wide; exit 4' WINCH; read x"], [{ columns: 132, rows: 50 }], "wide\r\n", 4],
-    ["a shell draws its line again", ["sh"], ["ec", { columns: 79, rows: 24 }, "ho a\r"], "/ # ec\r/ # ec\x1b[Jho a\r\na\r\n/ # ", undefined],
+    [
+      "and another one later",
+      ["sh", "-c", "read x; stty size"],
+      [{ columns: 132, rows: 50 }, "\r"],
+      "\r\n50 132\r\n",
+      0,
+    ],
+    [
+      "a program hears of that",
+      ["sh", "-c", "trap 'echo wide; exit 4' WINCH; read x"],
+      [{ columns: 132, rows: 50 }],
+      "wide\r\n",
+      4,
+    ],
+    [
+      "a shell draws its line again",
+      ["sh"],
+      ["ec", { columns: 79, rows: 24 }, "ho a\r"],
+      "/ # ec\r/ # ec\x1b[Jho a\r\na\r\n/ # ",
+      undefined,
+    ],
     ["it is a terminal", ["sh", "-c", "test -t 0 && test -t 1 && test -t 2 && tty"], [], "/dev/pts/0\r\n", 0],
   ])("%s", async (_what, command, keys, seen, code) => {
     const inside = container();

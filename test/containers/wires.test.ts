@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { type SocketPeer, type NetworkAddress, Wires } from "../../containers/kernel/wires.js";
+import { type NetworkAddress, type SocketPeer, Wires } from "../../containers/kernel/wires.js";
 import { cluster, execute } from "./containers.js";
 
 const SIMULATED = { image: "example.com/shop:2", address: "10.244.1.3" };
@@ -10,7 +10,11 @@ const TEXT = "mockube simulates this container: shop\n";
 describe("what we have no program for can be reached", () => {
   it.each([
     ["curl -s 10.244.1.3:8080/any/page", 0, TEXT],
-    ["curl -sI 10.244.1.3", 0, `HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: ${TEXT.length}\r\nConnection: close\r\n\r\n`],
+    [
+      "curl -sI 10.244.1.3",
+      0,
+      `HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: ${TEXT.length}\r\nConnection: close\r\n\r\n`,
+    ],
     ["curl -s -d a=1 10.244.1.3:1", 0, TEXT],
     ["echo hello | nc 10.244.1.3 5000", 0, ""],
     ["nc -z 10.244.1.3 80", 0, ""],
@@ -26,7 +30,8 @@ describe("what we have no program for can be reached", () => {
     await start(SIMULATED).container.rest();
     const { container } = start({ image: "docker.io/library/nginx:1.27", address: SIMULATED.address });
     await container.rest();
-    const ask = async (port: number): Promise<string> => (await execute(container, ["curl", "-s", `localhost:${port}`])).out;
+    const ask = async (port: number): Promise<string> =>
+      (await execute(container, ["curl", "-s", `localhost:${port}`])).out;
     expect([await ask(80), await ask(81)]).toEqual([expect.stringContaining("Welcome to nginx!"), TEXT]);
   });
   it("has its own ports only, where the address is not its pod's alone", async () => {
@@ -48,7 +53,11 @@ describe("servers know who asks", () => {
     const { container, out } = start({ image: "docker.io/library/nginx:1.27", address: "10.244.1.3" });
     await container.rest();
     await execute(container, ["curl", "-s", "localhost"]);
-    await execute(start({ image: "docker.io/nicolaka/netshoot:latest", command: ["sleep", "100000"] }).container, ["curl", "-s", "10.244.1.3"]);
+    await execute(start({ image: "docker.io/nicolaka/netshoot:latest", command: ["sleep", "100000"] }).container, [
+      "curl",
+      "-s",
+      "10.244.1.3",
+    ]);
     const connection = await containers.connect("10.244.1.3", 80, "10.244.1.1");
     connection.write("GET / HTTP/1.0\r\n\r\n");
     await text(connection);
@@ -78,7 +87,9 @@ describe("connections from outside of the pods", () => {
       },
       wake: async (to) => to === "10.244.1.3",
     });
-    wires.at("10.244.1.3", async () => undefined).listen(8080, (connection) => void connection.end((connection as Duplex & SocketPeer).remoteAddress));
+    wires
+      .at("10.244.1.3", async () => undefined)
+      .listen(8080, (connection) => void connection.end((connection as Duplex & SocketPeer).remoteAddress));
     const answer = await wires.dial(address, port, "172.18.0.1").then(text, ({ code }) => code);
     expect(answer).toBe(expected);
   });
@@ -98,7 +109,11 @@ describe("the nc of netcat-openbsd", () => {
     ["nc -z nowhere 80", 1, "", 'nc: getaddrinfo for host "nowhere" port 80: Name does not resolve\n'],
   ])("%s", async (script, code, out, error) => {
     const { start } = cluster();
-    await start({ image: "registry.k8s.io/e2e-test-images/agnhost:2.57", args: ["netexec", "--http-port=80"], address: "10.244.1.3" }).container.rest();
+    await start({
+      image: "registry.k8s.io/e2e-test-images/agnhost:2.57",
+      args: ["netexec", "--http-port=80"],
+      address: "10.244.1.3",
+    }).container.rest();
     const hosts = { path: "/etc/hosts", source: { kind: "file", content: () => "10.244.1.3 web\n" } } as const;
     const resolver = { path: "/etc/resolv.conf", source: { kind: "file", content: () => "" } } as const;
     const { container } = start({ image: "registry.k8s.io/e2e-test-images/agnhost:2.57", mounts: [hosts, resolver] });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { compareInt64, milliseconds, parseInt64, successor } from "../../api/machinery/int64.js";
 import { deploymentController } from "../../controllers/deployment/index.js";
 import { getTolerationTime } from "../../controllers/node/eviction-plan.js";
-import { compareInt64, milliseconds, parseInt64, successor } from "../../api/machinery/int64.js";
 import { until, wire } from "../support/cluster.js";
 import { live } from "./support/live.js";
 
@@ -9,23 +9,24 @@ const MAX = 9223372036854775807n;
 
 describe("integers of 64 bits in controllers", () => {
   it("counts on where doubles stop", () => {
-    expect([1, 2 ** 53 - 1, 9007199254740993n, MAX].map(successor)).toEqual([2, 9007199254740992n, 9007199254740994n, -MAX - 1n]);
-    expect(["1", "+7", "-0", "9007199254740993", String(MAX), "9223372036854775808", "1.0", ""].map(parseInt64)).toEqual([
-      1,
-      7,
-      0,
-      9007199254740993n,
-      MAX,
-      undefined,
-      undefined,
-      undefined,
+    expect([1, 2 ** 53 - 1, 9007199254740993n, MAX].map(successor)).toEqual([
+      2,
+      9007199254740992n,
+      9007199254740994n,
+      -MAX - 1n,
     ]);
+    expect(
+      ["1", "+7", "-0", "9007199254740993", String(MAX), "9223372036854775808", "1.0", ""].map(parseInt64),
+    ).toEqual([1, 7, 0, 9007199254740993n, MAX, undefined, undefined, undefined]);
     expect([3, MAX, 1, 9007199254740993n].sort(compareInt64)).toEqual([1, 3, 9007199254740993n, MAX]);
   });
 
   it("seconds are durations, as in Go: the highest wraps around to a negative one", () => {
     expect([30, 9223372036, MAX].map(milliseconds)).toEqual([30_000, 9_223_372_036_000, -1000]);
-    const pod = (tolerationSeconds: unknown) => ({ metadata: {}, spec: { tolerations: [{ operator: "Exists", tolerationSeconds }] } });
+    const pod = (tolerationSeconds: unknown) => ({
+      metadata: {},
+      spec: { tolerations: [{ operator: "Exists", tolerationSeconds }] },
+    });
     const stay = (seconds: unknown) => getTolerationTime(pod(seconds), [{ key: "k", effect: "NoExecute" }]);
     expect([30, 0, -1, MAX].map(stay)).toEqual([30_000, 0, 0, undefined]);
   });
@@ -72,8 +73,14 @@ describe("integers of 64 bits in controllers", () => {
       (pod) => pod.status?.conditions?.[0]?.reason === "Unschedulable",
     );
     const more = { ...spec.tolerations[0], key: "b" };
-    await pods.modify("default", "waits", (pod) => ({ ...pod, spec: { ...pod.spec, tolerations: [...pod.spec.tolerations, more] } }));
-    expect((await pods.get("default", "waits")).spec.tolerations.at(-1)).toMatchObject({ key: "b", tolerationSeconds: MAX });
+    await pods.modify("default", "waits", (pod) => ({
+      ...pod,
+      spec: { ...pod.spec, tolerations: [...pod.spec.tolerations, more] },
+    }));
+    expect((await pods.get("default", "waits")).spec.tolerations.at(-1)).toMatchObject({
+      key: "b",
+      tolerationSeconds: MAX,
+    });
     await w.stop();
   });
 });

@@ -2,7 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-/** Bundles a script beside this file (Node does not run TypeScript) into `outfile`, which may lie anywhere: packages that are not bundled are found from here. */
+/**
+ * Bundles a script beside this file (Node does not run TypeScript) into `outfile`, which may lie anywhere: packages
+ * that are not bundled are found from here.
+ */
 export async function bundle(script: string | URL, outfile: string): Promise<void> {
   await build({
     entryPoints: [fileURLToPath(new URL(script, import.meta.url))],
@@ -29,7 +32,10 @@ export class Child {
   #onLine: (() => void) | undefined;
 
   constructor(script: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
-    this.#process = spawn(process.execPath, [script, ...args], { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, ...env } });
+    this.#process = spawn(process.execPath, [script, ...args], {
+      stdio: ["ignore", "pipe", "pipe"],
+      env: { ...process.env, ...env },
+    });
     this.#process.stdout!.setEncoding("utf8").on("data", (chunk: string) => {
       const parts = (this.#partial + chunk).split("\n");
       // What comes after the last newline was cut off by a kill, or is still to come.

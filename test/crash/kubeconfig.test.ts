@@ -17,7 +17,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 it(`kill -9, ${ROUNDS} times while a kubeconfig is written, leaves all of the user's clusters in it`, async () => {
   const file = path.join(folder, "config");
   const names = Array.from({ length: 50 }, (_, i) => `cluster-${i}`);
-  writeFileSync(file, `clusters:\n${names.map((name) => `- name: ${name}\n  cluster:\n    server: https://192.0.2.1\n`).join("")}current-context: mine\n`);
+  writeFileSync(
+    file,
+    `clusters:\n${names.map((name) => `- name: ${name}\n  cluster:\n    server: https://192.0.2.1\n`).join("")}current-context: mine\n`,
+  );
   for (let round = 0; round < ROUNDS; round++) {
     const child = new Child(path.join(folder, "writer.cjs"), [file, folder]);
     await child.said(1 + (round % 4));

@@ -12,7 +12,11 @@ export const FILES = 50;
 
 export async function writeState(cluster: Cluster, state: string, word: string): Promise<void> {
   const configMaps = cluster.client.resource(CONFIG_MAPS);
-  await Promise.all(Array.from({ length: OBJECTS }, (_, i) => configMaps.create("default", { metadata: { name: `${word}-${i}` }, data: { word } })));
+  await Promise.all(
+    Array.from({ length: OBJECTS }, (_, i) =>
+      configMaps.create("default", { metadata: { name: `${word}-${i}` }, data: { word } }),
+    ),
+  );
   for (const folder of FOLDERS) {
     mkdirSync(path.join(state, folder), { recursive: true });
     for (let i = 0; i < FILES; i++) writeFileSync(path.join(state, folder, String(i)), word);
@@ -22,9 +26,12 @@ export async function writeState(cluster: Cluster, state: string, word: string):
 /** How many objects and files hold each word. */
 export async function readState(cluster: Cluster, state: string): Promise<Record<string, number>> {
   const { items } = await cluster.client.resource(CONFIG_MAPS).list("default");
-  const files = FOLDERS.flatMap((folder) => readdirSync(path.join(state, folder)).map((name) => path.join(state, folder, name)));
+  const files = FOLDERS.flatMap((folder) =>
+    readdirSync(path.join(state, folder)).map((name) => path.join(state, folder, name)),
+  );
   const words = items.flatMap(({ data }) => (data as { word?: string }).word ?? []).map((word) => `${word} objects`);
   const counts: Record<string, number> = {};
-  for (const word of [...words, ...files.map((file) => `${readFileSync(file, "utf8")} files`)]) counts[word] = (counts[word] ?? 0) + 1;
+  for (const word of [...words, ...files.map((file) => `${readFileSync(file, "utf8")} files`)])
+    counts[word] = (counts[word] ?? 0) + 1;
   return counts;
 }

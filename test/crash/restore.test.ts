@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
 import { openStore } from "../../storage/index.js";
 import { buildPackage } from "../support/built.js";
-import { Child, bundle } from "./child.js";
+import { bundle, Child } from "./child.js";
 import { FILES, FOLDERS, OBJECTS, OPTIONS, readState } from "./restore-state.js";
 
 const SAVED = { "saved objects": OBJECTS, "saved files": FOLDERS.length * FILES };

@@ -1,4 +1,7 @@
-/** Restores a snapshot, and kills itself with SIGKILL in the given phase. Arguments: the built library, the state folder, the phase. */
+/**
+ * Restores a snapshot, and kills itself with SIGKILL in the given phase. Arguments: the built library, the state
+ * folder, the phase.
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";

@@ -43,7 +43,14 @@ const manifests: readonly [string, object][] = [
           },
         },
         volumeClaimTemplates: [
-          { metadata: { name: "www" }, spec: { accessModes: ["ReadWriteOnce"], storageClassName: "gp2", resources: { requests: { storage: "1Gi" } } } },
+          {
+            metadata: { name: "www" },
+            spec: {
+              accessModes: ["ReadWriteOnce"],
+              storageClassName: "gp2",
+              resources: { requests: { storage: "1Gi" } },
+            },
+          },
         ],
       },
     },
@@ -69,7 +76,8 @@ async function checkStore(file: string): Promise<void> {
       const segments = key.split("/");
       if (metadata.name !== segments.at(-1) || (metadata.namespace && metadata.namespace !== segments.at(-2)))
         throw new Error(`${key} holds ${metadata.namespace}/${metadata.name}`);
-      if (metadata.resourceVersion !== String(revision)) throw new Error(`${key} at ${revision} says ${metadata.resourceVersion}`);
+      if (metadata.resourceVersion !== String(revision))
+        throw new Error(`${key} at ${revision} says ${metadata.resourceVersion}`);
     }
   } finally {
     await store.close();
@@ -84,9 +92,13 @@ const list = async (api: Api, resource: string): Promise<Doc[]> => {
 
 /** No address is given out twice: the allocators know after a crash what they gave before it. */
 async function checkAddresses(api: Api): Promise<void> {
-  const pods = (await list(api, "/api/v1/pods")).filter((pod) => pod.status.podIP && !["Failed", "Succeeded"].includes(pod.status.phase));
+  const pods = (await list(api, "/api/v1/pods")).filter(
+    (pod) => pod.status.podIP && !["Failed", "Succeeded"].includes(pod.status.phase),
+  );
   expect(new Set(pods.map((pod) => pod.status.podIP)).size).toBe(pods.length);
-  const services = (await list(api, "/api/v1/services")).map((service) => service.spec.clusterIP).filter((ip) => ip !== "None");
+  const services = (await list(api, "/api/v1/services"))
+    .map((service) => service.spec.clusterIP)
+    .filter((ip) => ip !== "None");
   expect(new Set(services).size).toBe(services.length);
 }
 
@@ -102,14 +114,23 @@ async function checkConverged(api: Api, state: string, replicas: number): Promis
       status.currentRevision === status.updateRevision,
     30_000,
   );
-  const pods = (await list(api, "/api/v1/namespaces/default/pods")).map((pod) => [pod.metadata.name, pod.status.phase, Boolean(pod.spec.nodeName)]);
+  const pods = (await list(api, "/api/v1/namespaces/default/pods")).map((pod) => [
+    pod.metadata.name,
+    pod.status.phase,
+    Boolean(pod.spec.nodeName),
+  ]);
   expect(pods).toEqual(Array.from({ length: replicas }, (_, i) => [`web-${i}`, "Running", true]));
   const claims = await list(api, "/api/v1/namespaces/default/persistentvolumeclaims");
   expect(claims.length).toBeGreaterThanOrEqual(replicas);
   const bound = await until(
-    async () => ({ claims: await list(api, "/api/v1/namespaces/default/persistentvolumeclaims"), volumes: await list(api, "/api/v1/persistentvolumes") }),
+    async () => ({
+      claims: await list(api, "/api/v1/namespaces/default/persistentvolumeclaims"),
+      volumes: await list(api, "/api/v1/persistentvolumes"),
+    }),
     // a claim whose pod was scaled away before a volume was made may wait on; the ones in use may not
-    (now) => now.claims.slice(0, replicas).every((c) => c.status.phase === "Bound") && now.volumes.every((v) => v.status.phase === "Bound"),
+    (now) =>
+      now.claims.slice(0, replicas).every((c) => c.status.phase === "Bound") &&
+      now.volumes.every((v) => v.status.phase === "Bound"),
   );
   for (const claim of bound.claims.filter((c) => c.spec.volumeName)) {
     const volume = bound.volumes.find((v) => v.metadata.name === claim.spec.volumeName);
@@ -145,15 +166,21 @@ describe("crash: the server under kill -9", () => {
         const api = await server.ready();
         starts.push(performance.now() - began);
         try {
-          if (round === 0) for (const [at, body] of manifests) expect((await api.ask("POST", at, { body })).code).toBe(201);
+          if (round === 0)
+            for (const [at, body] of manifests) expect((await api.ask("POST", at, { body })).code).toBe(201);
           await stream.verify(api);
           await checkAddresses(api);
           if (round === KILLS) {
-            expect((await api.ask("PATCH", SET, { type: "application/merge-patch+json", body: { spec: { replicas: 4 } } })).code).toBe(200);
+            expect(
+              (await api.ask("PATCH", SET, { type: "application/merge-patch+json", body: { spec: { replicas: 4 } } }))
+                .code,
+            ).toBe(200);
             await checkConverged(api, state, 4);
             break;
           }
-          await stream.write(api, 20 + Math.floor(random() ** 2 * 600), () => setTimeout(() => void server.child.kill(), random() * 8));
+          await stream.write(api, 20 + Math.floor(random() ** 2 * 600), () =>
+            setTimeout(() => void server.child.kill(), random() * 8),
+          );
         } catch (error) {
           throw new Error(`round ${round}: ${(error as Error).message}\n${server.child.complaint}`, { cause: error });
         } finally {

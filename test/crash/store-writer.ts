@@ -3,7 +3,8 @@ import { openStore, StorageError } from "../../storage/index.js";
 import { driverCalled } from "../storage/drivers.js";
 import { openFolding } from "../storage/sqlite/folding.js";
 
-// Writes to the store named on the command line until it is killed, and says on stdout what has been answered, one line each.
+// Writes to the store named on the command line until it is killed, and says on stdout what has been answered, one line
+// each.
 const [file, name, driver, way] = process.argv.slice(2);
 const sqlite = driverCalled(driver);
 // All answers of a commit in one system call: most of the time goes into commits, and there the kill shall fall.
@@ -30,8 +31,12 @@ async function stream(store: ReturnType<typeof openStore>): Promise<void> {
   say("open");
   let serial = 0;
   const write = async (key: string, content: string, remove = false) => {
-    const encode = (revision: number) => ({ bytes: Buffer.from(`${revision}|${content}|${"x".repeat(serial % 3000)}|${revision}`) });
-    const { changed, revision } = await store.write(key, () => (remove ? { action: "delete", encode } : { action: "put", encode }));
+    const encode = (revision: number) => ({
+      bytes: Buffer.from(`${revision}|${content}|${"x".repeat(serial % 3000)}|${revision}`),
+    });
+    const { changed, revision } = await store.write(key, () =>
+      remove ? { action: "delete", encode } : { action: "put", encode },
+    );
     if (changed) say(`${remove ? "delete" : "put"} ${key} ${revision} ${content}`);
   };
   const single = async (lane: number): Promise<never> => {

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openStore, type Store, type StoreEvent } from "../../storage/index.js";
-import { longRun } from "../support/long.js";
 import { findDrivers } from "../storage/drivers.js";
+import { longRun } from "../support/long.js";
 import { bundle, Child } from "./child.js";
 
 const drivers = findDrivers();
@@ -46,22 +46,31 @@ function content({ revision, bytes }: { revision: number; bytes: Buffer }): stri
 
 /** The live state as "key" → "revision content created". */
 function state(store: Store, at?: number): Map<string, string> {
-  return new Map(store.list("", { at }).entries.map((entry) => [entry.key, `${entry.revision} ${content(entry)} ${entry.created}`]));
+  return new Map(
+    store.list("", { at }).entries.map((entry) => [entry.key, `${entry.revision} ${content(entry)} ${entry.created}`]),
+  );
 }
 
 /** Checks a store after a crash; returns how many writes were committed and not answered any more. */
-function verify(store: Store, answered: readonly Answer[], before: { revision: number; state: Map<string, string> }): number {
+function verify(
+  store: Store,
+  answered: readonly Answer[],
+  before: { revision: number; state: Map<string, string> },
+): number {
   const events: StoreEvent[] = [];
   store.watch({ prefix: "", after: store.compacted, onEvents: (run) => events.push(...run) }).stop();
 
   // The log has every revision above the floor, and leads from the state at the floor to the live one.
   // (An empty store is at revision 1 already.)
   const floor = Math.max(store.compacted, 1);
-  expect(events.map((event) => event.revision)).toEqual(Array.from({ length: store.revision - floor }, (_, i) => floor + 1 + i));
+  expect(events.map((event) => event.revision)).toEqual(
+    Array.from({ length: store.revision - floor }, (_, i) => floor + 1 + i),
+  );
   const replayed = state(store, floor);
   for (const event of events) {
     const replaced = replayed.get(event.key)?.split(" ")[0];
-    if (replaced !== event.previous?.revision.toString()) throw new Error(`revision ${event.revision} does not follow ${replaced}`);
+    if (replaced !== event.previous?.revision.toString())
+      throw new Error(`revision ${event.revision} does not follow ${replaced}`);
     if (event.type === "delete") replayed.delete(event.key);
     else replayed.set(event.key, `${event.revision} ${content(event.entry)} ${event.entry.created}`);
   }
@@ -72,19 +81,25 @@ function verify(store: Store, answered: readonly Answer[], before: { revision: n
   // What was there before this run is there still.
   if (before.revision >= store.compacted) expect(state(store, before.revision)).toEqual(before.state);
 
-  // Every answered write is there: as itself in the log, or, below the floor, as nothing older than it in the live state.
+  // Every answered write is there: as itself in the log, or, below the floor, as nothing older than it in the live
+  // state.
   const byRevision = new Map(events.map((event) => [event.revision, event]));
   for (const { type, key, revision, content: expected } of answered) {
     if (revision > store.compacted) {
       const event = byRevision.get(revision);
       const found = event && [event.type, event.key, content(event.entry)].join(" ");
-      if (found !== [type, key, expected].join(" ")) throw new Error(`${type} ${key} was answered at revision ${revision}, and there is ${found}`);
+      if (found !== [type, key, expected].join(" "))
+        throw new Error(`${type} ${key} was answered at revision ${revision}, and there is ${found}`);
       continue;
     }
     const entry = store.get(key);
     if (entry === undefined) continue; // deleted later: the replay above has seen to it that nothing is missing
-    const isThere = entry.revision === revision ? type === "put" && content(entry) === expected : entry.revision > revision;
-    if (!isThere) throw new Error(`${type} ${key} ${expected} was answered at revision ${revision}, and there is ${content(entry)} at ${entry.revision}`);
+    const isThere =
+      entry.revision === revision ? type === "put" && content(entry) === expected : entry.revision > revision;
+    if (!isThere)
+      throw new Error(
+        `${type} ${key} ${expected} was answered at revision ${revision}, and there is ${content(entry)} at ${entry.revision}`,
+      );
   }
 
   // The writes of one commit: all or none.
@@ -94,7 +109,10 @@ function verify(store: Store, answered: readonly Answer[], before: { revision: n
   return store.revision - Math.max(before.revision, ...answered.map((answer) => answer.revision));
 }
 
-/** No other process can open the file of a writer. The writer stands still meanwhile, wherever it is, and then writes on for a moment. */
+/**
+ * No other process can open the file of a writer. The writer stands still meanwhile, wherever it is, and then writes on
+ * for a moment.
+ */
 async function refuses(writer: Child, open: () => Store): Promise<void> {
   writer.signal("SIGSTOP");
   expect(open).toThrow("is in use by another mockube");
@@ -150,34 +168,44 @@ describe.each(drivers)("storage: kill -9, with $name", (sqlite) => {
   it("of one lets another in; of several that start together exactly one gets the file", async () => {
     const file = join(folder, `${sqlite.name.replace(":", "-")}-race.db`);
     for (let round = 0; round < 3; round++) {
-      const children = Array.from({ length: 4 }, (_, i) => new Child(writer, [file, `race-${round}-${i}`, sqlite.name]));
+      const children = Array.from(
+        { length: 4 },
+        (_, i) => new Child(writer, [file, `race-${round}-${i}`, sqlite.name]),
+      );
       await Promise.all(children.map((child) => child.said(2)));
       const verdicts = children.map((child) => child.lines[1]);
-      const ends = await Promise.all(children.map((child, i) => (verdicts[i] === "open" ? child.kill() : child.ended())));
+      const ends = await Promise.all(
+        children.map((child, i) => (verdicts[i] === "open" ? child.kill() : child.ended())),
+      );
       expect(verdicts.sort()).toEqual(["open", "refused locked", "refused locked", "refused locked"]);
       expect(ends.filter((end) => end === "SIGKILL")).toHaveLength(1);
     }
   });
 });
 
-const others = drivers.flatMap((writing) => drivers.filter((one) => one !== writing).map((reading) => ({ writing, reading })));
+const others = drivers.flatMap((writing) =>
+  drivers.filter((one) => one !== writing).map((reading) => ({ writing, reading })),
+);
 describe("storage: a file under several drivers", () => {
-  it.each(others)("$writing.name writes and is killed, $reading.name goes on, and so again", async ({ writing, reading }) => {
-    const file = join(folder, `${writing.name}-${reading.name}.db`.replaceAll(":", "-"));
-    let before = { revision: 1, state: new Map<string, string>() };
-    for (let round = 0; round < 4; round++) {
-      const child = new Child(writer, [file, `${round}`, writing.name, ...(round % 2 ? ["folding"] : [])]);
-      await child.said(300);
-      expect(() => openStore({ file, sqlite: reading })).toThrow("is in use by another mockube");
-      expect([await child.kill(), child.complaint]).toEqual(["SIGKILL", ""]);
-      const notices: string[] = [];
-      const store = openStore({ file, sqlite: reading, onNotice: (notice) => notices.push(notice) });
-      verify(store, answers(child.lines), before);
-      const encode = (revision: number) => ({ bytes: Buffer.from(`${revision}|${reading.name}||${revision}`) });
-      for (const key of ["/other", "/k/1"]) await store.write(key, () => ({ action: "put", encode }));
-      before = { revision: store.revision, state: state(store) };
-      await store.close();
-      expect(notices).toEqual([]);
-    }
-  });
+  it.each(others)(
+    "$writing.name writes and is killed, $reading.name goes on, and so again",
+    async ({ writing, reading }) => {
+      const file = join(folder, `${writing.name}-${reading.name}.db`.replaceAll(":", "-"));
+      let before = { revision: 1, state: new Map<string, string>() };
+      for (let round = 0; round < 4; round++) {
+        const child = new Child(writer, [file, `${round}`, writing.name, ...(round % 2 ? ["folding"] : [])]);
+        await child.said(300);
+        expect(() => openStore({ file, sqlite: reading })).toThrow("is in use by another mockube");
+        expect([await child.kill(), child.complaint]).toEqual(["SIGKILL", ""]);
+        const notices: string[] = [];
+        const store = openStore({ file, sqlite: reading, onNotice: (notice) => notices.push(notice) });
+        verify(store, answers(child.lines), before);
+        const encode = (revision: number) => ({ bytes: Buffer.from(`${revision}|${reading.name}||${revision}`) });
+        for (const key of ["/other", "/k/1"]) await store.write(key, () => ({ action: "put", encode }));
+        before = { revision: store.revision, state: state(store) };
+        await store.close();
+        expect(notices).toEqual([]);
+      }
+    },
+  );
 });

@@ -17,11 +17,13 @@ interface Slot {
 const LANES = 8;
 const PER_LANE = 5;
 const HOME = "/api/v1/namespaces/default";
-const contentOf = (object: Doc): string => (object.kind === "Service" || object.spec ? object.metadata.labels?.v : object.data?.v);
+const contentOf = (object: Doc): string =>
+  object.kind === "Service" || object.spec ? object.metadata.labels?.v : object.data?.v;
 
 /**
- * A stream of writes over several connections that remembers every answer, and checks after a crash that each is there: in the live state, and in the history that a watch replays.
- * Each object has one writer, so what it may be is what was answered last or what was asked for and not answered.
+ * A stream of writes over several connections that remembers every answer, and checks after a crash that each is there:
+ * in the live state, and in the history that a watch replays. Each object has one writer, so what it may be is what was
+ * answered last or what was asked for and not answered.
  */
 export class Stream {
   readonly totals = { answered: 0, landed: 0, lost: 0 };
@@ -41,7 +43,10 @@ export class Stream {
     );
   }
 
-  /** Writes until `count` are answered, then calls `kill` and writes on; resolves when every lane has felt the server go. */
+  /**
+   * Writes until `count` are answered, then calls `kill` and writes on; resolves when every lane has felt the server
+   * go.
+   */
   async write(api: Api, count: number, kill: () => unknown): Promise<void> {
     const end = this.totals.answered + count;
     let dead = false;
@@ -71,7 +76,9 @@ export class Stream {
       apiVersion: "v1",
       kind: service ? "Service" : "ConfigMap",
       metadata: { name: slot.name, labels: { v: content } },
-      ...(service ? { spec: { ports: [{ port: 80 }] } } : { data: { v: content, pad: "x".repeat(this.#serial % 700) } }),
+      ...(service
+        ? { spec: { ports: [{ port: 80 }] } }
+        : { data: { v: content, pad: "x".repeat(this.#serial % 700) } }),
     };
     if (slot.known === undefined) return this.#sent(slot, content, "ADDED", api.ask("POST", slot.collection, { body }));
     const dice = this.random();
@@ -81,7 +88,12 @@ export class Stream {
       return this.#sent(slot, content, "MODIFIED", api.ask("PUT", slot.path, { body: put }));
     }
     const patch = { metadata: { labels: { v: content } }, ...(service ? {} : { data: { v: content } }) };
-    return this.#sent(slot, content, "MODIFIED", api.ask("PATCH", slot.path, { body: patch, type: "application/merge-patch+json" }));
+    return this.#sent(
+      slot,
+      content,
+      "MODIFIED",
+      api.ask("PATCH", slot.path, { body: patch, type: "application/merge-patch+json" }),
+    );
   }
 
   async #sent(slot: Slot, state: State, type: string, asked: ReturnType<Api["ask"]>): Promise<void> {
@@ -93,7 +105,8 @@ export class Stream {
     this.totals.answered++;
     // a deletion of a ConfigMap is answered with a Status, which says no revision
     const revision = Number(body.kind === "Status" || state === undefined ? 0 : body.metadata.resourceVersion);
-    if (revision > 0 && revision <= slot.revision) throw new Error(`${slot.path} went from revision ${slot.revision} back to ${revision}`);
+    if (revision > 0 && revision <= slot.revision)
+      throw new Error(`${slot.path} went from revision ${slot.revision} back to ${revision}`);
     if (revision) slot.revision = revision;
     this.#answers.push({ revision, type, name: slot.name, content: state });
   }
@@ -107,7 +120,13 @@ export class Stream {
         const dice = this.random();
         if (dice < 0.3) await patch({ spec: { replicas: 1 + Math.floor(this.random() * 4) } });
         else if (dice < 0.5)
-          await patch({ spec: { template: { spec: { containers: [{ name: "nginx", image: `nginx:1.2${Math.floor(this.random() * 5)}` }] } } } });
+          await patch({
+            spec: {
+              template: {
+                spec: { containers: [{ name: "nginx", image: `nginx:1.2${Math.floor(this.random() * 5)}` }] },
+              },
+            },
+          });
         else if (dice < 0.8) await api.ask("DELETE", `${HOME}/pods/web-${Math.floor(this.random() * 4)}`);
         else await api.get(`${HOME}/pods`);
         // the set's work in between is the point: some turns pass until it is disturbed again
@@ -122,7 +141,9 @@ export class Stream {
   /** Checks everything answered so far against the server, then takes what is there as known. */
   async verify(api: Api): Promise<void> {
     const pages = await Promise.all(["configmaps", "services"].map((resource) => api.get(`${HOME}/${resource}`)));
-    const live = new Map<string, Doc>(pages.flatMap(({ body }) => body.items.map((item: Doc) => [item.metadata.name, item])));
+    const live = new Map<string, Doc>(
+      pages.flatMap(({ body }) => body.items.map((item: Doc) => [item.metadata.name, item])),
+    );
     const current = Math.max(...pages.map(({ body }) => Number(body.metadata.resourceVersion)));
     for (const slot of this.#slots.flat()) {
       const object = live.get(slot.name);
@@ -130,12 +151,15 @@ export class Stream {
       const revision = Number(object?.metadata.resourceVersion ?? 0);
       const same = state === slot.known && (state === undefined || revision === slot.revision);
       if (!same && !(slot.pending && state === slot.pending.state && (state === undefined || revision > slot.revision)))
-        throw new Error(`${slot.path} was ${slot.known} at ${slot.revision} and asked to be ${slot.pending?.state}; it is ${state} at ${revision}`);
+        throw new Error(
+          `${slot.path} was ${slot.known} at ${slot.revision} and asked to be ${slot.pending?.state}; it is ${state} at ${revision}`,
+        );
       if (slot.pending) this.totals[same ? "lost" : "landed"]++;
       slot.pending = undefined;
       slot.known = state;
       if (revision) slot.revision = revision;
-      if (slot.revision > current) throw new Error(`revision ${slot.revision} was answered, and the server is at ${current}`);
+      if (slot.revision > current)
+        throw new Error(`revision ${slot.revision} was answered, and the server is at ${current}`);
     }
     await this.#verifyHistory(api);
     this.#answers = [];
@@ -158,7 +182,9 @@ export class Stream {
       for (const { type, object } of seen) {
         const revision = Number(object.metadata?.resourceVersion);
         if (type === "ERROR" || !(revision > last))
-          throw new Error(`the history of ${resource} has ${type} at ${revision} after ${last}: ${object.message ?? ""}`);
+          throw new Error(
+            `the history of ${resource} has ${type} at ${revision} after ${last}: ${object.message ?? ""}`,
+          );
         last = revision;
       }
       events.push(...seen);
@@ -168,7 +194,8 @@ export class Stream {
       if (!revision) continue;
       const event = at.get(revision);
       const found = event && [event.type, event.object.metadata?.name, contentOf(event.object)].join(" ");
-      if (found !== [type, name, content].join(" ")) throw new Error(`${type} ${name} ${content} was answered at ${revision}, and the history has ${found}`);
+      if (found !== [type, name, content].join(" "))
+        throw new Error(`${type} ${name} ${content} was answered at ${revision}, and the history has ${found}`);
     }
   }
 }

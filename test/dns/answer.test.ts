@@ -12,7 +12,12 @@ function cluster(): ClusterZone {
     namespace("default"),
     namespace("other"),
     service("nginx", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }),
-    slice("nginx-a", "nginx", ["10.244.0.5 web-0", "10.244.0.6 web-1", "10.244.0.7 web-2 notready", "10.244.0.8 - unknown"], ["web:8080/TCP"]),
+    slice(
+      "nginx-a",
+      "nginx",
+      ["10.244.0.5 web-0", "10.244.0.6 web-1", "10.244.0.7 web-2 notready", "10.244.0.8 - unknown"],
+      ["web:8080/TCP"],
+    ),
     service("api", {
       clusterIP: "10.96.0.10",
       clusterIPs: ["10.96.0.10"],
@@ -26,11 +31,19 @@ function cluster(): ClusterZone {
     slice("portless-a", "portless", ["10.244.1.1 p-0"]),
     service("empty", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }),
     slice("empty-a", "empty", [], ["web:80/TCP"]),
-    service("other/api", { clusterIP: "10.96.0.11", clusterIPs: ["10.96.0.11"], ports: [{ port: 81, protocol: "TCP" }] }),
+    service("other/api", {
+      clusterIP: "10.96.0.11",
+      clusterIPs: ["10.96.0.11"],
+      ports: [{ port: 81, protocol: "TCP" }],
+    }),
     service("six", { clusterIP: "None", clusterIPs: ["None"], ports: [] }),
     slice("six-4", "six", ["203.0.113.1 h"], ["p:80/TCP"]),
     slice("six-6", "six", ["2001:db8::1 h", "2001:db8::"], ["p:80/TCP"]),
-    service("differs", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "named", port: 80, protocol: "TCP" }] }),
+    service("differs", {
+      clusterIP: "None",
+      clusterIPs: ["None"],
+      ports: [{ name: "named", port: 80, protocol: "TCP" }],
+    }),
     slice("differs-a", "differs", ["10.244.2.1 d"], ["sliced:81/TCP"]),
     service("out", { type: "ExternalName", externalName: "www.example.com" }),
     service("dotted", { type: "ExternalName", externalName: "www.example.com." }),
@@ -86,14 +99,26 @@ describe("DNS: answers", () => {
         `+ 10-244-0-8.nginx.${D}. 5 A 10.244.0.8`,
       ],
     ],
-    [`web-0.nginx.${D} SRV`, [`web-0.nginx.${D}. 5 SRV 0 100 8080 web-0.nginx.${D}.`, `+ web-0.nginx.${D}. 5 A 10.244.0.5`]],
-    [`web.tcp.nginx.${D} SRV`, ask(cluster(), `_web._tcp.nginx.${D} SRV`).map((l) => l.replace("_web._tcp", "web.tcp"))],
+    [
+      `web-0.nginx.${D} SRV`,
+      [`web-0.nginx.${D}. 5 SRV 0 100 8080 web-0.nginx.${D}.`, `+ web-0.nginx.${D}. 5 A 10.244.0.5`],
+    ],
+    [
+      `web.tcp.nginx.${D} SRV`,
+      ask(cluster(), `_web._tcp.nginx.${D} SRV`).map((l) => l.replace("_web._tcp", "web.tcp")),
+    ],
     [`_named._tcp.differs.${D} SRV`, NX],
-    [`_sliced._tcp.differs.${D} SRV`, [`_sliced._tcp.differs.${D}. 5 SRV 0 100 81 d.differs.${D}.`, `+ d.differs.${D}. 5 A 10.244.2.1`]],
+    [
+      `_sliced._tcp.differs.${D} SRV`,
+      [`_sliced._tcp.differs.${D}. 5 SRV 0 100 81 d.differs.${D}.`, `+ d.differs.${D}. 5 A 10.244.2.1`],
+    ],
     [`_web._udp.nginx.${D} SRV`, NX],
     [`_nope._tcp.nginx.${D} SRV`, NX],
     [`_http._tcp.api.${D} SRV`, [`_http._tcp.api.${D}. 5 SRV 0 100 80 api.${D}.`, `+ api.${D}. 5 A 10.96.0.10`]],
-    [`api.${D} SRV`, [`api.${D}. 5 SRV 0 50 80 api.${D}.`, `api.${D}. 5 SRV 0 50 53 api.${D}.`, `+ api.${D}. 5 A 10.96.0.10`]],
+    [
+      `api.${D} SRV`,
+      [`api.${D}. 5 SRV 0 50 80 api.${D}.`, `api.${D}. 5 SRV 0 50 53 api.${D}.`, `+ api.${D}. 5 A 10.96.0.10`],
+    ],
     [`portless.${D} SRV`, NODATA],
     [`portless.${D}`, [`portless.${D}. 5 A 10.244.1.1`]],
     [`out.${D} SRV`, NODATA],
@@ -125,7 +150,10 @@ describe("DNS: answers", () => {
   ]);
 
   table("endpoints that are other names", [
-    [`named.${D}`, [`named.${D}. 5 CNAME host.example.com.`, `named.${D}. 5 CNAME api.${D}.`, `api.${D}. 5 A 10.96.0.10`]],
+    [
+      `named.${D}`,
+      [`named.${D}. 5 CNAME host.example.com.`, `named.${D}. 5 CNAME api.${D}.`, `api.${D}. 5 A 10.96.0.10`],
+    ],
     [`host-example-com.named.${D}`, [`host-example-com.named.${D}. 5 CNAME host.example.com.`]],
     [`near.named.${D} AAAA`, NODATA],
     [`nowhere.named.${D}`, NODATA],
@@ -170,8 +198,14 @@ describe("DNS: answers", () => {
     ["ns.dns.Cluster.local", ["NXDOMAIN Cluster.local"]],
     ["dns-version.cluster.local TXT", ['dns-version.cluster.local. 28800 TXT "1.1.0"']],
     ["dns-version.cluster.local", NX],
-    ["cluster.local SOA", ["cluster.local. 5 SOA ns.dns.cluster.local. hostmaster.cluster.local. 1700000000 7200 1800 86400 5"]],
-    ["in-addr.arpa SOA", ["in-addr.arpa. 5 SOA ns.dns.in-addr.arpa. hostmaster.in-addr.arpa. 1700000000 7200 1800 86400 5"]],
+    [
+      "cluster.local SOA",
+      ["cluster.local. 5 SOA ns.dns.cluster.local. hostmaster.cluster.local. 1700000000 7200 1800 86400 5"],
+    ],
+    [
+      "in-addr.arpa SOA",
+      ["in-addr.arpa. 5 SOA ns.dns.in-addr.arpa. hostmaster.in-addr.arpa. 1700000000 7200 1800 86400 5"],
+    ],
   ]);
 
   table("other zones and transfers", [

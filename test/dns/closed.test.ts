@@ -17,11 +17,18 @@ afterEach(async () => {
 /** The addresses of names, by a Corefile in the ConfigMap. */
 async function addresses(corefile: string, outside: boolean, names: readonly string[]): Promise<unknown[]> {
   const informers = new FakeInformers();
-  informers.put("configmaps", { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "kube-system", name: "coredns" }, data: { Corefile: corefile } });
+  informers.put("configmaps", {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace: "kube-system", name: "coredns" },
+    data: { Corefile: corefile },
+  });
   const dns = await startDns({ ...contextOf(), informers, host: "127.0.0.1", port: 0, outside });
   ends.push(() => dns.stop());
   const answers = await Promise.all(names.map(async (name) => dns.ask(request(`${name} A`))));
-  return answers.map((answer) => (answer.answers[0]?.data as { address?: { text: string } } | undefined)?.address?.text);
+  return answers.map(
+    (answer) => (answer.answers[0]?.data as { address?: { text: string } } | undefined)?.address?.text,
+  );
 }
 
 describe("a Corefile in the ConfigMap", () => {
@@ -43,7 +50,9 @@ describe("a Corefile in the ConfigMap", () => {
     await once(server, "listening");
     let asked = 0;
     server.on("message", () => asked++);
-    expect(await addresses(`example {\nforward . 127.0.0.1:${server.address().port}\n}`, false, ["a.example"])).toEqual([undefined]);
+    expect(await addresses(`example {\nforward . 127.0.0.1:${server.address().port}\n}`, false, ["a.example"])).toEqual(
+      [undefined],
+    );
     expect(asked).toBe(0);
   });
 });

@@ -10,11 +10,21 @@ const D = "default.svc.cluster.local";
 
 function query(name: string, id: number, tail = Buffer.alloc(0)): Buffer {
   const labels = [...name.split("."), ""].map((l) => Buffer.concat([Buffer.from([l.length]), Buffer.from(l)]));
-  return Buffer.concat([Buffer.from([id >> 8, id & 255, 1, 0, 0, 1, 0, 0, 0, 0, 0, tail.length ? 1 : 0]), ...labels, Buffer.from([0, 1, 0, 1]), tail]);
+  return Buffer.concat([
+    Buffer.from([id >> 8, id & 255, 1, 0, 0, 1, 0, 0, 0, 0, 0, tail.length ? 1 : 0]),
+    ...labels,
+    Buffer.from([0, 1, 0, 1]),
+    tail,
+  ]);
 }
 
 const cluster = (addresses: readonly string[]): ClusterZone =>
-  put(new ClusterZone(() => 0), namespace("default"), service("web", { clusterIP: "None", clusterIPs: ["None"] }), slice("a", "web", addresses, ["p:80/TCP"]));
+  put(
+    new ClusterZone(() => 0),
+    namespace("default"),
+    service("web", { clusterIP: "None", clusterIPs: ["None"] }),
+    slice("a", "web", addresses, ["p:80/TCP"]),
+  );
 
 /** Counts what comes through to it, and answers as the zone does. */
 function counted(zone: ClusterZone, shuffle = false): { readonly plugins: readonly DnsPlugin[]; asked: number } {
@@ -126,7 +136,9 @@ describe("DNS: round robin", () => {
     const zone = cluster(addresses);
     let n = 0;
     const exchange = exchangeOf(zone, counted(zone, true).plugins, () => (n = (n + 0.37) % 1));
-    const orders = Array.from({ length: 20 }, (_, id) => octets(exchange(query(`web.${D}`, id), "udp4", PEER) as Buffer));
+    const orders = Array.from({ length: 20 }, (_, id) =>
+      octets(exchange(query(`web.${D}`, id), "udp4", PEER) as Buffer),
+    );
     for (const order of orders) expect(order.toSorted()).toEqual([1, 2, 3, 4, 5]);
     expect(new Set(orders.map((o) => o.join())).size).toBeGreaterThan(5);
   });
@@ -146,7 +158,9 @@ describe("DNS: round robin", () => {
 describe("DNS: before the first sync", () => {
   it("what is there is answered, nothing is denied", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
-    const blocked = exchangeOf(zone, [kubernetes({ ...PLAIN }, { cluster: zone, resolve: () => expect.fail("nothing to look up") })]);
+    const blocked = exchangeOf(zone, [
+      kubernetes({ ...PLAIN }, { cluster: zone, resolve: () => expect.fail("nothing to look up") }),
+    ]);
     const rcode = (name: string): number => (blocked(query(name, 1), "udp4", PEER) as Buffer)[3] & 15;
     expect([rcode(`web.${D}`), rcode(`gone.${D}`)]).toEqual([0, 2]);
     zone.synced = true;

@@ -27,7 +27,11 @@ function cluster(): ClusterZone {
       ["p:80/TCP"],
     ),
     slice("web-b", "web", ["2001:db8::1 six"], ["p:80/TCP"]),
-    service("api", { clusterIP: "10.96.0.10", clusterIPs: ["10.96.0.10"], ports: [{ name: "h", port: 80, protocol: "TCP" }] }),
+    service("api", {
+      clusterIP: "10.96.0.10",
+      clusterIPs: ["10.96.0.10"],
+      ports: [{ name: "h", port: 80, protocol: "TCP" }],
+    }),
     service("out", { type: "ExternalName", externalName: `api.${D}` }),
   );
   zone.synced = true;
@@ -46,7 +50,9 @@ const NAMES = [
   "1.0.0.10.in-addr.arpa",
   "example.com",
 ];
-const ENCODED = NAMES.map((name) => Buffer.concat([...name.split(".").filter(Boolean), ""].map((l) => Buffer.from([l.length, ...Buffer.from(l)]))));
+const ENCODED = NAMES.map((name) =>
+  Buffer.concat([...name.split(".").filter(Boolean), ""].map((l) => Buffer.from([l.length, ...Buffer.from(l)]))),
+);
 const TYPES = [1, 28, 33, 12, 16, 5, 6, 2, 15, 43, 255, 252, 251, 41, 0, 65535];
 const TRANSPORTS: readonly Transport[] = ["udp4", "udp6", "tcp"];
 
@@ -59,12 +65,42 @@ function packets(random: () => number): () => Buffer {
     const edns = random() < 0.4;
     const options = random() < 0.2 ? Buffer.from("000a00081122334455667788", "hex") : Buffer.alloc(0);
     const opt = Buffer.concat([
-      Buffer.from([0, 0, 41, below(256), below(256), 0, random() < 0.1 ? 1 : 0, random() < 0.5 ? 0x80 : 0, 0, 0, options.length]),
+      Buffer.from([
+        0,
+        0,
+        41,
+        below(256),
+        below(256),
+        0,
+        random() < 0.1 ? 1 : 0,
+        random() < 0.5 ? 0x80 : 0,
+        0,
+        0,
+        options.length,
+      ]),
       options,
     ]);
-    const header = [below(256), below(256), random() < 0.8 ? 1 : below(256), random() < 0.8 ? 0 : below(256), 0, 1, 0, 0, 0, 0, 0, edns ? 1 : 0];
+    const header = [
+      below(256),
+      below(256),
+      random() < 0.8 ? 1 : below(256),
+      random() < 0.8 ? 0 : below(256),
+      0,
+      1,
+      0,
+      0,
+      0,
+      0,
+      0,
+      edns ? 1 : 0,
+    ];
     const type = pick(TYPES);
-    return Buffer.concat([Buffer.from(header), name, Buffer.from([type >> 8, type & 255, 0, random() < 0.9 ? 1 : below(256)]), ...(edns ? [opt] : [])]);
+    return Buffer.concat([
+      Buffer.from(header),
+      name,
+      Buffer.from([type >> 8, type & 255, 0, random() < 0.9 ? 1 : below(256)]),
+      ...(edns ? [opt] : []),
+    ]);
   };
   const broken = (packet: Buffer): Buffer => {
     switch (below(6)) {
@@ -91,20 +127,30 @@ function packets(random: () => number): () => Buffer {
   };
 }
 
-/** What a client asked for at most, read from its own packet by rule: 512, or what the EDNS record of its additional section says. */
+/**
+ * What a client asked for at most, read from its own packet by rule: 512, or what the EDNS record of its additional
+ * section says.
+ */
 const asked = (packet: Buffer): number => {
   const sizes = [512];
   // every place an EDNS record could begin: which of them is one is the server's to find out
-  for (let i = 12; i + 5 <= packet.length; i++) if (packet.readUInt16BE(i) === 41) sizes.push(packet.readUInt16BE(i + 2));
+  for (let i = 12; i + 5 <= packet.length; i++)
+    if (packet.readUInt16BE(i) === 41) sizes.push(packet.readUInt16BE(i + 2));
   return Math.max(...sizes);
 };
 
 describe("DNS: packets from anywhere", () => {
-  it(`${PACKETS} of them: each is answered in the size that was asked for, or passed over; none breaks anything`, { timeout: 600_000 }, () => {
+  it(`${PACKETS} of them: each is answered in the size that was asked for, or passed over; none breaks anything`, {
+    timeout: 600_000,
+  }, () => {
     const random = seededRandom(6);
     const zone = cluster();
     const options = { ...PLAIN, zones: ["cluster.local", "in-addr.arpa", "ip6.arpa"], pods: "insecure" } as const;
-    const exchange = exchangeOf(zone, [loadbalance(), kubernetes(options, { cluster: zone, resolve: () => expect.fail("nothing to look up") })], random);
+    const exchange = exchangeOf(
+      zone,
+      [loadbalance(), kubernetes(options, { cluster: zone, resolve: () => expect.fail("nothing to look up") })],
+      random,
+    );
     const next = packets(random);
     const rcodes = new Map<number, number>();
     let silent = 0;
@@ -123,7 +169,10 @@ describe("DNS: packets from anywhere", () => {
         (reply[2] & 0x80) !== 0 &&
         reply.length <= (transport === "tcp" ? 65_535 : asked(packet)) &&
         packet.equals(before);
-      if (!fine) expect.fail(`packet ${i} over ${transport}: ${before.toString("hex")} was answered with ${reply.toString("hex")}`);
+      if (!fine)
+        expect.fail(
+          `packet ${i} over ${transport}: ${before.toString("hex")} was answered with ${reply.toString("hex")}`,
+        );
       // a decoder that is not ours reads it
       if (i % 10 === 0) dns2.Packet.parse(reply);
       rcodes.set(reply[3] & 15, (rcodes.get(reply[3] & 15) ?? 0) + 1);
@@ -164,10 +213,12 @@ describe("DNS: packets from anywhere", () => {
       const transport = TRANSPORTS[i % 3];
       const reply = await exchange(packet, transport, PEER);
       if (!reply) continue;
-      if (reply.length > (transport === "tcp" ? 65_535 : asked(packet))) expect.fail(`packet ${i} over ${transport}: ${packet.toString("hex")}`);
+      if (reply.length > (transport === "tcp" ? 65_535 : asked(packet)))
+        expect.fail(`packet ${i} over ${transport}: ${packet.toString("hex")}`);
       rcodes.add(reply[3] & 15);
       // read back as the answer of another server, whole and broken
-      if (readMessage(reply)?.malformed !== false) expect.fail(`${packet.toString("hex")} was answered with ${reply.toString("hex")}, which cannot be read`);
+      if (readMessage(reply)?.malformed !== false)
+        expect.fail(`${packet.toString("hex")} was answered with ${reply.toString("hex")}, which cannot be read`);
       // a copy: what was sent is kept
       const other = Buffer.from(reply);
       for (let bit = 0; bit < 3; bit++) other[Math.floor(random() * other.length)] ^= 1 << Math.floor(random() * 8);

@@ -12,7 +12,10 @@ const COUNT = 5;
 const NAME = "web.default.svc.cluster.local";
 const ADDRESSES = Array.from({ length: COUNT }, (_, i) => `10.0.0.${i + 1} web-${i}`);
 
-/** A responder of these lines before `kubernetes`, time that is moved by hand, and how often it came down to the last plugin. */
+/**
+ * A responder of these lines before `kubernetes`, time that is moved by hand, and how often it came down to the last
+ * plugin.
+ */
 async function responder(lines: string) {
   const zone = put(
     new ClusterZone(() => 0),
@@ -42,7 +45,12 @@ async function responder(lines: string) {
   const exchange = exchangeOf(zone, [...plugins.slice(0, -1), seen], () => (n = (n + 0.37) % 1));
   let id = 0;
   const ask = (name = NAME, type: number = TYPE.A) => {
-    const asked = { id: ++id, flags: 0x0100, question: { labels: labelsOf(name), type, class: 1 }, edns: { size: 1232, ttl: 0 } };
+    const asked = {
+      id: ++id,
+      flags: 0x0100,
+      question: { labels: labelsOf(name), type, class: 1 },
+      edns: { size: 1232, ttl: 0 },
+    };
     const reading = readMessage(exchange(encode(asked, 65_535), "udp4", PEER) as Buffer);
     if (!reading) throw new Error("the answer cannot be read");
     expect(reading.header.id).toBe(id);
@@ -58,28 +66,31 @@ describe("DNS: answers that grow old are kept by the bytes of their question, to
     ["services with their addresses", `_p._tcp.${NAME}`, TYPE.SRV, COUNT * 2],
     ["a name that is not there", `no.${NAME}`, TYPE.A, 1],
     ["a type that is not there", `web-0.${NAME}`, TYPE.AAAA, 1],
-  ])("%s: the TTL goes down with the seconds, in whatever order, until it is asked anew", async (_, name, type, count) => {
-    const { world, ask } = await responder("loadbalance\ncache 30");
-    const all = (ttl: number) => Array.from({ length: count }, () => ttl);
-    expect(ask(name, type).ttls).toEqual(all(5));
-    for (const [now, ttl] of [
-      [0, 5],
-      [999, 5],
-      [1000, 4],
-      [4000, 1],
-      [1500, 4],
-      [4999, 1],
-    ]) {
-      world.now = now;
-      for (let times = 0; times < 3; times++) expect(ask(name, type).ttls).toEqual(all(ttl));
-    }
-    expect(world.reached).toBe(1);
-    world.now = 5000;
-    expect(ask(name, type).ttls).toEqual(all(5));
-    expect(world.reached).toBe(2);
-    expect(world.metrics.text()).toMatch(/coredns_cache_hits_total\{.*\} 18\n/);
-    expect(world.metrics.text()).toMatch(/coredns_cache_requests_total\{.*\} 20\n/);
-  });
+  ])(
+    "%s: the TTL goes down with the seconds, in whatever order, until it is asked anew",
+    async (_, name, type, count) => {
+      const { world, ask } = await responder("loadbalance\ncache 30");
+      const all = (ttl: number) => Array.from({ length: count }, () => ttl);
+      expect(ask(name, type).ttls).toEqual(all(5));
+      for (const [now, ttl] of [
+        [0, 5],
+        [999, 5],
+        [1000, 4],
+        [4000, 1],
+        [1500, 4],
+        [4999, 1],
+      ]) {
+        world.now = now;
+        for (let times = 0; times < 3; times++) expect(ask(name, type).ttls).toEqual(all(ttl));
+      }
+      expect(world.reached).toBe(1);
+      world.now = 5000;
+      expect(ask(name, type).ttls).toEqual(all(5));
+      expect(world.reached).toBe(2);
+      expect(world.metrics.text()).toMatch(/coredns_cache_hits_total\{.*\} 18\n/);
+      expect(world.metrics.text()).toMatch(/coredns_cache_requests_total\{.*\} 20\n/);
+    },
+  );
 
   it("a TTL that `rewrite` has bounds for keeps to them, and names that it turns back grow old", async () => {
     const bounded = await responder(`rewrite ttl exact ${NAME} 30-60\ncache 30`);

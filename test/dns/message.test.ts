@@ -9,7 +9,11 @@ const many = (n: number) => Array.from({ length: n }, (_, i) => `198.18.0.${i + 
 const zone = put(
   new ClusterZone(() => 0),
   namespace("default"),
-  service("s", { clusterIP: "10.96.0.10", clusterIPs: ["10.96.0.10"], ports: [{ name: "h", port: 80, protocol: "TCP" }] }),
+  service("s", {
+    clusterIP: "10.96.0.10",
+    clusterIPs: ["10.96.0.10"],
+    ports: [{ name: "h", port: 80, protocol: "TCP" }],
+  }),
   service("big", { clusterIP: "None", clusterIPs: ["None"] }),
   slice("big-a", "big", many(60), ["p:80/TCP"]),
 );
@@ -26,17 +30,27 @@ interface QueryOptions {
 
 const words = (...list: number[]): Buffer => Buffer.concat(list.map((w) => Buffer.from([w >> 8, w & 255])));
 const wireName = (text: string): Buffer =>
-  Buffer.concat([...text.split(".").filter(Boolean), ""].map((l) => Buffer.concat([Buffer.from([l.length]), Buffer.from(l, "latin1")])));
+  Buffer.concat(
+    [...text.split(".").filter(Boolean), ""].map((l) =>
+      Buffer.concat([Buffer.from([l.length]), Buffer.from(l, "latin1")]),
+    ),
+  );
 const opt = (size: number, ttl = "00000000", options = ""): string =>
   `000029${words(size).toString("hex")}${ttl}${words(options.length / 2).toString("hex")}${options}`;
 
 function query(name: string, o: QueryOptions = {}): Buffer {
   const counts = o.counts ?? [1, 0, 0, o.tail?.startsWith("000029") ? 1 : 0];
-  return Buffer.concat([words(0x1234, o.flags ?? 0x0100, ...counts), wireName(name), words(o.type ?? 1, o.class ?? 1), Buffer.from(o.tail ?? "", "hex")]);
+  return Buffer.concat([
+    words(0x1234, o.flags ?? 0x0100, ...counts),
+    wireName(name),
+    words(o.type ?? 1, o.class ?? 1),
+    Buffer.from(o.tail ?? "", "hex"),
+  ]);
 }
 
 const exchange = exchangeOf(zone, [plainly(zone)]);
-const send = (bytes: Buffer, transport: Transport = "udp4"): Buffer | undefined => exchange(bytes, transport, PEER) as Buffer | undefined;
+const send = (bytes: Buffer, transport: Transport = "udp4"): Buffer | undefined =>
+  exchange(bytes, transport, PEER) as Buffer | undefined;
 
 /** What came back, read by the other library's decoder; OPT as `edns`. */
 function ask(name: string, o: QueryOptions = {}) {
@@ -44,7 +58,9 @@ function ask(name: string, o: QueryOptions = {}) {
   if (!bytes) throw new Error("no answer");
   const p = dns2.Packet.parse(bytes);
   const edns = p.additionals.find((r) => r.type === 41);
-  const flags = ["aa", "tc", "rd", "ra", "ad", "cd"].filter((f) => (p.header as unknown as Record<string, number>)[f]).join(" ");
+  const flags = ["aa", "tc", "rd", "ra", "ad", "cd"]
+    .filter((f) => (p.header as unknown as Record<string, number>)[f])
+    .join(" ");
   return {
     size: bytes.length,
     rcode: bytes[3] & 15,
@@ -61,7 +77,9 @@ function ask(name: string, o: QueryOptions = {}) {
 describe("DNS: messages", () => {
   it("an answer, byte for byte: nothing is compressed that need not be", () => {
     const name = wireName(`s.${D}`).toString("hex");
-    expect(send(query(`s.${D}`))?.toString("hex")).toBe(`1234850000010001000000${"00"}${name}00010001${name}0001000100000005${"0004"}0a60000a`);
+    expect(send(query(`s.${D}`))?.toString("hex")).toBe(
+      `1234850000010001000000${"00"}${name}00010001${name}0001000100000005${"0004"}0a60000a`,
+    );
   });
 
   it.each([
@@ -87,7 +105,12 @@ describe("DNS: messages", () => {
   });
 
   it("a NOTIFY is answered like a query, without rd", () => {
-    expect(ask("cluster.local", { flags: (4 << 11) | 0x0110, type: 6 })).toMatchObject({ opcode: 4, flags: "aa", rcode: 0, answers: [{ type: 6 }] });
+    expect(ask("cluster.local", { flags: (4 << 11) | 0x0110, type: 6 })).toMatchObject({
+      opcode: 4,
+      flags: "aa",
+      rcode: 0,
+      answers: [{ type: 6 }],
+    });
   });
 
   it.each([3, 4, 17, 254, 255, 0])("class %d is refused", (cls) => {
@@ -105,9 +128,21 @@ describe("DNS: messages", () => {
     ["half a class", `123401000001000000000000${question.slice(0, -2)}`, FORMERR],
     ["three additional records", `123401000001000000000003${question}`, FORMERR],
     ["half a record", `123401000001000100000000${question}000001`, `123481010001000000000000${question}`],
-    ["an address of three bytes", `123401000001000000000001${question}000001000100000005${"0003010203"}`, `123481010001000000000000${question}`],
-    ["a text longer than its record", `123401000001000000000001${question}000010000100000005${"00020501"}`, `123481010001000000000000${question}`],
-    ["an EDNS option longer than its record", `123401000001000000000001${question}${opt(4096, "00000000", "000a0008")}`, `123481010001000000000000${question}`],
+    [
+      "an address of three bytes",
+      `123401000001000000000001${question}000001000100000005${"0003010203"}`,
+      `123481010001000000000000${question}`,
+    ],
+    [
+      "a text longer than its record",
+      `123401000001000000000001${question}000010000100000005${"00020501"}`,
+      `123481010001000000000000${question}`,
+    ],
+    [
+      "an EDNS option longer than its record",
+      `123401000001000000000001${question}${opt(4096, "00000000", "000a0008")}`,
+      `123481010001000000000000${question}`,
+    ],
     [
       "an EDNS option that is none of its kind",
       `123401000001000000000001${question}${opt(4096, "00000000", "000b000100")}`,
@@ -118,7 +153,11 @@ describe("DNS: messages", () => {
       `123401000001000000000001${question}${opt(4096, "00000000", "0008000800012100c0000201")}`,
       `123481010001000000000000${question}`,
     ],
-    ["an empty window of types", `123401000001000000000001${question}00002f0001000000050003000000`, `123481010001000000000000${question}`],
+    [
+      "an empty window of types",
+      `123401000001000000000001${question}00002f0001000000050003000000`,
+      `123481010001000000000000${question}`,
+    ],
     ["nothing but a header that promises a question", "123401000001000000000000", "123481020000000000000000"],
   ])("%s", (_, bytes, expected) => expect(send(Buffer.from(bytes, "hex"))?.toString("hex")).toBe(expected));
 
@@ -131,7 +170,9 @@ describe("DNS: messages", () => {
     ["a record that is promised and not there", { counts: [1, 1, 0, 0] }],
     ["a record without data", { tail: "0000010001000000050000", counts: [1, 0, 0, 1] }],
     ["two EDNS records", { tail: opt(4096) + opt(4096), counts: [1, 0, 0, 2] }],
-  ])("%s: answered all the same", (_, o) => expect(ask(`s.${D}`, o)).toMatchObject({ rcode: 0, answers: [{ address: "10.96.0.10" }] }));
+  ])("%s: answered all the same", (_, o) =>
+    expect(ask(`s.${D}`, o)).toMatchObject({ rcode: 0, answers: [{ address: "10.96.0.10" }] }),
+  );
 
   it("a name of too many bytes is malformed, the longest is not", () => {
     const label = "a".repeat(63);
@@ -170,13 +211,21 @@ describe("DNS: EDNS", () => {
 
   it("DO is given back, options are not; without EDNS there is none", () => {
     expect(ask(`s.${D}`, { tail: opt(4096, "00008000") }).edns).toEqual({ size: 4096, ttl: 0x8000 });
-    expect(ask(`s.${D}`, { tail: opt(4096, "00000000", "000a00080102030405060708") }).edns).toEqual({ size: 4096, ttl: 0 });
+    expect(ask(`s.${D}`, { tail: opt(4096, "00000000", "000a00080102030405060708") }).edns).toEqual({
+      size: 4096,
+      ttl: 0,
+    });
     expect(ask("example.org", { tail: opt(4096) })).toMatchObject({ rcode: 5, edns: { size: 4096 } });
     expect(ask(`s.${D}`).edns).toBeUndefined();
   });
 
   it("another version than 0 is BADVERS", () => {
-    expect(ask(`s.${D}`, { tail: opt(4096, "00010000") })).toMatchObject({ rcode: 0, flags: "rd", answers: [], edns: { size: 0, ttl: 0x01000000 } });
+    expect(ask(`s.${D}`, { tail: opt(4096, "00010000") })).toMatchObject({
+      rcode: 0,
+      flags: "rd",
+      answers: [],
+      edns: { size: 0, ttl: 0x01000000 },
+    });
   });
 });
 
@@ -217,6 +266,10 @@ describe("DNS: truncation", () => {
     const bytes = send(query(`big.${D}`, { type: 33, tail: opt(4096) }));
     expect(bytes?.includes(target)).toBe(true);
     expect(a.additionals[0]).toMatchObject({ name: `host-0.big.${D}`, address: "198.18.0.1" });
-    expect(ask(`big.${D}`, { type: 33, transport: "tcp" })).toMatchObject({ flags: "aa rd", answers: { length: 60 }, additionals: { length: 60 } });
+    expect(ask(`big.${D}`, { type: 33, transport: "tcp" })).toMatchObject({
+      flags: "aa rd",
+      answers: { length: 60 },
+      additionals: { length: 60 },
+    });
   });
 });

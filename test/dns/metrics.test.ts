@@ -48,7 +48,9 @@ describe("DNS: metrics", () => {
     expect(metrics.series({ ...labels, type: 1234 })).toBe(metrics.series({ ...labels, type: 4321 }));
     expect(metrics.series(labels)).toBe(metrics.series({ ...labels }));
     metrics.series({ ...labels, type: 65_000 }).observe(1, 1, 1);
-    expect(metrics.text()).toContain('coredns_dns_requests_total{family="1",proto="udp",server="dns://:53",type="other",view="",zone="cluster.local."} 1');
+    expect(metrics.text()).toContain(
+      'coredns_dns_requests_total{family="1",proto="udp",server="dns://:53",type="other",view="",zone="cluster.local."} 1',
+    );
   });
 
   it("names, and what there is of each, are in order, as Prometheus' own library has them", () => {

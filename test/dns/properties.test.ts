@@ -88,7 +88,8 @@ function ours({ name, ttl, data }: ResourceRecord): string {
   if (data.type === TYPE.A || data.type === TYPE.AAAA) return `${head} ${formatAddress(data.address)}`;
   if (data.type === TYPE.SRV) return `${head} ${data.priority} ${data.weight} ${data.port} ${data.target}`;
   if (data.type === TYPE.TXT) return `${head} ${data.texts.join("|")}`;
-  if (data.type === TYPE.SOA) return `${head} ${data.primary} ${data.mailbox} ${data.serial} ${data.refresh} ${data.retry} ${data.expire} ${data.minimum}`;
+  if (data.type === TYPE.SOA)
+    return `${head} ${data.primary} ${data.mailbox} ${data.serial} ${data.refresh} ${data.retry} ${data.expire} ${data.minimum}`;
   return `${head} ${(data as { readonly target: string }).target}`;
 }
 
@@ -110,9 +111,19 @@ function theirs(record: other.Answer): string {
   }
 }
 
-const OPT: other.OptAnswer = { type: "OPT", name: ".", udpPayloadSize: 0, extendedRcode: 0, ednsVersion: 0, flags: 0, flag_do: false, options: [] };
+const OPT: other.OptAnswer = {
+  type: "OPT",
+  name: ".",
+  udpPayloadSize: 0,
+  extendedRcode: 0,
+  ednsVersion: 0,
+  flags: 0,
+  flag_do: false,
+  options: [],
+};
 
-const plain = (records: readonly other.Answer[] | undefined): other.Answer[] => (records ?? []).filter((r) => r.type !== "OPT");
+const plain = (records: readonly other.Answer[] | undefined): other.Answer[] =>
+  (records ?? []).filter((r) => r.type !== "OPT");
 
 describe("DNS: any zone, any question", () => {
   it(`what is sent is what was found, as another library reads it (${ZONES} zones)`, { timeout: 600_000 }, () => {

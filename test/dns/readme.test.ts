@@ -15,7 +15,11 @@ const zone = put(
   namespace("default"),
   service("nginx", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }),
   slice("nginx-a", "nginx", ["10.244.0.5 web-0", "10.244.0.6 web-1", "10.244.0.7 web-2 notready"], ["web:80/TCP"]),
-  service("api", { clusterIP: "10.96.0.10", clusterIPs: ["10.96.0.10"], ports: [{ name: "http", port: 80, protocol: "TCP" }] }),
+  service("api", {
+    clusterIP: "10.96.0.10",
+    clusterIPs: ["10.96.0.10"],
+    ports: [{ name: "http", port: 80, protocol: "TCP" }],
+  }),
   slice("api-a", "api", ["10.244.0.9"], ["http:80/TCP"]),
   service("out", { type: "ExternalName", externalName: "www.example.com" }),
 );

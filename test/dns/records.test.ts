@@ -41,7 +41,10 @@ describe("the data of a record", () => {
 
   it.each<[RecordData, string]>([
     [{ type: TYPE.MX, preference: 10, target: "mail.example.org" }, "MX 10 mail.example.org."],
-    [{ type: TYPE.SRV, priority: 0, weight: 100, port: 80, target: "web-0.example.org" }, "SRV 0 100 80 web-0.example.org."],
+    [
+      { type: TYPE.SRV, priority: 0, weight: 100, port: 80, target: "web-0.example.org" },
+      "SRV 0 100 80 web-0.example.org.",
+    ],
     [{ type: OPAQUE, of: 65280, bytes: bytes("c0ffee") }, "TYPE65280 \\# 3 c0ffee"],
     [{ type: OPAQUE, of: 65280, bytes: bytes("") }, "TYPE65280 \\# 0"],
   ])("is printed as in a zone file: %#", (data, text) => {

@@ -15,7 +15,10 @@ const HOST = "127.0.0.1";
 function fed(): FakeInformers {
   const informers = new FakeInformers();
   informers.put("namespaces", namespace("default"));
-  informers.put("services", service("nginx", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }));
+  informers.put(
+    "services",
+    service("nginx", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }),
+  );
   informers.put("endpointslices", slice("nginx-a", "nginx", ["10.244.0.5 web-0"], ["web:80/TCP"]));
   return informers;
 }
@@ -39,8 +42,14 @@ function resolver(r: DnsResponder): Resolver {
 
 /** A query for A of web-0, with the given id and its length before it. */
 function framed(id: number): Buffer {
-  const labels = [...`web-0.nginx.${D}`.split("."), ""].map((l) => Buffer.concat([Buffer.from([l.length]), Buffer.from(l)]));
-  const body = Buffer.concat([Buffer.from([id >> 8, id & 255, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0]), ...labels, Buffer.from([0, 1, 0, 1])]);
+  const labels = [...`web-0.nginx.${D}`.split("."), ""].map((l) =>
+    Buffer.concat([Buffer.from([l.length]), Buffer.from(l)]),
+  );
+  const body = Buffer.concat([
+    Buffer.from([id >> 8, id & 255, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0]),
+    ...labels,
+    Buffer.from([0, 1, 0, 1]),
+  ]);
   return Buffer.concat([Buffer.from([0, body.length]), body]);
 }
 
@@ -63,9 +72,14 @@ describe("DNS: responder", () => {
   it("a stock resolver finds A, SRV and PTR, and is told what is not there", async () => {
     const dns = resolver(await start());
     expect(await dns.resolve4(`web-0.nginx.${D}`, { ttl: true })).toEqual([{ address: "10.244.0.5", ttl: 5 }]);
-    expect(await dns.resolveSrv(`_web._tcp.nginx.${D}`)).toEqual([{ name: `web-0.nginx.${D}`, port: 80, priority: 0, weight: 100 }]);
+    expect(await dns.resolveSrv(`_web._tcp.nginx.${D}`)).toEqual([
+      { name: `web-0.nginx.${D}`, port: 80, priority: 0, weight: 100 },
+    ]);
     expect(await dns.reverse("10.244.0.5")).toEqual([`web-0.nginx.${D}`]);
-    expect(await dns.resolveSoa("cluster.local")).toMatchObject({ nsname: "ns.dns.cluster.local", serial: 1_700_000_000 });
+    expect(await dns.resolveSoa("cluster.local")).toMatchObject({
+      nsname: "ns.dns.cluster.local",
+      serial: 1_700_000_000,
+    });
     await expect(dns.resolve4(`web-9.nginx.${D}`)).rejects.toMatchObject({ code: "ENOTFOUND" });
     await expect(dns.resolve6(`web-0.nginx.${D}`)).rejects.toMatchObject({ code: "ENODATA" });
     await expect(dns.resolve4("example.com")).rejects.toMatchObject({ code: "EREFUSED" });

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { expect } from "vitest";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
 import { Blocks } from "../../dns/blocks.js";
 import { createExchange, type DnsExchange } from "../../dns/exchange.js";
@@ -8,8 +9,15 @@ import type { DnsPlugin } from "../../dns/plugin.js";
 import { type AnswerOptions, answer, DEFAULT_OPTIONS } from "../../dns/plugins/kubernetes/answer.js";
 import type { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { type DnsAddress, formatAddress } from "../../dns/wire/address.js";
-import { OPAQUE, type DnsQuestion, RCODE, type RecordData, type ResourceRecord, TYPE, typeOf } from "../../dns/wire/records.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import {
+  type DnsQuestion,
+  OPAQUE,
+  RCODE,
+  type RecordData,
+  type ResourceRecord,
+  TYPE,
+  typeOf,
+} from "../../dns/wire/records.js";
 
 export const namespace = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
 
@@ -19,8 +27,16 @@ export function service(path: string, spec: object): KubeObject {
   return { apiVersion: "v1", kind: "Service", metadata: { name, namespace: ns }, spec };
 }
 
-/** A slice; endpoints as "address", "address host" or "address host notready" ("-" for no host); ports as "name:port/PROTOCOL". */
-export function slice(name: string, of: string, endpoints: readonly string[], ports: readonly string[] = []): KubeObject {
+/**
+ * A slice; endpoints as "address", "address host" or "address host notready" ("-" for no host); ports as
+ * "name:port/PROTOCOL".
+ */
+export function slice(
+  name: string,
+  of: string,
+  endpoints: readonly string[],
+  ports: readonly string[] = [],
+): KubeObject {
   const [owner, ns = "default"] = of.split("/").reverse();
   return {
     apiVersion: "discovery.k8s.io/v1",
@@ -42,7 +58,12 @@ export function slice(name: string, of: string, endpoints: readonly string[], po
   };
 }
 
-const PUT = { Namespace: "putNamespace", Service: "putService", EndpointSlice: "putEndpointSlice", Pod: "putPod" } as const;
+const PUT = {
+  Namespace: "putNamespace",
+  Service: "putService",
+  EndpointSlice: "putEndpointSlice",
+  Pod: "putPod",
+} as const;
 
 export function put(zone: ClusterZone, ...objects: readonly KubeObject[]): ClusterZone {
   for (const o of objects) zone[PUT[o.kind as keyof typeof PUT]](o);
@@ -79,22 +100,44 @@ export function question(text: string): DnsQuestion {
   return { labels: name.split(".").filter(Boolean), type: TYPE[type as keyof typeof TYPE] ?? Number(type), class: 1 };
 }
 
-/** Asks "name TYPE" and gives lines as a zone file has them: answers, then additionals after "+", or the rcode with the zone of the SOA: "NXDOMAIN cluster.local". */
+/**
+ * Asks "name TYPE" and gives lines as a zone file has them: answers, then additionals after "+", or the rcode with the
+ * zone of the SOA: "NXDOMAIN cluster.local".
+ */
 export function ask(zone: ClusterZone, text: string, options: Partial<AnswerOptions> = {}): readonly string[] {
   const a = answer(question(text), zone, { ...DEFAULT_OPTIONS, ...options });
   const rcode = Object.entries(RCODE).find(([, v]) => v === a.rcode)?.[0];
   if (a.answers.length) return [...a.answers.map(line), ...a.additionals.map((r) => `+ ${line(r)}`)].sort();
-  return [[rcode === "NOERROR" ? "NODATA" : rcode, ...a.authorities.map((r) => r.name), ...(a.aa ? [] : ["not authoritative"])].join(" ")];
+  return [
+    [
+      rcode === "NOERROR" ? "NODATA" : rcode,
+      ...a.authorities.map((r) => r.name),
+      ...(a.aa ? [] : ["not authoritative"]),
+    ].join(" "),
+  ];
 }
 
 /** A server of one block for everything, made of plugins. */
-export function exchangeOf(zone: ClusterZone, plugins: readonly DnsPlugin[], random: () => number = () => 0): DnsExchange {
+export function exchangeOf(
+  zone: ClusterZone,
+  plugins: readonly DnsPlugin[],
+  random: () => number = () => 0,
+): DnsExchange {
   const blocks = new Blocks([{ zones: [""], plugins }]);
-  return createExchange({ blocks: () => blocks, generation: () => zone.generation, metrics: createMetrics(), server: "dns://:53", random });
+  return createExchange({
+    blocks: () => blocks,
+    generation: () => zone.generation,
+    metrics: createMetrics(),
+    server: "dns://:53",
+    random,
+  });
 }
 
 /** Answers what the zone says, and refuses the rest. */
-export const plainly = (zone: ClusterZone): DnsPlugin => ({ name: "kubernetes", serve: ({ question }) => answer(question, zone) });
+export const plainly = (zone: ClusterZone): DnsPlugin => ({
+  name: "kubernetes",
+  serve: ({ question }) => answer(question, zone),
+});
 
 /** Expects two equal values. Vitest sees only those that differ: one `expect` takes longer than a DNS query. */
 export function expectSame(got: unknown, want: unknown, at: string): void {

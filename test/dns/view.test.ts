@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { DnsRequest } from "../../dns/plugin.js";
 import { type KubernetesOptions, PLAIN } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { formatAddress } from "../../dns/wire/address.js";
 import { type DnsAnswer, type ResourceRecord, TYPE } from "../../dns/wire/records.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { namespace, PEER, put, question, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";
@@ -16,23 +16,45 @@ const labelled = (object: KubeObject, labels: Record<string, string>): KubeObjec
 
 function cluster(): ClusterZone {
   const pods = slice("web-a", "web", ["10.0.0.1", "10.0.0.2 named"], ["p:80/TCP"]);
-  const endpoints = (pods.endpoints as object[]).map((e, i) => ({ ...e, targetRef: { kind: "Pod", name: `pod-${i}` } }));
+  const endpoints = (pods.endpoints as object[]).map((e, i) => ({
+    ...e,
+    targetRef: { kind: "Pod", name: `pod-${i}` },
+  }));
   const zone = put(
     new ClusterZone(() => 0),
     labelled(namespace("default"), { team: "a" }),
     namespace("other"),
     labelled(service("web", { clusterIP: "None", clusterIPs: ["None"] }), { dns: "yes" }),
     labelled({ ...pods, endpoints }, { dns: "yes" }),
-    service("api", { clusterIP: "10.96.0.10", clusterIPs: ["10.96.0.10"], ports: [{ name: "h", port: 80, protocol: "TCP" }] }),
-    service("other/api", { clusterIP: "10.96.0.11", clusterIPs: ["10.96.0.11"], ports: [{ name: "h", port: 80, protocol: "TCP" }] }),
-    { apiVersion: "v1", kind: "Pod", metadata: { name: "p", namespace: "default", labels: { dns: "yes" } }, status: { podIPs: [{ ip: "10.0.0.1" }] } },
-    { apiVersion: "v1", kind: "Pod", metadata: { name: "q", namespace: "default" }, status: { podIPs: [{ ip: "10.0.0.2" }] } },
+    service("api", {
+      clusterIP: "10.96.0.10",
+      clusterIPs: ["10.96.0.10"],
+      ports: [{ name: "h", port: 80, protocol: "TCP" }],
+    }),
+    service("other/api", {
+      clusterIP: "10.96.0.11",
+      clusterIPs: ["10.96.0.11"],
+      ports: [{ name: "h", port: 80, protocol: "TCP" }],
+    }),
+    {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "p", namespace: "default", labels: { dns: "yes" } },
+      status: { podIPs: [{ ip: "10.0.0.1" }] },
+    },
+    {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "q", namespace: "default" },
+      status: { podIPs: [{ ip: "10.0.0.2" }] },
+    },
   );
   zone.synced = true;
   return zone;
 }
 
-const show = ({ data }: ResourceRecord): string => ("address" in data ? formatAddress(data.address) : "target" in data ? `${data.target}` : "?");
+const show = ({ data }: ResourceRecord): string =>
+  "address" in data ? formatAddress(data.address) : "target" in data ? `${data.target}` : "?";
 
 /** Asks "name TYPE": what the records say, "NODATA", "NXDOMAIN" or "next" for what is left to the next plugin. */
 function ask(text: string, options: Partial<KubernetesOptions>): string {

@@ -8,7 +8,12 @@ const headless = (ports: object[] = []) => service("web", { clusterIP: "None", c
 
 describe("DNS: the zone follows its objects", () => {
   it("a slice that changes moves its names at once, and its pointers with them", () => {
-    const zone = put(new ClusterZone(() => 0), namespace("default"), headless(), slice("a", "web", ["10.0.0.1 web-0", "10.0.0.2 web-1"]));
+    const zone = put(
+      new ClusterZone(() => 0),
+      namespace("default"),
+      headless(),
+      slice("a", "web", ["10.0.0.1 web-0", "10.0.0.2 web-1"]),
+    );
     expect(ask(zone, `web-1.web.${D}`)).toHaveLength(1);
     put(zone, slice("a", "web", ["10.0.0.1 web-0", "10.0.0.3 web-1"]));
     expect(ask(zone, `web-1.web.${D}`)).toEqual([`web-1.web.${D}. 5 A 10.0.0.3`]);
@@ -19,14 +24,26 @@ describe("DNS: the zone follows its objects", () => {
 
   it("several slices make one service; one removed takes only its own", () => {
     const b = slice("b", "web", ["10.0.0.2 web-1"]);
-    const zone = put(new ClusterZone(() => 0), namespace("default"), headless(), slice("a", "web", ["10.0.0.1 web-0"]), b);
+    const zone = put(
+      new ClusterZone(() => 0),
+      namespace("default"),
+      headless(),
+      slice("a", "web", ["10.0.0.1 web-0"]),
+      b,
+    );
     expect(ask(zone, `web.${D}`)).toHaveLength(2);
     zone.removeEndpointSlice(b);
     expect(ask(zone, `web.${D}`)).toEqual([`web.${D}. 5 A 10.0.0.1`]);
   });
 
   it("a slice given to another service leaves the first", () => {
-    const zone = put(new ClusterZone(() => 0), namespace("default"), headless(), service("two", { clusterIP: "None" }), slice("a", "web", ["10.0.0.1 h"]));
+    const zone = put(
+      new ClusterZone(() => 0),
+      namespace("default"),
+      headless(),
+      service("two", { clusterIP: "None" }),
+      slice("a", "web", ["10.0.0.1 h"]),
+    );
     put(zone, slice("a", "two", ["10.0.0.1 h"]));
     expect(ask(zone, `h.web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
     expect(ask(zone, `h.two.${D}`)).toEqual([`h.two.${D}. 5 A 10.0.0.1`]);
@@ -45,7 +62,11 @@ describe("DNS: the zone follows its objects", () => {
   });
 
   it("a service that turns headless has no address of its own any more, nor a pointer", () => {
-    const zone = put(new ClusterZone(() => 0), namespace("default"), service("web", { clusterIPs: ["10.96.0.9"], ports: [{ port: 80, protocol: "TCP" }] }));
+    const zone = put(
+      new ClusterZone(() => 0),
+      namespace("default"),
+      service("web", { clusterIPs: ["10.96.0.9"], ports: [{ port: 80, protocol: "TCP" }] }),
+    );
     expect(ask(zone, "9.0.96.10.in-addr.arpa PTR")).toHaveLength(1);
     put(zone, headless());
     expect(ask(zone, "9.0.96.10.in-addr.arpa PTR")).toEqual(["NXDOMAIN in-addr.arpa"]);
@@ -90,10 +111,13 @@ describe("DNS: the serial", () => {
 });
 
 describe("DNS: addresses", () => {
-  it.each(["10.0.0.1", "::", "::1", "2001:db8::1", "1:0:2::", "1:0:0:2::3", "2001:db8:1:2:3:4:5:6"])("%s is read and written again", (text) => {
-    const address = parseAddress(text);
-    expect(address && formatAddress(address)).toBe(text);
-  });
+  it.each(["10.0.0.1", "::", "::1", "2001:db8::1", "1:0:2::", "1:0:0:2::3", "2001:db8:1:2:3:4:5:6"])(
+    "%s is read and written again",
+    (text) => {
+      const address = parseAddress(text);
+      expect(address && formatAddress(address)).toBe(text);
+    },
+  );
 
   it.each([
     ["0:0:0:0:0:0:0:1", "::1"],
@@ -105,12 +129,22 @@ describe("DNS: addresses", () => {
     expect(address && formatAddress(address)).toBe(canonical);
   });
 
-  it.each(["", "1.2.3", "1.2.3.4.5", "01.2.3.4", "256.1.1.1", "1:2", ":::", "1::2::3", "12345::", "::1%lo", "1:2:3:4:5:6:7::8", "1.2.3.4::"])(
-    "%j is none",
-    (text) => {
-      expect(parseAddress(text)).toBeUndefined();
-    },
-  );
+  it.each([
+    "",
+    "1.2.3",
+    "1.2.3.4.5",
+    "01.2.3.4",
+    "256.1.1.1",
+    "1:2",
+    ":::",
+    "1::2::3",
+    "12345::",
+    "::1%lo",
+    "1:2:3:4:5:6:7::8",
+    "1.2.3.4::",
+  ])("%j is none", (text) => {
+    expect(parseAddress(text)).toBeUndefined();
+  });
 
   it("reverse names must be whole", () => {
     expect(reverseAddress("1.0.0.10.in-addr.arpa".split("."))).toBe("10.0.0.1");

@@ -22,7 +22,8 @@ describe("what the coverage page says", () => {
     for (const { group, version, resource, kind, namespaced, verbs } of KINDS) {
       const found = upstream.get(`${group}/${version}/${resource}`);
       expect({ resource, kind: found?.kind, namespaced: found?.namespaced }).toEqual({ resource, kind, namespaced });
-      if (verbs) expect({ resource, extra: verbs.filter((v) => !found?.verbs.includes(v)) }).toEqual({ resource, extra: [] });
+      if (verbs)
+        expect({ resource, extra: verbs.filter((v) => !found?.verbs.includes(v)) }).toEqual({ resource, extra: [] });
     }
     expect(rows.filter((r) => r.served && r.lacking.length).map((r) => r.id)).toEqual([]);
   });
@@ -42,8 +43,11 @@ describe("what is left out answers as the coverage page says", () => {
     serviceaccounts: { path: `${HOME}/serviceaccounts`, object: {} },
   };
   beforeAll(async () => {
-    await server.make(`${HOME}/serviceaccounts`, { metadata: { name: "default" } } as KubeObject).catch(() => undefined);
-    for (const { path, object } of Object.values(SAMPLES)) await server.make(path, { ...object, metadata: { name: "there" } });
+    await server
+      .make(`${HOME}/serviceaccounts`, { metadata: { name: "default" } } as KubeObject)
+      .catch(() => undefined);
+    for (const { path, object } of Object.values(SAMPLES))
+      await server.make(path, { ...object, metadata: { name: "there" } });
   });
 
   const METHODS = {
@@ -62,24 +66,36 @@ describe("what is left out answers as the coverage page says", () => {
     if (sub) return `${base}/there/${sub}`;
     return ["create", "list", "watch", "deletecollection"].includes(verb) ? base : `${base}/there`;
   };
-  const left = rows.filter((row) => answerTo(row)).flatMap((row) => row.verbs.map((verb) => [row.id, verb, row] as const));
+  const left = rows
+    .filter((row) => answerTo(row))
+    .flatMap((row) => row.verbs.map((verb) => [row.id, verb, row] as const));
 
   it.each(left)("%s: %s", async (_, verb, row) => {
     // a whole resource is missing before its subresource is
-    const asked = row.served ? row : (rows.find((r) => r.groupVersion === row.groupVersion && r.name === row.name.split("/")[0]) as CoverageRow);
+    const asked = row.served
+      ? row
+      : (rows.find((r) => r.groupVersion === row.groupVersion && r.name === row.name.split("/")[0]) as CoverageRow);
     const said = answerTo(asked.served ? row : asked);
-    const body = ["create", "update", "patch"].includes(verb) ? { body: {}, type: verb === "patch" ? "application/merge-patch+json" : "application/json" } : {};
+    const body = ["create", "update", "patch"].includes(verb)
+      ? { body: {}, type: verb === "patch" ? "application/merge-patch+json" : "application/json" }
+      : {};
     const { code, body: status } = await server.ask(METHODS[verb as keyof typeof METHODS], pathOf(row, verb), body);
     expect([code, status.kind, status.code, status.message]).toEqual([said?.code, "Status", said?.code, said?.message]);
   });
 
   it.each(rows.filter((r) => r.name.includes("/") && r.served && !answerTo(r)))("$id is not refused", async (row) => {
-    const { code } = await server.ask(METHODS[row.verbs[0] as keyof typeof METHODS], pathOf(row, ""), row.verbs[0] === "create" ? { body: {} } : {});
+    const { code } = await server.ask(
+      METHODS[row.verbs[0] as keyof typeof METHODS],
+      pathOf(row, ""),
+      row.verbs[0] === "create" ? { body: {} } : {},
+    );
     expect([501, 405]).not.toContain(code);
   });
 
   it("a group and a resource that nobody has stay as upstream has them", async () => {
     expect((await server.ask("get", "/apis/shop.example.org/v1/carts")).text).toBe("404 page not found\n");
-    expect((await server.ask("get", "/apis/apps/v1/carts")).body.message).toBe("the server could not find the requested resource");
+    expect((await server.ask("get", "/apis/apps/v1/carts")).body.message).toBe(
+      "the server could not find the requested resource",
+    );
   });
 });

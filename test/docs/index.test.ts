@@ -33,7 +33,11 @@ describe("links to headings", () => {
   it.each(pages)("of %s lead to one", (page) => {
     const broken = linksOf(page).filter((to) => {
       const [target, heading] = to.split("#");
-      return heading !== undefined && target.endsWith(".md") && !(files.includes(target) && headingsOf(target).includes(heading));
+      return (
+        heading !== undefined &&
+        target.endsWith(".md") &&
+        !(files.includes(target) && headingsOf(target).includes(heading))
+      );
     });
     expect(broken).toEqual([]);
   });
@@ -43,7 +47,9 @@ describe("files and folders", () => {
   const top = new Set(files.map((file) => file.split("/")[0]));
   it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/one-apply.md"])("that %s names exist", (page) => {
     // such as `api/kinds/registry.ts`, and not `kinds/<group>/`
-    const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)].map(([, name]) => name.replace(/\/$/, "")).filter((name) => top.has(name.split("/")[0]));
+    const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)]
+      .map(([, name]) => name.replace(/\/$/, ""))
+      .filter((name) => top.has(name.split("/")[0]));
     expect(named.length).toBeGreaterThan(0);
     expect(named.filter((name) => !files.some((file) => file === name || file.startsWith(`${name}/`)))).toEqual([]);
   });

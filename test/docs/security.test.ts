@@ -16,7 +16,8 @@ describe("SECURITY.md", () => {
   });
 
   const nobody = { headers: { authorization: "" } };
-  const object = (data: string): string => `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"large"},"data":{"a":${data}}}`;
+  const object = (data: string): string =>
+    `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"large"},"data":{"a":${data}}}`;
   const args = ["a".repeat(1_700_000)];
   const spec = {
     selector: { matchLabels: { a: "b" } },
@@ -26,9 +27,27 @@ describe("SECURITY.md", () => {
     ["anonymous clients can read /version", 200, "get", "/version", nobody],
     ["anonymous clients cannot read /api", 403, "get", "/api", nobody],
     ["an unknown token gets 401", 401, "get", "/version", { headers: { authorization: "Bearer x" } }],
-    ["413 `Request entity too large: limit is 3145728`", 413, "post", `${HOME}/configmaps`, { body: object(`"${"a".repeat(3_200_000)}"`) }],
-    ["500 `etcdserver: request is too large`", 500, "post", "/apis/apps/v1/namespaces/default/replicasets", { body: { metadata: { name: "large" }, spec } }],
-    ["400 `exceeded max depth`", 400, "post", `${HOME}/configmaps`, { body: object("[".repeat(10_001) + "]".repeat(10_001)) }],
+    [
+      "413 `Request entity too large: limit is 3145728`",
+      413,
+      "post",
+      `${HOME}/configmaps`,
+      { body: object(`"${"a".repeat(3_200_000)}"`) },
+    ],
+    [
+      "500 `etcdserver: request is too large`",
+      500,
+      "post",
+      "/apis/apps/v1/namespaces/default/replicasets",
+      { body: { metadata: { name: "large" }, spec } },
+    ],
+    [
+      "400 `exceeded max depth`",
+      400,
+      "post",
+      `${HOME}/configmaps`,
+      { body: object("[".repeat(10_001) + "]".repeat(10_001)) },
+    ],
     [
       "a JSON patch has at most 10,000 operations",
       413,

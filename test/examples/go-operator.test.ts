@@ -4,7 +4,8 @@ import { ROOT } from "../repository/files.js";
 import { acceptance } from "../support/kubectl.js";
 
 const CONFIG = path.join(ROOT, "examples/go-operator/config");
-const database = (size: string) => `apiVersion: data.example.com/v2\nkind: Database\nmetadata: {name: orders}\nspec: {volume: {size: ${size}}}`;
+const database = (size: string) =>
+  `apiVersion: data.example.com/v2\nkind: Database\nmetadata: {name: orders}\nspec: {volume: {size: ${size}}}`;
 
 // `.ci/run` runs the operator itself, where Go and its modules are there
 acceptance(
@@ -15,8 +16,14 @@ acceptance(
       await kubectl.ok(`apply -f "${CONFIG}/crd/bases"`);
       await kubectl.ok("wait --for=condition=established crd/databases.data.example.com");
       await kubectl.ok(`apply -f "${CONFIG}/samples/data_v2_database.yaml"`);
-      expect(await kubectl.ok("get databases --no-headers -o custom-columns=A:.metadata.name,B:.spec.version,C:.spec.replicas")).toBe("orders   5     3");
-      expect(await kubectl.fails("apply -f -", database("9Gi"))).toContain('spec.volume.size: Invalid value: "9Gi": volumes cannot shrink');
+      expect(
+        await kubectl.ok(
+          "get databases --no-headers -o custom-columns=A:.metadata.name,B:.spec.version,C:.spec.replicas",
+        ),
+      ).toBe("orders   5     3");
+      expect(await kubectl.fails("apply -f -", database("9Gi"))).toContain(
+        'spec.volume.size: Invalid value: "9Gi": volumes cannot shrink',
+      );
       await kubectl.ok("scale database/orders --replicas=1");
       expect(await kubectl.ok("get db/orders -o jsonpath={.spec.replicas}")).toBe("1");
     });
@@ -31,9 +38,14 @@ acceptance(
       ])
         expect((await kubectl.run(`auth can-i ${verb} ${resource} --as=${user}`)).stdout.trim()).toBe(answer);
       const { items } = await kubectl.json("get mutatingwebhookconfigurations,validatingwebhookconfigurations");
-      expect(items.map((c: { webhooks: { name: string }[] }) => c.webhooks[0].name)).toEqual(["mdatabase-v2.kb.io", "vdatabase-v2.kb.io"]);
+      expect(items.map((c: { webhooks: { name: string }[] }) => c.webhooks[0].name)).toEqual([
+        "mdatabase-v2.kb.io",
+        "vdatabase-v2.kb.io",
+      ]);
       // what the webhooks would change is not stored without them
-      expect(await kubectl.fails("apply -f -", database("1Gi"))).toContain('failed calling webhook "mdatabase-v2.kb.io"');
+      expect(await kubectl.fails("apply -f -", database("1Gi"))).toContain(
+        'failed calling webhook "mdatabase-v2.kb.io"',
+      );
     });
   },
   { nodes: 0 },

@@ -12,7 +12,14 @@ const changes: readonly Change[] = [
   { revision: 5, key: "a", value: "v5" },
 ];
 let clock = 0;
-const did = (verb: Operation["verb"], key: string, answer: Answer | undefined, value?: string, began = clock++, ended = clock++): Operation => ({
+const did = (
+  verb: Operation["verb"],
+  key: string,
+  answer: Answer | undefined,
+  value?: string,
+  began = clock++,
+  ended = clock++,
+): Operation => ({
   client: 0,
   verb,
   key,
@@ -20,20 +27,34 @@ const did = (verb: Operation["verb"], key: string, answer: Answer | undefined, v
   began,
   ...(answer ? { ended, answer } : {}),
 });
-const written = (value: string, revision: number, key = "a"): Operation => did("patch", key, { revision, value }, value);
+const written = (value: string, revision: number, key = "a"): Operation =>
+  did("patch", key, { revision, value }, value);
 /** All writes, one after the other. */
-const all = (): Operation[] => [written("v1", 1), written("v2", 2), written("v3", 3, "b"), did("delete", "a", { gone: true }), written("v5", 5)];
+const all = (): Operation[] => [
+  written("v1", 1),
+  written("v2", 2),
+  written("v3", 3, "b"),
+  did("delete", "a", { gone: true }),
+  written("v5", 5),
+];
 const rules = (operations: readonly Operation[], more: Partial<History> = {}): string[] =>
   violationsOf({ changes, operations, watches: [], ...more }).map(({ rule }) => rule);
 
 describe("the checker of histories", () => {
   it("finds nothing wrong with what one server could have answered", () => {
     const [one, two, ...rest] = all();
-    const reads = [did("get", "a", { revision: 2, value: "v2" }), did("list", "", { revision: 3, all: { a: "v2", b: "v3" } })];
-    expect(rules([...all(), did("get", "a", { revision: 5, value: "v5" }), did("get", "c", { absent: true })])).toEqual([]);
+    const reads = [
+      did("get", "a", { revision: 2, value: "v2" }),
+      did("list", "", { revision: 3, all: { a: "v2", b: "v3" } }),
+    ];
+    expect(rules([...all(), did("get", "a", { revision: 5, value: "v5" }), did("get", "c", { absent: true })])).toEqual(
+      [],
+    );
     // at the same time as all the writes: any state is right
     expect(rules([...all(), ...reads.map((read) => ({ ...read, began: 0, ended: clock++ }))])).toEqual([]);
-    expect(rules([one as Operation, { ...(two as Operation), ended: undefined, answer: undefined }, ...rest])).toEqual([]);
+    expect(rules([one as Operation, { ...(two as Operation), ended: undefined, answer: undefined }, ...rest])).toEqual(
+      [],
+    );
   });
   it.each<[string, () => Operation[]]>([
     ["lost", () => [...all(), written("v9", 9)]],
@@ -63,13 +84,16 @@ describe("the checker of histories", () => {
     expect(rules([one as Operation, slow, fresh, stale(10_030), ...after])).toEqual(["order"]);
   });
   it("watches miss nothing, and are told nothing twice or in another order", () => {
-    const told = (...revisions: number[]) => rules(all(), { watches: [{ client: 1, after: 1, seen: revisions.map((r) => changes[r - 1] as Change) }] });
+    const told = (...revisions: number[]) =>
+      rules(all(), { watches: [{ client: 1, after: 1, seen: revisions.map((r) => changes[r - 1] as Change) }] });
     expect([told(), told(2, 3), told(2, 3, 4, 5)]).toEqual([[], [], []]);
     for (const wrong of [told(3), told(2, 2), told(3, 2), told(2, 3, 5), told(1, 2)]) expect(wrong).toEqual(["watch"]);
   });
   it("a broken history is made short", () => {
     const random = seededRandom(1);
-    const noise = Array.from({ length: 200 }, () => did("get", "b", { revision: 3, value: "v3" }, undefined, 1000 + random() * 1000, 3000));
+    const noise = Array.from({ length: 200 }, () =>
+      did("get", "b", { revision: 3, value: "v3" }, undefined, 1000 + random() * 1000, 3000),
+    );
     const operations = [...all(), ...noise, did("get", "a", { revision: 2, value: "v2" }, undefined, 5000, 5001)];
     const history = { changes, operations, watches: [] };
     const short = shorten(history, { rule: "order", text: "" });

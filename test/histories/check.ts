@@ -1,6 +1,7 @@
 /**
- * Whether a history could have happened on one server that does one thing after the other. Porcupine and its like have to search for such an order; here each write tells its
- * place, since revisions count all changes. So each read needs a place only, and the earliest that is possible is always the right one to try.
+ * Whether a history could have happened on one server that does one thing after the other. Porcupine and its like have
+ * to search for such an order; here each write tells its place, since revisions count all changes. So each read needs a
+ * place only, and the earliest that is possible is always the right one to try.
  * Source of the rules: etcd tests/robustness/validate (operations.go, watch.go).
  */
 import type { Answer, Change, History, Operation, Violation } from "./history.js";
@@ -35,27 +36,37 @@ class States {
 }
 
 const isWrite = ({ verb }: Operation): boolean => verb !== "get" && verb !== "list";
-const has = <K extends string>(answer: Answer | undefined, field: K): answer is Extract<Answer, Record<K, unknown>> => answer !== undefined && field in answer;
+const has = <K extends string>(answer: Answer | undefined, field: K): answer is Extract<Answer, Record<K, unknown>> =>
+  answer !== undefined && field in answer;
 const sorted = (all: Readonly<Record<string, string>>): string => JSON.stringify(Object.entries(all).sort());
 
-/** Every write that was answered is there once, one without an answer at most once, one that was refused not at all; and nobody else has written. */
+/**
+ * Every write that was answered is there once, one without an answer at most once, one that was refused not at all; and
+ * nobody else has written.
+ */
 function* writes({ changes, operations }: History): Generator<Violation> {
   const byValue = new Map<string, Change[]>();
-  for (const change of changes) if (change.value !== undefined) byValue.set(change.value, [...(byValue.get(change.value) ?? []), change]);
+  for (const change of changes)
+    if (change.value !== undefined) byValue.set(change.value, [...(byValue.get(change.value) ?? []), change]);
   for (const operation of operations.filter((one) => isWrite(one) && one.value !== undefined)) {
     const found = byValue.get(operation.value as string) ?? [];
     byValue.delete(operation.value as string);
     const { answer } = operation;
     const text = operationText(operation);
     if (found.length > 1) yield { rule: "once", text: `stored ${found.length} times: ${text}` };
-    else if (has(answer, "value") && found[0]?.revision !== answer.revision) yield { rule: "lost", text: `answered, but not stored at that revision: ${text}` };
+    else if (has(answer, "value") && found[0]?.revision !== answer.revision)
+      yield { rule: "lost", text: `answered, but not stored at that revision: ${text}` };
     else if ((has(answer, "refused") || has(answer, "absent")) && found.length > 0)
       yield { rule: "refused", text: `refused, and stored all the same: ${text}` };
   }
-  for (const [value, [change]] of byValue) yield { rule: "nobody", text: `nobody has written ${value}, which is stored at ${change?.revision}` };
-  const asked = operations.filter(({ verb, answer }) => verb === "delete" && (answer === undefined || has(answer, "gone")));
+  for (const [value, [change]] of byValue)
+    yield { rule: "nobody", text: `nobody has written ${value}, which is stored at ${change?.revision}` };
+  const asked = operations.filter(
+    ({ verb, answer }) => verb === "delete" && (answer === undefined || has(answer, "gone")),
+  );
   for (const { key, revision } of changes.filter(({ value }) => value === undefined))
-    if (!asked.some((one) => one.key === key)) yield { rule: "nobody", text: `nobody has deleted ${key}, which is gone at ${revision}` };
+    if (!asked.some((one) => one.key === key))
+      yield { rule: "nobody", text: `nobody has deleted ${key}, which is gone at ${revision}` };
 }
 
 /** Who begins after somebody else has got an answer sees at least what that one saw. */
@@ -79,14 +90,26 @@ function* order({ changes, operations }: History): Generator<Violation> {
     }
     const from = floors.get(operation) as number;
     const place = placeOf(operation, from, states, deletions);
-    if (place === undefined) yield { rule: "order", text: `not as it was at any moment from revision ${from} on: ${operationText(operation)}` };
+    if (place === undefined)
+      yield {
+        rule: "order",
+        text: `not as it was at any moment from revision ${from} on: ${operationText(operation)}`,
+      };
     else floor = Math.max(floor, place);
   }
 }
 
 /** The earliest revision at which the answer is right; undefined when it is not from `from` on. */
-function placeOf({ verb, key, answer }: Operation, from: number, states: States, deletions: Set<Change>): number | undefined {
-  if (has(answer, "all")) return answer.revision >= from && sorted(states.at(answer.revision)) === sorted(answer.all) ? answer.revision : undefined;
+function placeOf(
+  { verb, key, answer }: Operation,
+  from: number,
+  states: States,
+  deletions: Set<Change>,
+): number | undefined {
+  if (has(answer, "all"))
+    return answer.revision >= from && sorted(states.at(answer.revision)) === sorted(answer.all)
+      ? answer.revision
+      : undefined;
   if (has(answer, "gone")) {
     const deletion = [...deletions].find((change) => change.key === key && change.revision > from);
     if (deletion) deletions.delete(deletion);
@@ -107,9 +130,16 @@ function* watches({ changes, watches: all }: History): Generator<Violation> {
     const at = wanted.findIndex((change, i) => JSON.stringify(change) !== JSON.stringify(seen[i]));
     if (at >= 0 || seen.length !== wanted.length) {
       const [was, should] = [seen[at < 0 ? wanted.length : at], wanted[at]];
-      yield { rule: "watch", text: `client ${client} watched from ${after} on, and was told ${JSON.stringify(was)} where ${JSON.stringify(should)} comes` };
+      yield {
+        rule: "watch",
+        text: `client ${client} watched from ${after} on, and was told ${JSON.stringify(was)} where ${JSON.stringify(should)} comes`,
+      };
     }
   }
 }
 
-export const violationsOf = (history: History): Violation[] => [...writes(history), ...order(history), ...watches(history)];
+export const violationsOf = (history: History): Violation[] => [
+  ...writes(history),
+  ...order(history),
+  ...watches(history),
+];

@@ -35,7 +35,12 @@ describe("histories hold while the server is killed, its clock jumps and its dis
       const seen = { answered: 0, open: 0, refused: 0, full: 0, told: 0 };
       for (let i = 0; i < HISTORIES; i++) {
         const state = path.join(folder, String(i));
-        const history = await makeHistory(built, state, seededRandom(SEED + i), { clients: 4, watchers: 2, operations: 120, kills: 2 });
+        const history = await makeHistory(built, state, seededRandom(SEED + i), {
+          clients: 4,
+          watchers: 2,
+          operations: 120,
+          kills: 2,
+        });
         if (violationsOf(history).length > 0) throw new Error(`seed ${SEED + i}: ${report(history)}`);
         rmSync(state, { recursive: true });
         for (const { answer } of history.operations) seen[kindOf(answer)]++;

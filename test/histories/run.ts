@@ -1,4 +1,7 @@
-/** Lets clients write, read, list and watch while the server is killed, its clock jumps and its disk fills, and writes down what they saw. */
+/**
+ * Lets clients write, read, list and watch while the server is killed, its clock jumps and its disk fills, and writes
+ * down what they saw.
+ */
 import { renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -21,8 +24,16 @@ export interface Size {
   readonly kills: number;
 }
 
-const objectOf = (name: string, value: string): object => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data: { value } });
-const read = (object: Doc): Extract<Answer, { value: string }> => ({ revision: Number(object.metadata.resourceVersion), value: object.data?.value ?? "" });
+const objectOf = (name: string, value: string): object => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name },
+  data: { value },
+});
+const read = (object: Doc): Extract<Answer, { value: string }> => ({
+  revision: Number(object.metadata.resourceVersion),
+  value: object.data?.value ?? "",
+});
 
 async function ask(api: Api, verb: Operation["verb"], key: string, value: string): Promise<Answer> {
   const at = `${PLACE}/${key}`;
@@ -47,7 +58,10 @@ async function ask(api: Api, verb: Operation["verb"], key: string, value: string
   if (verb === "delete") return { gone: true };
   if (verb !== "list") return read(body);
   const own = (body.items as Doc[]).filter(({ metadata }) => KEYS.includes(metadata.name));
-  return { revision: Number(body.metadata.resourceVersion), all: Object.fromEntries(own.map((object) => [object.metadata.name, read(object).value])) };
+  return {
+    revision: Number(body.metadata.resourceVersion),
+    all: Object.fromEntries(own.map((object) => [object.metadata.name, read(object).value])),
+  };
 }
 
 /** All changes since the first, out of the store itself. */
@@ -75,7 +89,12 @@ async function changesIn(file: string): Promise<Change[]> {
   return changes;
 }
 
-export async function makeHistory(built: Built, state: string, random: () => number, { clients, watchers, operations: many, kills }: Size): Promise<History> {
+export async function makeHistory(
+  built: Built,
+  state: string,
+  random: () => number,
+  { clients, watchers, operations: many, kills }: Size,
+): Promise<History> {
   const operations: Operation[] = [];
   const told = Array.from({ length: watchers }, (_, i) => ({ client: clients + i, after: 0, seen: [] as Change[] }));
   const trouble = path.join(path.dirname(state), `${path.basename(state)}.json`);
@@ -110,7 +129,12 @@ export async function makeHistory(built: Built, state: string, random: () => num
   }
 
   for (let round = 0; round <= kills; round++) {
-    const server = new Server(built, state, ["--controllers", "none", "--environment", "none", "--nodes", "0", "--no-page"], env);
+    const server = new Server(
+      built,
+      state,
+      ["--controllers", "none", "--environment", "none", "--nodes", "0", "--no-page"],
+      env,
+    );
     const api = await server.ready();
     if (round === 0) {
       const { body } = await api.get(PLACE);

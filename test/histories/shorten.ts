@@ -4,10 +4,13 @@ import { type History, operationText, type Violation } from "./history.js";
 /** The rules that hold for the rest when a part of the operations is left out. */
 const KEPT = new Set(["order", "lost", "once", "refused"]);
 
-/** Leaves out all operations without which the same rule is still broken: half of them at first, one by one in the end. */
+/**
+ * Leaves out all operations without which the same rule is still broken: half of them at first, one by one in the end.
+ */
 export function shorten(history: History, { rule }: Violation): History {
   if (!KEPT.has(rule)) return { ...history, operations: [] };
-  const isBroken = (operations: History["operations"]): boolean => violationsOf({ ...history, operations }).some((one) => one.rule === rule);
+  const isBroken = (operations: History["operations"]): boolean =>
+    violationsOf({ ...history, operations }).some((one) => one.rule === rule);
   let { operations } = history;
   for (let size = operations.length >> 1; size >= 1; size >>= 1)
     for (let at = 0; at < operations.length; ) {
@@ -25,5 +28,10 @@ export function report(history: History): string {
   const { operations, changes } = shorten(history, violation);
   const keys = new Set(operations.map(({ key }) => key));
   const about = keys.has("") ? changes : changes.filter(({ key }) => keys.has(key));
-  return [violation.text, ...operations.map(operationText), "changes:", ...about.slice(-40).map((change) => `  ${JSON.stringify(change)}`)].join("\n");
+  return [
+    violation.text,
+    ...operations.map(operationText),
+    "changes:",
+    ...about.slice(-40).map((change) => `  ${JSON.stringify(change)}`),
+  ].join("\n");
 }

@@ -1,4 +1,5 @@
-// Loaded into a server before its own code: lets its clock jump and its disk be full. On SIGUSR2 it reads what is to be so.
+// Loaded into a server before its own code: lets its clock jump and its disk be full. On SIGUSR2 it reads what is to be
+// so.
 const { readFileSync } = require("node:fs");
 const Module = require("node:module");
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { ResourceRef } from "../../client/client.js";
 import { onePod, PODS, startOver } from "./one-pod.js";
 import type { World } from "./world.js";
 
@@ -29,13 +29,17 @@ async function second(w: World, spec: object, metadata: object = {}): Promise<Ku
   await w.settle();
   return w.store(PODS).get("default", "q") as KubeObject;
 }
-const verdict = ({ status }: KubeObject): string => [status.phase, status.reason, status.message].filter(Boolean).join(" | ");
+const verdict = ({ status }: KubeObject): string =>
+  [status.phase, status.reason, status.message].filter(Boolean).join(" | ");
 const setNode = async (w: World, change: (node: KubeObject) => KubeObject): Promise<void> => {
   await w.ctx.client.resource(NODES).modify("", "node-0", change);
   await w.settle();
 };
 const refused = (reason: string, message: string): string => `Failed | ${reason} | Pod was rejected: ${message}`;
-const PORTS = refused("NodePorts", "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
+const PORTS = refused(
+  "NodePorts",
+  "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
+);
 
 describe("a pod that its node does not take", () => {
   it("has Failed, with nothing of its containers, and an Event", async () => {
@@ -45,7 +49,8 @@ describe("a pod that its node does not take", () => {
       observedGeneration: 1,
       phase: "Failed",
       conditions: [{ type: "example.com/own", status: "True" }],
-      message: "Pod was rejected: Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
+      message:
+        "Pod was rejected: Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
       reason: "NodePorts",
       startTime: "2025-01-01T00:00:00Z",
       qosClass: "Burstable",
@@ -59,36 +64,62 @@ describe("a pod that its node does not take", () => {
     ["another port", port(8081), "Running"],
     ["another protocol", port(8080, { protocol: "UDP" }), "Running"],
     ["one address of all", port(8080, { hostIP: "10.0.0.1" }), PORTS],
-    ["a sidecar's", { initContainers: [{ name: "s", image: "i:1", restartPolicy: "Always", ports: [{ containerPort: 1, hostPort: 8080 }] }] }, PORTS],
+    [
+      "a sidecar's",
+      {
+        initContainers: [
+          { name: "s", image: "i:1", restartPolicy: "Always", ports: [{ containerPort: 1, hostPort: 8080 }] },
+        ],
+      },
+      PORTS,
+    ],
   ])("host ports: %s", async (_, spec, expected) => {
     const w = await onePod("instant", port(8080), {});
     expect(verdict(await second(w, spec))).toBe(expected);
   });
 
   it.each([
-    [asking({ cpu: "31" }), refused("OutOfcpu", "Node didn't have enough resource: cpu, requested: 31000, used: 2000, capacity: 32000")],
+    [
+      asking({ cpu: "31" }),
+      refused("OutOfcpu", "Node didn't have enough resource: cpu, requested: 31000, used: 2000, capacity: 32000"),
+    ],
     [asking({ cpu: "30" }), "Running"],
     [
       asking({ memory: "300Gi", "ephemeral-storage": "2Ti" }),
-      refused("OutOfmemory", "Node didn't have enough resource: memory, requested: 322122547200, used: 0, capacity: 274877906944"),
+      refused(
+        "OutOfmemory",
+        "Node didn't have enough resource: memory, requested: 322122547200, used: 0, capacity: 274877906944",
+      ),
     ],
     [
       asking({ "ephemeral-storage": "2Ti" }),
-      refused("OutOfephemeral-storage", "Node didn't have enough resource: ephemeral-storage, requested: 2199023255552, used: 0, capacity: 1099511627776"),
+      refused(
+        "OutOfephemeral-storage",
+        "Node didn't have enough resource: ephemeral-storage, requested: 2199023255552, used: 0, capacity: 1099511627776",
+      ),
     ],
     [
       asking({ "hugepages-2Mi": "2Mi" }),
-      refused("OutOfhugepages-2Mi", "Node didn't have enough resource: hugepages-2Mi, requested: 2097152, used: 0, capacity: 0"),
+      refused(
+        "OutOfhugepages-2Mi",
+        "Node didn't have enough resource: hugepages-2Mi, requested: 2097152, used: 0, capacity: 0",
+      ),
     ],
     // an extended resource that the node does not know is not the node's to judge
     [asking({ "example.com/gpu": "1" }), "Running"],
-    [{ nodeSelector: { disk: "ssd" } }, refused("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector")],
+    [
+      { nodeSelector: { disk: "ssd" } },
+      refused("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"),
+    ],
     [{ securityContext: { sysctls: [{ name: "net/ipv4/tcp_syncookies", value: "0" }] } }, "Running"],
     [
       { securityContext: { sysctls: [{ name: "kernel.msgmax", value: "65536" }] } },
       refused("SysctlForbidden", 'forbidden sysctl: "kernel.msgmax" not allowlisted'),
     ],
-    [{ os: { name: "windows" } }, refused("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS")],
+    [
+      { os: { name: "windows" } },
+      refused("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"),
+    ],
   ])("%j", async (spec, expected) => {
     const w = await onePod("instant", asking({ cpu: "2" }), {});
     expect(verdict(await second(w, spec))).toBe(expected);
@@ -96,11 +127,14 @@ describe("a pod that its node does not take", () => {
 
   it("a taint NoExecute refuses, one that only keeps the scheduler away does not", async () => {
     const w = await onePod("instant", {}, {});
-    const taint = (effect: string) => setNode(w, (node) => ({ ...node, spec: { ...node.spec, taints: [{ key: "k", value: "v", effect }] } }));
+    const taint = (effect: string) =>
+      setNode(w, (node) => ({ ...node, spec: { ...node.spec, taints: [{ key: "k", value: "v", effect }] } }));
     await taint("NoSchedule");
     expect(verdict(await second(w, {}))).toBe("Running");
     await taint("NoExecute");
-    const tolerant = await second(w, { tolerations: [{ key: "k", operator: "Exists" }] }, { name: "r" }).then(() => w.store(PODS).get("default", "r"));
+    const tolerant = await second(w, { tolerations: [{ key: "k", operator: "Exists" }] }, { name: "r" }).then(() =>
+      w.store(PODS).get("default", "r"),
+    );
     expect(verdict(tolerant as KubeObject)).toBe("Running");
     await second(w, {}, { name: "s" });
     expect(verdict(w.store(PODS).get("default", "s") as KubeObject)).toBe(
@@ -110,16 +144,27 @@ describe("a pod that its node does not take", () => {
 
   it("counts the pods", async () => {
     const w = await onePod("instant", {}, {});
-    await setNode(w, (node) => ({ ...node, status: { ...node.status, allocatable: { ...node.status.allocatable, pods: "1" } } }));
-    expect(verdict(await second(w, {}))).toBe(refused("OutOfpods", "Node didn't have enough resource: pods, requested: 1, used: 1, capacity: 1"));
+    await setNode(w, (node) => ({
+      ...node,
+      status: { ...node.status, allocatable: { ...node.status.allocatable, pods: "1" } },
+    }));
+    expect(verdict(await second(w, {}))).toBe(
+      refused("OutOfpods", "Node didn't have enough resource: pods, requested: 1, used: 1, capacity: 1"),
+    );
   });
 
   it("checks extended resources, unless the pod has a claim for them", async () => {
     const w = await onePod("instant", {}, {});
-    await setNode(w, (node) => ({ ...node, status: { ...node.status, capacity: { ...node.status.capacity, "example.com/gpu": "1" } } }));
+    await setNode(w, (node) => ({
+      ...node,
+      status: { ...node.status, capacity: { ...node.status.capacity, "example.com/gpu": "1" } },
+    }));
     const spec = asking({ "example.com/gpu": "2" });
     expect(verdict(await second(w, spec))).toBe(
-      refused("OutOfexample.com/gpu", "Node didn't have enough resource: example.com/gpu, requested: 2, used: 0, capacity: 1"),
+      refused(
+        "OutOfexample.com/gpu",
+        "Node didn't have enough resource: example.com/gpu, requested: 2, used: 0, capacity: 1",
+      ),
     );
     const requestMappings = [{ containerName: "c", resourceName: "example.com/gpu", requestName: "r" }];
     await w.add(PODS, {
@@ -132,7 +177,11 @@ describe("a pod that its node does not take", () => {
   });
 
   it("what has ended or gone makes room; so does it for a kubelet that has started over", async () => {
-    const w = await onePod("instant", { ...port(8080), restartPolicy: "Never" }, { annotations: { "simulate.mockube.dev/exit": "0 after 60s" } });
+    const w = await onePod(
+      "instant",
+      { ...port(8080), restartPolicy: "Never" },
+      { annotations: { "simulate.mockube.dev/exit": "0 after 60s" } },
+    );
     await startOver(w, "instant");
     expect(verdict(await second(w, port(8080)))).toBe(PORTS);
     await w.pass(61_000);

@@ -5,11 +5,15 @@ import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const change = async (w: World, spec: (old: KubeObject["spec"]) => object): Promise<void> => {
-  await w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, ...spec(pod.spec) } }));
+  await w.ctx.client
+    .resource(PODS)
+    .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, ...spec(pod.spec) } }));
   await w.settle();
 };
-const setImage = (w: World, image: string): Promise<void> => change(w, ({ containers: [c, ...more] }) => ({ containers: [{ ...c, image }, ...more] }));
-const one = (pace: Pace, container: object, spec: object = {}): Promise<World> => onePod(pace, { containers: [{ name: "c", ...container }], ...spec }, {});
+const setImage = (w: World, image: string): Promise<void> =>
+  change(w, ({ containers: [c, ...more] }) => ({ containers: [{ ...c, image }, ...more] }));
+const one = (pace: Pace, container: object, spec: object = {}): Promise<World> =>
+  onePod(pace, { containers: [{ name: "c", ...container }], ...spec }, {});
 const now = (w: World): unknown[] => {
   const { phase, containerStatuses } = statusOf(w);
   const { state, lastState, restartCount, image } = containerStatuses[0];
@@ -21,7 +25,9 @@ describe("an image that changes", () => {
     const w = await one("instant", { image: "nginx:1.25" }, { restartPolicy });
     await setImage(w, "nginx:1.27");
     expect(now(w)).toEqual(["Running", "running", 0, 1, "docker.io/library/nginx:1.27"]);
-    expect(w.events.filter((e) => e.reason === "Killing").map((e) => e.message)).toEqual(["Container c definition changed, will be restarted"]);
+    expect(w.events.filter((e) => e.reason === "Killing").map((e) => e.message)).toEqual([
+      "Container c definition changed, will be restarted",
+    ]);
   });
   it("not before the kubelet has had its time", async () => {
     const w = await one("brisk", { image: "nginx:1.25" });
@@ -66,19 +72,29 @@ describe("ephemeral containers", () => {
     await w.pass(5_000);
     const before = w.events.length;
     await debug(w, { name: "dbg", image: "busybox:1.36", command: ["sleep", "100"] });
-    expect(ephemeral(w)).toMatchObject([{ name: "dbg", state: { waiting: { reason: "ContainerCreating" } }, restartCount: 0 }]);
+    expect(ephemeral(w)).toMatchObject([
+      { name: "dbg", state: { waiting: { reason: "ContainerCreating" } }, restartCount: 0 },
+    ]);
     await w.pass(1_000);
-    expect(ephemeral(w)).toMatchObject([{ ready: false, image: "docker.io/library/busybox:1.36", state: { running: {} } }]);
+    expect(ephemeral(w)).toMatchObject([
+      { ready: false, image: "docker.io/library/busybox:1.36", state: { running: {} } },
+    ]);
     expect(Object.keys(ephemeral(w)[0])).not.toContain("started");
     expect(w.events.slice(before).map((e) => [e.reason, e.fieldPath])).toEqual(
       ["Pulling", "Pulled", "Created", "Started"].map((reason) => [reason, "spec.ephemeralContainers{dbg}"]),
     );
     await w.pass(200_000);
-    expect(ephemeral(w)).toMatchObject([{ state: { terminated: { exitCode: 0, reason: "Completed" } }, restartCount: 0 }]);
+    expect(ephemeral(w)).toMatchObject([
+      { state: { terminated: { exitCode: 0, reason: "Completed" } }, restartCount: 0 },
+    ]);
     expect(now(w).slice(0, 4)).toEqual(["Running", "running", undefined, 0]);
   });
   it("wait for no init container, and a kubelet that starts over knows them", async () => {
-    const w = await one("instant", { image: "nginx" }, { initContainers: [{ name: "i", image: "busybox", command: ["sleep", "1000"] }] });
+    const w = await one(
+      "instant",
+      { image: "nginx" },
+      { initContainers: [{ name: "i", image: "busybox", command: ["sleep", "1000"] }] },
+    );
     await debug(w, { name: "dbg", image: "busybox", stdin: true });
     expect(ephemeral(w)).toMatchObject([{ state: { running: {} } }]);
     await startOver(w, "instant");
@@ -90,7 +106,10 @@ describe("ephemeral containers", () => {
     const w = await one("instant", { image: "busybox", command: ["sleep", "60"] }, { restartPolicy: "Never" });
     await debug(w, { name: "bad", image: "busybx" });
     await debug(w, { name: "dbg", image: "busybox", stdin: true });
-    expect(ephemeral(w)).toMatchObject([{ state: { waiting: { reason: "ImagePullBackOff" } } }, { state: { running: {} } }]);
+    expect(ephemeral(w)).toMatchObject([
+      { state: { waiting: { reason: "ImagePullBackOff" } } },
+      { state: { running: {} } },
+    ]);
     await w.pass(60_000);
     expect([statusOf(w).phase, Object.keys(ephemeral(w)[1].state)]).toEqual(["Succeeded", ["terminated"]]);
   });

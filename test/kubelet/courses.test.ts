@@ -13,12 +13,15 @@ const now = (w: World): string => {
   const { phase, containerStatuses } = statusOf(w);
   const { state, lastState, restartCount } = containerStatuses[0];
   const { reason, exitCode } = state.terminated ?? state.waiting ?? { reason: "running" };
-  return [phase, reason, exitCode ?? lastState.terminated?.exitCode, restartCount].filter((part) => part !== undefined).join(" ");
+  return [phase, reason, exitCode ?? lastState.terminated?.exitCode, restartCount]
+    .filter((part) => part !== undefined)
+    .join(" ");
 };
 const change = (w: World, made: (pod: KubeObject) => object): Promise<KubeObject> =>
   w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, ...made(pod) }), { subresource: "status" });
 const NEVER = { restartPolicy: "Never" };
-const last = (w: World) => w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object?.status;
+const last = (w: World) =>
+  w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object?.status;
 
 describe("images that are not there", () => {
   const tag = (image: string): string =>
@@ -94,7 +97,10 @@ describe("what becomes of containers outside Jobs", () => {
     const w = await run({ args: ["notexist"] }, NEVER);
     expect(now(w)).toBe("Failed StartError 128 0");
     const { message, startedAt } = statusOf(w).containerStatuses[0].state.terminated;
-    expect([message, startedAt]).toEqual([expect.stringMatching(/: exec: "notexist": executable file not found in \$PATH$/), "1970-01-01T00:00:00Z"]);
+    expect([message, startedAt]).toEqual([
+      expect.stringMatching(/: exec: "notexist": executable file not found in \$PATH$/),
+      "1970-01-01T00:00:00Z",
+    ]);
     expect(w.events.filter((e) => e.type === "Warning").map((e) => e.message)).toEqual([`Error: ${message}`]);
     expect(w.events.map((e) => e.reason)).not.toContain("Started");
   });
@@ -112,7 +118,10 @@ describe("what becomes of containers outside Jobs", () => {
       "Running CrashLoopBackOff 128 1",
     ]);
     const { lastState, state } = statusOf(w).containerStatuses[0];
-    expect([lastState.terminated.reason, state.waiting.message]).toEqual(["StartError", expect.stringMatching(/^back-off 10s restarting failed container=c /)]);
+    expect([lastState.terminated.reason, state.waiting.message]).toEqual([
+      "StartError",
+      expect.stringMatching(/^back-off 10s restarting failed container=c /),
+    ]);
   });
   it("init containers fail and wait as their commands read", async () => {
     const failed = await run({}, { ...NEVER, initContainers: [{ name: "i", image: "busybox", command: ["false"] }] });
@@ -132,8 +141,18 @@ describe("probes where an image does not listen", () => {
   it.each<[string, object, object, boolean]>([
     ["its own port", { image: "nginx", readinessProbe: http(80) }, {}, true],
     ["another port", { image: "nginx", readinessProbe: http(8080) }, {}, false],
-    ["by name", { image: "nginx", ports: [{ name: "web", containerPort: 8080 }], readinessProbe: { tcpSocket: { port: "web" } } }, {}, false],
-    ["a volume may say otherwise", { image: "nginx", volumeMounts: [{ name: "v", mountPath: "/etc/nginx" }], readinessProbe: http(8080) }, {}, true],
+    [
+      "by name",
+      { image: "nginx", ports: [{ name: "web", containerPort: 8080 }], readinessProbe: { tcpSocket: { port: "web" } } },
+      {},
+      false,
+    ],
+    [
+      "a volume may say otherwise",
+      { image: "nginx", volumeMounts: [{ name: "v", mountPath: "/etc/nginx" }], readinessProbe: http(8080) },
+      {},
+      true,
+    ],
     ["its own command", { image: "nginx", command: ["./serve"], readinessProbe: http(8080) }, {}, true],
     ["another host", { image: "nginx", readinessProbe: http(8080, { host: "example.com" }) }, {}, true],
     ["an image that is not listed", { image: "own/app", readinessProbe: http(8080) }, {}, true],
@@ -149,9 +168,17 @@ describe("probes where an image does not listen", () => {
     expect(statusOf(w).containerStatuses[0].ready).toBe(isReady);
   });
   it.each<[string, object, boolean]>([
-    ["a program that sleeps listens nowhere", { command: ["sh", "-c", "sleep 1000"], readinessProbe: http(8080) }, false],
+    [
+      "a program that sleeps listens nowhere",
+      { command: ["sh", "-c", "sleep 1000"], readinessProbe: http(8080) },
+      false,
+    ],
     ["nor over gRPC", { command: ["sleep", "1000"], readinessProbe: { grpc: { port: 9000 } } }, false],
-    ["a script that does more might", { command: ["sh", "-c", "./serve & sleep 1000"], readinessProbe: http(8080) }, true],
+    [
+      "a script that does more might",
+      { command: ["sh", "-c", "./serve & sleep 1000"], readinessProbe: http(8080) },
+      true,
+    ],
   ])("%s", async (_what, container, isReady) => {
     const w = await run({ image: "busybox", ...container });
     await w.pass(30_000);
@@ -161,7 +188,8 @@ describe("probes where an image does not listen", () => {
     const w = await run({ image: "nginx", livenessProbe: { ...http(8080), failureThreshold: 1 } });
     await w.pass(15_000);
     expect(now(w)).toMatch(/^Running \S+ 0 [1-9]$/);
-    const refused = 'Liveness probe failed: Get "http://10.244.0.2:8080/up": dial tcp 10.244.0.2:8080: connect: connection refused';
+    const refused =
+      'Liveness probe failed: Get "http://10.244.0.2:8080/up": dial tcp 10.244.0.2:8080: connect: connection refused';
     expect(w.events.find((e) => e.reason === "Unhealthy")?.message).toBe(refused);
   });
 });
@@ -206,7 +234,10 @@ describe("a container that is killed does not succeed", () => {
     const w = await run(container, NEVER, metadata);
     await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
     await w.settle();
-    expect([last(w).phase, last(w).containerStatuses[0].state.terminated.exitCode]).toEqual([code === 0 ? "Succeeded" : "Failed", code]);
+    expect([last(w).phase, last(w).containerStatuses[0].state.terminated.exitCode]).toEqual([
+      code === 0 ? "Succeeded" : "Failed",
+      code,
+    ]);
   });
   it("at pace real it takes all of its grace", async () => {
     const w = await run({ command: ["sleep", "600"] }, {}, {}, "real");

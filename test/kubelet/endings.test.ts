@@ -37,7 +37,9 @@ describe("kubelet: what commands come to", () => {
     [["env", "A=1", "sleep", "3"], 0, 3],
     [["nginx", "-g", "daemon off;"], 0, Number.POSITIVE_INFINITY],
     [["nginx", "-t"], 0, 0],
-  ])("%j: code %i after %d s", (words, exitCode, seconds) => expect(readCommand(words)).toMatchObject({ exitCode, seconds }));
+  ])("%j: code %i after %d s", (words, exitCode, seconds) =>
+    expect(readCommand(words)).toMatchObject({ exitCode, seconds }),
+  );
   it.each([
     [["sh", "script.sh"]],
     [["./work"]],
@@ -50,17 +52,25 @@ describe("kubelet: what commands come to", () => {
     [["env", "./serve"]],
   ])("%j: nobody knows", (words) => expect(readCommand(words).unknown).toBe(true));
   it("what is nested deeper than anybody writes is not read", () => {
-    for (const words of [["sh", "-c", "(".repeat(10_000)], Array.from({ length: 100_000 }, () => "env")]) expect(readCommand(words).unknown).toBe(true);
+    for (const words of [["sh", "-c", "(".repeat(10_000)], Array.from({ length: 100_000 }, () => "env")])
+      expect(readCommand(words).unknown).toBe(true);
   });
 });
 
-const run = (pace: Pace, spec: object = {}, metadata: object = OF_JOB): Promise<World> => onePod(pace, { restartPolicy: "Never", ...spec }, metadata);
-const phases = (w: World): string[] => w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status.phase);
+const run = (pace: Pace, spec: object = {}, metadata: object = OF_JOB): Promise<World> =>
+  onePod(pace, { restartPolicy: "Never", ...spec }, metadata);
+const phases = (w: World): string[] =>
+  w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status.phase);
 const command = (...words: string[]) => ({ containers: [{ name: "c", image: "busybox:1", command: words }] });
 const container = (w: World) => {
   const { state, lastState, restartCount, ready } = statusOf(w).containerStatuses[0];
   const { waiting, running, terminated } = state;
-  return [waiting?.reason ?? (running ? "running" : terminated?.reason), terminated?.exitCode ?? lastState.terminated?.exitCode, restartCount, ready];
+  return [
+    waiting?.reason ?? (running ? "running" : terminated?.reason),
+    terminated?.exitCode ?? lastState.terminated?.exitCode,
+    restartCount,
+    ready,
+  ];
 };
 
 describe("kubelet: a container that crashes", () => {
@@ -69,9 +79,19 @@ describe("kubelet: a container that crashes", () => {
     w.writes
       .filter((x) => x.resource === "pods" && x.subresource === "status")
       .flatMap(({ object }) => object?.status.containerStatuses ?? [])
-      .map(({ state, restartCount }) => `${state.terminated?.reason ?? state.waiting?.reason ?? "Running"} ${restartCount}`)
+      .map(
+        ({ state, restartCount }) =>
+          `${state.terminated?.reason ?? state.waiting?.reason ?? "Running"} ${restartCount}`,
+      )
       .filter((one, i, all) => one !== all[i - 1]);
-  const again = (name: string): string[] => ["Running 0", `${name} 0`, "Running 1", `${name} 1`, "CrashLoopBackOff 1", "Running 2"];
+  const again = (name: string): string[] => [
+    "Running 0",
+    `${name} 0`,
+    "Running 1",
+    `${name} 1`,
+    "CrashLoopBackOff 1",
+    "Running 2",
+  ];
   it.each<[Pace, string, string]>([
     ["brisk", "exit 1", "Error"],
     ["brisk", "exit 0", "Completed"],
@@ -111,9 +131,16 @@ describe("kubelet: pods of Jobs end", () => {
     expect(phases(w)).toEqual(["Succeeded"]);
     expect(container(w)).toEqual(["Completed", 0, 0, false]);
     const conditions = Object.fromEntries(
-      statusOf(w).conditions.map((c: { type: string; status: string; reason?: string }) => [c.type, `${c.status} ${c.reason ?? ""}`]),
+      statusOf(w).conditions.map((c: { type: string; status: string; reason?: string }) => [
+        c.type,
+        `${c.status} ${c.reason ?? ""}`,
+      ]),
     );
-    expect(conditions).toMatchObject({ PodReadyToStartContainers: "False ", Initialized: "True PodCompleted", Ready: "False PodCompleted" });
+    expect(conditions).toMatchObject({
+      PodReadyToStartContainers: "False ",
+      Initialized: "True PodCompleted",
+      Ready: "False PodCompleted",
+    });
     expect(statusOf(w).podIP).toBe("10.244.0.2");
   });
   it("after a while at other paces", async () => {
@@ -138,7 +165,9 @@ describe("kubelet: pods of Jobs end", () => {
   it("badly, and start again: the first time at once, then later and later", async () => {
     const w = await run("instant", { restartPolicy: "OnFailure", ...command("false") });
     expect([statusOf(w).phase, ...container(w)]).toEqual(["Running", "CrashLoopBackOff", 1, 1, false]);
-    expect(statusOf(w).containerStatuses[0].state.waiting.message).toMatch(/^back-off 10s restarting failed container=c pod=p_default\(.+\)$/);
+    expect(statusOf(w).containerStatuses[0].state.waiting.message).toMatch(
+      /^back-off 10s restarting failed container=c pod=p_default\(.+\)$/,
+    );
     await w.pass(9_000);
     expect(container(w)[2]).toBe(1);
     await w.pass(1_000);

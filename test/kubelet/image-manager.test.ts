@@ -4,14 +4,20 @@ import { createImageBehaviour, type Pull } from "../../kubelet/behaviour.js";
 import { createImageManager, type ImageRequest } from "../../kubelet/image-manager.js";
 import { newContainer } from "../../kubelet/runtime-manager/runtime.js";
 
-const pod: Pod = { metadata: { namespace: "a" }, spec: { nodeName: "n", imagePullSecrets: [{ name: "there" }, { name: "gone" }], containers: [] } };
+const pod: Pod = {
+  metadata: { namespace: "a" },
+  spec: { nodeName: "n", imagePullSecrets: [{ name: "there" }, { name: "gone" }], containers: [] },
+};
 const manager = (areAllPresent = false) =>
   createImageManager({
     areAllPresent,
     isLoaded: (node, image) => node === "n" && image === "docker.io/library/loaded:1",
     lookup: (namespace) => (_, name) => (name === "there" && namespace === "a" ? { metadata: {} } : undefined),
   });
-/** A request for `app:1`, of a container that has failed to get it `failures` times. `outcome`: what the registry says; by default, that it has the image. */
+/**
+ * A request for `app:1`, of a container that has failed to get it `failures` times. `outcome`: what the registry says;
+ * by default, that it has the image.
+ */
 function request(outcome: Pull = { ok: true }, failures = 0, on: Partial<Pod["spec"]> = {}): ImageRequest {
   const needed = { image: "app:1" };
   const of = { ...pod, spec: { ...pod.spec, ...on } };
@@ -19,30 +25,48 @@ function request(outcome: Pull = { ok: true }, failures = 0, on: Partial<Pod["sp
   if (failures > 0) container.pull = { failures, retryAt: 0, message: "", needed };
   return { pod: of, container, needed, behaviour: { pull: () => outcome }, now: 1000 };
 }
-const reasons = ({ events }: { events: readonly { reason: string; message: string }[] }): string[] => events.map(({ reason }) => reason);
+const reasons = ({ events }: { events: readonly { reason: string; message: string }[] }): string[] =>
+  events.map(({ reason }) => reason);
 
 describe("the image manager", () => {
   it("pulls an image once for each node", () => {
     const images = manager();
     expect(reasons(images.ensureImageExists(request()))).toEqual(["Pulling", "Pulled"]);
-    expect(images.ensureImageExists(request()).events.map((e) => e.message)).toEqual([expect.stringContaining("already present on machine")]);
-    expect(reasons(images.ensureImageExists(request(undefined, 0, { nodeName: "other" })))).toEqual(["Pulling", "Pulled"]);
+    expect(images.ensureImageExists(request()).events.map((e) => e.message)).toEqual([
+      expect.stringContaining("already present on machine"),
+    ]);
+    expect(reasons(images.ensureImageExists(request(undefined, 0, { nodeName: "other" })))).toEqual([
+      "Pulling",
+      "Pulled",
+    ]);
     images.forgetNode("n");
     expect(reasons(images.ensureImageExists(request()))).toEqual(["Pulling", "Pulled"]);
   });
   it("takes an image as present where a container has it, and where nothing takes time", () => {
     const images = manager();
     images.adopt("n", "app:1");
-    expect([reasons(images.ensureImageExists(request())), reasons(manager(true).ensureImageExists(request()))]).toEqual([["Pulled"], ["Pulled"]]);
+    expect([reasons(images.ensureImageExists(request())), reasons(manager(true).ensureImageExists(request()))]).toEqual(
+      [["Pulled"], ["Pulled"]],
+    );
   });
   it.each([
     ["a first failure", 0, { ok: false, message: "no such tag" }, "ErrImagePull", 1, 11_000],
     ["a third failure", 2, { ok: false, message: "no such tag" }, "ErrImagePull", 3, 41_000],
     ["a failure after an hour", 20, { ok: false, message: "no such tag" }, "ErrImagePull", 21, 301_000],
-    ["a policy that forbids it", 4, { ok: false, message: "not present", reason: "ErrImageNeverPull" }, "ErrImageNeverPull", 1, 11_000],
+    [
+      "a policy that forbids it",
+      4,
+      { ok: false, message: "not present", reason: "ErrImageNeverPull" },
+      "ErrImageNeverPull",
+      1,
+      11_000,
+    ],
   ] as const)("%s says why, and when it is tried again", (_, before, outcome, reason, failures, retryAt) => {
     const { fault, events } = manager().ensureImageExists(request(outcome, before));
-    expect(fault).toEqual({ reason, pull: { failures, retryAt, message: outcome.message, needed: { image: "app:1" } } });
+    expect(fault).toEqual({
+      reason,
+      pull: { failures, retryAt, message: outcome.message, needed: { image: "app:1" } },
+    });
     expect(events.at(-1)?.message).toBe(`Error: ${reason}`);
   });
   it("knows the images of a node by their full names", () => {
@@ -51,7 +75,10 @@ describe("the image manager", () => {
     const never = (image: string, nodeName = "n"): string => {
       const asked = request(undefined, 0, { nodeName });
       const container = newContainer(asked.pod, { name: "c", image, imagePullPolicy: "Never" }, "main");
-      return images.ensureImageExists({ ...asked, container, needed: { image, imagePullPolicy: "Never" }, behaviour }).fault?.reason ?? "runs";
+      return (
+        images.ensureImageExists({ ...asked, container, needed: { image, imagePullPolicy: "Never" }, behaviour }).fault
+          ?.reason ?? "runs"
+      );
     };
     expect([never("loaded:1"), never("docker.io/loaded:1"), never("loaded:1", "other"), never("loaded")]).toEqual([
       "runs",
@@ -61,7 +88,11 @@ describe("the image manager", () => {
     ]);
     expect(never("app:1")).toBe("ErrImageNeverPull");
     images.ensureImageExists(request());
-    expect([never("library/app:1"), never("app:2"), never("app:1", "other")]).toEqual(["runs", "ErrImageNeverPull", "ErrImageNeverPull"]);
+    expect([never("library/app:1"), never("app:2"), never("app:1", "other")]).toEqual([
+      "runs",
+      "ErrImageNeverPull",
+      "ErrImageNeverPull",
+    ]);
   });
   it("an image that could not be pulled is not on the node", () => {
     const images = manager();

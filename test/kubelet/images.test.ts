@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { factsOf, missing } from "../../kubelet/images/index.js";
-import { parseReference, type ImageReference } from "../../kubelet/images/reference.js";
+import { type ImageReference, parseReference } from "../../kubelet/images/reference.js";
 
 const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
 const known = (image: string): ImageReference => {
@@ -34,14 +34,21 @@ describe("names of images, as upstream reads them", () => {
     [`nginx@${DIGEST}ff`, "invalid checksum digest length"],
     [`nginx@sha256:${"A".repeat(64)}`, "invalid checksum digest format"],
     [`nginx@md5:${"a".repeat(32)}`, "unsupported digest algorithm"],
-    ["0123456789abcdef".repeat(4), `invalid repository name (${"0123456789abcdef".repeat(4)}), cannot specify 64-byte hexadecimal strings`],
+    [
+      "0123456789abcdef".repeat(4),
+      `invalid repository name (${"0123456789abcdef".repeat(4)}), cannot specify 64-byte hexadecimal strings`,
+    ],
     [`${"a".repeat(250)}`, "repository name must not be more than 255 characters"],
   ])("%s is none", (image, why) => expect(parseReference(image)).toBe(why));
 });
 
 describe("which images there are", () => {
   it("none of a registry on the node itself, unless it has a port", () => {
-    expect(["localhost/app", "localhost/app:dev", "localhost:5000/app"].map((image) => missing(known(image)))).toEqual(["registry", "registry", undefined]);
+    expect(["localhost/app", "localhost/app:dev", "localhost:5000/app"].map((image) => missing(known(image)))).toEqual([
+      "registry",
+      "registry",
+      undefined,
+    ]);
   });
   it.each([
     "nginx nginx:1 nginx:1.7.9 nginx:1.14.2 nginx:1.27.9 nginx:1.27-alpine nginx:1.27.3-alpine3.20-slim nginx:stable-alpine nginx:mainline nginx:alpine3.22 nginx:1.30.0-perl",
@@ -64,11 +71,17 @@ describe("which images there are", () => {
     "alpine:3.20-slim busybox:1.36-alpine ubuntu:22.04-lts debian:12-slimm node:22-fpm mysql:8.0-alpine openjdk:17-jdkk docker:28-in registry.k8s.io/kube-proxy:v1.36.0-dev eclipse-temurin:9",
   ])("never: %s", (images) => expect(images.split(" ").filter((image) => missing(known(image)) !== "tag")).toEqual([]));
   it("misspelt names that are listed are no repositories", () =>
-    expect(["ngnix", "postgress:16", "docker.io/library/busybx", "mysq"].filter((image) => missing(known(image)) !== "repository")).toEqual([]));
+    expect(
+      ["ngnix", "postgress:16", "docker.io/library/busybx", "mysq"].filter(
+        (image) => missing(known(image)) !== "repository",
+      ),
+    ).toEqual([]));
   it("other names exist, however close", () =>
-    expect("cart store app nginy nginx2 my/ngnix registry.local/ngnix:1 redis-cart web:1.161 constructor".split(" ").filter((i) => missing(known(i)))).toEqual(
-      [],
-    ));
+    expect(
+      "cart store app nginy nginx2 my/ngnix registry.local/ngnix:1 redis-cart web:1.161 constructor"
+        .split(" ")
+        .filter((i) => missing(known(i))),
+    ).toEqual([]));
 });
 
 describe("what images do", () => {

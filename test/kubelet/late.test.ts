@@ -1,14 +1,16 @@
 import { describe, expect, it } from "vitest";
-import type { Informers, ResourceRef } from "../../client/client.js";
-import { NODES, PODS } from "../../client/api.js";
-import type { ControllerContext } from "../../client/component/types.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { NODES, PODS } from "../../client/api.js";
+import type { Informers, ResourceRef } from "../../client/client.js";
+import type { ControllerContext } from "../../client/component/types.js";
 import { createKubelet, defaultNodes } from "../../kubelet/index.js";
 import { World } from "./world.js";
 
 const keyOf = ({ metadata: { namespace = "", name } }: KubeObject): string => `${namespace}/${name}`;
 
-/** How long the informers hear nothing of a write, as over a slow connection: a pod takes several steps in this time. */
+/**
+ * How long the informers hear nothing of a write, as over a slow connection: a pod takes several steps in this time.
+ */
 const LATE_MS = 700;
 
 function lateInformers({ store, clock }: Pick<World, "store" | "clock">): Informers {
@@ -19,7 +21,11 @@ function lateInformers({ store, clock }: Pick<World, "store" | "clock">): Inform
     if (followed.has(ref.resource)) return late;
     followed.add(ref.resource);
     const put = (object: KubeObject): void => void clock.setTimeout(() => late.put(keyOf(object), object), LATE_MS);
-    store(ref).handle({ add: put, update: put, delete: (object) => void clock.setTimeout(() => late.drop(keyOf(object)), LATE_MS) });
+    store(ref).handle({
+      add: put,
+      update: put,
+      delete: (object) => void clock.setTimeout(() => late.drop(keyOf(object)), LATE_MS),
+    });
     return late;
   };
   return { informer: informer as unknown as Informers["informer"], stop() {} };
@@ -28,18 +34,26 @@ function lateInformers({ store, clock }: Pick<World, "store" | "clock">): Inform
 /** All that a node writes and says about a pod until it is deleted. */
 async function lifeOf(spec: object, isLate: boolean): Promise<object> {
   const world = new World();
-  const ctx: ControllerContext = isLate ? { ...world.ctx, informers: lateInformers({ store: (ref) => world.store(ref), clock: world.clock }) } : world.ctx;
+  const ctx: ControllerContext = isLate
+    ? { ...world.ctx, informers: lateInformers({ store: (ref) => world.store(ref), clock: world.clock }) }
+    : world.ctx;
   const kubelet = createKubelet({ pace: "brisk" }).start(ctx);
   for (const node of defaultNodes(1)) await world.add(NODES, node);
   await world.pass(5000);
   const metadata = { name: "p", namespace: "default", uid: "u" };
-  await world.add(PODS, { metadata, spec: { nodeName: "node-0", containers: [{ name: "c", image: "nginx" }], ...spec }, status: { phase: "Pending" } });
+  await world.add(PODS, {
+    metadata,
+    spec: { nodeName: "node-0", containers: [{ name: "c", image: "nginx" }], ...spec },
+    status: { phase: "Pending" },
+  });
   await world.pass(30_000);
   const { phase, reason } = world.store(PODS).get("default", "p")?.status ?? {};
   await world.ctx.client.resource(PODS).delete("default", "p");
   await world.pass(5000);
   kubelet.stop();
-  const writes = world.writes.filter((w) => w.resource === "pods").map(({ verb, user, subresource }) => `${user}: ${verb} ${subresource}`);
+  const writes = world.writes
+    .filter((w) => w.resource === "pods")
+    .map(({ verb, user, subresource }) => `${user}: ${verb} ${subresource}`);
   const said = world.events.filter(({ about }) => about === "Pod/p").map((event) => event.message);
   return { phase, reason, writes, said, isGone: world.store(PODS).get("default", "p") === undefined };
 }
@@ -47,10 +61,18 @@ async function lifeOf(spec: object, isLate: boolean): Promise<object> {
 describe("a kubelet that hears late of what it has written", () => {
   it.each<[string, object, object]>([
     ["runs", {}, { phase: "Running" }],
-    ["is done", { restartPolicy: "Never", containers: [{ name: "c", image: "busybox", command: ["true"] }] }, { phase: "Succeeded" }],
+    [
+      "is done",
+      { restartPolicy: "Never", containers: [{ name: "c", image: "busybox", command: ["true"] }] },
+      { phase: "Succeeded" },
+    ],
     ["crashes", { containers: [{ name: "c", image: "busybox", command: ["false"] }] }, { phase: "Running" }],
     ["has no image", { containers: [{ name: "c", image: "nginx:no-such" }] }, { phase: "Pending" }],
-    ["is too large", { containers: [{ name: "c", image: "nginx", resources: { requests: { cpu: "99" } } }] }, { phase: "Failed", reason: "OutOfcpu" }],
+    [
+      "is too large",
+      { containers: [{ name: "c", image: "nginx", resources: { requests: { cpu: "99" } } }] },
+      { phase: "Failed", reason: "OutOfcpu" },
+    ],
     [
       "runs out of time before it has its volumes",
       {

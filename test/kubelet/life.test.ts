@@ -8,16 +8,24 @@ const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configma
 const annotated = (told: Record<string, string>): object => ({
   annotations: Object.fromEntries(Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value])),
 });
-const run = (told: Record<string, string>, spec: object = {}): Promise<World> => onePod("instant", spec, annotated(told));
-const mounting = (...names: string[]): object[] => [{ name: "c", image: "i:1", volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })) }];
-type Status = { name: string; state: Record<string, { reason?: string; message?: string; exitCode?: number }>; restartCount: number };
+const run = (told: Record<string, string>, spec: object = {}): Promise<World> =>
+  onePod("instant", spec, annotated(told));
+const mounting = (...names: string[]): object[] => [
+  { name: "c", image: "i:1", volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })) },
+];
+type Status = {
+  name: string;
+  state: Record<string, { reason?: string; message?: string; exitCode?: number }>;
+  restartCount: number;
+};
 const state = ({ state, restartCount }: Status): string => {
   const [[kind, { reason, exitCode }]] = Object.entries(state);
   return [kind, reason, exitCode, restartCount].filter((part) => part !== undefined).join(" ");
 };
 const mains = (w: World): string[] => statusOf(w).containerStatuses.map(state);
 const inits = (w: World): string[] => statusOf(w).initContainerStatuses.map(state);
-const messages = (w: World, ...reasons: string[]): string[] => w.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
+const messages = (w: World, ...reasons: string[]): string[] =>
+  w.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
 const condition = (w: World, type: string) => statusOf(w).conditions.find((c: { type: string }) => c.type === type);
 
 describe("init containers and sidecars", () => {
@@ -35,7 +43,11 @@ describe("init containers and sidecars", () => {
       "containers with incomplete status: [a b]",
     ]);
     await w.pass(5_000);
-    expect([inits(w), mains(w), statusOf(w).phase]).toEqual([["terminated Completed 0 0", "terminated Completed 0 0"], ["running 0"], "Running"]);
+    expect([inits(w), mains(w), statusOf(w).phase]).toEqual([
+      ["terminated Completed 0 0", "terminated Completed 0 0"],
+      ["running 0"],
+      "Running",
+    ]);
   });
   it("one that fails is started again, later and later, and nothing after it", async () => {
     const w = await run({ "exit.a": "1" }, two);
@@ -49,7 +61,11 @@ describe("init containers and sidecars", () => {
   });
   it("one that fails under Never fails the pod", async () => {
     const w = await run({ "exit.a": "1" }, { ...two, restartPolicy: "Never" });
-    expect([inits(w), statusOf(w).phase, condition(w, "Ready").reason]).toEqual([["terminated Error 1 0", "waiting PodInitializing 0"], "Failed", "PodFailed"]);
+    expect([inits(w), statusOf(w).phase, condition(w, "Ready").reason]).toEqual([
+      ["terminated Error 1 0", "waiting PodInitializing 0"],
+      "Failed",
+      "PodFailed",
+    ]);
     expect(mains(w)).toEqual(["waiting PodInitializing 0"]);
   });
   it("what is said of all containers does not concern init containers", async () => {
@@ -57,14 +73,20 @@ describe("init containers and sidecars", () => {
     expect(mains(w)).toEqual(["running 0"]);
   });
   it("a sidecar that ends is started again beside its main container, whatever the pod's policy", async () => {
-    const sidecar = { initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always" }], restartPolicy: "Never" };
+    const sidecar = {
+      initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always" }],
+      restartPolicy: "Never",
+    };
     const w = await run({ "exit.side": "3 after 20s" }, sidecar);
     await w.pass(21_000);
     expect([inits(w), mains(w)]).toEqual([["running 1"], ["running 0"]]);
   });
   it("a sidecar's startup probe holds up what comes after it", async () => {
     const startupProbe = { httpGet: { port: 80 }, periodSeconds: 5, failureThreshold: 9 };
-    const w = await run({ "startup.side": "12s" }, { initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always", startupProbe }] });
+    const w = await run(
+      { "startup.side": "12s" },
+      { initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always", startupProbe }] },
+    );
     expect([inits(w), mains(w)]).toEqual([["running 0"], ["waiting PodInitializing 0"]]);
     await w.pass(15_000);
     expect(mains(w)).toEqual(["running 0"]);
@@ -73,7 +95,10 @@ describe("init containers and sidecars", () => {
     const initContainers = ["one", "two"].map((name) => ({ name, image: "i:1", restartPolicy: "Always" }));
     const w = await run({ exit: "0 after 3s" }, { initContainers, restartPolicy: "Never" });
     await w.pass(3_000);
-    expect([statusOf(w).phase, messages(w, "Killing")]).toEqual(["Succeeded", ["Killing: Stopping container two", "Killing: Stopping container one"]]);
+    expect([statusOf(w).phase, messages(w, "Killing")]).toEqual([
+      "Succeeded",
+      ["Killing: Stopping container two", "Killing: Stopping container one"],
+    ]);
   });
 });
 
@@ -116,8 +141,15 @@ describe("restarts", () => {
       message: "container exited with restart policy rule",
     });
     await w.pass(500);
-    expect([inits(w), mains(w), restarting().status]).toEqual([["terminated Completed 0 1"], ["running 1", "running 1"], "False"]);
-    expect(statusOf(w).containerStatuses[1].lastState.terminated).toMatchObject({ exitCode: 137, reason: "RestartingAllContainers" });
+    expect([inits(w), mains(w), restarting().status]).toEqual([
+      ["terminated Completed 0 1"],
+      ["running 1", "running 1"],
+      "False",
+    ]);
+    expect(statusOf(w).containerStatuses[1].lastState.terminated).toMatchObject({
+      exitCode: 137,
+      reason: "RestartingAllContainers",
+    });
     expect(messages(w, "Killing")).toEqual(["Killing: killing"]);
     // no back-off, and no end
     await w.pass(60_000);
@@ -157,7 +189,10 @@ describe("the kubelet ends a pod", () => {
     expect([statusOf(w).phase, statusOf(w).reason]).toEqual(["Failed", "DeadlineExceeded"]);
   });
   it("when its node is short of memory", async () => {
-    const w = await run({ evict: "30s" }, { containers: [{ name: "c", image: "i:1", resources: { requests: { memory: "64Mi" } } }] });
+    const w = await run(
+      { evict: "30s" },
+      { containers: [{ name: "c", image: "i:1", resources: { requests: { memory: "64Mi" } } }] },
+    );
     await w.pass(30_000);
     const message =
       "The node was low on resource: memory. Threshold quantity: 100Mi, available: 89364Ki. Container c was using 1048576Ki, request is 64Mi, has larger consumption of memory. ";
@@ -185,8 +220,14 @@ describe("the kubelet ends a pod", () => {
     await w.pass(299_000);
     expect(memory(w).status).toBe("True");
     await w.pass(1_000);
-    expect(memory(w)).toMatchObject({ status: "False", reason: "KubeletHasSufficientMemory", lastTransitionTime: "2025-01-01T00:05:30Z" });
-    const told = w.events.filter((e) => e.about === "Node/node-0" && /Memory|Eviction/.test(e.reason)).map((e) => `${e.type} ${e.reason}: ${e.message}`);
+    expect(memory(w)).toMatchObject({
+      status: "False",
+      reason: "KubeletHasSufficientMemory",
+      lastTransitionTime: "2025-01-01T00:05:30Z",
+    });
+    const told = w.events
+      .filter((e) => e.about === "Node/node-0" && /Memory|Eviction/.test(e.reason))
+      .map((e) => `${e.type} ${e.reason}: ${e.message}`);
     expect(told).toEqual([
       "Normal NodeHasSufficientMemory: Node node-0 status is now: NodeHasSufficientMemory",
       "Warning EvictionThresholdMet: Attempting to reclaim memory",
@@ -210,7 +251,8 @@ describe("stopping", () => {
     return w;
   };
   const exitCodes = (w: World): number[] => {
-    const last = w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object?.status.containerStatuses;
+    const last = w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object
+      ?.status.containerStatuses;
     return last.map((c: { state: { terminated?: { exitCode: number } } }) => c.state.terminated?.exitCode);
   };
   it.each([
@@ -222,7 +264,10 @@ describe("stopping", () => {
     expect([w.store(PODS).get("default", "p"), exitCodes(w)]).toEqual([undefined, [code]]);
   });
   it("sidecars go after what they stand beside, the last one first", async () => {
-    const w = await deleted({}, { initContainers: ["s1", "s2"].map((name) => ({ name, image: "i:1", restartPolicy: "Always" })) });
+    const w = await deleted(
+      {},
+      { initContainers: ["s1", "s2"].map((name) => ({ name, image: "i:1", restartPolicy: "Always" })) },
+    );
     expect(messages(w, "Killing")).toEqual(["c", "s2", "s1"].map((name) => `Killing: Stopping container ${name}`));
   });
   it("one that does not listen is killed when its grace is over", async () => {
@@ -232,13 +277,16 @@ describe("stopping", () => {
     await w.pass(1_000);
     expect([w.store(PODS).get("default", "p"), exitCodes(w)]).toEqual([undefined, [137]]);
   });
-  it.each([[{ sleep: { seconds: 10 } }], [{ exec: { command: ["sh", "-c", "sleep 10"] } }]])("a preStop hook comes first: %j", async (preStop) => {
-    const w = await deleted({}, { containers: [{ name: "c", image: "i:1", lifecycle: { preStop } }] });
-    await w.pass(9_000);
-    expect(w.store(PODS).get("default", "p")).toBeDefined();
-    await w.pass(3_000);
-    expect(w.store(PODS).get("default", "p")).toBeUndefined();
-  });
+  it.each([[{ sleep: { seconds: 10 } }], [{ exec: { command: ["sh", "-c", "sleep 10"] } }]])(
+    "a preStop hook comes first: %j",
+    async (preStop) => {
+      const w = await deleted({}, { containers: [{ name: "c", image: "i:1", lifecycle: { preStop } }] });
+      await w.pass(9_000);
+      expect(w.store(PODS).get("default", "p")).toBeDefined();
+      await w.pass(3_000);
+      expect(w.store(PODS).get("default", "p")).toBeUndefined();
+    },
+  );
 });
 
 describe("what is not there", () => {
@@ -249,8 +297,18 @@ describe("what is not there", () => {
       "InvalidImageName",
       'Failed to apply default image tag "Nginx:1": couldn\'t parse image name "Nginx:1": invalid reference format: repository name (library/Nginx) must be lowercase',
     ],
-    ["a b", undefined, "InvalidImageName", 'Failed to apply default image tag "a b": couldn\'t parse image name "a b": invalid reference format'],
-    ["nginx:no-such-tag", "Never", "ErrImageNeverPull", 'Container image "nginx:no-such-tag" is not present with pull policy of Never'],
+    [
+      "a b",
+      undefined,
+      "InvalidImageName",
+      'Failed to apply default image tag "a b": couldn\'t parse image name "a b": invalid reference format',
+    ],
+    [
+      "nginx:no-such-tag",
+      "Never",
+      "ErrImageNeverPull",
+      'Container image "nginx:no-such-tag" is not present with pull policy of Never',
+    ],
   ])("image %s, policy %s", async (image, imagePullPolicy, reason, message) => {
     const w = await run({}, { containers: [{ name: "c", image, ...(imagePullPolicy ? { imagePullPolicy } : {}) }] });
     expect(statusOf(w).containerStatuses[0].state).toEqual({ waiting: { reason, message } });
@@ -262,10 +320,18 @@ describe("what is not there", () => {
   it.each([
     [{ envFrom: [{ configMapRef: { name: "m" } }] }, 'configmap "m" not found'],
     [{ envFrom: [{ secretRef: { name: "m" } }] }, 'secret "m" not found'],
-    [{ env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "there", key: "no" } } }] }, "couldn't find key no in ConfigMap default/there"],
+    [
+      { env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "there", key: "no" } } }] },
+      "couldn't find key no in ConfigMap default/there",
+    ],
   ])("environment %j", async (container, message) => {
     const w = await run({}, { containers: [{ name: "c", image: "nginx:no-such-tag" }] });
-    await w.add(CONFIG_MAPS, { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "there", namespace: "default" }, data: { yes: "1" } });
+    await w.add(CONFIG_MAPS, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "there", namespace: "default" },
+      data: { yes: "1" },
+    });
     await w.add(PODS, {
       apiVersion: "v1",
       kind: "Pod",
@@ -276,12 +342,22 @@ describe("what is not there", () => {
     await w.settle();
     const status = () => w.store(PODS).get("default", "q")?.status;
     expect(status().containerStatuses[0].state).toEqual({ waiting: { reason: "CreateContainerConfigError", message } });
-    expect(w.events.filter((e) => e.about === "Pod/q" && e.type === "Warning").map((e) => `${e.reason}: ${e.message}`)).toEqual([`Failed: Error: ${message}`]);
+    expect(
+      w.events.filter((e) => e.about === "Pod/q" && e.type === "Warning").map((e) => `${e.reason}: ${e.message}`),
+    ).toEqual([`Failed: Error: ${message}`]);
   });
   it("environment that comes later", async () => {
     const w = await run(
       {},
-      { containers: [{ name: "c", image: "i:1", envFrom: [{ configMapRef: { name: "m" } }, { secretRef: { name: "s", optional: true } }] }] },
+      {
+        containers: [
+          {
+            name: "c",
+            image: "i:1",
+            envFrom: [{ configMapRef: { name: "m" } }, { secretRef: { name: "s", optional: true } }],
+          },
+        ],
+      },
     );
     expect(mains(w)).toEqual(["waiting CreateContainerConfigError 0"]);
     await w.add(CONFIG_MAPS, { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m", namespace: "default" } });
@@ -295,12 +371,25 @@ describe("what is not there", () => {
   ])("volume %j", async (source, message) => {
     const w = await run({}, { containers: mounting("v"), volumes: [{ name: "v", ...source }] });
     await w.pass(1_600);
-    expect(messages(w, "FailedMount")).toEqual(Array.from({ length: 3 }, () => `FailedMount: MountVolume.SetUp failed for volume "v" : ${message}`));
+    expect(messages(w, "FailedMount")).toEqual(
+      Array.from({ length: 3 }, () => `FailedMount: MountVolume.SetUp failed for volume "v" : ${message}`),
+    );
     expect([statusOf(w).phase, ...mains(w)]).toEqual(["Pending", "waiting ContainerCreating 0"]);
   });
   it("volume whose ConfigMap comes later", async () => {
-    const w = await run({}, { containers: mounting("v"), volumes: [{ name: "v", configMap: { name: "m", items: [{ key: "k", path: "k" }] } }] });
-    await w.add(CONFIG_MAPS, { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m", namespace: "default" }, data: { k: "v" } });
+    const w = await run(
+      {},
+      {
+        containers: mounting("v"),
+        volumes: [{ name: "v", configMap: { name: "m", items: [{ key: "k", path: "k" }] } }],
+      },
+    );
+    await w.add(CONFIG_MAPS, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "m", namespace: "default" },
+      data: { k: "v" },
+    });
     await w.settle();
     expect(mains(w)).toEqual(["running 0"]);
   });
@@ -311,7 +400,12 @@ describe("a status that a client writes", () => {
     const w = await run({ exit: "1 after 30s" });
     await w.ctx.client
       .resource(PODS)
-      .modify("default", "p", (pod) => ({ ...pod, status: { ...pod.status, phase: "Unknown", message: "so says a client" } }), { subresource: "status" });
+      .modify(
+        "default",
+        "p",
+        (pod) => ({ ...pod, status: { ...pod.status, phase: "Unknown", message: "so says a client" } }),
+        { subresource: "status" },
+      );
     await w.pass(29_000);
     expect(statusOf(w)).toMatchObject({ phase: "Unknown", message: "so says a client" });
     await w.pass(2_000);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { ResourceRef } from "../../client/client.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
 import { type Behaviour, createKubelet, defaultNodes, type Pace } from "../../kubelet/index.js";
 import { World } from "./world.js";
@@ -19,7 +19,9 @@ const pod = (name: string, spec: object = {}, more: object = {}): KubeObject => 
   status: {
     phase: "Pending",
     qosClass: "BestEffort",
-    conditions: [{ type: "PodScheduled", status: "True", lastProbeTime: null, lastTransitionTime: "2025-01-01T00:00:00Z" }],
+    conditions: [
+      { type: "PodScheduled", status: "True", lastProbeTime: null, lastTransitionTime: "2025-01-01T00:00:00Z" },
+    ],
   },
 });
 
@@ -31,10 +33,15 @@ async function world(pace: Pace, behaviour?: Behaviour): Promise<World> {
   return w;
 }
 const get = (w: World, name: string): KubeObject => w.store(PODS).get("default", name) as KubeObject;
-const condition = (o: KubeObject, type: string): { status: string; reason?: string; message?: string; lastTransitionTime?: string } =>
+const condition = (
+  o: KubeObject,
+  type: string,
+): { status: string; reason?: string; message?: string; lastTransitionTime?: string } =>
   o.status.conditions.find((c: { type: string }) => c.type === type);
 const statusWrites = (w: World, name: string): string[] =>
-  w.writes.filter((x) => x.resource === "pods" && x.subresource === "status" && x.key === `default/${name}`).map((x) => x.object?.status.phase);
+  w.writes
+    .filter((x) => x.resource === "pods" && x.subresource === "status" && x.key === `default/${name}`)
+    .map((x) => x.object?.status.phase);
 
 describe("kubelet: pods come to life", () => {
   it("takes a pod from Pending to Running and Ready in one write at instant pace", async () => {
@@ -69,7 +76,11 @@ describe("kubelet: pods come to life", () => {
     });
     expect(c.imageID).toMatch(/^docker\.io\/library\/nginx@sha256:[0-9a-f]{64}$/);
     expect(c.containerID).toMatch(/^containerd:\/\/[0-9a-f]{64}$/);
-    expect(w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").every((x) => x.user === "system:node:node-0")).toBe(true);
+    expect(
+      w.writes
+        .filter((x) => x.resource === "pods" && x.subresource === "status")
+        .every((x) => x.user === "system:node:node-0"),
+    ).toBe(true);
   });
 
   it("tells of images and containers as a kubelet does", async () => {
@@ -78,7 +89,11 @@ describe("kubelet: pods come to life", () => {
     await w.settle();
     const told = w.events.filter((e) => e.about === "Pod/web-0");
     expect(told.map((e) => [e.reason, e.message, e.fieldPath])).toEqual([
-      ["Pulled", 'Container image "nginx:1.27" already present on machine and can be accessed by the pod', "spec.containers{c}"],
+      [
+        "Pulled",
+        'Container image "nginx:1.27" already present on machine and can be accessed by the pod',
+        "spec.containers{c}",
+      ],
       ["Created", "Container created", "spec.containers{c}"],
       ["Started", "Container started", "spec.containers{c}"],
     ]);
@@ -92,7 +107,11 @@ describe("kubelet: pods come to life", () => {
     const first = get(w, "web-0");
     expect(first.status.phase).toBe("Pending");
     expect(first.status.containerStatuses[0].state).toEqual({ waiting: { reason: "ContainerCreating" } });
-    expect(condition(first, "Ready")).toMatchObject({ status: "False", reason: "ContainersNotReady", message: "containers with unready status: [c]" });
+    expect(condition(first, "Ready")).toMatchObject({
+      status: "False",
+      reason: "ContainersNotReady",
+      message: "containers with unready status: [c]",
+    });
     expect(condition(first, "PodReadyToStartContainers").status).toBe("False");
     await w.pass(600);
     expect(get(w, "web-0").status).toMatchObject({ phase: "Pending", podIP: "10.244.0.2" });
@@ -122,10 +141,23 @@ describe("kubelet: pods come to life", () => {
     });
     const order = (): string[] => w.events.filter((e) => e.reason === "Started").map((e) => e.fieldPath ?? "");
     await w.pass(10_000);
-    expect(order()).toEqual(["spec.initContainers{one}", "spec.initContainers{side}", "spec.initContainers{two}", "spec.containers{c}"]);
+    expect(order()).toEqual([
+      "spec.initContainers{one}",
+      "spec.initContainers{side}",
+      "spec.initContainers{two}",
+      "spec.containers{c}",
+    ]);
     const { status } = get(w, "p");
-    expect(status.initContainerStatuses.map((c: { state: object }) => Object.keys(c.state)[0])).toEqual(["terminated", "running", "terminated"]);
-    expect(status.initContainerStatuses[0]).toMatchObject({ ready: true, started: false, state: { terminated: { exitCode: 0, reason: "Completed" } } });
+    expect(status.initContainerStatuses.map((c: { state: object }) => Object.keys(c.state)[0])).toEqual([
+      "terminated",
+      "running",
+      "terminated",
+    ]);
+    expect(status.initContainerStatuses[0]).toMatchObject({
+      ready: true,
+      started: false,
+      state: { terminated: { exitCode: 0, reason: "Completed" } },
+    });
     expect(status.phase).toBe("Running");
     expect(condition(get(w, "p"), "Initialized").status).toBe("True");
   });
@@ -133,11 +165,18 @@ describe("kubelet: pods come to life", () => {
   it("waits for claims, and goes on when they are bound", async () => {
     const w = await world("instant");
     const containers = [{ name: "c", image: "nginx:1.27", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
-    await w.add(PODS, pod("p", { containers, volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-p" } }] }));
+    await w.add(
+      PODS,
+      pod("p", { containers, volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-p" } }] }),
+    );
     await w.settle();
     expect(get(w, "p").status.phase).toBe("Pending");
     await w.add(VOLUMES, { metadata: { name: "pv-1" }, spec: { claimRef: { uid: "claim" } } });
-    await w.add(CLAIMS, { metadata: { name: "data-p", namespace: "default", uid: "claim" }, spec: { volumeName: "pv-1" }, status: { phase: "Bound" } });
+    await w.add(CLAIMS, {
+      metadata: { name: "data-p", namespace: "default", uid: "claim" },
+      spec: { volumeName: "pv-1" },
+      status: { phase: "Bound" },
+    });
     await w.settle();
     expect(get(w, "p").status.phase).toBe("Running");
   });
@@ -152,7 +191,9 @@ describe("kubelet: pods come to life", () => {
       message: 'corresponding condition of pod readiness gate "example.com/in" does not exist.',
     });
     const conditions = [...get(w, "p").status.conditions, { type: "example.com/in", status: "True" }];
-    await w.ctx.client.resource(PODS).modify("default", "p", (o) => ({ ...o, status: { ...o.status, conditions } }), { subresource: "status" });
+    await w.ctx.client
+      .resource(PODS)
+      .modify("default", "p", (o) => ({ ...o, status: { ...o.status, conditions } }), { subresource: "status" });
     await w.settle();
     expect(condition(get(w, "p"), "Ready").status).toBe("True");
   });
@@ -175,12 +216,19 @@ describe("kubelet: pods come to life", () => {
     await w.settle();
     const unready = (o: KubeObject): KubeObject => ({
       ...o,
-      status: { ...o.status, conditions: o.status.conditions.map((c: { type: string }) => (c.type === "Ready" ? { ...c, status: "False" } : c)) },
+      status: {
+        ...o.status,
+        conditions: o.status.conditions.map((c: { type: string }) =>
+          c.type === "Ready" ? { ...c, status: "False" } : c,
+        ),
+      },
     });
     await w.ctx.client.resource(PODS).modify("default", "p", unready, { subresource: "status" });
     await w.pass(60_000);
     expect(condition(get(w, "p"), "Ready").status).toBe("False");
-    await w.ctx.client.resource(PODS).modify("default", "p", (o) => ({ ...o, status: { ...o.status, phase: "Failed" } }), { subresource: "status" });
+    await w.ctx.client
+      .resource(PODS)
+      .modify("default", "p", (o) => ({ ...o, status: { ...o.status, phase: "Failed" } }), { subresource: "status" });
     await w.pass(60_000);
     expect(get(w, "p").status.phase).toBe("Failed");
   });
@@ -189,20 +237,35 @@ describe("kubelet: pods come to life", () => {
     const w = await world("instant");
     await w.add(PODS, pod("p"));
     await w.settle();
-    await w.ctx.client.resource(PODS).modify("default", "p", (o) => ({ ...o, spec: { ...o.spec, containers: [{ name: "c", image: "nginx:1.28" }] } }));
+    await w.ctx.client
+      .resource(PODS)
+      .modify("default", "p", (o) => ({ ...o, spec: { ...o.spec, containers: [{ name: "c", image: "nginx:1.28" }] } }));
     await w.settle();
     const [c] = get(w, "p").status.containerStatuses;
-    expect(c).toMatchObject({ restartCount: 1, image: "docker.io/library/nginx:1.28", ready: true, lastState: { terminated: { exitCode: 0 } } });
+    expect(c).toMatchObject({
+      restartCount: 1,
+      image: "docker.io/library/nginx:1.28",
+      ready: true,
+      lastState: { terminated: { exitCode: 0 } },
+    });
     expect(get(w, "p").status.observedGeneration).toBe(2);
-    expect(w.events.find((e) => e.reason === "Killing")?.message).toBe("Container c definition changed, will be restarted");
+    expect(w.events.find((e) => e.reason === "Killing")?.message).toBe(
+      "Container c definition changed, will be restarted",
+    );
   });
 
   it("goes through ErrImagePull and ImagePullBackOff when an image cannot be had", async () => {
     let broken = true;
-    const w = await world("brisk", { ...createImageBehaviour("known"), pull: () => (broken ? { ok: false, message: "no such image" } : { ok: true }) });
+    const w = await world("brisk", {
+      ...createImageBehaviour("known"),
+      pull: () => (broken ? { ok: false, message: "no such image" } : { ok: true }),
+    });
     await w.add(PODS, pod("p"));
     await w.pass(1000);
-    expect(get(w, "p").status.containerStatuses[0].state.waiting).toEqual({ reason: "ErrImagePull", message: "no such image" });
+    expect(get(w, "p").status.containerStatuses[0].state.waiting).toEqual({
+      reason: "ErrImagePull",
+      message: "no such image",
+    });
     await w.pass(2000);
     expect(get(w, "p").status.containerStatuses[0].state.waiting).toEqual({
       reason: "ImagePullBackOff",
@@ -233,11 +296,17 @@ describe("kubelet: pods end", () => {
     await w.add(PODS, pod("p"));
     await w.settle();
     const seen: string[] = [];
-    w.store(PODS).handle({ update: (o) => seen.push(`${o.status.phase}/${o.metadata.deletionGracePeriodSeconds}`), delete: () => seen.push("gone") });
+    w.store(PODS).handle({
+      update: (o) => seen.push(`${o.status.phase}/${o.metadata.deletionGracePeriodSeconds}`),
+      delete: () => seen.push("gone"),
+    });
     await w.ctx.client.resource(PODS).delete("default", "p");
     await w.settle();
     expect(seen).toEqual(["Running/30", "Succeeded/30", "gone"]);
-    expect(w.events.find((e) => e.reason === "Killing")).toMatchObject({ message: "Stopping container c", fieldPath: "spec.containers{c}" });
+    expect(w.events.find((e) => e.reason === "Killing")).toMatchObject({
+      message: "Stopping container c",
+      fieldPath: "spec.containers{c}",
+    });
   });
 
   it("gives the pod its grace at a pace that waits", async () => {
@@ -264,30 +333,40 @@ describe("kubelet: pods end", () => {
     expect(get(w, "p")).toBeUndefined();
   });
 
-  it.each(["instant", "brisk"] as const)("lets pods go together that were deleted one after the other, at %s pace", async (pace) => {
-    const w = new World();
-    createKubelet({ pace, shortestStopMs: 250 }).start(w.ctx);
-    for (const node of defaultNodes(1)) await w.add(NODES, node);
-    for (const name of ["a", "b"]) await w.add(PODS, pod(name));
-    await w.pass(10_020);
-    const there = (): readonly boolean[] => ["a", "b"].map((name) => get(w, name) !== undefined);
-    await w.ctx.client.resource(PODS).delete("default", "a");
-    await w.pass(30);
-    await w.ctx.client.resource(PODS).delete("default", "b");
-    const seen = new Set<string>();
-    for (let i = 0; i < 50; i++) {
-      seen.add(there().join());
-      await w.pass(10);
-    }
-    expect([...seen]).toEqual(["true,true", "false,false"]);
-  });
+  it.each(["instant", "brisk"] as const)(
+    "lets pods go together that were deleted one after the other, at %s pace",
+    async (pace) => {
+      const w = new World();
+      createKubelet({ pace, shortestStopMs: 250 }).start(w.ctx);
+      for (const node of defaultNodes(1)) await w.add(NODES, node);
+      for (const name of ["a", "b"]) await w.add(PODS, pod(name));
+      await w.pass(10_020);
+      const there = (): readonly boolean[] => ["a", "b"].map((name) => get(w, name) !== undefined);
+      await w.ctx.client.resource(PODS).delete("default", "a");
+      await w.pass(30);
+      await w.ctx.client.resource(PODS).delete("default", "b");
+      const seen = new Set<string>();
+      for (let i = 0; i < 50; i++) {
+        seen.add(there().join());
+        await w.pass(10);
+      }
+      expect([...seen]).toEqual(["true,true", "false,false"]);
+    },
+  );
 
   it("lets a pod go at once in which nothing runs, though the clock stands still", async () => {
     const w = new World();
     createKubelet({ pace: "instant", shortestStopMs: 250 }).start(w.ctx);
     for (const node of defaultNodes(1)) await w.add(NODES, node);
     await w.pass(20);
-    await w.add(PODS, pod("crash", { containers: [{ name: "c", image: "nginx" }] }, { annotations: { "simulate.mockube.dev/exit": "1" } }));
+    await w.add(
+      PODS,
+      pod(
+        "crash",
+        { containers: [{ name: "c", image: "nginx" }] },
+        { annotations: { "simulate.mockube.dev/exit": "1" } },
+      ),
+    );
     await w.settle();
     await w.ctx.client.resource(PODS).delete("default", "crash");
     await w.settle();
@@ -355,15 +434,27 @@ describe("kubelet: nodes", () => {
     });
     await w.settle();
     const mine = w.store(NODES).get("", "mine") as KubeObject;
-    expect(mine.status).toMatchObject({ capacity: { cpu: "4" }, allocatable: { cpu: "3" }, nodeInfo: { kubeletVersion: "v1.36.3" } });
-    expect(condition(mine, "Ready")).toMatchObject({ status: "True", reason: "KubeletReady", message: "kubelet is posting ready status" });
+    expect(mine.status).toMatchObject({
+      capacity: { cpu: "4" },
+      allocatable: { cpu: "3" },
+      nodeInfo: { kubeletVersion: "v1.36.3" },
+    });
+    expect(condition(mine, "Ready")).toMatchObject({
+      status: "True",
+      reason: "KubeletReady",
+      message: "kubelet is posting ready status",
+    });
     const ips = w
       .store(NODES)
       .list()
       .map((n) => n.status.addresses[0].address);
     expect(new Set(ips).size).toBe(3);
     const lease = w.store(LEASES).get("kube-node-lease", "mine") as KubeObject;
-    expect(lease.spec).toMatchObject({ holderIdentity: "mine", leaseDurationSeconds: 40, renewTime: "2025-01-01T00:00:00.000000Z" });
+    expect(lease.spec).toMatchObject({
+      holderIdentity: "mine",
+      leaseDurationSeconds: 40,
+      renewTime: "2025-01-01T00:00:00.000000Z",
+    });
     await w.pass(10_000);
     await w.ctx.heartbeats.renew();
     expect(w.store(LEASES).get("kube-node-lease", "mine")?.spec.renewTime).toBe("2025-01-01T00:00:10.000000Z");
@@ -371,7 +462,12 @@ describe("kubelet: nodes", () => {
 
   it("spreads the default nodes over three zones", () => {
     const nodes = defaultNodes(4);
-    expect(nodes.map((n) => n.metadata.labels?.["topology.kubernetes.io/zone"])).toEqual(["local-a", "local-b", "local-c", "local-a"]);
+    expect(nodes.map((n) => n.metadata.labels?.["topology.kubernetes.io/zone"])).toEqual([
+      "local-a",
+      "local-b",
+      "local-c",
+      "local-a",
+    ]);
     expect(nodes[1]).toMatchObject({ metadata: { name: "node-1" }, spec: { podCIDR: "10.244.1.0/24" } });
   });
 });

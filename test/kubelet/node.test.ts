@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { NODES, type Node } from "../../client/api.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import { NEWEST } from "../../api/kinds/releases/index.js";
+import { NODES, type Node } from "../../client/api.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { runNodes } from "../../kubelet/node/index.js";
 import { STOPPED } from "../../kubelet/node/status.js";
-import { NEWEST } from "../../api/kinds/releases/index.js";
 import { World } from "./world.js";
 
 const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
@@ -16,13 +16,26 @@ async function clusterWith(node: Partial<Node> & { annotations?: Record<string, 
   const running = runNodes(world.ctx, { network: createNetwork(), release: NEWEST, leaseRenewMs: 10_000 });
   await world.add(NODES, { metadata: { name: "n", annotations }, spec: {}, ...more });
   await world.settle();
-  return { world, running, status: () => world.store(NODES).get("", "n")?.status, lease: () => world.store(LEASES).get("kube-node-lease", "n")?.spec };
+  return {
+    world,
+    running,
+    status: () => world.store(NODES).get("", "n")?.status,
+    lease: () => world.store(LEASES).get("kube-node-lease", "n")?.spec,
+  };
 }
 
 describe("a node", () => {
   it.each<[string, Parameters<typeof clusterWith>[0], object | undefined]>([
-    ["reports what it has", {}, { capacity: { cpu: "32", pods: "1100" }, allocatable: { cpu: "32" }, nodeInfo: { kubeletVersion: "v1.36.3" } }],
-    ["keeps the capacity that it was given", { status: { capacity: { cpu: "2" } } }, { capacity: { cpu: "2" }, allocatable: { cpu: "2" } }],
+    [
+      "reports what it has",
+      {},
+      { capacity: { cpu: "32", pods: "1100" }, allocatable: { cpu: "32" }, nodeInfo: { kubeletVersion: "v1.36.3" } },
+    ],
+    [
+      "keeps the capacity that it was given",
+      { status: { capacity: { cpu: "2" } } },
+      { capacity: { cpu: "2" }, allocatable: { cpu: "2" } },
+    ],
     [
       "keeps what an autoscaler says of its new machine",
       {
@@ -55,7 +68,10 @@ describe("a node", () => {
     running.stop();
   });
   const at = (second: number): string => `2025-01-01T00:00:${String(second).padStart(2, "0")}.000000Z`;
-  const stop = (now: KubeObject): KubeObject => ({ ...now, metadata: { ...now.metadata, annotations: { [STOPPED]: "true" } } });
+  const stop = (now: KubeObject): KubeObject => ({
+    ...now,
+    metadata: { ...now.metadata, annotations: { [STOPPED]: "true" } },
+  });
 
   it("renews its lease in its own name, at most every ten seconds, when a client looks at it", async () => {
     const { world, lease, running } = await clusterWith();
@@ -67,7 +83,9 @@ describe("a node", () => {
     await world.pass(9000);
     await world.ctx.heartbeats.renew();
     expect(lease().renewTime).toBe(at(20));
-    expect(new Set(world.writes.filter((w) => w.resource === "leases").map((w) => w.user))).toEqual(new Set(["system:node:n"]));
+    expect(new Set(world.writes.filter((w) => w.resource === "leases").map((w) => w.user))).toEqual(
+      new Set(["system:node:n"]),
+    );
     running.stop();
   });
   it("renews its lease regularly while a client watches it", async () => {
@@ -84,7 +102,9 @@ describe("a node", () => {
   });
   it("renews a lease from the future, as it finds one after a restart on a clock that was set back", async () => {
     const { world, lease, running } = await clusterWith();
-    await world.ctx.client.resource(LEASES).modify("kube-node-lease", "n", (now) => ({ ...now, spec: { ...now.spec, renewTime: at(59) } }));
+    await world.ctx.client
+      .resource(LEASES)
+      .modify("kube-node-lease", "n", (now) => ({ ...now, spec: { ...now.spec, renewTime: at(59) } }));
     await world.pass(10_000);
     await world.ctx.heartbeats.renew();
     expect(lease().renewTime).toBe(at(10));

@@ -1,6 +1,6 @@
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { ResourceRef } from "../../client/client.js";
 import type { RunningController } from "../../client/component/types.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { createKubelet, defaultNodes, type Pace } from "../../kubelet/index.js";
 import { World } from "./world.js";
 
@@ -17,10 +17,16 @@ export async function startOver(w: World, pace: Pace): Promise<void> {
 }
 
 /** A node with one pod, `p`, whose container is `c`; settled. `annotations` are the node's. */
-export async function onePod(pace: Pace, spec: object, metadata: object, annotations?: Record<string, string>): Promise<World> {
+export async function onePod(
+  pace: Pace,
+  spec: object,
+  metadata: object,
+  annotations?: Record<string, string>,
+): Promise<World> {
   const w = new World();
   kubelets.set(w, createKubelet({ pace }).start(w.ctx));
-  for (const node of defaultNodes(1)) await w.add(NODES, annotations ? { ...node, metadata: { ...node.metadata, annotations } } : node);
+  for (const node of defaultNodes(1))
+    await w.add(NODES, annotations ? { ...node, metadata: { ...node.metadata, annotations } } : node);
   await w.add(PODS, {
     apiVersion: "v1",
     kind: "Pod",

@@ -9,8 +9,17 @@ const HOSTS = 253;
 /** Services take all of 10.0.0.0/8, which leaves the 256 subnets of 10.244.0.0/16 for pods. */
 const ALL_OF_TEN = "10.0.0.0/8";
 
-const addPod = (world: World, name: string, nodeName = "node-0", status: object = { phase: "Pending", conditions: [] }) =>
-  world.add(PODS, { metadata: { name, namespace: "default" }, spec: { nodeName, containers: [{ name: "c", image: "i:1" }] }, status });
+const addPod = (
+  world: World,
+  name: string,
+  nodeName = "node-0",
+  status: object = { phase: "Pending", conditions: [] },
+) =>
+  world.add(PODS, {
+    metadata: { name, namespace: "default" },
+    spec: { nodeName, containers: [{ name: "c", image: "i:1" }] },
+    status,
+  });
 const statusOf = (world: World, name: string) => world.store(PODS).get("default", name)?.status;
 
 describe("pod IPs", () => {
@@ -21,7 +30,8 @@ describe("pod IPs", () => {
     await world.settle();
     first.stop();
     const network = createNetwork();
-    for (let i = 0; i < 2 * HOSTS + 1; i++) await addPod(world, `old-${i}`, "node-0", { phase: "Succeeded", podIP: network.allocate("node-0", `${i}`) });
+    for (let i = 0; i < 2 * HOSTS + 1; i++)
+      await addPod(world, `old-${i}`, "node-0", { phase: "Succeeded", podIP: network.allocate("node-0", `${i}`) });
 
     const second = createKubelet({ pace: "instant" }).start(world.ctx);
     await addPod(world, "new");
@@ -60,10 +70,15 @@ describe("pod IPs", () => {
     await world.settle();
 
     const waiting = statusOf(world, "p");
-    expect(waiting).toMatchObject({ phase: "Pending", containerStatuses: [{ ready: false, state: { waiting: { reason: "ContainerCreating" } } }] });
+    expect(waiting).toMatchObject({
+      phase: "Pending",
+      containerStatuses: [{ ready: false, state: { waiting: { reason: "ContainerCreating" } } }],
+    });
     expect(waiting.podIP).toBeUndefined();
     const warnings = world.events.filter(({ about, type }) => about === "Pod/p" && type === "Warning");
-    expect(warnings).toMatchObject([{ reason: "FailedCreatePodSandBox", message: expect.stringContaining("no IP addresses available") }]);
+    expect(warnings).toMatchObject([
+      { reason: "FailedCreatePodSandBox", message: expect.stringContaining("no IP addresses available") },
+    ]);
 
     await world.ctx.client.resource(NODES).delete("", "node-7");
     await world.pass(10_000);

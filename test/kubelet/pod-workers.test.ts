@@ -6,8 +6,14 @@ import { newRuntime, type PodRuntime } from "../../kubelet/runtime-manager/runti
 import { World } from "./world.js";
 
 const node: Node = { metadata: { name: "n" }, spec: {} };
-const created: Pod = { metadata: { name: "p", namespace: "a", uid: "u" }, spec: { nodeName: "n", containers: [{ name: "c", image: "i" }] } };
-const deleted: Pod = { ...created, metadata: { ...created.metadata, deletionTimestamp: "2025-01-01T00:00:00Z", deletionGracePeriodSeconds: 30 } };
+const created: Pod = {
+  metadata: { name: "p", namespace: "a", uid: "u" },
+  spec: { nodeName: "n", containers: [{ name: "c", image: "i" }] },
+};
+const deleted: Pod = {
+  ...created,
+  metadata: { ...created.metadata, deletionTimestamp: "2025-01-01T00:00:00Z", deletionGracePeriodSeconds: 30 },
+};
 
 /** Workers whose neighbours note down what they are asked to do. The API shows `pod`, whatever is written. */
 function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
@@ -25,13 +31,23 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
     shortestStopMs: 0,
     podOf: () => api.pod,
     nodeOf: () => node,
-    client: (name) => ({ delete: async (namespace, pod, options) => void calls.push(`${name} deletes ${namespace}/${pod} ${JSON.stringify(options)}`) }),
+    client: (name) => ({
+      delete: async (namespace, pod, options) =>
+        void calls.push(`${name} deletes ${namespace}/${pod} ${JSON.stringify(options)}`),
+    }),
     behaviourOn: () => createImageBehaviour("any"),
     tell: () => {},
     evicts: () => {},
     images: { ensureImageExists: () => ({ events: [] }), missingSecrets: () => [] },
     devices: { faultOf: () => undefined },
-    volumes: { areReady: () => true, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [], changed: () => {} },
+    volumes: {
+      areReady: () => true,
+      unprocessed: () => [],
+      unattached: () => [],
+      faults: () => [],
+      setUp: () => [],
+      changed: () => {},
+    },
     runtimes: {
       runner: undefined,
       of,
@@ -44,7 +60,8 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
     },
     statuses: {
       async sync(_, runtime) {
-        if (runtime.dirty) calls.push(`status: ${runtime.containers.map((c) => `${c.state.kind}${c.ready ? ", ready" : ""}`)}`);
+        if (runtime.dirty)
+          calls.push(`status: ${runtime.containers.map((c) => `${c.state.kind}${c.ready ? ", ready" : ""}`)}`);
         runtime.dirty = false;
       },
       reject: async (_pod, _runtime, { reason }) => void calls.push(`rejected: ${reason}`),
@@ -85,14 +102,19 @@ describe("the pod workers", () => {
   });
   it("finish a deletion that was interrupted after the grace period was set to 0, unless finalizers hold the pod", async () => {
     const removals = async (finalizers?: string[]) => {
-      const calls = await workersWith().update({ ...deleted, metadata: { ...deleted.metadata, deletionGracePeriodSeconds: 0, finalizers } });
+      const calls = await workersWith().update({
+        ...deleted,
+        metadata: { ...deleted.metadata, deletionGracePeriodSeconds: 0, finalizers },
+      });
       return calls.filter((call) => call.startsWith("n deletes a/p")).length;
     };
     expect(await removals()).toBe(1);
     expect(await removals(["example.com/hold"])).toBe(0);
   });
   it("reject a pod once, and start nothing of it while the API still shows it as new", async () => {
-    const { update } = workersWith({ allocations: { admit: () => ({ reason: "OutOfcpu", message: "" }), release: () => {} } });
+    const { update } = workersWith({
+      allocations: { admit: () => ({ reason: "OutOfcpu", message: "" }), release: () => {} },
+    });
     expect([await update(), await update()]).toEqual([["rejected: OutOfcpu"], []]);
   });
   it("leave a pod alone whose node does not work, or that a client has declared finished", async () => {
@@ -101,7 +123,14 @@ describe("the pod workers", () => {
   });
   it("look again at what waits for volumes when a claim of its namespace is there", async () => {
     let areReady = false;
-    const volumes = { areReady: () => areReady, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [], changed: () => {} };
+    const volumes = {
+      areReady: () => areReady,
+      unprocessed: () => [],
+      unattached: () => [],
+      faults: () => [],
+      setUp: () => [],
+      changed: () => {},
+    };
     const { update, workers, world, calls } = workersWith({ volumes });
     await update();
     areReady = true;

@@ -1,11 +1,17 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../client/api.js";
 import type { Probe } from "../../api/kinds/schema/api/core.v1.js";
-import { type Failing, createImageBehaviour } from "../../kubelet/behaviour.js";
+import type { Pod } from "../../client/api.js";
+import { createImageBehaviour, type Failing } from "../../kubelet/behaviour.js";
 import type { ProbeResult } from "../../kubelet/inside/asking.js";
 import type { Runner } from "../../kubelet/inside/runner.js";
 import { nextProbe } from "../../kubelet/prober.js";
-import { type ContainerRuntime, newRuntime, PROBES, type ProbeType, startContainer } from "../../kubelet/runtime-manager/runtime.js";
+import {
+  type ContainerRuntime,
+  newRuntime,
+  PROBES,
+  type ProbeType,
+  startContainer,
+} from "../../kubelet/runtime-manager/runtime.js";
 
 const START = Date.parse("2025-01-01T00:00:00Z");
 const NEVER_PASSES: Failing = { from: 0, until: Number.POSITIVE_INFINITY };
@@ -21,13 +27,19 @@ interface Probed {
 
 /** Runs the probe's rounds of so many seconds. The result is the container, and what was said. */
 function probe({ type, probe, before = { started: true, ready: false }, failing, answer }: Probed, seconds: number) {
-  const container = { name: "c", image: "i", [PROBES[type]]: { tcpSocket: { port: 80 }, periodSeconds: 10, failureThreshold: 2, ...probe } };
+  const container = {
+    name: "c",
+    image: "i",
+    [PROBES[type]]: { tcpSocket: { port: 80 }, periodSeconds: 10, failureThreshold: 2, ...probe },
+  };
   const pod: Pod = { metadata: { uid: "u" }, spec: { containers: [container] } };
   const runtime = newRuntime(pod, START);
   const [c] = runtime.containers;
   startContainer(runtime, c, new Date(START).toISOString());
   Object.assign(c, before);
-  const runner = answer && ({ answers: () => true, ask: (_, __, ___, done) => done(answer), stop: () => {} } as Partial<Runner> as Runner);
+  const runner =
+    answer &&
+    ({ answers: () => true, ask: (_, __, ___, done) => done(answer), stop: () => {} } as Partial<Runner> as Runner);
   const behaviour = { ...createImageBehaviour("any"), failing: () => failing };
   const reasons: string[] = [];
   for (let now = START; now <= START + seconds * 1000; now += 1000)
@@ -41,7 +53,12 @@ function probe({ type, probe, before = { started: true, ready: false }, failing,
 
 describe("the prober", () => {
   it.each<[string, Probed, number, Partial<ReturnType<typeof probe>>]>([
-    ["ready once it passes", { type: "readiness", failing: { from: 0, until: 15 } }, 20, { ready: true, reasons: ["Unhealthy", "Unhealthy"] }],
+    [
+      "ready once it passes",
+      { type: "readiness", failing: { from: 0, until: 15 } },
+      20,
+      { ready: true, reasons: ["Unhealthy", "Unhealthy"] },
+    ],
     ["not ready before", { type: "readiness", failing: { from: 0, until: 15 } }, 19, { ready: false }],
     [
       "ready until it has failed often enough",
@@ -49,13 +66,48 @@ describe("the prober", () => {
       9,
       { ready: true, reasons: ["Unhealthy"] },
     ],
-    ["not ready after that", { type: "readiness", before: { started: true, ready: true }, answer: { result: "failed", output: "" } }, 10, { ready: false }],
-    ["alive after one failure", { type: "liveness", failing: NEVER_PASSES }, 9, { state: "running", reasons: ["Unhealthy"] }],
-    ["killed after the second", { type: "liveness", failing: NEVER_PASSES }, 10, { state: "terminated", reasons: ["Unhealthy", "Unhealthy", "Killing"] }],
-    ["started once it passes", { type: "startup", before: { started: false }, answer: { result: "passed", output: "" } }, 0, { started: true, reasons: [] }],
-    ["not asked whether it is alive before it has started", { type: "liveness", before: { started: false }, failing: NEVER_PASSES }, 60, { reasons: [] }],
-    ["asked after its initial delay", { type: "liveness", probe: { initialDelaySeconds: 30 }, failing: NEVER_PASSES }, 30, { reasons: ["Unhealthy"] }],
-    ["left as it is by an error", { type: "liveness", answer: { result: "errored", output: "" } }, 60, { state: "running" }],
+    [
+      "not ready after that",
+      { type: "readiness", before: { started: true, ready: true }, answer: { result: "failed", output: "" } },
+      10,
+      { ready: false },
+    ],
+    [
+      "alive after one failure",
+      { type: "liveness", failing: NEVER_PASSES },
+      9,
+      { state: "running", reasons: ["Unhealthy"] },
+    ],
+    [
+      "killed after the second",
+      { type: "liveness", failing: NEVER_PASSES },
+      10,
+      { state: "terminated", reasons: ["Unhealthy", "Unhealthy", "Killing"] },
+    ],
+    [
+      "started once it passes",
+      { type: "startup", before: { started: false }, answer: { result: "passed", output: "" } },
+      0,
+      { started: true, reasons: [] },
+    ],
+    [
+      "not asked whether it is alive before it has started",
+      { type: "liveness", before: { started: false }, failing: NEVER_PASSES },
+      60,
+      { reasons: [] },
+    ],
+    [
+      "asked after its initial delay",
+      { type: "liveness", probe: { initialDelaySeconds: 30 }, failing: NEVER_PASSES },
+      30,
+      { reasons: ["Unhealthy"] },
+    ],
+    [
+      "left as it is by an error",
+      { type: "liveness", answer: { result: "errored", output: "" } },
+      60,
+      { state: "running" },
+    ],
   ])("a container is %s", (_, probed, seconds, expected) => {
     expect(probe(probed, seconds)).toMatchObject(expected);
   });

@@ -9,13 +9,18 @@ const run = (told: Record<string, string>, container: object, spec: object = {})
   onePod(
     "instant",
     { containers: [{ name: "c", image: "i:1", ...container }], ...spec },
-    { annotations: Object.fromEntries(Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value])) },
+    {
+      annotations: Object.fromEntries(
+        Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
+      ),
+    },
   );
 const now = (w: World) => {
   const { state, started, ready, restartCount } = statusOf(w).containerStatuses[0];
   return [state.waiting?.reason ?? Object.keys(state)[0], started, ready, restartCount];
 };
-const said = (w: World): string[] => w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => `${e.type} ${e.reason} ${e.message}`);
+const said = (w: World): string[] =>
+  w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => `${e.type} ${e.reason} ${e.message}`);
 
 describe("probes: rounds and thresholds", () => {
   it("readiness: asked every period, told of each failure, ready after as many successes as the threshold says", async () => {
@@ -34,18 +39,25 @@ describe("probes: rounds and thresholds", () => {
     expect(said(w)).toHaveLength(2);
   });
 
-  it.each(["instant", "brisk"] as const)("a pod that is to be asked after more than five minutes is not ready before, at pace %s", async (pace) => {
-    const started = (initialDelaySeconds: number): Promise<World> =>
-      onePod(pace, { containers: [{ name: "c", image: "i:1", readinessProbe: { ...HTTP, initialDelaySeconds } }] }, {});
-    const usual = await started(300);
-    await usual.pass(5_000);
-    expect(now(usual)).toEqual(["running", true, true, 0]);
-    const held = await started(330);
-    await held.pass(329_000);
-    expect(now(held)).toEqual(["running", true, false, 0]);
-    await held.pass(5_000);
-    expect(now(held)).toEqual(["running", true, true, 0]);
-  });
+  it.each(["instant", "brisk"] as const)(
+    "a pod that is to be asked after more than five minutes is not ready before, at pace %s",
+    async (pace) => {
+      const started = (initialDelaySeconds: number): Promise<World> =>
+        onePod(
+          pace,
+          { containers: [{ name: "c", image: "i:1", readinessProbe: { ...HTTP, initialDelaySeconds } }] },
+          {},
+        );
+      const usual = await started(300);
+      await usual.pass(5_000);
+      expect(now(usual)).toEqual(["running", true, true, 0]);
+      const held = await started(330);
+      await held.pass(329_000);
+      expect(now(held)).toEqual(["running", true, false, 0]);
+      await held.pass(5_000);
+      expect(now(held)).toEqual(["running", true, true, 0]);
+    },
+  );
 
   it("readiness that never comes restarts nothing", async () => {
     const w = await run({ ready: "never" }, { readinessProbe: HTTP });
@@ -56,11 +68,17 @@ describe("probes: rounds and thresholds", () => {
   it("startup: nothing else is asked before it has passed", async () => {
     const w = await run(
       { startup: "7s", live: "0s" },
-      { startupProbe: { ...HTTP, failureThreshold: 30 }, livenessProbe: { ...HTTP, failureThreshold: 3 }, readinessProbe: HTTP },
+      {
+        startupProbe: { ...HTTP, failureThreshold: 30 },
+        livenessProbe: { ...HTTP, failureThreshold: 3 },
+        readinessProbe: HTTP,
+      },
     );
     await w.pass(5_000);
     expect(now(w)).toEqual(["running", false, false, 0]);
-    expect(said(w)).toEqual(Array.from({ length: 2 }, () => "Warning Unhealthy Startup probe failed: HTTP probe failed with statuscode: 503"));
+    expect(said(w)).toEqual(
+      Array.from({ length: 2 }, () => "Warning Unhealthy Startup probe failed: HTTP probe failed with statuscode: 503"),
+    );
     await w.pass(5_000);
     expect(now(w)).toEqual(["running", true, true, 0]);
     expect(said(w).at(-1)).toBe("Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500");

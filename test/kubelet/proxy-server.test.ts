@@ -18,7 +18,9 @@ beforeAll(async () => {
   await node("node-1", NODE_1);
   await node("node-2", NODE_2);
   await node("stopped", STOPPED, { metadata: { annotations: { [STOPPED_NODE]: "true" } } });
-  await node("leaving", LEAVING, { spec: { taints: [{ key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" }] } });
+  await node("leaving", LEAVING, {
+    spec: { taints: [{ key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" }] },
+  });
   const service = (name: string, healthCheckNodePort: number, more: object = {}) =>
     made.create(`services/${name}`, {
       ...more,
@@ -38,12 +40,20 @@ beforeAll(async () => {
     nodeName,
     conditions: { ready, serving: true, terminating: !ready },
   });
-  await slice("web-1", "IPv4", [at("10.244.1.2", "node-1"), at("10.244.1.3", "node-1"), at("10.244.2.2", "node-2", false)]);
+  await slice("web-1", "IPv4", [
+    at("10.244.1.2", "node-1"),
+    at("10.244.1.3", "node-1"),
+    at("10.244.2.2", "node-2", false),
+  ]);
   // the same address with another port counts once
   await slice("web-2", "IPv4", [at("10.244.1.2", "node-1")]);
   await slice("web-6", "IPv6", [at("fd00::1", "node-2")]);
   const informers = createInformers(made.services);
-  ports = createProxyPorts({ informers, addresses: createAddresses(informers, () => undefined), now: () => Date.parse("2026-01-02T03:04:05Z") });
+  ports = createProxyPorts({
+    informers,
+    addresses: createAddresses(informers, () => undefined),
+    now: () => Date.parse("2026-01-02T03:04:05Z"),
+  });
 });
 
 describe("kube-proxy's own servers", () => {
@@ -53,7 +63,11 @@ describe("kube-proxy's own servers", () => {
   ])("the health check of a service: %s", (_, address, status, localEndpoints) => {
     const answer = ports(address, 30100, CLIENT)?.("/any");
     expect(answer).toMatchObject({ status, headers: { "x-load-balancing-endpoint-weight": `${localEndpoints}` } });
-    expect(JSON.parse(answer?.body ?? "")).toEqual({ service: { namespace: "default", name: "web" }, localEndpoints, serviceProxyHealthy: true });
+    expect(JSON.parse(answer?.body ?? "")).toEqual({
+      service: { namespace: "default", name: "web" },
+      localEndpoints,
+      serviceProxyHealthy: true,
+    });
   });
   it.each([
     ["another port", NODE_1, 30102, CLIENT],
@@ -70,7 +84,12 @@ describe("kube-proxy's own servers", () => {
       return [status, body?.startsWith("{") ? JSON.parse(body) : body];
     };
     const time = "2026-01-02T03:04:05.000Z";
-    const health = { lastUpdated: time, currentTime: time, healthy: true, status: { IPv4: { lastUpdated: time, healthy: true } } };
+    const health = {
+      lastUpdated: time,
+      currentTime: time,
+      healthy: true,
+      status: { IPv4: { lastUpdated: time, healthy: true } },
+    };
     expect(ask(NODE_1, "/healthz")).toEqual([200, { ...health, nodeEligible: true }]);
     expect(ask(LEAVING, "/healthz")).toEqual([503, { ...health, nodeEligible: false }]);
     expect(ask(LEAVING, "/livez")).toEqual([200, health]);

@@ -18,9 +18,26 @@ let now = 0;
 beforeAll(async () => {
   const made = await world();
   const service = (name: string, spec: object, more: object = {}) => made.create(`services/${name}`, { spec, ...more });
-  const slice = (name: string, service: string, ports: readonly object[], endpoints: readonly object[], more: object = {}) =>
-    made.create(`endpointslices/${name}`, { metadata: { labels: { "kubernetes.io/service-name": service } }, addressType: "IPv4", ports, endpoints, ...more });
-  const at = (address: string, conditions?: object, nodeName?: string, more: object = {}) => ({ addresses: [address], conditions, nodeName, ...more });
+  const slice = (
+    name: string,
+    service: string,
+    ports: readonly object[],
+    endpoints: readonly object[],
+    more: object = {},
+  ) =>
+    made.create(`endpointslices/${name}`, {
+      metadata: { labels: { "kubernetes.io/service-name": service } },
+      addressType: "IPv4",
+      ports,
+      endpoints,
+      ...more,
+    });
+  const at = (address: string, conditions?: object, nodeName?: string, more: object = {}) => ({
+    addresses: [address],
+    conditions,
+    nodeName,
+    ...more,
+  });
   for (const [name, address, zone] of [
     ["node-1", NODE_1, "a"],
     ["node-2", NODE_2, "b"],
@@ -42,8 +59,13 @@ beforeAll(async () => {
     { containerPort: 8082, hostPort: 5000, hostIP: NODE_1, protocol: "UDP" },
     { containerPort: 8083, hostPort: 5001 },
   ];
-  const open = await made.create("pods/open", { spec: { nodeName: "node-1", containers: [{ name: "c", image: "i", ports }] } });
-  await made.put("pods/open/status", { ...open, status: { phase: "Running", podIP: "10.244.1.30", podIPs: [{ ip: "10.244.1.30" }] } });
+  const open = await made.create("pods/open", {
+    spec: { nodeName: "node-1", containers: [{ name: "c", image: "i", ports }] },
+  });
+  await made.put("pods/open/status", {
+    ...open,
+    status: { phase: "Running", podIP: "10.244.1.30", podIPs: [{ ip: "10.244.1.30" }] },
+  });
   await service("web", {
     clusterIP: WEB,
     ports: [
@@ -65,7 +87,12 @@ beforeAll(async () => {
   await slice("web-2", "web", [{ name: "http", port: 8081 }], [at("10.0.0.5", READY)]);
   await slice("web-6", "web", [http], [at("fd00::1")], { addressType: "IPv6" });
   await service("leaving", { clusterIP: "10.96.0.10", ports: [{ port: 80 }] });
-  await slice("leaving-1", "leaving", [{ port: 80 }], [at("10.0.1.1", STOPPING), at("10.0.1.2", { ready: false, serving: false, terminating: true })]);
+  await slice(
+    "leaving-1",
+    "leaving",
+    [{ port: 80 }],
+    [at("10.0.1.1", STOPPING), at("10.0.1.2", { ready: false, serving: false, terminating: true })],
+  );
   await service("empty", { clusterIP: "10.96.0.11", ports: [{ port: 80 }] });
 
   await service("local", {
@@ -83,14 +110,30 @@ beforeAll(async () => {
     loadBalancerSourceRanges: ["10.244.1.0/24"],
     ports: [{ port: 80, nodePort: 30081 }],
   });
-  await slice("open-1", "open", [{ port: 8080 }], [at("10.244.1.21", READY, "node-1"), at("10.244.2.21", READY, "node-2")]);
-  await service("left", { clusterIP: "10.96.0.16", ports: [{ port: 80 }] }, { metadata: { labels: { "service.kubernetes.io/service-proxy-name": "mine" } } });
+  await slice(
+    "open-1",
+    "open",
+    [{ port: 8080 }],
+    [at("10.244.1.21", READY, "node-1"), at("10.244.2.21", READY, "node-2")],
+  );
+  await service(
+    "left",
+    { clusterIP: "10.96.0.16", ports: [{ port: 80 }] },
+    { metadata: { labels: { "service.kubernetes.io/service-proxy-name": "mine" } } },
+  );
   await slice("left-1", "left", [{ port: 80 }], [at("10.0.3.1", READY)]);
-  const headless = { metadata: { labels: { "kubernetes.io/service-name": "empty", "service.kubernetes.io/headless": "" } } };
+  const headless = {
+    metadata: { labels: { "kubernetes.io/service-name": "empty", "service.kubernetes.io/headless": "" } },
+  };
   await slice("empty-1", "empty", [{ port: 80 }], [at("10.0.3.2", READY)], headless);
   await service("near", { clusterIP: "10.96.0.14", ports: [{ port: 80 }] });
   const forZone = (zone: string) => ({ zone, hints: { forZones: [{ name: zone }] } });
-  await slice("near-1", "near", [{ port: 80 }], [at("10.244.1.22", READY, "node-1", forZone("a")), at("10.244.2.22", READY, "node-2", forZone("b"))]);
+  await slice(
+    "near-1",
+    "near",
+    [{ port: 80 }],
+    [at("10.244.1.22", READY, "node-1", forZone("a")), at("10.244.2.22", READY, "node-2", forZone("b"))],
+  );
   await service("sticky", { clusterIP: "10.96.0.15", sessionAffinity: "ClientIP", ports: [{ port: 80 }] });
   await slice(
     "sticky-1",
@@ -99,14 +142,28 @@ beforeAll(async () => {
     Array.from({ length: 50 }, (_, i) => at(`10.0.2.${i + 1}`, READY)),
   );
   const informers = createInformers(made.services);
-  route = createProxy({ informers, addresses: createAddresses(informers, () => undefined), random: Math.random, now: () => now });
+  route = createProxy({
+    informers,
+    addresses: createAddresses(informers, () => undefined),
+    random: Math.random,
+    now: () => now,
+  });
 });
 
-type Row = readonly [what: string, address: string, port: number, expected: readonly string[] | "lost" | undefined, from?: string, as?: string];
+type Row = readonly [
+  what: string,
+  address: string,
+  port: number,
+  expected: readonly string[] | "lost" | undefined,
+  from?: string,
+  as?: string,
+];
 const rows = (...all: readonly Row[]) => all.map((row) => ({ what: row[0], row }));
 const led = (address: string, port: number, from = ONE, protocol: "TCP" | "UDP" = "TCP") => {
   const found = route({ address, port }, from, protocol);
-  return typeof found === "object" ? { as: found.as, places: found.places.map((place) => `${place.address}:${place.port}`) } : found;
+  return typeof found === "object"
+    ? { as: found.as, places: found.places.map((place) => `${place.address}:${place.port}`) }
+    : found;
 };
 
 describe("services: where a port leads", () => {
@@ -138,7 +195,13 @@ describe("services: who is led where", () => {
       ["an external IP: another port", "192.0.2.5", 81, "lost", ONE],
       ["a node port: any node leads to all endpoints, and hides who asks", NODE_1, 30081, ALL, TWO, NODE_1],
       ["a node port: so it does for those outside", NODE_2, 30081, ALL, OUTSIDE, NODE_2],
-      ["a node port, externalTrafficPolicy Local: the node with the endpoint, which sees who asks", NODE_1, 30080, HERE, OUTSIDE],
+      [
+        "a node port, externalTrafficPolicy Local: the node with the endpoint, which sees who asks",
+        NODE_1,
+        30080,
+        HERE,
+        OUTSIDE,
+      ],
       ["a node port, externalTrafficPolicy Local: another node", NODE_2, 30080, "lost", OUTSIDE],
       ["a node port, externalTrafficPolicy Local: pods of that node itself", NODE_2, 30080, HERE, TWO],
       ["a port of a node that is no service's", NODE_1, 30082, undefined, ONE],
@@ -153,7 +216,13 @@ describe("services: who is led where", () => {
       ["a node port, at the loopback of a node", "127.0.0.1", 30081, ALL, NODE_2, NODE_2],
       ["trafficDistribution: endpoints of the same zone", "10.96.0.14", 80, ["10.244.1.22:80"], ONE],
       ["trafficDistribution: endpoints of the other zone", "10.96.0.14", 80, ["10.244.2.22:80"], TWO],
-      ["trafficDistribution: all for those in no zone", "10.96.0.14", 80, ["10.244.1.22:80", "10.244.2.22:80"], OUTSIDE],
+      [
+        "trafficDistribution: all for those in no zone",
+        "10.96.0.14",
+        80,
+        ["10.244.1.22:80", "10.244.2.22:80"],
+        OUTSIDE,
+      ],
     ),
   )("$what", ({ row: [, address, port, expected, from, as] }) => {
     const found = led(address, port, from);

@@ -12,22 +12,27 @@ const settled = async (w: World): Promise<World> => {
   return w;
 };
 const resize = async (w: World, resources: object, name = "p"): Promise<void> => {
-  await w.ctx.client
-    .resource(PODS)
-    .modify("default", name, (pod) => ({ ...pod, spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], resources }] } }));
+  await w.ctx.client.resource(PODS).modify("default", name, (pod) => ({
+    ...pod,
+    spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], resources }] },
+  }));
   await w.settle();
 };
 type Condition = { type: string; reason?: string; message?: string; observedGeneration?: number };
 const conditions = (w: World, name = "p") =>
   ((w.store(PODS).get("default", name) as KubeObject).status.conditions as Condition[])
     .filter((c) => c.type.startsWith("PodResize"))
-    .map(({ type, reason, message, observedGeneration }) => [type, reason, message, observedGeneration].filter((part) => part !== undefined).join(" | "));
+    .map(({ type, reason, message, observedGeneration }) =>
+      [type, reason, message, observedGeneration].filter((part) => part !== undefined).join(" | "),
+    );
 const has = (w: World) => {
   const [{ allocatedResources, resources, restartCount }] = statusOf(w).containerStatuses;
   return { promised: allocatedResources, has: resources, restartCount };
 };
 const told = (w: World, about = "p") =>
-  w.events.filter((e) => e.about === `Pod/${about}` && /Resize|Killing/.test(e.reason)).map((e) => `${e.type} ${e.reason} ${e.message}`);
+  w.events
+    .filter((e) => e.about === `Pod/${about}` && /Resize|Killing/.test(e.reason))
+    .map((e) => `${e.type} ${e.reason} ${e.message}`);
 const add = async (w: World, name: string, resources: object, spec: object = {}): Promise<void> => {
   const status = { phase: "Pending", conditions: [] };
   await w.add(PODS, {
@@ -46,16 +51,26 @@ describe("resources that change in place", () => {
     await resize(w, both("2", "1Gi"));
     expect(conditions(w)).toEqual(["PodResizeInProgress | 2"]);
     expect(has(w)).toEqual({ promised: { cpu: "2", memory: "1Gi" }, has: both("1", "1Gi"), restartCount: 0 });
-    expect(statusOf(w)).toMatchObject({ observedGeneration: 2, allocatedResources: { cpu: "2" }, resources: { requests: { cpu: "1" } } });
+    expect(statusOf(w)).toMatchObject({
+      observedGeneration: 2,
+      allocatedResources: { cpu: "2" },
+      resources: { requests: { cpu: "1" } },
+    });
     await w.pass(1_000);
     expect(conditions(w)).toEqual([]);
     expect(has(w)).toEqual({ promised: { cpu: "2", memory: "1Gi" }, has: both("2", "1Gi"), restartCount: 0 });
-    const what = '{"containers":[{"name":"c","resources":{"limits":{"cpu":"2","memory":"1Gi"},"requests":{"cpu":"2","memory":"1Gi"}}}],"generation":2}';
-    expect(told(w)).toEqual([`Normal ResizeStarted Pod resize started: ${what}`, `Normal ResizeCompleted Pod resize completed: ${what}`]);
+    const what =
+      '{"containers":[{"name":"c","resources":{"limits":{"cpu":"2","memory":"1Gi"},"requests":{"cpu":"2","memory":"1Gi"}}}],"generation":2}';
+    expect(told(w)).toEqual([
+      `Normal ResizeStarted Pod resize started: ${what}`,
+      `Normal ResizeCompleted Pod resize completed: ${what}`,
+    ]);
   });
 
   it("restart the container where its policy for that resource says so, and only then", async () => {
-    const w = await start(both("1", "1Gi"), { resizePolicy: [{ resourceName: "memory", restartPolicy: "RestartContainer" }] });
+    const w = await start(both("1", "1Gi"), {
+      resizePolicy: [{ resourceName: "memory", restartPolicy: "RestartContainer" }],
+    });
     await resize(w, both("2", "1Gi"));
     await w.pass(1_000);
     expect(has(w).restartCount).toBe(0);
@@ -72,19 +87,28 @@ describe("resources that change in place", () => {
     ["a sidecar", { restartPolicy: "Always", command: ["sleep", "600"] }, "running"],
   ])("change for %s, too", async (_what, more, state) => {
     const first = (resources: object) => ({ name: "i", image: "busybox:1.36", resources, ...more });
-    const w = await onePod("brisk", { initContainers: [first(both("1", "1Gi"))], containers: [container({})] }, { uid: "p" }).then(settled);
+    const w = await onePod(
+      "brisk",
+      { initContainers: [first(both("1", "1Gi"))], containers: [container({})] },
+      { uid: "p" },
+    ).then(settled);
     const seen = () => {
       const [{ allocatedResources, resources, restartCount, ...status }] = statusOf(w).initContainerStatuses;
       return { promised: allocatedResources, has: resources, restartCount, state: Object.keys(status.state)[0] };
     };
-    await w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, initContainers: [first(both("2", "1Gi"))] } }));
+    await w.ctx.client
+      .resource(PODS)
+      .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, initContainers: [first(both("2", "1Gi"))] } }));
     await w.settle();
     expect([conditions(w), seen()]).toEqual([
       ["PodResizeInProgress | 2"],
       { promised: { cpu: "2", memory: "1Gi" }, has: both("1", "1Gi"), restartCount: 0, state },
     ]);
     await w.pass(1_000);
-    expect([conditions(w), seen()]).toEqual([[], { promised: { cpu: "2", memory: "1Gi" }, has: both("2", "1Gi"), restartCount: 0, state }]);
+    expect([conditions(w), seen()]).toEqual([
+      [],
+      { promised: { cpu: "2", memory: "1Gi" }, has: both("2", "1Gi"), restartCount: 0, state },
+    ]);
     expect(told(w).map((event) => event.split(" ")[1])).toEqual(["ResizeStarted", "ResizeCompleted"]);
   });
 
@@ -115,15 +139,19 @@ describe("resources that change in place", () => {
     expect([conditions(w).length, has(w).has, told(w).length]).toEqual([1, both("10", "1Gi"), 1]);
     await w.ctx.client.resource(PODS).delete("default", "q", { gracePeriodSeconds: 1 });
     await settled(w);
-    expect([conditions(w), has(w)]).toEqual([[], { promised: { cpu: "20", memory: "1Gi" }, has: both("20", "1Gi"), restartCount: 0 }]);
+    expect([conditions(w), has(w)]).toEqual([
+      [],
+      { promised: { cpu: "20", memory: "1Gi" }, has: both("20", "1Gi"), restartCount: 0 },
+    ]);
   });
 
   it("a container is started with the resources it has, whatever is asked for", async () => {
     const w = await start(both("1", "1Gi"));
     await resize(w, both("1000", "1Gi"));
-    await w.ctx.client
-      .resource(PODS)
-      .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] } }));
+    await w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({
+      ...pod,
+      spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
+    }));
     await w.pass(5_000);
     expect([statusOf(w).containerStatuses[0].image, has(w).has]).toEqual(["docker.io/library/i:2", both("1", "1Gi")]);
   });

@@ -7,12 +7,20 @@ import type { PodView } from "../../kubelet/pod-workers/view.js";
 import { createRuntimeManager } from "../../kubelet/runtime-manager/index.js";
 import { recoverRuntime } from "../../kubelet/runtime-manager/recover.js";
 import { backOff, crashLoopsAt } from "../../kubelet/runtime-manager/restarts.js";
-import { type ContainerRuntime, newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
+import {
+  type ContainerRuntime,
+  newRuntime,
+  startContainer,
+  stopContainer,
+} from "../../kubelet/runtime-manager/runtime.js";
 import { startPodContainer } from "../../kubelet/runtime-manager/starting.js";
 import { World } from "./world.js";
 
 const NOW = Date.parse("2025-01-01T00:00:00Z");
-const pod: Pod = { metadata: { name: "p", namespace: "a", uid: "u" }, spec: { nodeName: "n", containers: [{ name: "c", image: "i" }] } };
+const pod: Pod = {
+  metadata: { name: "p", namespace: "a", uid: "u" },
+  spec: { nodeName: "n", containers: [{ name: "c", image: "i" }] },
+};
 
 /** A pod whose neighbours find nothing wrong. */
 function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: ContainerRuntime } {
@@ -39,7 +47,9 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
   };
   return { view, c: runtime.containers[0] };
 }
-const faulty = (fault: Partial<PodView["runtimes"]>): Partial<PodView> => ({ runtimes: { ...viewOf().view.runtimes, ...fault } });
+const faulty = (fault: Partial<PodView["runtimes"]>): Partial<PodView> => ({
+  runtimes: { ...viewOf().view.runtimes, ...fault },
+});
 const needed = { image: "i" };
 
 describe("the runtime manager", () => {
@@ -50,7 +60,10 @@ describe("the runtime manager", () => {
       {
         images: {
           missingSecrets: () => [],
-          ensureImageExists: () => ({ events: [], fault: { reason: "ErrImagePull", pull: { failures: 1, retryAt: 7, message: "no", needed } } }),
+          ensureImageExists: () => ({
+            events: [],
+            fault: { reason: "ErrImagePull", pull: { failures: 1, retryAt: 7, message: "no", needed } },
+          }),
         },
       },
       { state: { kind: "waiting", reason: "ErrImagePull", message: "no" }, pull: { retryAt: 7 } },
@@ -59,7 +72,10 @@ describe("the runtime manager", () => {
     [
       "waits for a ConfigMap",
       faulty({ environmentFault: () => 'configmap "m" not found' }),
-      { state: { kind: "waiting", reason: "CreateContainerConfigError", message: 'configmap "m" not found' }, configAt: NOW + 10_000 },
+      {
+        state: { kind: "waiting", reason: "CreateContainerConfigError", message: 'configmap "m" not found' },
+        configAt: NOW + 10_000,
+      },
       ["Failed"],
     ],
     [
@@ -117,9 +133,20 @@ describe("the runtime manager", () => {
     });
     const startedAt = "2024-12-31T00:00:00Z";
     const containerStatuses = [
-      { name: "c", image: "i", imageID: "", ready: true, restartCount: 4, containerID: "containerd://1", state: { running: { startedAt } } },
+      {
+        name: "c",
+        image: "i",
+        imageID: "",
+        ready: true,
+        restartCount: 4,
+        containerID: "containerd://1",
+        state: { running: { startedAt } },
+      },
     ];
-    const runs: Pod = { ...pod, status: { phase: "Running", podIP: "10.244.0.9", startTime: startedAt, containerStatuses } };
+    const runs: Pod = {
+      ...pod,
+      status: { phase: "Running", podIP: "10.244.0.9", startTime: startedAt, containerStatuses },
+    };
     expect(manager.find("u")).toBeUndefined();
     expect(manager.of(runs)).toMatchObject({
       mounted: true,
@@ -139,6 +166,9 @@ describe("the runtime manager", () => {
       return recoverRuntime({ ...pod, status: { startTime: future, containerStatuses } }, NOW).containers[0].state;
     };
     expect(recover({ running: { startedAt: future } })).toEqual({ kind: "running", startedAt: now });
-    expect(recover({ terminated: { exitCode: 1, startedAt: future, finishedAt: future } })).toMatchObject({ startedAt: now, finishedAt: now });
+    expect(recover({ terminated: { exitCode: 1, startedAt: future, finishedAt: future } })).toMatchObject({
+      startedAt: now,
+      finishedAt: now,
+    });
   });
 });

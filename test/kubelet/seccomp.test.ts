@@ -11,10 +11,17 @@ it.each<[string, object | undefined, object | undefined, string | undefined]>([
   ["one that the node has", local("profiles/audit.json"), undefined, undefined],
   ["one that the node lacks", local("profiles/none.json"), undefined, missing("profiles/none.json")],
   ["the container's comes first", local("none.json"), local("profiles/audit.json"), undefined],
-  ["the container's comes first, also where it is missing", local("profiles/audit.json"), local("none.json"), missing("none.json")],
+  [
+    "the container's comes first, also where it is missing",
+    local("profiles/audit.json"),
+    local("none.json"),
+    missing("none.json"),
+  ],
   ["a privileged container has none", local("none.json"), { privileged: true }, undefined],
 ])("seccomp profile: %s", (_what, ofPod, ofContainer, fault) => {
   const pod = { metadata: {}, spec: { containers: [], ...(ofPod ? { securityContext: ofPod } : {}) } };
   const container = { name: "c", ...(ofContainer ? { securityContext: ofContainer } : {}) };
-  expect(validateSeccompProfile(pod, container, (path) => path === "/var/lib/kubelet/seccomp/profiles/audit.json")).toBe(fault);
+  expect(
+    validateSeccompProfile(pod, container, (path) => path === "/var/lib/kubelet/seccomp/profiles/audit.json"),
+  ).toBe(fault);
 });

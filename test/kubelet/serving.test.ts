@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { createServing, type ServingOptions } from "../../kubelet/serving.js";
 import { SystemError } from "../../containers/errors.js";
+import { createServing, type ServingOptions } from "../../kubelet/serving.js";
 
 const ID = "[0-9a-f]{64}";
-const REFUSED = "IPv4: dial tcp4 127.0.0.1:81: connect: connection refused IPv6 dial tcp6 \\[::1\\]:81: connect: connection refused ";
+const REFUSED =
+  "IPv4: dial tcp4 127.0.0.1:81: connect: connection refused IPv6 dial tcp6 \\[::1\\]:81: connect: connection refused ";
 
 describe("port-forward: a port on which nobody listens", () => {
   it.each([
@@ -19,7 +20,10 @@ describe("port-forward: a port on which nobody listens", () => {
 
   it.each([
     ["has gone", undefined],
-    ["has gone, and another one has its name", { metadata: { name: "web", uid: "2" }, spec: {}, status: { podIP: "10.244.0.6" } }],
+    [
+      "has gone, and another one has its name",
+      { metadata: { name: "web", uid: "2" }, spec: {}, status: { podIP: "10.244.0.6" } },
+    ],
   ])("a pod that %s", async (_what, pod) => {
     const connect = async () => ({});
     const serving = createServing({ containers: { connect }, pod: () => pod } as unknown as ServingOptions);

@@ -41,8 +41,16 @@ const started = (runtime: PodRuntime): void => startContainer(runtime, runtime.c
 
 describe("the status manager", () => {
   it.each<[string, (runtime: PodRuntime) => void, object]>([
-    ["waits", () => {}, { phase: "Pending", containerStatuses: [{ ready: false, state: { waiting: { reason: "ContainerCreating" } } }] }],
-    ["runs", started, { phase: "Running", containerStatuses: [{ restartCount: 0, state: { running: { startedAt: NOW } } }] }],
+    [
+      "waits",
+      () => {},
+      { phase: "Pending", containerStatuses: [{ ready: false, state: { waiting: { reason: "ContainerCreating" } } }] },
+    ],
+    [
+      "runs",
+      started,
+      { phase: "Running", containerStatuses: [{ restartCount: 0, state: { running: { startedAt: NOW } } }] },
+    ],
     [
       "has failed",
       (runtime) => {
@@ -108,6 +116,8 @@ describe("the status manager", () => {
   it("says why a node does not take a pod", async () => {
     const { manager, writes } = managerOf(pod);
     await manager.reject(pod, newRuntime(pod, 0), { reason: "OutOfcpu", message: "too little" });
-    expect(writes).toEqual([{ phase: "Failed", reason: "OutOfcpu", message: "Pod was rejected: too little", startTime: NOW }]);
+    expect(writes).toEqual([
+      { phase: "Failed", reason: "OutOfcpu", message: "Pod was rejected: too little", startTime: NOW },
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../client/api.js";
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { Pod } from "../../client/api.js";
 import { canonicalImage, imageID, pullsAlways } from "../../kubelet/identity.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { needsStatus, nodeStatus } from "../../kubelet/node/status.js";
@@ -64,7 +64,12 @@ describe("kubelet: addresses", () => {
     const net = createNetwork("10.245.16.0/20");
     const ranges = Array.from({ length: 5000 }, (_, i) => net.podCIDR(`n-${i}`));
     expect(new Set(ranges).size).toBe(5000);
-    expect([ranges[0], ranges[255], ranges[256], ranges[4999]]).toEqual(["10.244.0.0/24", "10.244.255.0/24", "10.246.0.0/24", "10.8.135.0/24"]);
+    expect([ranges[0], ranges[255], ranges[256], ranges[4999]]).toEqual([
+      "10.244.0.0/24",
+      "10.244.255.0/24",
+      "10.246.0.0/24",
+      "10.8.135.0/24",
+    ]);
     expect(net.allocate("n-300", "x")).toBe("10.246.44.2");
     expect(createNetwork("10.245.16.0/20").podCIDR("later", "10.8.135.0/24")).toBe("10.8.135.0/24");
   });
@@ -84,7 +89,10 @@ describe("kubelet: addresses", () => {
 });
 
 describe("kubelet: what a pod asks for", () => {
-  const pod = (containers: object[], more: object = {}): KubeObject => ({ metadata: {}, spec: { containers, ...more } });
+  const pod = (containers: object[], more: object = {}): KubeObject => ({
+    metadata: {},
+    spec: { containers, ...more },
+  });
   const asks = (cpu?: string, memory?: string, more: object = {}): object => ({
     ...more,
     resources: { requests: { ...(cpu ? { cpu } : {}), ...(memory ? { memory } : {}) } },
@@ -109,7 +117,10 @@ describe("kubelet: what a pod asks for", () => {
 
 describe("kubelet: phases", () => {
   const phase = (policy: string, exits: (number | "running" | "waiting")[], terminated = false): string => {
-    const pod: Pod = { metadata: { uid: "u" }, spec: { restartPolicy: policy, containers: exits.map((_, i) => ({ name: `c${i}`, image: "i" })) } };
+    const pod: Pod = {
+      metadata: { uid: "u" },
+      spec: { restartPolicy: policy, containers: exits.map((_, i) => ({ name: `c${i}`, image: "i" })) },
+    };
     const runtime = newRuntime(pod, 0);
     exits.forEach((exit, i) => {
       if (exit === "waiting") return;
@@ -159,12 +170,22 @@ describe("kubelet: node status", () => {
         { type: "Hostname", address: "n" },
       ],
     });
-    expect(status.conditions.map((c: { type: string }) => c.type)).toEqual(["Mine", "MemoryPressure", "DiskPressure", "PIDPressure", "Ready"]);
+    expect(status.conditions.map((c: { type: string }) => c.type)).toEqual([
+      "Mine",
+      "MemoryPressure",
+      "DiskPressure",
+      "PIDPressure",
+      "Ready",
+    ]);
     expect(status.conditions.at(-1)).toMatchObject({ lastTransitionTime: "t0", lastHeartbeatTime: "t1" });
     // what an earlier version has reported lacks the features that a resize may need
     const reported = (more: object) => needsStatus({ ...node, status: { ...status, ...more } });
     expect([reported({}), reported({ declaredFeatures: undefined })]).toEqual([false, true]);
-    expect(reported({ declaredFeatures: undefined, nodeInfo: { ...status.nodeInfo, osImage: "of a user" } })).toBe(false);
-    expect(["v1.33.4", "v1.33.0"].map((kubeletVersion) => reported({ nodeInfo: { ...status.nodeInfo, kubeletVersion } }))).toEqual([true, false]);
+    expect(reported({ declaredFeatures: undefined, nodeInfo: { ...status.nodeInfo, osImage: "of a user" } })).toBe(
+      false,
+    );
+    expect(
+      ["v1.33.4", "v1.33.0"].map((kubeletVersion) => reported({ nodeInfo: { ...status.nodeInfo, kubeletVersion } })),
+    ).toEqual([true, false]);
   });
 });

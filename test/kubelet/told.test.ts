@@ -5,7 +5,11 @@ import type { World } from "./world.js";
 
 /** A pod with these annotations (their common prefix left out) on a node, at pace instant. */
 const run = (told: Record<string, string>, spec: object = {}): Promise<World> =>
-  onePod("instant", spec, { annotations: Object.fromEntries(Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value])) });
+  onePod("instant", spec, {
+    annotations: Object.fromEntries(
+      Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
+    ),
+  });
 
 /** State, exit code, restarts and readiness of each container, as `kubectl get pods` would sum them up. */
 const seen = (w: World): string[] =>
@@ -30,25 +34,41 @@ describe("what a pod is told by its annotations", () => {
     expect(seen(w)).toEqual(["running, last Error 1, 1, true"]);
     await w.pass(2_000);
     expect(seen(w)).toEqual(["CrashLoopBackOff, last Error 1, 1, false"]);
-    expect(statusOf(w).containerStatuses[0].state.waiting.message).toMatch(/^back-off 10s restarting failed container=c pod=p_default\(/);
+    expect(statusOf(w).containerStatuses[0].state.waiting.message).toMatch(
+      /^back-off 10s restarting failed container=c pod=p_default\(/,
+    );
     await w.pass(10_000);
     expect(seen(w)).toEqual(["running, last Error 1, 2, true"]);
     await w.pass(21_000);
     expect(seen(w)).toEqual(["CrashLoopBackOff, last Error 1, 2, false"]);
     await w.pass(1_000);
     expect(seen(w)).toEqual(["running, last Error 1, 3, true"]);
-    expect(w.events.filter((e) => e.reason === "BackOff").map((e) => e.message)[0]).toMatch(/^Back-off restarting failed container c in pod p_default\(/);
+    expect(w.events.filter((e) => e.reason === "BackOff").map((e) => e.message)[0]).toMatch(
+      /^Back-off restarting failed container c in pod p_default\(/,
+    );
   });
 
   it.each([
     ["exit 0 under Never", { exit: "0 after 1s" }, { restartPolicy: "Never" }, "Succeeded", "Completed 0, 0, false"],
     ["exit 3 under Never", { exit: "3 after 1s" }, { restartPolicy: "Never" }, "Failed", "Error 3, 0, false"],
-    ["exit 0 under OnFailure", { exit: "0 after 1s" }, { restartPolicy: "OnFailure" }, "Succeeded", "Completed 0, 0, false"],
+    [
+      "exit 0 under OnFailure",
+      { exit: "0 after 1s" },
+      { restartPolicy: "OnFailure" },
+      "Succeeded",
+      "Completed 0, 0, false",
+    ],
     ["out of memory", { oom: "1s" }, { restartPolicy: "Never" }, "Failed", "OOMKilled 137, 0, false"],
     ["out of memory, started again", { oom: "3s" }, {}, "Running", "running, 0, true"],
     ["never ready", { ready: "never" }, {}, "Running", "running, 0, false"],
     ["not ready yet", { ready: "1m" }, {}, "Running", "running, 0, false"],
-    ["ended before it is ready", { ready: "1m", exit: "2 after 1s" }, { restartPolicy: "Never" }, "Failed", "Error 2, 0, false"],
+    [
+      "ended before it is ready",
+      { ready: "1m", exit: "2 after 1s" },
+      { restartPolicy: "Never" },
+      "Failed",
+      "Error 2, 0, false",
+    ],
     ["words that say nothing", { exit: "soon", ready: "later", oom: "yes" }, {}, "Running", "running, 0, true"],
   ])("%s", async (_what, told, spec, phase, container) => {
     const w = await run(told, spec);
@@ -60,7 +80,11 @@ describe("what a pod is told by its annotations", () => {
     const w = await run({ ready: "30s" });
     const ready = () => statusOf(w).conditions.find((c: { type: string }) => c.type === "Ready");
     await w.pass(29_000);
-    expect(ready()).toMatchObject({ status: "False", reason: "ContainersNotReady", message: "containers with unready status: [c]" });
+    expect(ready()).toMatchObject({
+      status: "False",
+      reason: "ContainersNotReady",
+      message: "containers with unready status: [c]",
+    });
     await w.pass(1_000);
     expect(ready()).toMatchObject({ status: "True" });
   });
@@ -77,7 +101,11 @@ describe("what a pod is told by its annotations", () => {
       {},
       /^rpc error: code = NotFound desc = failed to pull and unpack image "docker\.io\/library\/nginx:does-not-exist": .*: not found$/,
     ],
-    ["registry.example/nonexistent", {}, /"registry\.example\/nonexistent:latest": not found$|registry\.example\/nonexistent:latest: not found$/],
+    [
+      "registry.example/nonexistent",
+      {},
+      /"registry\.example\/nonexistent:latest": not found$|registry\.example\/nonexistent:latest: not found$/,
+    ],
     ["nginx:1.27", { "pull-error": "no basic auth credentials" }, /^no basic auth credentials$/],
   ])("%s cannot be pulled", async (image, told, message) => {
     const w = await run(told, { containers: [{ name: "c", image }] });
@@ -86,7 +114,11 @@ describe("what a pod is told by its annotations", () => {
     expect(["ErrImagePull", "ImagePullBackOff"]).toContain(waiting().reason);
     await w.pass(5_000);
     expect(waiting().reason).toBe("ImagePullBackOff");
-    expect(w.events.find((e) => e.message.startsWith("Failed to pull image"))?.message.replace(`Failed to pull image "${image}": `, "")).toMatch(message);
+    expect(
+      w.events
+        .find((e) => e.message.startsWith("Failed to pull image"))
+        ?.message.replace(`Failed to pull image "${image}": `, ""),
+    ).toMatch(message);
     const before = w.events.filter((e) => e.reason === "Pulling").length;
     await w.pass(30_000);
     expect(w.events.filter((e) => e.reason === "Pulling").length).toBeGreaterThan(before);

@@ -1,15 +1,27 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../client/api.js";
 import type { Container, ContainerState, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { sumOfUsage, usageOfContainers } from "../../kubelet/usage.js";
 
-const status = (name: string, state: ContainerState): ContainerStatus => ({ name, state, ready: true, restartCount: 0, image: "", imageID: "" });
+const status = (name: string, state: ContainerState): ContainerStatus => ({
+  name,
+  state,
+  ready: true,
+  restartCount: 0,
+  image: "",
+  imageID: "",
+});
 const running = (...names: string[]): ContainerStatus[] => names.map((name) => status(name, { running: {} }));
 
 const pod = (annotations: Record<string, string>, containers: Container[], status: PodStatus): Pod => ({
   apiVersion: "v1",
   kind: "Pod",
-  metadata: { name: "p", annotations: Object.fromEntries(Object.entries(annotations).map(([what, value]) => [`simulate.mockube.dev/${what}`, value])) },
+  metadata: {
+    name: "p",
+    annotations: Object.fromEntries(
+      Object.entries(annotations).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
+    ),
+  },
   spec: { containers },
   status,
 });
@@ -34,7 +46,9 @@ describe("how much a pod uses", () => {
     ["no requests: it waits", {}, 0, [1_000_000, 1_000_000]],
     ["the annotation of the pod wins", { cpu: "2" }, 70_000_000, [2_000_000_000, 2_000_000_000]],
   ])("%s", (_, annotations, load, cpu) => {
-    const given = pod(annotations as Record<string, string>, [ASKING, { name: "b" }], { containerStatuses: running("a", "b") });
+    const given = pod(annotations as Record<string, string>, [ASKING, { name: "b" }], {
+      containerStatuses: running("a", "b"),
+    });
     expect([...usageOfContainers(given, load).values()].map((usage) => usage.cpu)).toEqual(cpu);
   });
 

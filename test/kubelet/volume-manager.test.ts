@@ -1,14 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { CLAIMS, NODES, type Pod, VOLUMES } from "../../client/api.js";
-import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attachable-volumes.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
+import { CLAIMS, NODES, type Pod, VOLUMES } from "../../client/api.js";
+import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attachable-volumes.js";
 import { createVolumeManager } from "../../kubelet/volume-manager/index.js";
 import { World } from "./world.js";
 
 const podWith = (volume: Omit<Volume, "name">): Pod => ({
   metadata: { namespace: "a", name: "p", uid: "u" },
-  spec: { nodeName: "n", containers: [{ name: "c", volumeMounts: [{ name: "v", mountPath: "/v" }] }], volumes: [{ name: "v", ...volume }] },
+  spec: {
+    nodeName: "n",
+    containers: [{ name: "c", volumeMounts: [{ name: "v", mountPath: "/v" }] }],
+    volumes: [{ name: "v", ...volume }],
+  },
 });
 const claimed = podWith({ persistentVolumeClaim: { claimName: "data" } });
 const claim = (phase: string, volumeName = "pv"): KubeObject => ({
@@ -16,19 +20,24 @@ const claim = (phase: string, volumeName = "pv"): KubeObject => ({
   spec: { volumeName },
   status: { phase },
 });
-const volume = (spec: object = {}): KubeObject => ({ metadata: { name: "pv" }, spec: { claimRef: { uid: "claim" }, ...spec } });
+const volume = (spec: object = {}): KubeObject => ({
+  metadata: { name: "pv" },
+  spec: { claimRef: { uid: "claim" }, ...spec },
+});
 
 /** The manager of a cluster that has these objects, and on each node a file `/data/file`. */
 async function managerOf(objects: readonly KubeObject[] = []) {
   const world = new World();
   const woken: string[] = [];
-  const refOf = ({ metadata: { namespace }, spec }: KubeObject) => (namespace ? CLAIMS : spec.claimRef ? VOLUMES : NODES);
+  const refOf = ({ metadata: { namespace }, spec }: KubeObject) =>
+    namespace ? CLAIMS : spec.claimRef ? VOLUMES : NODES;
   for (const object of objects) await world.add(refOf(object), object);
   const manager = createVolumeManager(world.ctx, {
     pace: "instant",
     client: () => world.ctx.client,
     recorder: (node) => world.ctx.recorder("kubelet", node),
-    lookup: (namespace) => (_, name) => (namespace === "a" && name === "there" ? { metadata: { name }, data: { key: "1" } } : undefined),
+    lookup: (namespace) => (_, name) =>
+      namespace === "a" && name === "there" ? { metadata: { name }, data: { key: "1" } } : undefined,
     isPrepared: () => true,
     onDisk: (_, path) => (path === "/data/file" ? "file" : undefined),
     runtimeOf: () => ({ mounted: false, terminated: false }),
@@ -42,30 +51,56 @@ describe("the volume manager", () => {
   it.each<[string, KubeObject[], string | undefined]>([
     ["no claim", [], 'failed to fetch PVC from API server: persistentvolumeclaims "data" not found'],
     ["a claim that waits", [claim("Pending")], "PVC is not bound"],
-    ["a claim whose volume is gone", [claim("Bound")], 'failed to fetch PV pv from API server: persistentvolumes "pv" not found'],
+    [
+      "a claim whose volume is gone",
+      [claim("Bound")],
+      'failed to fetch PV pv from API server: persistentvolumes "pv" not found',
+    ],
     ["a bound claim", [claim("Bound"), volume()], undefined],
   ])("%s", async (_, objects, fault) => {
     const { manager } = await managerOf(objects);
-    expect(manager.unprocessed(claimed).map((f) => f.message)).toEqual(fault === undefined ? [] : [`error processing PVC a/data: ${fault}`]);
+    expect(manager.unprocessed(claimed).map((f) => f.message)).toEqual(
+      fault === undefined ? [] : [`error processing PVC a/data: ${fault}`],
+    );
     expect(manager.areReady(claimed)).toBe(fault === undefined);
     expect(manager.lackOf(claimed).unbound).toEqual(objects[0]?.status.phase === "Bound" ? [] : ["data"]);
   });
   it.each<[string, Omit<Volume, "name">, string | undefined]>([
     ["a ConfigMap that is there", { configMap: { name: "there" } }, undefined],
     ["a ConfigMap that is not", { configMap: { name: "gone" } }, 'configmap "gone" not found'],
-    ["a key that is not", { configMap: { name: "there", items: [{ key: "other", path: "x" }] } }, "configmap references non-existent config key: other"],
+    [
+      "a key that is not",
+      { configMap: { name: "there", items: [{ key: "other", path: "x" }] } },
+      "configmap references non-existent config key: other",
+    ],
     ["a Secret that need not be there", { secret: { secretName: "gone", optional: true } }, undefined],
     ["a file on the node", { hostPath: { path: "/data/file", type: "File" } }, undefined],
-    ["a file that is to be a directory", { hostPath: { path: "/data/file", type: "Directory" } }, "hostPath type check failed: /data/file is not a directory"],
+    [
+      "a file that is to be a directory",
+      { hostPath: { path: "/data/file", type: "Directory" } },
+      "hostPath type check failed: /data/file is not a directory",
+    ],
   ])("%s", async (_, source, fault) => {
     const { manager } = await managerOf();
     const faults = manager.faults(podWith(source)).map((f) => f.event.message);
     expect(faults).toEqual(fault === undefined ? [] : [`MountVolume.SetUp failed for volume "v" : ${fault}`]);
   });
   it("waits until the controller has attached a volume, and wakes the pod then", async () => {
-    const node = { metadata: { name: "n", annotations: { [CONTROLLER_MANAGED_ATTACH_ANNOTATION]: "true" } }, spec: {}, status: {} };
-    const { manager, world, woken } = await managerOf([node, claim("Bound"), volume({ csi: { driver: "d", volumeHandle: "h" } })]);
-    expect([manager.areReady(claimed), manager.unattached(claimed), manager.lackOf(claimed).unattached]).toEqual([false, ["v"], ["pv"]]);
+    const node = {
+      metadata: { name: "n", annotations: { [CONTROLLER_MANAGED_ATTACH_ANNOTATION]: "true" } },
+      spec: {},
+      status: {},
+    };
+    const { manager, world, woken } = await managerOf([
+      node,
+      claim("Bound"),
+      volume({ csi: { driver: "d", volumeHandle: "h" } }),
+    ]);
+    expect([manager.areReady(claimed), manager.unattached(claimed), manager.lackOf(claimed).unattached]).toEqual([
+      false,
+      ["v"],
+      ["pv"],
+    ]);
     const status = { volumesAttached: [{ name: "kubernetes.io/csi/d^h", devicePath: "" }] };
     await world.ctx.client.resource(NODES).modify("", "n", (now) => ({ ...now, status }));
     await world.settle();

@@ -4,14 +4,25 @@ import { onePod, PODS, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const ref = (resource: string): ResourceRef => ({ group: "", version: "v1", resource });
-const [CLAIMS, VOLUMES, CONFIG_MAPS, SECRETS] = ["persistentvolumeclaims", "persistentvolumes", "configmaps", "secrets"].map(ref);
+const [CLAIMS, VOLUMES, CONFIG_MAPS, SECRETS] = [
+  "persistentvolumeclaims",
+  "persistentvolumes",
+  "configmaps",
+  "secrets",
+].map(ref);
 
-const mounting = (...names: string[]): object => ({ name: "c", image: "i:1", volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })) });
+const mounting = (...names: string[]): object => ({
+  name: "c",
+  image: "i:1",
+  volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })),
+});
 const claimed = (name: string): object => ({ name, persistentVolumeClaim: { claimName: `${name}-claim` } });
 const run = (spec: object): Promise<World> => onePod("instant", spec, { uid: "pod" });
 /** Warnings on the pod, each with how often it came. */
 const warnings = (w: World): string[] => {
-  const all = w.events.filter((e) => e.about === "Pod/p" && e.type === "Warning").map((e) => `${e.reason}: ${e.message}`);
+  const all = w.events
+    .filter((e) => e.about === "Pod/p" && e.type === "Warning")
+    .map((e) => `${e.reason}: ${e.message}`);
   return [...new Set(all)].map((text) => `${all.filter((t) => t === text).length} ${text}`);
 };
 /** A claim `d-claim` that is bound to a volume. */
@@ -33,20 +44,33 @@ describe("volumes that a node cannot begin with", () => {
     await w.add(CLAIMS, { metadata: { name: "e-claim", namespace: "default" }, status: { phase: "Pending" } });
     expect(warnings(w)).toEqual([]);
     await w.pass(20_400);
-    const absent = 'error processing PVC default/d-claim: failed to fetch PVC from API server: persistentvolumeclaims "d-claim" not found';
-    expect(warnings(w)).toEqual([`3 ${unable("d e", `${absent}; error processing PVC default/e-claim: PVC is not bound`)}`]);
-    expect([statusOf(w).phase, statusOf(w).containerStatuses[0].state]).toEqual(["Pending", { waiting: { reason: "ContainerCreating" } }]);
+    const absent =
+      'error processing PVC default/d-claim: failed to fetch PVC from API server: persistentvolumeclaims "d-claim" not found';
+    expect(warnings(w)).toEqual([
+      `3 ${unable("d e", `${absent}; error processing PVC default/e-claim: PVC is not bound`)}`,
+    ]);
+    expect([statusOf(w).phase, statusOf(w).containerStatuses[0].state]).toEqual([
+      "Pending",
+      { waiting: { reason: "ContainerCreating" } },
+    ]);
   });
 
   it("a block volume that is mounted, and a file system that is a device", async () => {
     const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
     await bind(w, { volumeMode: "Block" });
     await w.pass(300);
-    expect(warnings(w)).toEqual([`1 ${unable("d", "volume d has volumeMode Block, but is specified in volumeMounts")}`]);
-    const other = await run({ containers: [{ name: "c", image: "i:1", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }], volumes: [claimed("d")] });
+    expect(warnings(w)).toEqual([
+      `1 ${unable("d", "volume d has volumeMode Block, but is specified in volumeMounts")}`,
+    ]);
+    const other = await run({
+      containers: [{ name: "c", image: "i:1", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }],
+      volumes: [claimed("d")],
+    });
     await bind(other);
     await other.pass(300);
-    expect(warnings(other)).toEqual([`1 ${unable("d", "volume d has volumeMode Filesystem, but is specified in volumeDevices")}`]);
+    expect(warnings(other)).toEqual([
+      `1 ${unable("d", "volume d has volumeMode Filesystem, but is specified in volumeDevices")}`,
+    ]);
     expect([statusOf(w).phase, statusOf(other).phase]).toEqual(["Pending", "Pending"]);
   });
 
@@ -54,7 +78,9 @@ describe("volumes that a node cannot begin with", () => {
     const w = await run({ containers: [mounting("d")], volumes: [{ name: "d", ephemeral: {} }] });
     await bind(w, {}, { name: "p-d" });
     await w.pass(300);
-    expect(warnings(w)).toEqual([`1 ${unable("d", "PVC default/p-d was not created for pod default/p (pod is not owner)")}`]);
+    expect(warnings(w)).toEqual([
+      `1 ${unable("d", "PVC default/p-d was not created for pod default/p (pod is not owner)")}`,
+    ]);
   });
 
   it("a volume that is bound to another claim of that name", async () => {
@@ -83,26 +109,44 @@ describe("sources that are not there", () => {
   const failed = (why: string): string => `1 FailedMount: MountVolume.SetUp failed for volume "v" : ${why}`;
   const resource = { path: "f", resourceFieldRef: { containerName: "other", resource: "limits.cpu" } };
   it.each([
-    ["two", [{ secret: { name: "a" } }, { configMap: { name: "b" } }], '[secret "a" not found, configmap "b" not found]'],
+    [
+      "two",
+      [{ secret: { name: "a" } }, { configMap: { name: "b" } }],
+      '[secret "a" not found, configmap "b" not found]',
+    ],
     ["one twice", [{ secret: { name: "a" } }, { secret: { name: "a" } }], 'secret "a" not found'],
-    ["one of two optional", [{ secret: { name: "a", optional: true } }, { configMap: { name: "b" } }], 'configmap "b" not found'],
+    [
+      "one of two optional",
+      [{ secret: { name: "a", optional: true } }, { configMap: { name: "b" } }],
+      'configmap "b" not found',
+    ],
     [
       "a key and a container",
       [{ configMap: { name: "there", items: [{ key: "no", path: "no" }] } }, { downwardAPI: { items: [resource] } }],
       "[configmap references non-existent config key: no, container other not found]",
     ],
   ])("projected volume: %s", async (_, sources, why) => {
-    const w = await run({ nodeName: undefined, containers: [mounting("v")], volumes: [{ name: "v", projected: { sources } }] });
+    const w = await run({
+      nodeName: undefined,
+      containers: [mounting("v")],
+      volumes: [{ name: "v", projected: { sources } }],
+    });
     await w.add(CONFIG_MAPS, { metadata: { name: "there", namespace: "default" }, data: { yes: "1" } });
-    await w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, nodeName: "node-0" } }));
+    await w.ctx.client
+      .resource(PODS)
+      .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, nodeName: "node-0" } }));
     await w.settle();
     expect(warnings(w)).toEqual([failed(why)]);
   });
 
   it("is said beside a claim that is not bound", async () => {
-    const w = await run({ containers: [mounting("v", "d")], volumes: [{ name: "v", downwardAPI: { items: [resource] } }, claimed("d")] });
+    const w = await run({
+      containers: [mounting("v", "d")],
+      volumes: [{ name: "v", downwardAPI: { items: [resource] } }, claimed("d")],
+    });
     await w.pass(400);
-    const why = 'error processing PVC default/d-claim: failed to fetch PVC from API server: persistentvolumeclaims "d-claim" not found';
+    const why =
+      'error processing PVC default/d-claim: failed to fetch PVC from API server: persistentvolumeclaims "d-claim" not found';
     expect(warnings(w)).toEqual([
       failed("container other not found"),
       `1 FailedMount: Unable to attach or mount volumes: unmounted volumes=[d v], unattached volumes=[], failed to process volumes=[d]: ${why}`,
@@ -110,19 +154,37 @@ describe("sources that are not there", () => {
   });
 
   it.each([
-    [{ volumeMounts: [{ name: "v", mountPath: "/v", subPathExpr: "$(WHERE)/$$(X)/$(NAME)" }], env: [{ name: "NAME", value: "n" }] }, "missing value for WHERE"],
-    [{ env: [{ name: "CPUS", valueFrom: { resourceFieldRef: { containerName: "other", resource: "limits.cpu" } } }] }, "container other not found"],
+    [
+      {
+        volumeMounts: [{ name: "v", mountPath: "/v", subPathExpr: "$(WHERE)/$$(X)/$(NAME)" }],
+        env: [{ name: "NAME", value: "n" }],
+      },
+      "missing value for WHERE",
+    ],
+    [
+      { env: [{ name: "CPUS", valueFrom: { resourceFieldRef: { containerName: "other", resource: "limits.cpu" } } }] },
+      "container other not found",
+    ],
   ])("keeps a container from being made: %j", async (container, message) => {
-    const w = await run({ containers: [{ name: "c", image: "i:1", ...container }], volumes: [{ name: "v", emptyDir: {} }] });
-    expect(statusOf(w).containerStatuses[0].state).toEqual({ waiting: { reason: "CreateContainerConfigError", message } });
+    const w = await run({
+      containers: [{ name: "c", image: "i:1", ...container }],
+      volumes: [{ name: "v", emptyDir: {} }],
+    });
+    expect(statusOf(w).containerStatuses[0].state).toEqual({
+      waiting: { reason: "CreateContainerConfigError", message },
+    });
   });
 });
 
 describe("pull secrets that are not there", () => {
-  const text = "Unable to retrieve some image pull secrets (absent, gone); attempting to pull the image may not succeed.";
+  const text =
+    "Unable to retrieve some image pull secrets (absent, gone); attempting to pull the image may not succeed.";
   it("are named before the image is pulled, and again with every look; the pod runs", async () => {
     const w = await run({ imagePullSecrets: [{ name: "absent" }, {}, { name: "gone" }] });
-    expect([statusOf(w).phase, w.events.find((e) => e.about === "Pod/p")?.reason]).toEqual(["Running", "FailedToRetrieveImagePullSecret"]);
+    expect([statusOf(w).phase, w.events.find((e) => e.about === "Pod/p")?.reason]).toEqual([
+      "Running",
+      "FailedToRetrieveImagePullSecret",
+    ]);
     await w.pass(121_000);
     expect(warnings(w)).toEqual([`3 FailedToRetrieveImagePullSecret: ${text}`]);
     for (const name of ["absent", "gone"]) await w.add(SECRETS, { metadata: { name, namespace: "default" } });
@@ -144,7 +206,9 @@ describe("volumes that are not this node's", () => {
 
   it("a PersistentVolume of another zone", async () => {
     const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
-    const terms = [{ matchExpressions: [{ key: "topology.kubernetes.io/zone", operator: "In", values: ["elsewhere"] }] }];
+    const terms = [
+      { matchExpressions: [{ key: "topology.kubernetes.io/zone", operator: "In", values: ["elsewhere"] }] },
+    ];
     await bind(w, { nodeAffinity: { required: { nodeSelectorTerms: terms } } });
     expect([statusOf(w).phase, ...warnings(w)]).toEqual([
       "Pending",
@@ -172,11 +236,21 @@ describe("volumes that are not this node's", () => {
     expect(await verdict(path(at, type))).toEqual(["Running"]);
   });
   it("what a pod has made is there for the next, on that node", async () => {
-    expect(await verdict(path("/data/a", "DirectoryOrCreate"), path("/data/a/f", "FileOrCreate"), path("/data", "Directory"))).toEqual(["Running"]);
+    expect(
+      await verdict(
+        path("/data/a", "DirectoryOrCreate"),
+        path("/data/a/f", "FileOrCreate"),
+        path("/data", "Directory"),
+      ),
+    ).toEqual(["Running"]);
     const w = await run({ containers: [mounting("v")], volumes: [{ name: "v", ...path("/data/a") }] });
     await w.add(PODS, {
       metadata: { name: "q", namespace: "default" },
-      spec: { nodeName: "node-0", containers: [mounting("v")], volumes: [{ name: "v", ...path("/data", "Directory") }] },
+      spec: {
+        nodeName: "node-0",
+        containers: [mounting("v")],
+        volumes: [{ name: "v", ...path("/data", "Directory") }],
+      },
       status: { phase: "Pending" },
     });
     await w.settle();
@@ -186,22 +260,33 @@ describe("volumes that are not this node's", () => {
   it("an inline volume of a driver that is not there, or does not do that", async () => {
     const csi = { csi: { driver: "secrets-store.csi.k8s.io" } };
     const unknown = "driver name secrets-store.csi.k8s.io not found in the list of registered CSI drivers";
-    expect(await verdict(csi)).toEqual(["Pending", failed(`kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: ${unknown}`)]);
+    expect(await verdict(csi)).toEqual([
+      "Pending",
+      failed(`kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: ${unknown}`),
+    ]);
     const w = await run({ containers: [mounting("v")], volumes: [{ name: "v", ...csi }] });
-    await w.add(drivers, { metadata: { name: "secrets-store.csi.k8s.io" }, spec: { volumeLifecycleModes: ["Persistent"] } });
+    await w.add(drivers, {
+      metadata: { name: "secrets-store.csi.k8s.io" },
+      spec: { volumeLifecycleModes: ["Persistent"] },
+    });
     await w.pass(500);
     expect(warnings(w)[1]).toBe(
       failed(
         'kubernetes.io/csi: mounter.SetupAt failed to check volume lifecycle mode: volume mode "Ephemeral" not supported by driver secrets-store.csi.k8s.io (only supports ["Persistent"])',
       ),
     );
-    await w.ctx.client.resource(drivers).modify("", "secrets-store.csi.k8s.io", (d) => ({ ...d, spec: { volumeLifecycleModes: ["Ephemeral"] } }));
+    await w.ctx.client
+      .resource(drivers)
+      .modify("", "secrets-store.csi.k8s.io", (d) => ({ ...d, spec: { volumeLifecycleModes: ["Ephemeral"] } }));
     await w.pass(2_000);
     expect(statusOf(w).phase).toBe("Running");
   });
 
   it("a block device is told of twice", async () => {
-    const w = await run({ containers: [{ name: "c", image: "i:1", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }], volumes: [claimed("d")] });
+    const w = await run({
+      containers: [{ name: "c", image: "i:1", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }],
+      volumes: [claimed("d")],
+    });
     await w.add(drivers, { metadata: { name: "x" }, spec: { attachRequired: false } });
     await bind(w, { volumeMode: "Block", csi: { driver: "x", volumeHandle: "h" } });
     expect(w.events.filter((e) => e.reason === "SuccessfulMountVolume").map((e) => e.message)).toEqual([
@@ -221,7 +306,11 @@ describe("the files of an image as a volume", () => {
   });
   it("it is pulled before the container's own", async () => {
     const w = await onePod("instant", mounting("nginx:1.27"), {});
-    expect(w.events.filter((e) => e.reason === "Pulling" || e.reason === "Pulled").map((e) => e.message.replace(/ in .*/, ""))).toEqual([
+    expect(
+      w.events
+        .filter((e) => e.reason === "Pulling" || e.reason === "Pulled")
+        .map((e) => e.message.replace(/ in .*/, "")),
+    ).toEqual([
       'Pulling image "nginx:1.27"',
       'Successfully pulled image "nginx:1.27"',
       'Container image "i:1" already present on machine and can be accessed by the pod',

@@ -1,16 +1,26 @@
-import type { Client, ClientDeleteOptions, Informer, InformerHandler, Informers, ResourceClient, ResourceRef, WriteOptions } from "../../client/client.js";
-import { manualTime } from "../../cluster/time/settle.js";
-import { createActivity } from "../../client/component/activity.js";
-import { WorkQueueMetrics } from "../../client/workqueue/metrics.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type {
+  Client,
+  ClientDeleteOptions,
+  Informer,
+  InformerHandler,
+  Informers,
+  ResourceClient,
+  ResourceRef,
+  WriteOptions,
+} from "../../client/client.js";
 import { type ManualClock, manualClock } from "../../client/clock/clock.js";
-import { createEventNameGenerator } from "../../client/events/names.js";
+import { createActivity } from "../../client/component/activity.js";
 import { Heartbeats } from "../../client/component/heartbeats.js";
 import { createJournal } from "../../client/component/journal.js";
 import type { ControllerContext } from "../../client/component/types.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import { createEventNameGenerator } from "../../client/events/names.js";
+import { WorkQueueMetrics } from "../../client/workqueue/metrics.js";
+import { manualTime } from "../../cluster/time/settle.js";
 
 /** An error as the API gives it, for the fake. */
-const failure = (code: number, reason: string, message: string): Error => Object.assign(new Error(message), { status: { code, reason, message } });
+const failure = (code: number, reason: string, message: string): Error =>
+  Object.assign(new Error(message), { status: { code, reason, message } });
 
 export interface Told {
   readonly component: string;
@@ -69,7 +79,8 @@ class Store implements Informer {
 }
 
 /**
- * A very small API in memory: enough of create, update, graceful deletion, finalizers and propagation to run controllers against. It validates nothing.
+ * A very small API in memory: enough of create, update, graceful deletion, finalizers and propagation to run
+ * controllers against. It validates nothing.
  */
 export class World {
   readonly clock: ManualClock = manualClock(Date.parse("2025-01-01T00:00:00Z"));
@@ -85,12 +96,23 @@ export class World {
 
   readonly ctx: ControllerContext = {
     client: this.clientAs("test", "test"),
-    informers: { informer: (ref: ResourceRef) => this.store(ref) as unknown as Informer<never>, stop() {} } as Informers,
+    informers: {
+      informer: (ref: ResourceRef) => this.store(ref) as unknown as Informer<never>,
+      stop() {},
+    } as Informers,
     clock: this.clock,
     log: { debug() {}, info() {}, warn() {}, error() {} },
     recorder: (component, host) => ({
       event: (about, type, reason, message, fieldPath) => {
-        this.events.push({ component, host, about: `${about.kind}/${about.metadata.name}`, type, reason, message, ...(fieldPath ? { fieldPath } : {}) });
+        this.events.push({
+          component,
+          host,
+          about: `${about.kind}/${about.metadata.name}`,
+          type,
+          reason,
+          message,
+          ...(fieldPath ? { fieldPath } : {}),
+        });
       },
     }),
     eventNames: createEventNameGenerator(),
@@ -140,7 +162,9 @@ export class World {
 
   private commit(ref: ResourceRef, key: string, object: KubeObject): KubeObject {
     const meta = object.metadata;
-    const held = (meta.finalizers?.length ?? 0) > 0 || (ref.resource === "namespaces" && (object.spec?.finalizers?.length ?? 0) > 0);
+    const held =
+      (meta.finalizers?.length ?? 0) > 0 ||
+      (ref.resource === "namespaces" && (object.spec?.finalizers?.length ?? 0) > 0);
     const waits = ref.resource === "pods" && meta.deletionGracePeriodSeconds !== 0;
     const stored = { ...object, metadata: { ...meta, resourceVersion: String(++this.revision) } };
     if (meta.deletionTimestamp && !held && !waits) this.store(ref).drop(key);
@@ -155,13 +179,20 @@ export class World {
       if (!found) throw failure(404, "NotFound", `${ref.resource} "${name}" not found`);
       return found;
     };
-    const modify = async (ns: string, name: string, change: (o: KubeObject) => KubeObject | undefined, options?: WriteOptions & { subresource?: string }) => {
+    const modify = async (
+      ns: string,
+      name: string,
+      change: (o: KubeObject) => KubeObject | undefined,
+      options?: WriteOptions & { subresource?: string },
+    ) => {
       await Promise.resolve();
       const current = must(ns, name);
       const next = change(current);
       if (!next) return current;
       const specChanged = !options?.subresource && JSON.stringify(next.spec) !== JSON.stringify(current.spec);
-      const bumped = specChanged ? { ...next, metadata: { ...next.metadata, generation: (current.metadata.generation ?? 0) + 1 } } : next;
+      const bumped = specChanged
+        ? { ...next, metadata: { ...next.metadata, generation: (current.metadata.generation ?? 0) + 1 } }
+        : next;
       this.note("update", ref, `${ns}/${name}`, user, options?.subresource, bumped);
       return this.commit(ref, `${ns}/${name}`, bumped);
     };
@@ -170,7 +201,8 @@ export class World {
       list: async (ns) => ({ items: store.list(ns), resourceVersion: String(this.revision) }),
       create: async (ns, object) => {
         await Promise.resolve();
-        const name = object.metadata.name ?? `${object.metadata.generateName}${(++this.uids).toString().padStart(5, "0")}`;
+        const name =
+          object.metadata.name ?? `${object.metadata.generateName}${(++this.uids).toString().padStart(5, "0")}`;
         if (store.get(ns, name)) throw failure(409, "AlreadyExists", `${ref.resource} "${name}" already exists`);
         this.note("create", ref, `${ns}/${name}`, user, "", object);
         const metadata = {
@@ -184,7 +216,8 @@ export class World {
         return this.commit(ref, `${ns}/${name}`, { ...object, metadata });
       },
       update: (ns, object, options) => modify(ns, object.metadata.name ?? "", () => object, options),
-      updateStatus: (ns, object, options) => modify(ns, object.metadata.name ?? "", (o) => ({ ...o, status: object.status }), options),
+      updateStatus: (ns, object, options) =>
+        modify(ns, object.metadata.name ?? "", (o) => ({ ...o, status: object.status }), options),
       modify,
       patch: (ns, name, _type, patch, options) => modify(ns, name, (o) => ({ ...o, ...(patch as object) }), options),
       delete: async (ns, name, options?: ClientDeleteOptions) => {
@@ -195,7 +228,11 @@ export class World {
           throw failure(409, "Conflict", "precondition failed");
         }
         this.note("delete", ref, `${ns}/${name}`, user, options?.propagationPolicy ?? "");
-        const graceful = ref.resource === "pods" && o.spec?.nodeName && o.status?.phase !== "Succeeded" && o.status?.phase !== "Failed";
+        const graceful =
+          ref.resource === "pods" &&
+          o.spec?.nodeName &&
+          o.status?.phase !== "Succeeded" &&
+          o.status?.phase !== "Failed";
         const grace = graceful ? (options?.gracePeriodSeconds ?? o.spec?.terminationGracePeriodSeconds ?? 30) : 0;
         const finalizers = new Set(o.metadata.finalizers ?? []);
         if (options?.propagationPolicy === "Foreground") finalizers.add("foregroundDeletion");

@@ -19,14 +19,19 @@ const said = (name: string): string => instructions.find(([word]) => word === na
 
 /** The programs of this machine that the base image has, too, and the libraries they need. */
 function baseImage(): string {
-  const root = project({ "etc/passwd": "root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n", "etc/group": "root:x:0:\nnode:x:1000:\n" });
+  const root = project({
+    "etc/passwd": "root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n",
+    "etc/group": "root:x:0:\nnode:x:1000:\n",
+  });
   chmodSync(root, 0o755);
   for (const folder of ["tmp", "home/node", "usr/local/bin"]) mkdirSync(path.join(root, folder), { recursive: true });
   for (const to of ["/bin/sh", "/bin/ln", "/usr/bin/install", "/usr/bin/env", "/usr/local/bin/node"]) {
     const from = to.endsWith("/node") ? process.execPath : to;
     const libraries = execFileSync("ldd", [from], { encoding: "utf8" }).match(/\/\S+(?= \()/g) ?? [];
     // the C library has more parts than these programs need
-    const parts = libraries.filter((file) => file.endsWith("/libc.so.6")).map((file) => path.join(path.dirname(file), "librt.so.1"));
+    const parts = libraries
+      .filter((file) => file.endsWith("/libc.so.6"))
+      .map((file) => path.join(path.dirname(file), "librt.so.1"));
     for (const [place, file] of [[to, from], ...[...libraries, ...parts].map((library) => [library, library])])
       if (!existsSync(path.join(root, place))) cpSync(realpathSync(file), path.join(root, place));
   }
@@ -37,12 +42,19 @@ function baseImage(): string {
 function copyBuilt(from: string, to: string): void {
   const { packages } = JSON.parse(read("package-lock.json")) as { packages: Record<string, { dev?: boolean }> };
   const kept = Object.keys(packages).filter((name) => name && !packages[name].dev && existsSync(path.join(ROOT, name)));
-  const sources = { "/app/package.json": ["package.json"], "/app/node_modules": kept, "/app/dist": ["dist"], "/app/labs/lessons": ["labs/lessons"] }[from];
+  const sources = {
+    "/app/package.json": ["package.json"],
+    "/app/node_modules": kept,
+    "/app/dist": ["dist"],
+    "/app/labs/lessons": ["labs/lessons"],
+  }[from];
   if (!sources) throw new Error(`the first stage has no ${from}`);
   for (const source of sources) {
     const at = source === "dist" ? path.join(buildOnce(), "dist") : path.join(ROOT, source);
     // COPY into a folder keeps a file's name
-    cpSync(at, path.join(to, source === "package.json" ? source : path.relative(path.relative("/app", from), source)), { recursive: true });
+    cpSync(at, path.join(to, source === "package.json" ? source : path.relative(path.relative("/app", from), source)), {
+      recursive: true,
+    });
   }
 }
 
@@ -51,7 +63,11 @@ if (process.getuid?.() === 0)
   describe("the image, in an empty root folder", { timeout: 120_000 }, () => {
     it("is made by the steps of the Dockerfile, starts as the user node, and answers its health check", async () => {
       const root = baseImage();
-      const env = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/home/node", ...Object.fromEntries([said("ENV").split("=")]) };
+      const env = {
+        PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        HOME: "/home/node",
+        ...Object.fromEntries([said("ENV").split("=")]),
+      };
       for (const [instruction, words] of instructions) {
         if (instruction === "COPY") {
           const [, from, to] = /^--from=build (\S+) (\S+)$/.exec(words) ?? [];
@@ -63,10 +79,17 @@ if (process.getuid?.() === 0)
       expect(said("USER")).toBe("node");
 
       const enter = ["--userspec=1000:1000", root];
-      expect(execFileSync("chroot", [...enter, "/usr/bin/env", "mockube", "lab", "list"], { env, encoding: "utf8" })).toContain("first-pod");
+      expect(
+        execFileSync("chroot", [...enter, "/usr/bin/env", "mockube", "lab", "list"], { env, encoding: "utf8" }),
+      ).toContain("first-pod");
       // the image's command, but on loopback and on any free port
-      const command = [...JSON.parse(said("ENTRYPOINT")), ...JSON.parse(said("CMD"))].map((word) => (word === "0.0.0.0" ? "127.0.0.1" : word));
-      const child = spawn("chroot", [...enter, "/usr/bin/env", ...command, "--port", "0", "--dns-port", "0"], { env, stdio: ["ignore", "pipe", "pipe"] });
+      const command = [...JSON.parse(said("ENTRYPOINT")), ...JSON.parse(said("CMD"))].map((word) =>
+        word === "0.0.0.0" ? "127.0.0.1" : word,
+      );
+      const child = spawn("chroot", [...enter, "/usr/bin/env", ...command, "--port", "0", "--dns-port", "0"], {
+        env,
+        stdio: ["ignore", "pipe", "pipe"],
+      });
       const ended = once(child, "exit");
       let [told, complaints] = ["", ""];
       child.stderr.setEncoding("utf8").on("data", (text) => {
@@ -78,7 +101,9 @@ if (process.getuid?.() === 0)
       }
       if (!told.includes("export KUBECONFIG=")) throw new Error(`it ended with ${await ended}: ${told}${complaints}`);
       const port = /API +https:\/\/127\.0\.0\.1:(\d+)/.exec(told)?.[1];
-      const [node, ...args] = JSON.parse(/ CMD (\[.*\])$/.exec(said("HEALTHCHECK"))?.[1] ?? "[]").map((word: string) => word.replace("6443", String(port)));
+      const [node, ...args] = JSON.parse(/ CMD (\[.*\])$/.exec(said("HEALTHCHECK"))?.[1] ?? "[]").map((word: string) =>
+        word.replace("6443", String(port)),
+      );
       expect(spawnSync("chroot", [...enter, "/usr/bin/env", node, ...args], { env }).status).toBe(0);
       expect(readFileSync(path.join(root, "state/kubeconfig"), "utf8")).toContain(`:${port}`);
       child.kill("SIGTERM");

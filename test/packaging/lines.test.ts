@@ -12,7 +12,9 @@ interface Step {
   readonly uses?: string;
   readonly run?: string;
 }
-const { jobs } = parse(read("examples/github-actions/mockube.yml")) as { jobs: Record<string, { steps: readonly Step[] }> };
+const { jobs } = parse(read("examples/github-actions/mockube.yml")) as {
+  jobs: Record<string, { steps: readonly Step[] }>;
+};
 
 const REPOSITORY = "https://git.example.com/shop/mockube";
 const MODULE = "git.example.com/shop/mockube/languages/go";
@@ -60,7 +62,10 @@ function shop(files: Readonly<Record<string, string>> = {}): string {
   return folder;
 }
 
-/** A virtual environment with pytest and no mockube: the machine's packages show through. Making it with a pip of its own takes longer than all else here. */
+/**
+ * A virtual environment with pytest and no mockube: the machine's packages show through. Making it with a pip of its
+ * own takes longer than all else here.
+ */
 function withPython(folder: string): NodeJS.ProcessEnv {
   const env = surroundings();
   shell("python3 -m venv --without-pip --system-site-packages venv", folder, env);
@@ -78,16 +83,36 @@ describe("one line for each kind of user, outside the repository", { timeout: 12
   it("Node: npm install, and npx mockube up", async () => {
     const folder = shop({ "package.json": "{}" });
     shell("npm install -D ./packages/mockube-*.tgz", folder, surroundings());
-    expect(JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"))).toHaveProperty("devDependencies.mockube");
-    const args = ["mockube", "up", "--memory", "--no-page", "--port", "0", "--dns-port", "0", "--kubeconfig", "kubeconfig"];
+    expect(JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"))).toHaveProperty(
+      "devDependencies.mockube",
+    );
+    const args = [
+      "mockube",
+      "up",
+      "--memory",
+      "--no-page",
+      "--port",
+      "0",
+      "--dns-port",
+      "0",
+      "--kubeconfig",
+      "kubeconfig",
+    ];
     // a group, as in a terminal: Ctrl-C reaches all of it
-    const child = spawn("npx", args, { cwd: folder, env: surroundings(), detached: true, stdio: ["ignore", "pipe", "ignore"] });
+    const child = spawn("npx", args, {
+      cwd: folder,
+      env: surroundings(),
+      detached: true,
+      stdio: ["ignore", "pipe", "ignore"],
+    });
     const ended = once(child, "exit");
     let said = "";
     for await (const text of child.stdout.setEncoding("utf8")) {
       said += text;
       if (!said.includes("export KUBECONFIG=")) continue;
-      expect(shell("kubectl --kubeconfig kubeconfig get nodes -o name", folder, surroundings())).toContain("node/node-0");
+      expect(shell("kubectl --kubeconfig kubeconfig get nodes -o name", folder, surroundings())).toContain(
+        "node/node-0",
+      );
       process.kill(-(child.pid as number), "SIGINT");
       break;
     }
@@ -97,12 +122,15 @@ describe("one line for each kind of user, outside the repository", { timeout: 12
 
   // the machine may have neither Python nor Go: .ci/run says which languages were tried
   const hasPython = works("python3", "-c", "import pip, pytest, venv");
-  it.each(Object.keys(jobs).filter((job) => job !== "python" || hasPython))("GitHub Actions: the steps of the job %s", (job) => {
-    const folder = shop(job === "python" ? { "test_shop.py": IN_PYTHON } : {});
-    const env = job === "python" ? withPython(folder) : surroundings();
-    const said = jobs[job].steps.flatMap(({ run }) => (run ? [shell(run, folder, env)] : []));
-    expect(said.at(-1)).toMatch(/deployment.apps\/shop condition met|1 passed/);
-  });
+  it.each(Object.keys(jobs).filter((job) => job !== "python" || hasPython))(
+    "GitHub Actions: the steps of the job %s",
+    (job) => {
+      const folder = shop(job === "python" ? { "test_shop.py": IN_PYTHON } : {});
+      const env = job === "python" ? withPython(folder) : surroundings();
+      const said = jobs[job].steps.flatMap(({ run }) => (run ? [shell(run, folder, env)] : []));
+      expect(said.at(-1)).toMatch(/deployment.apps\/shop condition met|1 passed/);
+    },
+  );
   it("GitHub Actions: names the version of each action", () => {
     const uses = Object.values(jobs).flatMap(({ steps }) => steps.flatMap((step) => step.uses ?? []));
     expect(uses.filter((action) => !/^actions\/[\w-]+@v\d+$/.test(action))).toEqual([]);
@@ -129,6 +157,10 @@ describe("the release", { timeout: 120_000 }, () => {
   });
   it("says for each package how to publish it", () => {
     const commands = told.split("\n").filter((line) => line.startsWith("  "));
-    expect(commands.map((command) => command.trim().split(" /")[0])).toEqual(["npm publish", "python3 -m twine upload", "git --git-dir"]);
+    expect(commands.map((command) => command.trim().split(" /")[0])).toEqual([
+      "npm publish",
+      "python3 -m twine upload",
+      "git --git-dir",
+    ]);
   });
 });

@@ -87,7 +87,9 @@ beforeAll(() => {
   cpSync(path.join(buildOnce(), "dist"), path.join(installed, "dist"), { recursive: true });
   // the build of a run leaves them out, that of `npm ci` has them
   if (!existsSync(path.join(installed, "dist/cluster/index.d.ts")))
-    execFileSync(process.execPath, [path.join(ROOT, "scripts/types.mjs"), path.join(installed, "dist")], { stdio: "ignore" });
+    execFileSync(process.execPath, [path.join(ROOT, "scripts/types.mjs"), path.join(installed, "dist")], {
+      stdio: "ignore",
+    });
 }, 180_000);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
@@ -98,7 +100,10 @@ describe("the package", () => {
     for (const file of typed) writeFileSync(path.join(project, file), TYPED);
     writeFileSync(path.join(project, "tsconfig.json"), JSON.stringify({ compilerOptions: OPTIONS, files: typed }));
     const tsc = path.join(ROOT, "node_modules/typescript/bin/tsc");
-    const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", project, "--pretty", "false"], { cwd: project, encoding: "utf8" });
+    const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", project, "--pretty", "false"], {
+      cwd: project,
+      encoding: "utf8",
+    });
     complaints = stdout.split(/\n(?=\S)/).filter(Boolean);
     if (status !== 0 && complaints.length === 0) throw new Error(`tsc ended with ${status}`);
   });
@@ -107,10 +112,17 @@ describe("the package", () => {
     expect(complaints.filter((line) => !others.some((other) => line.startsWith(other)))).toEqual([]);
   });
   it("can be imported", () => {
-    expect(run("used.mjs", `import { startCluster, WaitError } from "mockube";\n${USED}`)).toMatchObject({ stdout: "one function\n", stderr: "", status: 0 });
+    expect(run("used.mjs", `import { startCluster, WaitError } from "mockube";\n${USED}`)).toMatchObject({
+      stdout: "one function\n",
+      stderr: "",
+      status: 0,
+    });
   });
   it("exports all that the library does", async () => {
-    const { stdout } = run("names.mjs", 'import * as all from "mockube";\nconsole.log(Object.keys(all).sort().join());');
+    const { stdout } = run(
+      "names.mjs",
+      'import * as all from "mockube";\nconsole.log(Object.keys(all).sort().join());',
+    );
     expect(stdout.trim()).toBe(
       Object.keys(await import("../../cluster/index.js"))
         .sort()
@@ -118,7 +130,10 @@ describe("the package", () => {
     );
   });
   it.each(["esm", "cjs"] as const)("can be bundled with a program, and goes where that goes: %s", async (format) => {
-    const imports = { esm: 'import { startCluster, WaitError } from "mockube";', cjs: 'const { startCluster, WaitError } = require("mockube");' };
+    const imports = {
+      esm: 'import { startCluster, WaitError } from "mockube";',
+      cjs: 'const { startCluster, WaitError } = require("mockube");',
+    };
     const bundled = path.join(project, "bundled");
     writeFileSync(path.join(project, "program.js"), `${imports[format]}\n${USED}`);
     const external = ["better-sqlite3", "libsql", "pino", "@lydell/node-pty"];
@@ -135,7 +150,11 @@ describe("the package", () => {
     mkdirSync(bundled, { recursive: true });
     const file = path.join(bundled, format === "esm" ? "program.mjs" : "program.cjs");
     writeFileSync(file, outputFiles[0].contents);
-    expect(spawnSync(process.execPath, [file], { cwd: os.tmpdir(), encoding: "utf8" })).toMatchObject({ stdout: "one function\n", stderr: "", status: 0 });
+    expect(spawnSync(process.execPath, [file], { cwd: os.tmpdir(), encoding: "utf8" })).toMatchObject({
+      stdout: "one function\n",
+      stderr: "",
+      status: 0,
+    });
   });
   it("can be required", () => {
     expect(run("used.cjs", `const { startCluster, WaitError } = require("mockube");\n${USED}`)).toMatchObject({

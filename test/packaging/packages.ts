@@ -6,17 +6,35 @@ import path from "node:path";
 import { ROOT } from "../repository/files.js";
 import { buildOnce } from "../support/build.js";
 
-/** Makes all packages of the tree as it is. `repository`: where people would find it. Returns what is said about them. */
+/**
+ * Makes all packages of the tree as it is. `repository`: where people would find it. Returns what is said about them.
+ */
 export const release = (out: string, repository: string): string =>
-  execFileSync(process.execPath, [path.join(ROOT, "scripts/release.mjs"), "--out", out, "--repository", repository, "--dist", path.join(buildOnce(), "dist")], {
-    encoding: "utf8",
-  });
+  execFileSync(
+    process.execPath,
+    [
+      path.join(ROOT, "scripts/release.mjs"),
+      "--out",
+      out,
+      "--repository",
+      repository,
+      "--dist",
+      path.join(buildOnce(), "dist"),
+    ],
+    {
+      encoding: "utf8",
+    },
+  );
 
-/** A folder with the same programs, except mockube. `npm link` puts it next to node and npm, so the folder cannot just be left off the PATH. */
+/**
+ * A folder with the same programs, except mockube. `npm link` puts it next to node and npm, so the folder cannot just
+ * be left off the PATH.
+ */
 function withoutMockube(folder: string): string {
   if (!existsSync(path.join(folder, "mockube"))) return folder;
   const mirror = project({});
-  for (const name of readdirSync(folder)) if (name !== "mockube") symlinkSync(path.resolve(folder, name), path.join(mirror, name));
+  for (const name of readdirSync(folder))
+    if (name !== "mockube") symlinkSync(path.resolve(folder, name), path.join(mirror, name));
   return mirror;
 }
 
@@ -57,10 +75,15 @@ export function project(files: Readonly<Record<string, string>>): string {
 
 /** What a command says. Throws when it fails, with all that it has said. */
 export function shell(command: string, cwd: string, env: NodeJS.ProcessEnv): string {
-  const { status, stdout, stderr } = spawnSync("bash", ["-eo", "pipefail", "-c", command], { cwd, env, encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync("bash", ["-eo", "pipefail", "-c", command], {
+    cwd,
+    env,
+    encoding: "utf8",
+  });
   if (status !== 0) throw new Error(`${command}\n${stdout}${stderr}`);
   return stdout;
 }
 
 /** Whether a machine can try a language at all. */
-export const works = (command: string, ...args: string[]): boolean => spawnSync(command, args, { stdio: "ignore" }).status === 0;
+export const works = (command: string, ...args: string[]): boolean =>
+  spawnSync(command, args, { stdio: "ignore" }).status === 0;

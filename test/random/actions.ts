@@ -20,16 +20,26 @@ const action = (weight: number, args: Action["args"], run: Action["run"]): Actio
 const INDEX = Array.from({ length: 12 }, (_, i) => i);
 const REPLICAS = [0, 1, 2, 3, 4];
 const NAMES = Object.keys(WORKLOADS);
-/** Around the timeouts that matter: a pod's start, a node's grace period, the eviction of its pods, the lifetime of Events and tokens. */
+/**
+ * Around the timeouts that matter: a pod's start, a node's grace period, the eviction of its pods, the lifetime of
+ * Events and tokens.
+ */
 const SECONDS = [1, 3, 10, 45, 70, 400, 4000, 100_000];
 const ms = (seconds: string): number => Number(seconds) * 1000;
 
 export const USER_ACTIONS: Readonly<Record<string, Action>> = {
-  apply: action(8, [NAMESPACES, [...NAMES, "db", "cache"], REPLICAS.slice(1), IMAGES], ({ current }, namespace, name, replicas, image) =>
-    user.applyWorkload(current, namespace, name, Number(replicas), image),
+  apply: action(
+    8,
+    [NAMESPACES, [...NAMES, "db", "cache"], REPLICAS.slice(1), IMAGES],
+    ({ current }, namespace, name, replicas, image) =>
+      user.applyWorkload(current, namespace, name, Number(replicas), image),
   ),
-  scale: action(4, [INDEX, REPLICAS], ({ current }, index, replicas) => user.changeWorkload(current, Number(index), { replicas: Number(replicas) })),
-  "set-image": action(3, [INDEX, IMAGES], ({ current }, index, image) => user.changeWorkload(current, Number(index), { image })),
+  scale: action(4, [INDEX, REPLICAS], ({ current }, index, replicas) =>
+    user.changeWorkload(current, Number(index), { replicas: Number(replicas) }),
+  ),
+  "set-image": action(3, [INDEX, IMAGES], ({ current }, index, image) =>
+    user.changeWorkload(current, Number(index), { image }),
+  ),
   "delete-workload": action(2, [INDEX, ["Background", "Foreground"]], ({ current }, index, policy) =>
     user.deleteWorkload(current, Number(index), policy as "Background" | "Foreground"),
   ),
@@ -43,7 +53,9 @@ export const USER_ACTIONS: Readonly<Record<string, Action>> = {
   "crash-container": action(2, [INDEX], ({ current }, index) => user.crashContainer(current, Number(index))),
   "delete-claim": action(2, [INDEX], ({ current }, index) => user.deleteClaim(current, Number(index))),
   "delete-namespace": action(1, [["team"]], ({ current }, name) => user.deleteNamespace(current, name)),
-  write: action(12, [INDEX, ["a", "b"]], (world, index, file) => user.writeFile(world.current, Number(index), file, `content-${world.nextNumber()}`)),
+  write: action(12, [INDEX, ["a", "b"]], (world, index, file) =>
+    user.writeFile(world.current, Number(index), file, `content-${world.nextNumber()}`),
+  ),
   cordon: action(1, [NODES], ({ current }, node) => user.setCordoned(current, node, true)),
   drain: action(1, [NODES], ({ current }, node) => user.drain(current, node)),
   "stop-node": action(2, [NODES], ({ current }, node) => user.setStopped(current, node, true)),
@@ -61,8 +73,12 @@ export const CLUSTER_ACTIONS: Readonly<Record<string, Action>> = {
   restart: action(3, [[0, 0, 0, 70, 4000, -70, -4000]], (world, downtime) => world.restart(ms(downtime))),
   advance: action(5, [SECONDS], ({ current }, seconds) => current.cluster.time.advance(ms(seconds))),
   // as after the machine has slept: all timers are late
-  leap: action(1, [SECONDS], ({ current: { cluster } }, seconds) => (cluster.clock as ManualClock).leap(cluster.clock.now() + ms(seconds), cluster.settle)),
-  "set-clock": action(3, [[...SECONDS, ...SECONDS.map((seconds) => -seconds)]], ({ clock }, seconds) => clock.shiftDate(ms(seconds))),
+  leap: action(1, [SECONDS], ({ current: { cluster } }, seconds) =>
+    (cluster.clock as ManualClock).leap(cluster.clock.now() + ms(seconds), cluster.settle),
+  ),
+  "set-clock": action(3, [[...SECONDS, ...SECONDS.map((seconds) => -seconds)]], ({ clock }, seconds) =>
+    clock.shiftDate(ms(seconds)),
+  ),
 };
 
 const TURNS = Array.from({ length: 24 }, (_, i) => i + 1);

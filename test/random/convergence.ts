@@ -1,9 +1,22 @@
-/** What must hold once time has passed: the cluster stops changing, and if all nodes work, it has done what the user asked for. */
+/**
+ * What must hold once time has passed: the cluster stops changing, and if all nodes work, it has done what the user
+ * asked for.
+ */
 import { existsSync, readdirSync } from "node:fs";
 import type { Cluster } from "../../cluster/index.js";
 import type { Doc } from "../support/http.js";
 import { NODES, WORKLOADS, workloadResource } from "./manifests.js";
-import { claimOf, isReady, isStopped, isTerminating, keyOf, listAll, reachablePods, readyEndpoints, shell } from "./state.js";
+import {
+  claimOf,
+  isReady,
+  isStopped,
+  isTerminating,
+  keyOf,
+  listAll,
+  reachablePods,
+  readyEndpoints,
+  shell,
+} from "./state.js";
 import { requireEqual, Violation } from "./violation.js";
 import type { Instance } from "./world.js";
 
@@ -23,14 +36,22 @@ async function versions(cluster: Cluster): Promise<Set<string>> {
   const all = new Set<string>();
   for (const [group, resources] of Object.entries(WATCHED))
     for (const resource of resources)
-      for (const object of await listAll(cluster, resource, group)) all.add(`${resource} ${keyOf(object)} ${object.metadata.resourceVersion}`);
+      for (const object of await listAll(cluster, resource, group))
+        all.add(`${resource} ${keyOf(object)} ${object.metadata.resourceVersion}`);
   return all;
 }
 
-/** `minReadySeconds` counts from a timestamp, as upstream. After the clock was set back, such a pod is unavailable until the clock has caught up. */
+/**
+ * `minReadySeconds` counts from a timestamp, as upstream. After the clock was set back, such a pod is unavailable until
+ * the clock has caught up.
+ */
 async function waitForMinReady(cluster: Cluster): Promise<void> {
-  const pods = (await listAll(cluster, "pods")).filter((pod) => isReady(pod) && WORKLOADS[pod.metadata.labels.app].spec?.minReadySeconds);
-  const readySince = pods.map(({ status }) => Date.parse(status.conditions.find(({ type }: Doc) => type === "Ready").lastTransitionTime));
+  const pods = (await listAll(cluster, "pods")).filter(
+    (pod) => isReady(pod) && WORKLOADS[pod.metadata.labels.app].spec?.minReadySeconds,
+  );
+  const readySince = pods.map(({ status }) =>
+    Date.parse(status.conditions.find(({ type }: Doc) => type === "Ready").lastTransitionTime),
+  );
   await cluster.time.advance(Math.max(0, ...readySince.map((time) => time - cluster.clock.now())));
 }
 
@@ -41,7 +62,8 @@ async function comeToRest(cluster: Cluster): Promise<void> {
     const after = await versions(cluster);
     const changed = [...before, ...after].filter((version) => !before.has(version) || !after.has(version));
     if (changed.length === 0) return;
-    if (period === MAX_PERIODS) throw new Violation("the cluster comes to rest", `still changing: ${changed.join(", ")}`);
+    if (period === MAX_PERIODS)
+      throw new Violation("the cluster comes to rest", `still changing: ${changed.join(", ")}`);
     before = after;
   }
 }
@@ -57,7 +79,12 @@ async function checkEndpoints(cluster: Cluster, pods: readonly Doc[]): Promise<v
       publishNotReadyAddresses ? pod.status.podIP : isReady(pod) && !isTerminating(pod),
     );
     const addresses = readyEndpoints(service, slices).flatMap((endpoint) => endpoint.addresses);
-    requireEqual("EndpointSlices list the ready pods", keyOf(service), addresses.sort(), serving.map(({ status }) => status.podIP).sort());
+    requireEqual(
+      "EndpointSlices list the ready pods",
+      keyOf(service),
+      addresses.sort(),
+      serving.map(({ status }) => status.podIP).sort(),
+    );
   }
 }
 
@@ -75,7 +102,12 @@ async function checkReplicas({ cluster, model }: Instance, pods: readonly Doc[])
   requireEqual(invariant, "the list of pods", pods.map(describe).sort(), expected.sort());
   for (const [key, { namespace, name }] of model.workloads) {
     const { status }: Doc = await cluster.client.resource(workloadResource(name)).get(namespace, name);
-    requireEqual(invariant, `the available count of ${key}`, status.availableReplicas ?? status.numberAvailable ?? 0, podsOf(pods, namespace, name).length);
+    requireEqual(
+      invariant,
+      `the available count of ${key}`,
+      status.availableReplicas ?? status.numberAvailable ?? 0,
+      podsOf(pods, namespace, name).length,
+    );
   }
 }
 
@@ -96,7 +128,11 @@ async function checkCleanUp(cluster: Cluster, pods: readonly Doc[]): Promise<voi
   const used = pods.flatMap((pod) => claimOf(pod, claims) ?? []);
   const attachments = await listAll(cluster, "volumeattachments", "storage.k8s.io");
   const isAttachedForPod = ({ spec }: Doc): boolean =>
-    pods.some((pod) => pod.spec.nodeName === spec.nodeName && claimOf(pod, claims)?.spec.volumeName === spec.source.persistentVolumeName);
+    pods.some(
+      (pod) =>
+        pod.spec.nodeName === spec.nodeName &&
+        claimOf(pod, claims)?.spec.volumeName === spec.source.persistentVolumeName,
+    );
   const leftovers = [
     ...(await listAll(cluster, "namespaces")).filter(isTerminating),
     ...(await listAll(cluster, "statefulsets", "apps")).filter(isTerminating),
@@ -121,7 +157,8 @@ export async function checkAtRest(instance: Instance): Promise<void> {
   await waitForMinReady(cluster);
   await comeToRest(cluster);
   const [pods, nodes] = [await listAll(cluster, "pods"), await listAll(cluster, "nodes")];
-  for (const node of nodes) requireEqual("a node is Ready unless it is stopped", `Ready of ${keyOf(node)}`, isReady(node), !isStopped(node));
+  for (const node of nodes)
+    requireEqual("a node is Ready unless it is stopped", `Ready of ${keyOf(node)}`, isReady(node), !isStopped(node));
   await checkEndpoints(cluster, pods);
   if (nodes.filter((node) => !isStopped(node) && !node.spec.unschedulable).length < NODES.length) return;
   await checkReplicas(instance, pods);

@@ -5,7 +5,10 @@ import type { Settings } from "./world.js";
 
 export interface Sequence {
   readonly settings: Settings;
-  /** A step is one or more actions, separated by "; ". They follow each other at once, and the invariants are checked after the last. */
+  /**
+   * A step is one or more actions, separated by "; ". They follow each other at once, and the invariants are checked
+   * after the last.
+   */
   readonly steps: readonly string[];
 }
 
@@ -14,7 +17,13 @@ const ENVIRONMENTS = ["gke", "aks", "kind", "minikube", "k3s"] as const;
 /** With a pace other than `instant`, pods stay half started or half stopped until the clock moves. */
 const PACES = ["instant", "instant", "brisk", "real"] as const;
 
-const STEP_SHAPES = [[USER_ACTIONS], [USER_ACTIONS], [CLUSTER_ACTIONS], [USER_ACTIONS, PAUSES, CLUSTER_ACTIONS], [USER_ACTIONS, PAUSES, CLUSTER_ACTIONS]];
+const STEP_SHAPES = [
+  [USER_ACTIONS],
+  [USER_ACTIONS],
+  [CLUSTER_ACTIONS],
+  [USER_ACTIONS, PAUSES, CLUSTER_ACTIONS],
+  [USER_ACTIONS, PAUSES, CLUSTER_ACTIONS],
+];
 
 /** A sequence depends only on its seed, never on what the cluster does. */
 export function generate(seed: number, length: number): Sequence {

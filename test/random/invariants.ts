@@ -17,7 +17,12 @@ async function checkAddresses({ cluster, model }: Instance): Promise<void> {
     running.map((pod) => [pod.status.podIP, keyOf(pod)]),
   );
   for (const pod of running) {
-    requireEqual("a pod keeps its IP", `the IP of ${keyOf(pod)}`, pod.status.podIP, model.podIPs.get(pod.metadata.uid) ?? pod.status.podIP);
+    requireEqual(
+      "a pod keeps its IP",
+      `the IP of ${keyOf(pod)}`,
+      pod.status.podIP,
+      model.podIPs.get(pod.metadata.uid) ?? pod.status.podIP,
+    );
     model.podIPs.set(pod.metadata.uid, pod.status.podIP);
   }
   const services = (await listAll(cluster, "services")).filter(({ spec }) => spec.clusterIP !== "None");
@@ -37,12 +42,22 @@ async function checkBindings({ cluster }: Instance): Promise<void> {
   );
   for (const claim of bound) {
     const volume = volumes.find((candidate) => keyOf(candidate) === claim.spec.volumeName);
-    requireEqual(invariant, `the claimRef of the volume of ${keyOf(claim)}`, volume?.spec.claimRef?.uid, claim.metadata.uid);
+    requireEqual(
+      invariant,
+      `the claimRef of the volume of ${keyOf(claim)}`,
+      volume?.spec.claimRef?.uid,
+      claim.metadata.uid,
+    );
   }
 }
 
 const filesOnDisk = (folder: string): Files =>
-  Object.fromEntries((existsSync(folder) ? readdirSync(folder) : []).map((name) => [name, readFileSync(path.join(folder, name), "utf8").trim()]));
+  Object.fromEntries(
+    (existsSync(folder) ? readdirSync(folder) : []).map((name) => [
+      name,
+      readFileSync(path.join(folder, name), "utf8").trim(),
+    ]),
+  );
 
 /** Compares whole directories, so it also notices a file that leaks in from a fork or survives a restore. */
 async function checkFiles({ cluster, model }: Instance): Promise<void> {
@@ -60,18 +75,29 @@ async function checkFiles({ cluster, model }: Instance): Promise<void> {
       const lines = await shell(cluster, pod, `cd ${folder} && for file in $(ls); do echo $file $(cat $file); done`);
       return Object.fromEntries(lines.split("\n").flatMap((line) => (line ? [line.split(" ")] : [])));
     };
-    // exec starts a container's program, so pods without files are left alone: most pods of a real test never see an exec
+    // exec starts a container's program, so pods without files are left alone: most pods of a real test never see an
+    // exec
     const inClaim = model.claims.get(claimOf(pod, claims)?.metadata.uid)?.files;
     if (inClaim) requireEqual(invariant, `${CLAIM_PATH} in ${keyOf(pod)}`, await filesIn(CLAIM_PATH), inClaim);
     const inEmptyDir = model.emptyDirs.get(pod.metadata.uid);
-    if (inEmptyDir) requireEqual("an emptyDir lives as long as its pod", `${EMPTY_DIR_PATH} in ${keyOf(pod)}`, await filesIn(EMPTY_DIR_PATH), inEmptyDir);
+    if (inEmptyDir)
+      requireEqual(
+        "an emptyDir lives as long as its pod",
+        `${EMPTY_DIR_PATH} in ${keyOf(pod)}`,
+        await filesIn(EMPTY_DIR_PATH),
+        inEmptyDir,
+      );
   }
 }
 
 async function checkWorkloads({ cluster, model }: Instance): Promise<void> {
   const terminating = new Set((await listAll(cluster, "namespaces")).filter(isTerminating).map(keyOf));
-  const lists = await Promise.all(["statefulsets", "deployments", "daemonsets"].map((resource) => listAll(cluster, resource, "apps")));
-  const workloads = lists.flat().filter((workload) => !isTerminating(workload) && !terminating.has(workload.metadata.namespace));
+  const lists = await Promise.all(
+    ["statefulsets", "deployments", "daemonsets"].map((resource) => listAll(cluster, resource, "apps")),
+  );
+  const workloads = lists
+    .flat()
+    .filter((workload) => !isTerminating(workload) && !terminating.has(workload.metadata.namespace));
   requireEqual(
     "workloads are as the user applied them",
     "the list of workloads",
@@ -90,5 +116,6 @@ async function checkUids({ cluster }: Instance): Promise<void> {
 }
 
 export async function checkInvariants(instance: Instance): Promise<void> {
-  for (const check of [checkUids, checkAddresses, checkBindings, checkWorkloads, checkFiles, checkDns]) await check(instance);
+  for (const check of [checkUids, checkAddresses, checkBindings, checkWorkloads, checkFiles, checkDns])
+    await check(instance);
 }

@@ -19,10 +19,17 @@ interface WorkloadType {
 }
 
 export const WORKLOADS: Readonly<Record<string, WorkloadType>> = {
-  db: { kind: "StatefulSet", container: { readinessProbe: { httpGet: { port: 80 }, initialDelaySeconds: 2, periodSeconds: 30 } } },
+  db: {
+    kind: "StatefulSet",
+    container: { readinessProbe: { httpGet: { port: 80 }, initialDelaySeconds: 2, periodSeconds: 30 } },
+  },
   cache: {
     kind: "StatefulSet",
-    spec: { podManagementPolicy: "Parallel", minReadySeconds: 5, persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete", whenScaled: "Delete" } },
+    spec: {
+      podManagementPolicy: "Parallel",
+      minReadySeconds: 5,
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete", whenScaled: "Delete" },
+    },
   },
   web: { kind: "Deployment" },
   api: {
@@ -34,19 +41,42 @@ export const WORKLOADS: Readonly<Record<string, WorkloadType>> = {
 };
 
 export const core = (resource: string): ResourceRef => ({ group: "", version: "v1", resource });
-export const workloadResource = (name: string): ResourceRef => ({ group: "apps", version: "v1", resource: `${WORKLOADS[name].kind.toLowerCase()}s` });
+export const workloadResource = (name: string): ResourceRef => ({
+  group: "apps",
+  version: "v1",
+  resource: `${WORKLOADS[name].kind.toLowerCase()}s`,
+});
 
 export function workloadManifest({ namespace, name, replicas, image }: ExpectedWorkload) {
   const { kind, spec, podSpec, container } = WORKLOADS[name];
   const labels = { app: name };
-  const volumeMounts = [{ name: "scratch", mountPath: EMPTY_DIR_PATH }, ...(kind === "StatefulSet" ? [{ name: "data", mountPath: CLAIM_PATH }] : [])];
+  const volumeMounts = [
+    { name: "scratch", mountPath: EMPTY_DIR_PATH },
+    ...(kind === "StatefulSet" ? [{ name: "data", mountPath: CLAIM_PATH }] : []),
+  ];
   const template = {
     metadata: { labels },
-    spec: { containers: [{ name: "main", image, volumeMounts, ...container }], volumes: [{ name: "scratch", emptyDir: {} }], ...podSpec },
+    spec: {
+      containers: [{ name: "main", image, volumeMounts, ...container }],
+      volumes: [{ name: "scratch", emptyDir: {} }],
+      ...podSpec,
+    },
   };
-  const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
-  const specOfKind = { StatefulSet: { replicas, serviceName: name, volumeClaimTemplates: [claim] }, Deployment: { replicas }, DaemonSet: {} }[kind];
-  return { apiVersion: "apps/v1", kind, metadata: { namespace, name }, spec: { selector: { matchLabels: labels }, template, ...specOfKind, ...spec } };
+  const claim = {
+    metadata: { name: "data" },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  };
+  const specOfKind = {
+    StatefulSet: { replicas, serviceName: name, volumeClaimTemplates: [claim] },
+    Deployment: { replicas },
+    DaemonSet: {},
+  }[kind];
+  return {
+    apiVersion: "apps/v1",
+    kind,
+    metadata: { namespace, name },
+    spec: { selector: { matchLabels: labels }, template, ...specOfKind, ...spec },
+  };
 }
 
 /** A Service for the workload of the same name. */

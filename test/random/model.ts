@@ -1,4 +1,7 @@
-/** What a user expects to find in a cluster, judging by what they have done and seen. It is plain data, so forks and snapshots copy it with `structuredClone`. */
+/**
+ * What a user expects to find in a cluster, judging by what they have done and seen. It is plain data, so forks and
+ * snapshots copy it with `structuredClone`.
+ */
 
 /** File contents by file name. */
 export type Files = Record<string, string>;
@@ -29,14 +32,25 @@ export interface Model {
   readonly podIPs: Map<string, string>;
 }
 
-export const emptyModel = (): Model => ({ workloads: new Map(), claims: new Map(), emptyDirs: new Map(), podIPs: new Map() });
+export const emptyModel = (): Model => ({
+  workloads: new Map(),
+  claims: new Map(),
+  emptyDirs: new Map(),
+  podIPs: new Map(),
+});
 
 export function allowClaimDeletion(model: Model, matches: (claim: ExpectedClaim) => boolean): void {
   for (const claim of model.claims.values()) if (matches(claim)) claim.mayBeDeleted = true;
 }
 
-/** False for a claim such as `data-cache-2` after a scale-down: the retention policy of `cache` deletes the claims that it no longer needs. */
-export function isRetained({ workloads }: Model, { namespace, name }: Pick<ExpectedClaim, "namespace" | "name">): boolean {
+/**
+ * False for a claim such as `data-cache-2` after a scale-down: the retention policy of `cache` deletes the claims that
+ * it no longer needs.
+ */
+export function isRetained(
+  { workloads }: Model,
+  { namespace, name }: Pick<ExpectedClaim, "namespace" | "name">,
+): boolean {
   const [, workload, ordinal] = name.split("-");
   return workload !== "cache" || Number(ordinal) < (workloads.get(`${namespace}/cache`)?.replicas ?? 0);
 }

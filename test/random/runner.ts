@@ -17,12 +17,18 @@ async function runStep(world: World, step: string): Promise<void> {
   if (world.errors.length > 0) throw new Violation("the cluster logs no error", world.errors[0]);
 }
 
-/** Controllers that keep each other busy would never let a step end. This is real time, far more than a step needs on a busy machine. */
+/**
+ * Controllers that keep each other busy would never let a step end. This is real time, far more than a step needs on a
+ * busy machine.
+ */
 const STEP_TIMEOUT_MS = 120_000;
 
 function withTimeout(step: Promise<void>): Promise<void> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Violation("the cluster comes to rest", "it never becomes idle")), STEP_TIMEOUT_MS);
+    const timer = setTimeout(
+      () => reject(new Violation("the cluster comes to rest", "it never becomes idle")),
+      STEP_TIMEOUT_MS,
+    );
     step.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }
@@ -36,7 +42,11 @@ export async function run({ settings, steps }: Sequence): Promise<Failure | unde
       try {
         await withTimeout(runStep(world, actions));
       } catch (error) {
-        return { step, violation: error instanceof Violation ? error : new Violation("requests succeed", String((error as Error).stack)) };
+        return {
+          step,
+          violation:
+            error instanceof Violation ? error : new Violation("requests succeed", String((error as Error).stack)),
+        };
       }
     }
     return undefined;

@@ -4,13 +4,16 @@ import { run } from "./runner.js";
 import type { Settings } from "./world.js";
 
 async function expectInvariants(steps: string[], settings: Partial<Settings> = {}) {
-  expect(await run({ settings: { seed: 1, environment: "kind", pace: "instant", ...settings }, steps })).toBeUndefined();
+  expect(
+    await run({ settings: { seed: 1, environment: "kind", pace: "instant", ...settings }, steps }),
+  ).toBeUndefined();
 }
 
 describe("a cluster keeps its invariants", { timeout: 300_000 }, () => {
   it("when it restarts with more pods on a node than two subnets hold, and new pods come", () =>
     expectInvariants(["cordon node-1; cordon node-2; apply default web 520 nginx:1.27", "restart 0", "scale 0 530"]));
-  it("when it is forked before it has any files", () => expectInvariants(["fork", "apply default web 1 nginx:1.27; rest", "write 0 a"]));
+  it("when it is forked before it has any files", () =>
+    expectInvariants(["fork", "apply default web 1 nginx:1.27; rest", "write 0 a"]));
   it("when files change after a snapshot, in a fork and across a restart", () =>
     expectInvariants([
       "apply default db 2 nginx:1.27; expose default db headless; rest",
@@ -22,6 +25,8 @@ describe("a cluster keeps its invariants", { timeout: 300_000 }, () => {
     ]));
   it("when a node with a DaemonSet's pod is deleted before a fork, and created again in it", () =>
     expectInvariants(["apply default agent 1 nginx:1.27", "remove-node node-0", "fork", "repair-node node-0", "rest"]));
-  it("when the clock is set back while a pod starts", () => expectInvariants(["apply default web 1 nginx:1.27", "set-clock -100000; rest"], { pace: "real" }));
-  it("when it restarts on an earlier clock while an init container runs", () => expectInvariants(["apply default api 1 nginx:1.27", "restart -4000; rest"]));
+  it("when the clock is set back while a pod starts", () =>
+    expectInvariants(["apply default web 1 nginx:1.27", "set-clock -100000; rest"], { pace: "real" }));
+  it("when it restarts on an earlier clock while an init container runs", () =>
+    expectInvariants(["apply default api 1 nginx:1.27", "restart -4000; rest"]));
 });

@@ -4,7 +4,14 @@ import { report, shrink } from "./shrink.js";
 import { Violation } from "./violation.js";
 
 const settings = { seed: 7, environment: "kind", pace: "instant" } as const;
-const steps = ["cordon node-0", "write 1 a; snapshot; rest", "fork", "advance 3", "scale 0 1; restart 0; rest", "restore 0"];
+const steps = [
+  "cordon node-0",
+  "write 1 a; snapshot; rest",
+  "fork",
+  "advance 3",
+  "scale 0 1; restart 0; rest",
+  "restore 0",
+];
 
 /** Fails at a restart: with lost files after a write, otherwise with another violation. */
 async function run({ steps }: Sequence) {
@@ -21,7 +28,8 @@ describe("a failing sequence", () => {
   });
   it("is reported with its seed, the violation and the shortened steps", async () => {
     const text = await report({ settings, steps }, failure, run);
-    for (const part of ["MOCKUBE_SEED=7", "files stay: detail", '"write 1 a",\n  "restart 0"']) expect(text).toContain(part);
+    for (const part of ["MOCKUBE_SEED=7", "files stay: detail", '"write 1 a",\n  "restart 0"'])
+      expect(text).toContain(part);
   });
   it("can be generated again from its seed", () => {
     expect(generate(7, 40)).toEqual(generate(7, 40));

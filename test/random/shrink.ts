@@ -3,11 +3,17 @@ import type { Failure } from "./runner.js";
 
 type Run = (sequence: Sequence) => Promise<Failure | undefined>;
 
-/** After this time the shortest sequence so far is reported, so that the test fails with a report and not with a timeout. */
+/**
+ * After this time the shortest sequence so far is reported, so that the test fails with a report and not with a
+ * timeout.
+ */
 const BUDGET_MS = 240_000;
 
 /** Removes the items that `stillFails` does not need: half of them at first, one by one in the end. */
-async function withoutNeedless<T>(items: readonly T[], stillFails: (items: readonly T[]) => Promise<boolean>): Promise<readonly T[]> {
+async function withoutNeedless<T>(
+  items: readonly T[],
+  stillFails: (items: readonly T[]) => Promise<boolean>,
+): Promise<readonly T[]> {
   let kept = items;
   for (let size = kept.length >> 1; size >= 1; size >>= 1)
     for (let at = 0; at < kept.length; ) {
@@ -22,11 +28,14 @@ async function withoutNeedless<T>(items: readonly T[], stillFails: (items: reado
 export async function shrink(sequence: Sequence, failure: Failure, run: Run): Promise<Sequence> {
   const deadline = performance.now() + BUDGET_MS;
   const stillFails = async (steps: readonly string[]): Promise<boolean> =>
-    performance.now() < deadline && (await run({ ...sequence, steps }))?.violation.invariant === failure.violation.invariant;
+    performance.now() < deadline &&
+    (await run({ ...sequence, steps }))?.violation.invariant === failure.violation.invariant;
   let steps = await withoutNeedless(sequence.steps.slice(0, failure.step + 1), stillFails);
   for (const [index, step] of steps.entries()) {
     const replaced = (actions: readonly string[]): string[] => steps.with(index, actions.join("; "));
-    steps = replaced(await withoutNeedless(step.split("; "), async (actions) => actions.length > 0 && stillFails(replaced(actions))));
+    steps = replaced(
+      await withoutNeedless(step.split("; "), async (actions) => actions.length > 0 && stillFails(replaced(actions))),
+    );
   }
   return { ...sequence, steps: await withoutNeedless(steps, stillFails) };
 }

@@ -8,9 +8,11 @@ export async function listAll(cluster: Cluster, resource: string, group = ""): P
   return (await cluster.client.resource({ group, version: "v1", resource }).list("")).items;
 }
 
-export const keyOf = ({ metadata }: Doc): string => (metadata.namespace ? `${metadata.namespace}/${metadata.name}` : metadata.name);
+export const keyOf = ({ metadata }: Doc): string =>
+  metadata.namespace ? `${metadata.namespace}/${metadata.name}` : metadata.name;
 export const isTerminating = (object: Doc): boolean => object.metadata.deletionTimestamp !== undefined;
-export const isReady = (object: Doc): boolean => object.status?.conditions?.some(({ type, status }: Doc) => type === "Ready" && status === "True") ?? false;
+export const isReady = (object: Doc): boolean =>
+  object.status?.conditions?.some(({ type, status }: Doc) => type === "Ready" && status === "True") ?? false;
 export const isStopped = (node: Doc): boolean => node.metadata.annotations?.[STOPPED] === "true";
 
 /** The pods that `exec` must work in. */
@@ -28,12 +30,16 @@ export function claimOf(pod: Doc, claims: readonly Doc[]): Doc | undefined {
 
 /** Runs a shell script in a pod and returns its output. Throws if it fails. */
 export async function shell(cluster: Cluster, pod: Doc, script: string): Promise<string> {
-  const { code, stdout, stderr } = await cluster.exec(`pod/${pod.metadata.name}`, ["sh", "-c", script], { namespace: pod.metadata.namespace });
+  const { code, stdout, stderr } = await cluster.exec(`pod/${pod.metadata.name}`, ["sh", "-c", script], {
+    namespace: pod.metadata.namespace,
+  });
   if (code !== 0) throw new Error(`\`${script}\` in ${keyOf(pod)} exited with ${code}: ${stderr}`);
   return stdout;
 }
 
 export function readyEndpoints(service: Doc, slices: readonly Doc[]): Doc[] {
-  const own = slices.filter(({ metadata }) => `${metadata.namespace}/${metadata.labels["kubernetes.io/service-name"]}` === keyOf(service));
+  const own = slices.filter(
+    ({ metadata }) => `${metadata.namespace}/${metadata.labels["kubernetes.io/service-name"]}` === keyOf(service),
+  );
   return own.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
 }

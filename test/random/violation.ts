@@ -12,7 +12,8 @@ export class Violation extends Error {
 const show = (value: unknown): string => inspect(value, { depth: 4, breakLength: Number.POSITIVE_INFINITY });
 
 export function requireEqual(invariant: string, subject: string, actual: unknown, expected: unknown): void {
-  if (!isDeepStrictEqual(actual, expected)) throw new Violation(invariant, `${subject} is ${show(actual)}, expected ${show(expected)}`);
+  if (!isDeepStrictEqual(actual, expected))
+    throw new Violation(invariant, `${subject} is ${show(actual)}, expected ${show(expected)}`);
 }
 
 /** `entries`: pairs of a value and its holder. */

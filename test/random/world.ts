@@ -1,4 +1,7 @@
-/** The clusters of one run: one with a state folder, and its forks. Each has its own model, which follows it through forks, snapshots and restarts. */
+/**
+ * The clusters of one run: one with a state folder, and its forks. Each has its own model, which follows it through
+ * forks, snapshots and restarts.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
@@ -60,12 +63,22 @@ export class World {
   }
 
   async start(): Promise<void> {
-    this.instances.push({ cluster: await this.#startCluster(), model: emptyModel(), snapshots: [], dnsNames: new Set() });
+    this.instances.push({
+      cluster: await this.#startCluster(),
+      model: emptyModel(),
+      snapshots: [],
+      dnsNames: new Set(),
+    });
   }
 
   #startCluster(): Promise<Cluster> {
     const ignore = (): void => {};
-    const log: Logger = { debug: ignore, info: ignore, warn: ignore, error: (fields, message) => this.errors.push(`${message} ${JSON.stringify(fields)}`) };
+    const log: Logger = {
+      debug: ignore,
+      info: ignore,
+      warn: ignore,
+      error: (fields, message) => this.errors.push(`${message} ${JSON.stringify(fields)}`),
+    };
     return startCluster({ ...this.#settings, state: this.#state, clock: this.clock, log });
   }
 
@@ -97,7 +110,11 @@ export class World {
   async snapshot(): Promise<void> {
     const { cluster, model, snapshots } = this.current;
     const snapshot = await cluster.snapshot();
-    snapshots.push({ model: structuredClone(model), restore: (target) => target.restore(snapshot), survivesRestart: false });
+    snapshots.push({
+      model: structuredClone(model),
+      restore: (target) => target.restore(snapshot),
+      survivesRestart: false,
+    });
   }
 
   /** `mockube snapshot save` */
@@ -105,7 +122,11 @@ export class World {
     const { cluster, model, snapshots } = this.current;
     const query = `name=snapshot-${this.nextNumber()}`;
     await control(cluster, `snapshots?${query}`);
-    snapshots.push({ model: structuredClone(model), restore: (target) => control(target, `snapshots/restore?${query}`), survivesRestart: true });
+    snapshots.push({
+      model: structuredClone(model),
+      restore: (target) => control(target, `snapshots/restore?${query}`),
+      survivesRestart: true,
+    });
   }
 
   async restore(index: number): Promise<void> {

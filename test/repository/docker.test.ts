@@ -5,8 +5,8 @@ import path from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { buildOnce, mockube } from "../cli/mockube.js";
-import { read } from "./files.js";
 import { WAIT_MS } from "../support/wait-for.js";
+import { read } from "./files.js";
 
 interface Service {
   readonly command: string[];
@@ -19,7 +19,8 @@ const dockerfile = read("Dockerfile");
 const compose = parse(read("docker-compose.yml")) as { services: { mockube: Service }; volumes: object };
 const { mockube: service } = compose.services;
 /** A JSON array of the Dockerfile's: CMD, ENTRYPOINT, HEALTHCHECK CMD. */
-const words = (instruction: string): string[] => JSON.parse(new RegExp(`^\\s*${instruction} (\\[.*\\])$`, "m").exec(dockerfile)?.[1] ?? "[]");
+const words = (instruction: string): string[] =>
+  JSON.parse(new RegExp(`^\\s*${instruction} (\\[.*\\])$`, "m").exec(dockerfile)?.[1] ?? "[]");
 
 beforeAll(() => void buildOnce());
 
@@ -34,7 +35,15 @@ describe("Docker", () => {
   });
   it("copies what npm ci needs, and does not run as root", () => {
     const ignored = read(".dockerignore").split("\n");
-    for (const needed of ["package.json", "package-lock.json", "scripts", "cli", "cluster", "tsconfig.json", "tsconfig.build.json"])
+    for (const needed of [
+      "package.json",
+      "package-lock.json",
+      "scripts",
+      "cli",
+      "cluster",
+      "tsconfig.json",
+      "tsconfig.build.json",
+    ])
       expect(ignored).not.toContain(needed);
     expect(dockerfile).toMatch(/^USER node$/m);
   });
@@ -48,11 +57,14 @@ describe("Docker", () => {
 
     const state = mkdtempSync(path.join(os.tmpdir(), "mockube-docker-"));
     // the image's command, but on loopback and on any free port, in another folder
-    const args = (JSON.parse(command) as string[]).map((word) => ({ "0.0.0.0": "127.0.0.1", "/state": state })[word] ?? word);
+    const args = (JSON.parse(command) as string[]).map(
+      (word) => ({ "0.0.0.0": "127.0.0.1", "/state": state })[word] ?? word,
+    );
     const cluster = mockube([...args, "--port", "0", "--dns-port", "0"]);
     try {
       const [, port] = await cluster.shows(/API +https:\/\/127\.0\.0\.1:(\d+)[\s\S]*export KUBECONFIG=/);
-      const healthy = (): number | null => spawnSync(process.execPath, [flag, script.replace("6443", port)], { timeout: WAIT_MS }).status;
+      const healthy = (): number | null =>
+        spawnSync(process.execPath, [flag, script.replace("6443", port)], { timeout: WAIT_MS }).status;
       expect(healthy()).toBe(0);
       cluster.kill("SIGTERM");
       expect((await cluster.ended).code).toBe(0);

@@ -60,7 +60,8 @@ const TOP_FOLDERS = new Set(files.filter((file) => file.includes("/")).map(topFo
 const sources = files.filter((file) => /\.tsx?$/.test(file) && layerOf(file) >= 0);
 
 function isAllowed(file: string, target: string): boolean {
-  if (!target.includes("/") || !TOP_FOLDERS.has(topFolder(target))) return PACKAGES[target]?.some((folder) => within(file, folder)) ?? true;
+  if (!target.includes("/") || !TOP_FOLDERS.has(topFolder(target)))
+    return PACKAGES[target]?.some((folder) => within(file, folder)) ?? true;
   if (topFolder(file) !== topFolder(target) && layerOf(target) <= layerOf(file)) return false;
   for (const [pattern, others] of Object.entries(ONLY)) {
     const own = pattern.replace("*", file.split("/")[1]);
@@ -132,7 +133,9 @@ describe("import rules", () => {
   });
 
   it("a command loads the API server only when it needs it", () => {
-    const commands = [...read("cli/commands.ts").matchAll(/import\("\.\/(.+)\.js"\)/g)].map(([, file]) => `cli/${file}.ts`);
+    const commands = [...read("cli/commands.ts").matchAll(/import\("\.\/(.+)\.js"\)/g)].map(
+      ([, file]) => `cli/${file}.ts`,
+    );
     const loaded = new Set(["cli/main.ts", ...commands].flatMap((file) => [...loadedWith(file)]));
     expect(loaded.size).toBeGreaterThan(30);
     expect([...loaded].filter((file) => ["cluster/index.ts", "server/apiserver.ts"].includes(file))).toEqual([]);
@@ -141,14 +144,19 @@ describe("import rules", () => {
 
   it("kinds do no I/O, except to load the generated facts", () => {
     const io = /^node:(?!crypto$|path$)/;
-    const kinds = sources.filter((file) => within(file, "api/kinds") && path.posix.dirname(file) !== "api/kinds/schema");
+    const kinds = sources.filter(
+      (file) => within(file, "api/kinds") && path.posix.dirname(file) !== "api/kinds/schema",
+    );
     expect(kinds.filter((file) => importsOf(file).some((target) => io.test(target)))).toEqual([]);
   });
 
   it("programs in containers reach nothing of the host but the folders of volumes", () => {
     const programs = sources.filter((file) => within(file, "containers"));
     const host = /^node:(?!buffer$|crypto$|events$|http2?$|path$|stream$|stream\/promises$|zlib$)|^ws$/;
-    expect(programs.filter((file) => importsOf(file).some((target) => host.test(target)))).toEqual(["containers/files/disk.ts", "containers/kernel/secure.ts"]);
+    expect(programs.filter((file) => importsOf(file).some((target) => host.test(target)))).toEqual([
+      "containers/files/disk.ts",
+      "containers/kernel/secure.ts",
+    ]);
     // Node's HTTP servers can answer on a simulated connection, but its clients open sockets of the machine
     const httpClient = /import (?!type)[^;]*\b(request|get|connect|Agent|globalAgent|http2?)\b[^;]*"node:http2?"/;
     expect(programs.filter((file) => httpClient.test(read(file)))).toEqual([]);

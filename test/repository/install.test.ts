@@ -13,15 +13,22 @@ interface Lock {
   readonly packages: Readonly<
     Record<
       string,
-      { readonly engines?: { readonly node?: string }; readonly optional?: boolean; readonly resolved?: string; readonly hasInstallScript?: boolean }
+      {
+        readonly engines?: { readonly node?: string };
+        readonly optional?: boolean;
+        readonly resolved?: string;
+        readonly hasInstallScript?: boolean;
+      }
     >
   >;
 }
 const { packages } = JSON.parse(read("package-lock.json")) as Lock;
 const manifest = JSON.parse(read("package.json"));
 
-const numbers = (version: string): number[] => version.split(".").map((part) => (/^\d+$/.test(part) ? Number(part) : 0));
-const compare = (a: number[], b: number[]): number => a.map((part, i) => part - (b[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
+const numbers = (version: string): number[] =>
+  version.split(".").map((part) => (/^\d+$/.test(part) ? Number(part) : 0));
+const compare = (a: number[], b: number[]): number =>
+  a.map((part, i) => part - (b[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
 
 /** Whether a version is in a range, as far as the ranges of `engines` go. */
 function fits(version: string, range: string): boolean {
@@ -53,7 +60,9 @@ describe("presubmit: what npm installs", () => {
     expect(versions.length).toBeGreaterThan(2);
     for (const version of versions) {
       // npm leaves optional packages out where they do not fit
-      const tooNew = Object.entries(packages).filter(([, { engines, optional }]) => engines?.node && !optional && !fits(version, engines.node));
+      const tooNew = Object.entries(packages).filter(
+        ([, { engines, optional }]) => engines?.node && !optional && !fits(version, engines.node),
+      );
       expect(tooNew.map(([name, { engines }]) => `${name} wants ${engines?.node}, not ${version}`)).toEqual([]);
     }
   });
@@ -62,7 +71,17 @@ describe("presubmit: what npm installs", () => {
     expect(unsupportedNodeMessage("18.20.5")).toBe(
       `mockube requires ${/^Needs (Node .+? and newer)\./m.exec(read("README.md"))?.[1]}, but this is Node 18.20.5`,
     );
-    for (const version of ["18.20.5", "20.18.3", "20.19.0", "21.7.3", "22.12.0", "22.13.0", "23.11.0", "24.0.0", "26.1.0"]) {
+    for (const version of [
+      "18.20.5",
+      "20.18.3",
+      "20.19.0",
+      "21.7.3",
+      "22.12.0",
+      "22.13.0",
+      "23.11.0",
+      "24.0.0",
+      "26.1.0",
+    ]) {
       expect(unsupportedNodeMessage(version) === undefined, version).toBe(fits(version, manifest.engines.node));
       expect(isNodeTooOld(version), version).toBe(version === "18.20.5");
     }
@@ -73,7 +92,9 @@ describe("presubmit: what npm installs", () => {
   });
 
   it("comes ready-made: no package compiles anything, or downloads it from elsewhere", () => {
-    const withScripts = Object.entries(packages).flatMap(([name, { hasInstallScript }]) => (hasInstallScript ? [name.replace(/.*node_modules\//, "")] : []));
+    const withScripts = Object.entries(packages).flatMap(([name, { hasInstallScript }]) =>
+      hasInstallScript ? [name.replace(/.*node_modules\//, "")] : [],
+    );
     // esbuild puts its binary in place, and protobufjs looks at version numbers
     expect(withScripts.filter((name) => !["esbuild", "protobufjs"].includes(name))).toEqual([]);
     expect(withScripts.filter((name) => !(name in manifest.allowScripts))).toEqual([]);
@@ -112,11 +133,14 @@ describe("presubmit: what is built is not built again", () => {
     expect(isCurrent(folder)).toBe(false);
   });
   it("also when somebody has saved an example beside them", () => {
-    for (const name of ["shop.yaml", "web.test.js", "kubeconfig", "cluster"]) writeFileSync(path.join(folder, `my-${name}`), "");
+    for (const name of ["shop.yaml", "web.test.js", "kubeconfig", "cluster"])
+      writeFileSync(path.join(folder, `my-${name}`), "");
     expect(isCurrent(folder)).toBe(true);
   });
   it("knows all sources", () => {
-    const folders = new Set(projectFiles().flatMap((file) => (file.endsWith(".ts") && file.includes("/") ? [file.split("/")[0]] : [])));
+    const folders = new Set(
+      projectFiles().flatMap((file) => (file.endsWith(".ts") && file.includes("/") ? [file.split("/")[0]] : [])),
+    );
     expect([...folders].filter((name) => !MADE_OF.includes(name)).sort()).toEqual(["examples", "test"]);
   });
   it("but when nothing is there yet", () => {

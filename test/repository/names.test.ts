@@ -3,13 +3,17 @@ import { projectFiles, read } from "./files.js";
 
 /** Files that a program writes: their names are those of Kubernetes, once for each API version. */
 const GENERATED = /^api\/kinds\/schema\/api\/|\/generated\//;
-const sources = projectFiles().filter((f) => /\.tsx?$/.test(f) && !/^(test|examples|languages)\/|\.test\.ts$|\.d\.ts$/.test(f) && !GENERATED.test(f));
+const sources = projectFiles().filter(
+  (f) => /\.tsx?$/.test(f) && !/^(test|examples|languages)\/|\.test\.ts$|\.d\.ts$/.test(f) && !GENERATED.test(f),
+);
 
 /** Names of types that several files declare, each with its files. */
 function declaredTwice(files: readonly (readonly [file: string, text: string])[]): string[] {
   const places = new Map<string, string[]>();
   for (const [file, text] of files)
-    for (const [, name] of text.matchAll(/^(?:export )?(?:declare )?(?:abstract )?(?:const )?(?:interface|type|class|enum) (\w+)/gm))
+    for (const [, name] of text.matchAll(
+      /^(?:export )?(?:declare )?(?:abstract )?(?:const )?(?:interface|type|class|enum) (\w+)/gm,
+    ))
       places.set(name, [...(places.get(name) ?? []), file]);
   return [...places].filter(([, all]) => all.length > 1).map(([name, all]) => `${name}: ${all.join(", ")}`);
 }

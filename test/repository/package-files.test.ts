@@ -12,7 +12,9 @@ const { shipped } = await import(pathToFileURL(path.join(ROOT, "scripts/release/
 const manifest = JSON.parse(read("package.json"));
 const ours: readonly string[] = shipped(projectFiles(), manifest);
 /** Of what stays out, one file of each folder and type: npm compares every name with every pattern. */
-const others = new Map(projectFiles().flatMap((file) => (ours.includes(file) ? [] : [[path.dirname(file) + path.extname(file), file]])));
+const others = new Map(
+  projectFiles().flatMap((file) => (ours.includes(file) ? [] : [[path.dirname(file) + path.extname(file), file]])),
+);
 let packed: readonly string[];
 let built: string;
 beforeAll(() => {
@@ -51,13 +53,17 @@ describe("the package", () => {
     const pages = packed.filter((file) => file.endsWith(".md"));
     expect(pages).toEqual(expect.arrayContaining(["README.md", "docs/up.md"]));
     const missing = pages.flatMap((page) =>
-      linksOf(page).flatMap((to) => (packed.some((file) => file === to || file.startsWith(`${to}/`)) ? [] : `${page} -> ${to}`)),
+      linksOf(page).flatMap((to) =>
+        packed.some((file) => file === to || file.startsWith(`${to}/`)) ? [] : `${page} -> ${to}`,
+      ),
     );
     expect(missing).toEqual([]);
   });
   it("says whose work is in it, and under which licences", () => {
     const at = (file: string): string => readFileSync(path.join(built, file), "utf8");
-    const { components } = JSON.parse(at("bom.json")) as { components: { name: string; version: string; licenses: object[] }[] };
+    const { components } = JSON.parse(at("bom.json")) as {
+      components: { name: string; version: string; licenses: object[] }[];
+    };
     const licences = at("THIRD-PARTY-LICENSES.txt");
     const { dependencies, optionalDependencies } = manifest as Record<string, Record<string, string>>;
     const known = new Map(components.map(({ name, version }) => [name, version]));

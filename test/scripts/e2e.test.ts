@@ -36,7 +36,9 @@ function prepared() {
   writeFileSync(path.join(folder, "kubeconfig"), "");
   const run = async (...words: string[]): Promise<readonly [text: string, code: number]> => {
     try {
-      const { stdout } = await promisify(execFile)(process.execPath, [SCRIPT, "e2e.test", "kubeconfig", ...words], { cwd: folder });
+      const { stdout } = await promisify(execFile)(process.execPath, [SCRIPT, "e2e.test", "kubeconfig", ...words], {
+        cwd: folder,
+      });
       return [stdout, 0];
     } catch (error) {
       const { stdout, stderr, code } = error as { stdout: string; stderr: string; code: number };
@@ -56,9 +58,16 @@ describe("the script that runs Kubernetes' own tests", () => {
   it("writes a verdict for each, and goes on where it ended", async () => {
     const { folder, run, table } = prepared();
     expect((await run("--focus", "one"))[1]).toBe(0);
-    expect(table()).toEqual(["passed\t[sig-a] one (a+b) [Conformance]\t", "passed\t[sig-a] one (a+b) [Conformance] more\t"]);
+    expect(table()).toEqual([
+      "passed\t[sig-a] one (a+b) [Conformance]\t",
+      "passed\t[sig-a] one (a+b) [Conformance] more\t",
+    ]);
     const [text, code] = await run();
-    expect([text.match(/ s {2}/g)?.length, text.split("\n").at(-2), code]).toEqual([1, "3 tests: 2 passed, 1 failed", 1]);
+    expect([text.match(/ s {2}/g)?.length, text.split("\n").at(-2), code]).toEqual([
+      1,
+      "3 tests: 2 passed, 1 failed",
+      1,
+    ]);
     expect(table()).toHaveLength(3);
     expect(table()[0]).toBe("failed\t[sig-a] wrong [Conformance]\texpected two");
     expect(readdirSync(path.join(folder, "e2e-results.tsv.logs"))).toEqual(["-sig-a-wrong-Conformance-.log"]);

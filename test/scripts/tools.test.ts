@@ -7,15 +7,28 @@ import { ROOT, read } from "../repository/files.js";
 const load = (file: string) => import(pathToFileURL(path.join(ROOT, "scripts/tools", file)).href);
 const script = (...args: string[]) =>
   new Promise((resolve) =>
-    execFile(process.execPath, ["scripts/tools.mjs", ...args], { cwd: ROOT }, (error, stdout, stderr) => resolve([error?.code, stdout + stderr])),
+    execFile(process.execPath, ["scripts/tools.mjs", ...args], { cwd: ROOT }, (error, stdout, stderr) =>
+      resolve([error?.code, stdout + stderr]),
+    ),
   );
 
 describe("scripts/tools.mjs", () => {
   it("replaces the row of a tool that has run, keeps the others, and shows a failure", async () => {
     const { withRows } = await load("table.mjs");
-    const row = (title: string, more = {}) => ({ title, version: "1", does: "a | b", differs: "", rounds: 2, minutes: 15, ...more });
-    const empty = "text\n\n| tool | version | what a round does | rounds | what is different |\n| --- | --- | --- | --- | --- |\n\nmore\n";
-    const page = withRows(withRows(empty, [row("k9s"), row("Helm")]), [row("k9s", { failure: "it hangs", rounds: 0, minutes: 0 })]);
+    const row = (title: string, more = {}) => ({
+      title,
+      version: "1",
+      does: "a | b",
+      differs: "",
+      rounds: 2,
+      minutes: 15,
+      ...more,
+    });
+    const empty =
+      "text\n\n| tool | version | what a round does | rounds | what is different |\n| --- | --- | --- | --- | --- |\n\nmore\n";
+    const page = withRows(withRows(empty, [row("k9s"), row("Helm")]), [
+      row("k9s", { failure: "it hangs", rounds: 0, minutes: 0 }),
+    ]);
     expect(page.split("\n").slice(4)).toEqual([
       "| Helm | 1 | a \\| b | 2 in 15 min |  |",
       "| k9s | 1 | a \\| b | 0 in 0 min | **Failed:** it hangs |",
@@ -31,7 +44,10 @@ describe("scripts/tools.mjs", () => {
       1,
       expect.stringMatching(/tekton: NOT RUN, missing: (kubectl, )?manifests\/tekton\.yaml/),
     ]);
-    expect(await script("k10s")).toEqual([2, expect.stringContaining("no such tool: k10s. There are: ansible, argo-cd")]);
+    expect(await script("k10s")).toEqual([
+      2,
+      expect.stringContaining("no such tool: k10s. There are: ansible, argo-cd"),
+    ]);
     expect(read("docs/tools.md")).toBe(before);
   });
 });

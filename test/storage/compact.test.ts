@@ -79,9 +79,16 @@ describe("storage: compaction by time", () => {
   it("tells of a failure and tries again", async () => {
     const clock = new StillClock();
     const asked: number[] = [];
-    const store = { revision: 7, compact: (revision: number) => Promise.reject(new Error(`no ${asked.push(revision)}`)) } as unknown as Store;
+    const store = {
+      revision: 7,
+      compact: (revision: number) => Promise.reject(new Error(`no ${asked.push(revision)}`)),
+    } as unknown as Store;
     const errors: string[] = [];
-    const compaction = startCompaction(store, { clock, everyMs: MINUTE, onError: (error) => errors.push((error as Error).message) });
+    const compaction = startCompaction(store, {
+      clock,
+      everyMs: MINUTE,
+      onError: (error) => errors.push((error as Error).message),
+    });
     clock.advance(3 * MINUTE);
     await new Promise((resolve) => setImmediate(resolve));
     expect([asked, errors]).toEqual([

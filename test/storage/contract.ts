@@ -13,13 +13,24 @@ export function storeContract(name: string, open: () => Store): void {
 
     describe("writes", () => {
       it("starts empty at revision 1", () => {
-        expect([store.revision, store.compacted, store.count(""), store.list("").entries.length, store.get("/a")]).toEqual([1, 0, 0, 0, undefined]);
+        expect([
+          store.revision,
+          store.compacted,
+          store.count(""),
+          store.list("").entries.length,
+          store.get("/a"),
+        ]).toEqual([1, 0, 0, 0, undefined]);
       });
 
       it("gives each change the next revision, tells the encoder, and keeps the revision of creation", async () => {
         const created = await put(store, "/a", "one");
         const updated = await put(store, "/a", "two");
-        expect(created).toMatchObject({ changed: true, previous: undefined, revision: 2, entry: { key: "/a", revision: 2, created: 2 } });
+        expect(created).toMatchObject({
+          changed: true,
+          previous: undefined,
+          revision: 2,
+          entry: { key: "/a", revision: 2, created: 2 },
+        });
         expect(updated).toMatchObject({ changed: true, revision: 3, entry: { revision: 3, created: 2 } });
         expect(text(updated.previous)).toBe("one@2");
         expect(text(store.get("/a"))).toBe("two@3");
@@ -29,7 +40,12 @@ export function storeContract(name: string, open: () => Store): void {
       it("deletes with final content, and a key made again is new", async () => {
         await put(store, "/a");
         const deleted = await remove(store, "/a");
-        expect(deleted).toMatchObject({ changed: true, revision: 3, entry: { revision: 3, created: 2 }, previous: { revision: 2 } });
+        expect(deleted).toMatchObject({
+          changed: true,
+          revision: 3,
+          entry: { revision: 3, created: 2 },
+          previous: { revision: 2 },
+        });
         expect(text(deleted.entry)).toBe("gone@3");
         expect([store.get("/a"), store.count("/"), store.revision]).toEqual([undefined, 0, 3]);
         expect((await put(store, "/a")).entry).toMatchObject({ revision: 4, created: 4 });
@@ -37,14 +53,20 @@ export function storeContract(name: string, open: () => Store): void {
 
       it("takes no revision for a decision to change nothing, nor for deleting what is not there", async () => {
         const { entry } = await put(store, "/a");
-        expect(await store.write("/a", () => ({ action: "none" }))).toEqual({ changed: false, entry, previous: entry, revision: 2 });
+        expect(await store.write("/a", () => ({ action: "none" }))).toEqual({
+          changed: false,
+          entry,
+          previous: entry,
+          revision: 2,
+        });
         expect(await remove(store, "/b")).toMatchObject({ changed: false, entry: undefined, revision: 2 });
         expect(store.revision).toBe(2);
       });
 
       it("lets go of memos that are of no more use: of what was replaced, and of what nobody watches", async () => {
         store.watch({ prefix: "/watched/", after: store.revision, onEvents: () => {} });
-        const put = (key: string) => store.write(key, () => ({ action: "put", encode: () => ({ bytes: Buffer.from("{}"), memo: {} }) }));
+        const put = (key: string) =>
+          store.write(key, () => ({ action: "put", encode: () => ({ bytes: Buffer.from("{}"), memo: {} }) }));
         const entries = [await put("/watched/a"), await put("/watched/b"), await put("/other")].map((o) => o.entry);
         await put("/watched/a");
         await put("/watched/c");
@@ -116,19 +138,19 @@ export function storeContract(name: string, open: () => Store): void {
           })),
           put(store, "/d"),
         ]);
-        expect(results.map((result) => (result.status === "fulfilled" ? result.value.revision : result.reason.message))).toEqual([
-          2,
-          "conflict",
-          "too large",
-          3,
-        ]);
+        expect(
+          results.map((result) => (result.status === "fulfilled" ? result.value.revision : result.reason.message)),
+        ).toEqual([2, "conflict", "too large", 3]);
         expect(watch.lines()).toEqual(["2 put /a v@2<", "3 put /d v@3<"]);
         expect(store.revision).toBe(3);
       });
 
       it("are never lost to one another, whoever reads and writes back", async () => {
         const increment = () =>
-          store.write("/n", (current) => ({ action: "put", encode: () => ({ bytes: Buffer.from(String(Number(text(current) ?? 0) + 1)) }) }));
+          store.write("/n", (current) => ({
+            action: "put",
+            encode: () => ({ bytes: Buffer.from(String(Number(text(current) ?? 0) + 1)) }),
+          }));
         const burst = Array.from({ length: 1500 }, increment);
         await Promise.all(burst);
         for (let i = 0; i < 10; i++) await Promise.all([increment(), nextTurn().then(increment)]);
@@ -141,14 +163,22 @@ export function storeContract(name: string, open: () => Store): void {
         const seen: unknown[] = [];
         const counted = (key: string) =>
           store.write(key, (_, draft) => {
-            draft.alsoWrite("/n", (current) => ({ action: "put", encode: (revision) => ({ bytes: Buffer.from(`${text(current)?.split("@")[0]}+@${revision}`) }) }));
+            draft.alsoWrite("/n", (current) => ({
+              action: "put",
+              encode: (revision) => ({ bytes: Buffer.from(`${text(current)?.split("@")[0]}+@${revision}`) }),
+            }));
             seen.push(text(draft.get("/n")), text(store.get("/n")));
             return { action: "put", encode: (revision) => ({ bytes: Buffer.from(`v@${revision}`) }) };
           });
         const outcomes = await Promise.all([counted("/a"), counted("/b")]);
         expect(outcomes.map((outcome) => outcome.revision)).toEqual([4, 6]);
         expect(seen).toEqual(["zero+@3", "zero@2", "zero++@5", "zero@2"]);
-        expect(watch.lines()).toEqual(["3 put /n zero+@3<zero@2", "4 put /a v@4<", "5 put /n zero++@5<zero+@3", "6 put /b v@6<"]);
+        expect(watch.lines()).toEqual([
+          "3 put /n zero+@3<zero@2",
+          "4 put /a v@4<",
+          "5 put /n zero++@5<zero+@3",
+          "6 put /b v@6<",
+        ]);
         expect(watch.runs).toHaveLength(1);
       });
 
@@ -203,12 +233,9 @@ export function storeContract(name: string, open: () => Store): void {
             return along;
           }),
         ]);
-        expect(results.map((result) => (result.status === "fulfilled" ? result.value.revision : result.reason.message))).toEqual([
-          "conflict",
-          1,
-          "exceeded",
-          2,
-        ]);
+        expect(
+          results.map((result) => (result.status === "fulfilled" ? result.value.revision : result.reason.message)),
+        ).toEqual(["conflict", 1, "exceeded", 2]);
         expect([store.get("/n"), text(store.get("/d")), store.revision]).toEqual([undefined, "along", 2]);
       });
 
@@ -234,8 +261,18 @@ export function storeContract(name: string, open: () => Store): void {
 
       it("hold a prefix in byte order, and nothing beside it", async () => {
         for (const key of keys) await put(store, key);
-        expect(store.list("/r/pods/").entries.map((entry) => entry.key)).toEqual(["/r/pods/x-b/p", "/r/pods/x/p", "/r/pods/x/q"]);
-        expect([store.count("/r/pods/"), store.count("/r/pods"), store.count(""), store.count("/r/z"), store.count("/r/pods/x/")]).toEqual([3, 4, 5, 0, 2]);
+        expect(store.list("/r/pods/").entries.map((entry) => entry.key)).toEqual([
+          "/r/pods/x-b/p",
+          "/r/pods/x/p",
+          "/r/pods/x/q",
+        ]);
+        expect([
+          store.count("/r/pods/"),
+          store.count("/r/pods"),
+          store.count(""),
+          store.count("/r/z"),
+          store.count("/r/pods/x/"),
+        ]).toEqual([3, 4, 5, 0, 2]);
       });
 
       it("sort keys beyond ASCII as UTF-8 does, now and in the past", async () => {
@@ -279,7 +316,8 @@ export function storeContract(name: string, open: () => Store): void {
         const at = store.revision;
         await put(store, "/r/later");
         for (const options of [{}, { at }]) {
-          const from = (key: string) => store.list("/r/pods/", { ...options, from: key }).entries.map((entry) => entry.key);
+          const from = (key: string) =>
+            store.list("/r/pods/", { ...options, from: key }).entries.map((entry) => entry.key);
           expect(from("/r/pods/x/o")).toEqual(["/r/pods/x/p", "/r/pods/x/q"]);
           expect(from("/a")).toHaveLength(3);
           expect(from("/r/pods/x/q")).toEqual(["/r/pods/x/q"]);
@@ -303,7 +341,10 @@ export function storeContract(name: string, open: () => Store): void {
           else model.set(key, `v@${store.revision + 1}`);
           await (model.has(key) ? put(store, key) : remove(store, key));
           if (i % 100 === 0) {
-            history.push({ revision: store.revision, state: [...model].map(([name, value]) => `${name}=${value}`).sort() });
+            history.push({
+              revision: store.revision,
+              state: [...model].map(([name, value]) => `${name}=${value}`).sort(),
+            });
           }
         }
         const sorted = [...model.keys()].sort();
@@ -314,8 +355,12 @@ export function storeContract(name: string, open: () => Store): void {
           expect(store.count(prefix)).toBe(under.length);
           const after = `/k/${i}/${random(30)}`;
           const later = under.filter((key) => key > after);
-          expect(store.list(prefix, { from: `${after}\0`, limit: 5 })).toMatchObject({ remaining: Math.max(0, later.length - 5) });
-          expect(store.list(prefix, { from: `${after}\0`, limit: 5 }).entries.map((entry) => entry.key)).toEqual(later.slice(0, 5));
+          expect(store.list(prefix, { from: `${after}\0`, limit: 5 })).toMatchObject({
+            remaining: Math.max(0, later.length - 5),
+          });
+          expect(store.list(prefix, { from: `${after}\0`, limit: 5 }).entries.map((entry) => entry.key)).toEqual(
+            later.slice(0, 5),
+          );
         }
         for (const { revision, state } of history) {
           expect(contents(store.list("/k/", { at: revision }).entries).sort()).toEqual(state);
@@ -339,7 +384,12 @@ export function storeContract(name: string, open: () => Store): void {
         one.stop();
         one.stop();
         await remove(store, "/pods/a");
-        expect(pods.lines()).toEqual(["2 put /pods/a v@2<", "4 put /pods/a v@4<v@2", "5 put /pods/b v@5<", "6 delete /pods/a gone@6<v@4"]);
+        expect(pods.lines()).toEqual([
+          "2 put /pods/a v@2<",
+          "4 put /pods/a v@4<v@2",
+          "5 put /pods/b v@5<",
+          "6 delete /pods/a gone@6<v@4",
+        ]);
         expect(one.lines()).toEqual(["2 put /pods/a v@2<", "4 put /pods/a v@4<v@2"]);
         expect(all.lines()).toHaveLength(5);
       });
@@ -349,7 +399,12 @@ export function storeContract(name: string, open: () => Store): void {
         await remove(store, "/a/1");
         await put(store, "/b/1");
         const late = record(store, "/a/", 3);
-        expect(late.lines()).toEqual(["4 put /a/0 v@4<v@2", "5 put /a/1 v@5<v@3", "6 put /a/0 v@6<v@4", "7 delete /a/1 gone@7<v@5"]);
+        expect(late.lines()).toEqual([
+          "4 put /a/0 v@4<v@2",
+          "5 put /a/1 v@5<v@3",
+          "6 put /a/0 v@6<v@4",
+          "7 delete /a/1 gone@7<v@5",
+        ]);
         await put(store, "/a/1");
         expect(late.lines().slice(4)).toEqual(["9 put /a/1 v@9<"]);
       });

@@ -1,5 +1,13 @@
+import {
+  candidates,
+  chooseDriver,
+  type Database,
+  type DriverCandidate,
+  driver,
+  type SqliteDriver,
+  sqliteErrorCode,
+} from "../../storage/sqlite/driver.js";
 import { type NodeSqlite, openNodeSqlite } from "../../storage/sqlite/node-sqlite.js";
-import { type DriverCandidate, candidates, chooseDriver, sqliteErrorCode, type Database, type SqliteDriver, driver } from "../../storage/sqlite/driver.js";
 
 const NUMBERS: Readonly<Record<string, number>> = {
   SQLITE_ERROR: 1,
@@ -21,7 +29,9 @@ function numbered<T>(work: () => T): T {
   }
 }
 
-/** With the manners of node:sqlite in Node 22.13, for a Node that has none: rows are objects, and bytes are no Buffer. */
+/**
+ * With the manners of node:sqlite in Node 22.13, for a Node that has none: rows are objects, and bytes are no Buffer.
+ */
 const imitated: NodeSqlite = {
   DatabaseSync: class {
     readonly #db: Database;
@@ -37,7 +47,12 @@ const imitated: NodeSqlite = {
     prepare(sql: string) {
       const statement = numbered(() => this.#db.prepare(sql));
       const row = (found: unknown): unknown =>
-        Object.fromEntries(Object.entries(found as object).map(([name, value]) => [name, Buffer.isBuffer(value) ? new Uint8Array(value) : value]));
+        Object.fromEntries(
+          Object.entries(found as object).map(([name, value]) => [
+            name,
+            Buffer.isBuffer(value) ? new Uint8Array(value) : value,
+          ]),
+        );
       const all = (...values: unknown[]): unknown[] => {
         try {
           return numbered(() => statement.all(...values)).map(row);
@@ -48,7 +63,11 @@ const imitated: NodeSqlite = {
           return [];
         }
       };
-      return { run: (...values: unknown[]) => numbered(() => statement.run(...values)), get: (...values: unknown[]) => all(...values)[0], all };
+      return {
+        run: (...values: unknown[]) => numbered(() => statement.run(...values)),
+        get: (...values: unknown[]) => all(...values)[0],
+        all,
+      };
     }
   },
 };
@@ -67,4 +86,5 @@ export const findDrivers = (): readonly SqliteDriver[] =>
   });
 
 /** Throws if this machine does not have it. */
-export const driverCalled = (name: string): SqliteDriver => chooseDriver(known.filter((candidate) => candidate.name === name));
+export const driverCalled = (name: string): SqliteDriver =>
+  chooseDriver(known.filter((candidate) => candidate.name === name));

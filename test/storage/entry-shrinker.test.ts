@@ -1,14 +1,16 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { shareParts } from "../../server/pipeline/structural-sharing.js";
 import { StoredEntry } from "../../storage/entry.js";
+import { EntryShrinker } from "../../storage/entry-shrinker.js";
 import { ChangeEvent } from "../../storage/event.js";
 import { openStore } from "../../storage/index.js";
-import { EntryShrinker } from "../../storage/entry-shrinker.js";
 
 const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
 const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
 
-/** Open entries just above their limit, which wait for a pause. `searches` counts their searches for entries to close. */
+/**
+ * Open entries just above their limit, which wait for a pause. `searches` counts their searches for entries to close.
+ */
 function waitingForPause(): { readonly open: EntryShrinker; searches: number } {
   const waiting = { open: new EntryShrinker(100), searches: 0 };
   const memo = "x".repeat(150);
@@ -35,7 +37,10 @@ describe("storage: open entries", () => {
     const store = openStore({ file: ":memory:" });
     const forms = { open: FORM, other: undefined, next: undefined };
     for (const [name, form] of Object.entries(forms))
-      await store.write(`/registry/pods/${name}`, () => ({ action: "put", encode: () => ({ bytes: "{}", memo: {}, form }) }));
+      await store.write(`/registry/pods/${name}`, () => ({
+        action: "put",
+        encode: () => ({ bytes: "{}", memo: {}, form }),
+      }));
     expect(["open", "other"].map((name) => store.get(`/registry/pods/${name}`)?.memo)).toEqual([{}, undefined]);
     await store.close();
   });
@@ -45,7 +50,11 @@ describe("storage: open entries", () => {
     const live: StoredEntry[] = [];
     const commit = (): StoredEntry => {
       const memo = { name: `pod-${live.length}`, labels: { app: "web" } };
-      const entry = new StoredEntry(`/registry/pods/${memo.name}`, live.length + 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
+      const entry = new StoredEntry(`/registry/pods/${memo.name}`, live.length + 2, 2, {
+        bytes: JSON.stringify(memo),
+        memo,
+        form: FORM,
+      });
       live.push(entry);
       open.take([new ChangeEvent("put", entry, undefined)], () => live);
       return entry;

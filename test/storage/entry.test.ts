@@ -1,15 +1,20 @@
 import { describe, expect, it } from "vitest";
 import type { StoredEntry } from "../../storage/entry.js";
 import { openStore, type Store } from "../../storage/index.js";
-import { contents, nextTurn, record } from "./helpers.js";
 import { waitFor } from "../support/wait-for.js";
+import { contents, nextTurn, record } from "./helpers.js";
 
 const KILOBYTE = "x".repeat(1024);
 /** Writes in one turn of the event loop. On a busy machine, a turn for each would take too long. */
 const TOGETHER = 50;
 
-/** A store with so many entries of a kilobyte, whose bytes can be made of their parsed form; `made` counts how often that was done. */
-async function filled(count: number): Promise<{ store: Store; made(): number; write(key: string, word: string): Promise<unknown> }> {
+/**
+ * A store with so many entries of a kilobyte, whose bytes can be made of their parsed form; `made` counts how often
+ * that was done.
+ */
+async function filled(
+  count: number,
+): Promise<{ store: Store; made(): number; write(key: string, word: string): Promise<unknown> }> {
   const store = openStore({ file: ":memory:" });
   let made = 0;
   const form = {
@@ -28,7 +33,8 @@ async function filled(count: number): Promise<{ store: Store; made(): number; wr
     }));
   // somebody has to watch: parsed forms of what nobody looks at are let go
   record(store, "/");
-  for (let i = 0; i < count; i += TOGETHER) await Promise.all(Array.from({ length: TOGETHER }, (_, n) => write(`/${10_000 + i + n}`, "first")));
+  for (let i = 0; i < count; i += TOGETHER)
+    await Promise.all(Array.from({ length: TOGETHER }, (_, n) => write(`/${10_000 + i + n}`, "first")));
   return { store, made: () => made, write };
 }
 

@@ -24,7 +24,13 @@ export function forkContract(name: string, open: () => Store): void {
       await Promise.all(["/a", "/b", "/c"].map((key) => put(store, key)));
       const fork = store.fork();
       const [here, there] = [record(store, "/"), record(fork, "/")];
-      await Promise.all([put(store, "/a", "here"), remove(fork, "/a"), put(fork, "/b", "there"), remove(store, "/c"), put(fork, "/d")]);
+      await Promise.all([
+        put(store, "/a", "here"),
+        remove(fork, "/a"),
+        put(fork, "/b", "there"),
+        remove(store, "/c"),
+        put(fork, "/d"),
+      ]);
       expect(contents(store.list("/").entries)).toEqual(["/a=here@5", "/b=v@3"]);
       expect(contents(fork.list("/").entries)).toEqual(["/b=there@6", "/c=v@4", "/d=v@7"]);
       expect(here.lines()).toEqual(["5 put /a here@5<v@2", "6 delete /c gone@6<v@4"]);
@@ -72,7 +78,8 @@ export function forkContract(name: string, open: () => Store): void {
       for (let i = 0; i < 2000; i++) {
         const member = family[random(family.length)];
         const key = `/k/${random(20)}/${random(100)}`;
-        if (random(40) === 0 && family.length < 12) family.push({ store: member.store.fork(), state: new Map(member.state) });
+        if (random(40) === 0 && family.length < 12)
+          family.push({ store: member.store.fork(), state: new Map(member.state) });
         else if (random(3) === 0) {
           await remove(member.store, key);
           member.state.delete(key);

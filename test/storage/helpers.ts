@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { KeyValue, WriteOutcome, Store, StoreEvent } from "../../storage/index.js";
+import type { KeyValue, Store, StoreEvent, WriteOutcome } from "../../storage/index.js";
 
 /** A folder for one test; call `remove` at its end. */
 export function scratch(): { path(name: string): string; remove(): void } {
@@ -11,11 +11,17 @@ export function scratch(): { path(name: string): string; remove(): void } {
 
 /** Puts `content@revision`: what is read back tells which write it came from. */
 export function put(store: Store, key: string, content = "v"): Promise<WriteOutcome> {
-  return store.write(key, () => ({ action: "put", encode: (revision) => ({ bytes: Buffer.from(`${content}@${revision}`) }) }));
+  return store.write(key, () => ({
+    action: "put",
+    encode: (revision) => ({ bytes: Buffer.from(`${content}@${revision}`) }),
+  }));
 }
 
 export function remove(store: Store, key: string): Promise<WriteOutcome> {
-  return store.write(key, () => ({ action: "delete", encode: (revision) => ({ bytes: Buffer.from(`gone@${revision}`) }) }));
+  return store.write(key, () => ({
+    action: "delete",
+    encode: (revision) => ({ bytes: Buffer.from(`gone@${revision}`) }),
+  }));
 }
 
 export function text(entry: KeyValue | undefined): string | undefined {
@@ -29,7 +35,9 @@ export function contents(entries: readonly KeyValue[]): string[] {
 
 /** "revision type key new<old" of each event. */
 export function lines(events: readonly StoreEvent[]): string[] {
-  return events.map((event) => `${event.revision} ${event.type} ${event.key} ${text(event.entry)}<${text(event.previous) ?? ""}`);
+  return events.map(
+    (event) => `${event.revision} ${event.type} ${event.key} ${text(event.entry)}<${text(event.previous) ?? ""}`,
+  );
 }
 
 /** A watch that remembers; `runs` keeps the calls apart. */

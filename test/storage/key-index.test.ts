@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { KeyIndex } from "../../storage/key-index.js";
-import { DiskEntries } from "../../storage/sqlite/disk-entries.js";
 import { LazyKeyRange } from "../../storage/lazy-key-range.js";
+import { DiskEntries } from "../../storage/sqlite/disk-entries.js";
 
 const EVENTS = "/registry/events/";
 const keyAt = (i: number): string => `${EVENTS}${10_000 + i}`;
@@ -18,7 +18,9 @@ function unreadIndex(firstRevision: number): { index: KeyIndex; revisions: Map<s
   const revisions = new Map<string, number>();
   const reads: number[] = [];
   const pieces = [0, 1, 2].map((piece) => {
-    const entries = Array.from({ length: 500 }, (_, i) => filed(keyAt(piece * 1000 + 2 * i), firstRevision + piece * 500 + i));
+    const entries = Array.from({ length: 500 }, (_, i) =>
+      filed(keyAt(piece * 1000 + 2 * i), firstRevision + piece * 500 + i),
+    );
     for (const { key, revision } of entries) revisions.set(key, revision);
     return new LazyKeyRange(entries.length, keyAt(piece * 1000 + 999), () => {
       reads.push(piece);
@@ -56,11 +58,17 @@ describe.each([
         const key = keyAt(below(3300));
         const uses = [
           () => expect(index.get(key)?.revision).toBe(revisions.get(key)),
-          () => expect(index.count(key.slice(0, -2))).toBe(sorted().filter((one) => one.startsWith(key.slice(0, -2))).length),
+          () =>
+            expect(index.count(key.slice(0, -2))).toBe(
+              sorted().filter((one) => one.startsWith(key.slice(0, -2))).length,
+            ),
           () => {
             const following = sorted().filter((one) => one >= key);
             const { entries, remaining } = index.list(EVENTS, key, 600);
-            expect([entries.map((entry) => entry.key).join(), remaining]).toEqual([following.slice(0, 600).join(), Math.max(0, following.length - 600)]);
+            expect([entries.map((entry) => entry.key).join(), remaining]).toEqual([
+              following.slice(0, 600).join(),
+              Math.max(0, following.length - 600),
+            ]);
           },
           () => {
             index.put(filed(key, firstRevision + 2000 + step));

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { openStore } from "../../storage/index.js";
-import type { RevisionLog } from "../../storage/revision-log.js";
 import { LogStore } from "../../storage/log-store.js";
+import type { RevisionLog } from "../../storage/revision-log.js";
 import { SqliteLog } from "../../storage/sqlite/log.js";
 import { openDatabase } from "../../storage/sqlite/open.js";
 import { schema } from "../../storage/sqlite/schema.js";
@@ -57,7 +57,12 @@ describe("storage: one commit for writes that arrive together", () => {
     await put(store, "/a");
     const watch = record(store, "/");
     fragile.state.fail = true;
-    const results = await Promise.allSettled([put(store, "/a"), remove(store, "/a"), put(store, "/b"), store.write("/a", () => ({ action: "none" }))]);
+    const results = await Promise.allSettled([
+      put(store, "/a"),
+      remove(store, "/a"),
+      put(store, "/b"),
+      store.write("/a", () => ({ action: "none" })),
+    ]);
     for (const result of results) {
       expect(result).toMatchObject({
         status: "rejected",
@@ -74,7 +79,9 @@ describe("storage: one commit for writes that arrive together", () => {
   it("rolls the transaction back when a row of it is refused", async () => {
     const database = openDatabase(":memory:", schema);
     const other = new LogStore(new SqliteLog(database), { name: "b.db", ring, onWatcherError() {} });
-    database.db.exec("CREATE TRIGGER refuse BEFORE INSERT ON log WHEN NEW.key = '/bad' BEGIN SELECT RAISE(ABORT, 'refused'); END");
+    database.db.exec(
+      "CREATE TRIGGER refuse BEFORE INSERT ON log WHEN NEW.key = '/bad' BEGIN SELECT RAISE(ABORT, 'refused'); END",
+    );
     await expect(Promise.all([put(other, "/a"), put(other, "/bad")])).rejects.toMatchObject({ code: "failed" });
     expect(database.db.prepare("SELECT count(*) FROM log").pluck().get()).toBe(0);
     expect(await put(other, "/a")).toMatchObject({ revision: 2 });
@@ -116,7 +123,8 @@ describe("storage: recent history", () => {
 
   it("of any length comes in bounded runs", async () => {
     const store = openStore({ file: ":memory:", recent: { events: 100 } });
-    for (let i = 0; i < 4; i++) await Promise.all(Array.from({ length: 400 }, (_, k) => put(store, `/${k % 2 ? "odd" : "even"}/${k}`)));
+    for (let i = 0; i < 4; i++)
+      await Promise.all(Array.from({ length: 400 }, (_, k) => put(store, `/${k % 2 ? "odd" : "even"}/${k}`)));
     const odd = record(store, "/odd/", 1);
     expect(odd.runs.length).toBeGreaterThan(1);
     expect(Math.max(...odd.runs.map((run) => run.length))).toBeLessThanOrEqual(512);

@@ -9,7 +9,11 @@ describe("storage: what is seldom read", () => {
     const store = openStore({ file: ":memory:" });
     const watch = record(store, "/");
     const write = async (key: string): Promise<KeyValue> => {
-      const encode = (revision: number) => ({ bytes: Buffer.from(`${filler}${key}@${revision}`), memo: {}, seldomRead: true });
+      const encode = (revision: number) => ({
+        bytes: Buffer.from(`${filler}${key}@${revision}`),
+        memo: {},
+        seldomRead: true,
+      });
       return (await store.write(key, () => ({ action: "put", encode }))).entry as KeyValue;
     };
     const keys = Array.from({ length: 300 }, (_, i) => `/${1000 + i}`);
@@ -26,8 +30,14 @@ describe("storage: what is seldom read", () => {
     const fork = store.fork();
     await put(store, keys[0], "new");
     await remove(store, keys[1]);
-    expect(contents(fork.list("/").entries.slice(0, 2))).toEqual([`${keys[0]}=${expected[0]}`, `${keys[1]}=${expected[1]}`]);
-    expect(watch.lines().slice(300)).toEqual([`302 put ${keys[0]} new@302<${expected[0]}`, `303 delete ${keys[1]} gone@303<${expected[1]}`]);
+    expect(contents(fork.list("/").entries.slice(0, 2))).toEqual([
+      `${keys[0]}=${expected[0]}`,
+      `${keys[1]}=${expected[1]}`,
+    ]);
+    expect(watch.lines().slice(300)).toEqual([
+      `302 put ${keys[0]} new@302<${expected[0]}`,
+      `303 delete ${keys[1]} gone@303<${expected[1]}`,
+    ]);
     expect(lines(record(store, "/", 1).runs.flat())).toEqual(watch.lines());
     await Promise.all([store.close(), fork.close()]);
   });

@@ -9,7 +9,8 @@ const write = async (store: Store, key: string): Promise<string> => {
   const { entry } = await store.write(key, () => ({ action: "put", encode }));
   return `${key}=${entry?.bytes}`;
 };
-const remove = (store: Store, key: string): Promise<unknown> => store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "gone" }) }));
+const remove = (store: Store, key: string): Promise<unknown> =>
+  store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "gone" }) }));
 
 /** Whether an entry is made for each who asks: what rests has none. */
 function rests(store: Store, key: string): boolean {
@@ -68,7 +69,10 @@ describe("storage: thousands that are seldom read", () => {
         // page by page, as clients do it
         const pages: KeyValue[] = [];
         for (let from: string | undefined = prefix; from; ) {
-          const { entries, remaining }: { entries: readonly KeyValue[]; remaining: number } = store.list(prefix, { from, limit: 97 });
+          const { entries, remaining }: { entries: readonly KeyValue[]; remaining: number } = store.list(prefix, {
+            from,
+            limit: 97,
+          });
           pages.push(...entries);
           expect(remaining).toBe(there.length - pages.length);
           from = remaining > 0 ? `${entries[entries.length - 1].key}\0` : undefined;
@@ -94,7 +98,10 @@ describe("storage: thousands that are seldom read", () => {
     expect(contents(store.list(keys[100]).entries)).toEqual([second]);
     expect(contents(store.list("/events/101", { at: revision, limit: 3 }).entries)).toEqual(written.slice(100, 103));
     const before = written.slice(100, 102).map((line) => line.split("=")[1]);
-    expect(watch.lines()).toEqual([`${revision + 1} put ${second.replace("=", " ")}<${before[0]}`, `${revision + 2} delete ${keys[101]} gone<${before[1]}`]);
+    expect(watch.lines()).toEqual([
+      `${revision + 1} put ${second.replace("=", " ")}<${before[0]}`,
+      `${revision + 2} delete ${keys[101]} gone<${before[1]}`,
+    ]);
     await store.close();
   });
 });

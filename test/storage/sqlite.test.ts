@@ -23,7 +23,11 @@ describe("errors of SQLite", () => {
     ["SQLITE_IOERR_WRITE", "unwritable"],
   ])("%s becomes %s, and names the file", (code, expected) => {
     const cause = Object.assign(new Error("no"), { code });
-    expect(toStorageError(file, cause)).toMatchObject({ code: expected, cause, message: expect.stringContaining(file) });
+    expect(toStorageError(file, cause)).toMatchObject({
+      code: expected,
+      cause,
+      message: expect.stringContaining(file),
+    });
   });
 
   it("that say nothing about the file are passed on", () => {
@@ -38,7 +42,9 @@ describe("the log in SQLite", () => {
     const { db } = opened;
     const log = new SqliteLog(opened);
     const revisions = () => db.prepare("SELECT revision FROM log ORDER BY revision").pluck().all();
-    db.exec("INSERT INTO log (revision, key, created, previous, deleted, value) VALUES (2, '/a', 2, 0, 0, x'01'), (3, '/a', 2, 2, 0, x'02')");
+    db.exec(
+      "INSERT INTO log (revision, key, created, previous, deleted, value) VALUES (2, '/a', 2, 0, 0, x'01'), (3, '/a', 2, 2, 0, x'02')",
+    );
     log.compact(3);
     db.exec("CREATE TRIGGER refuse BEFORE UPDATE ON meta BEGIN SELECT RAISE(ABORT, 'refused'); END");
     expect(() => log.sweep()).toThrow("refused");

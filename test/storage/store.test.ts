@@ -14,17 +14,23 @@ let files = 0;
 describe("storage: contract", () => {
   storeContract("in memory", () => openStore({ file: ":memory:" }));
   // With next to no ring, watches of the past read the log: the answers must not differ.
-  storeContract("in memory, without recent history", () => openStore({ file: ":memory:", recent: { events: 1, bytes: 0 } }));
+  storeContract("in memory, without recent history", () =>
+    openStore({ file: ":memory:", recent: { events: 1, bytes: 0 } }),
+  );
 });
 
 describe.each(drivers)("storage: contract, with $name", (sqlite) => {
   storeContract("in a file", () => openStore({ file: folder.path(`${++files}.db`), sqlite }));
-  storeContract("in a file, without recent history", () => openStore({ file: folder.path(`${++files}.db`), sqlite, recent: { events: 1, bytes: 0 } }));
+  storeContract("in a file, without recent history", () =>
+    openStore({ file: folder.path(`${++files}.db`), sqlite, recent: { events: 1, bytes: 0 } }),
+  );
 });
 
 describe("storage: forks", () => {
   storeContract("a fork of an empty store", () => openStore({ file: ":memory:" }).fork());
   forkContract("in memory", () => openStore({ file: ":memory:" }));
-  forkContract("in memory, without recent history", () => openStore({ file: ":memory:", recent: { events: 1, bytes: 0 } }));
+  forkContract("in memory, without recent history", () =>
+    openStore({ file: ":memory:", recent: { events: 1, bytes: 0 } }),
+  );
   forkContract("in a file", () => openStore({ file: folder.path(`${++files}.db`) }));
 });

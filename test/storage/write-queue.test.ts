@@ -2,8 +2,10 @@ import { describe, expect, it } from "vitest";
 import { openStore, type Store } from "../../storage/index.js";
 import { put, record } from "./helpers.js";
 
-const putLater = (store: Store, key: string) => store.write(key, () => ({ action: "put", encode: () => ({ bytes: "v" }) }), true);
-const keysOf = (runs: readonly (readonly { readonly key: string }[])[]): string[][] => runs.map((run) => run.map(({ key }) => key));
+const putLater = (store: Store, key: string) =>
+  store.write(key, () => ({ action: "put", encode: () => ({ bytes: "v" }) }), true);
+const keysOf = (runs: readonly (readonly { readonly key: string }[])[]): string[][] =>
+  runs.map((run) => run.map(({ key }) => key));
 
 describe("storage: writes that can wait", () => {
   it("keep their place among the others while they are few", async () => {

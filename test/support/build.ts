@@ -59,6 +59,7 @@ export function buildOnce(): string {
     }
   }
   while (!existsSync(finished)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
-  if (!existsSync(path.join(folder, "bin/mockube"))) throw new Error("the build failed; the first test that needed it has the error");
+  if (!existsSync(path.join(folder, "bin/mockube")))
+    throw new Error("the build failed; the first test that needed it has the error");
   return folder;
 }

@@ -26,17 +26,24 @@ export class Server {
     flags: readonly string[] = [],
     env?: Readonly<Record<string, string>>,
   ) {
-    this.child = new Child(cli, ["up", "--state", state, "--port", "0", "--dns-port", "0", "--pace", "instant", ...flags], env);
+    this.child = new Child(
+      cli,
+      ["up", "--state", state, "--port", "0", "--dns-port", "0", "--pace", "instant", ...flags],
+      env,
+    );
   }
 
-  /** The last word of the summary's line that begins with `name`; waits for the line. Rejects if the process ends first. */
+  /**
+   * The last word of the summary's line that begins with `name`; waits for the line. Rejects if the process ends first.
+   */
   async said(name: string): Promise<string> {
     for (;;) {
       const line = this.child.lines.find((l) => l.trim().startsWith(name));
       if (line) return line.trim().split(/\s+/).at(-1) as string;
       const known = this.child.lines.length;
       await this.child.said(known + 1);
-      if (this.child.lines.length === known) throw new Error(`the server ended before it was ready: ${this.child.complaint}`);
+      if (this.child.lines.length === known)
+        throw new Error(`the server ended before it was ready: ${this.child.complaint}`);
     }
   }
 

@@ -6,7 +6,11 @@ import type { Page } from "playwright-core";
 /** The errors on a page from now on. Missing resources (404) are not errors. */
 export function troublesOf(page: Page): readonly string[] {
   const troubles: string[] = [];
-  page.on("console", (message) => message.type() === "error" && !message.text().includes("status of 404") && troubles.push(message.text()));
+  page.on(
+    "console",
+    (message) =>
+      message.type() === "error" && !message.text().includes("status of 404") && troubles.push(message.text()),
+  );
   page.on("pageerror", ({ message }) => troubles.push(message));
   return troubles;
 }

@@ -1,9 +1,11 @@
 import supertest from "supertest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
-import { agentFor, Api, type Doc } from "./http.js";
+import { Api, agentFor, type Doc } from "./http.js";
 import { WAIT_MS } from "./wait-for.js";
 
-/** A cluster with a client. There is one agent for each cluster, which keeps connections open and checks certificates. */
+/**
+ * A cluster with a client. There is one agent for each cluster, which keeps connections open and checks certificates.
+ */
 export interface Wired {
   readonly cluster: Cluster;
   readonly api: Api;
@@ -35,10 +37,15 @@ export async function wire(options: ClusterOptions = {}): Promise<Wired> {
   };
 }
 
-/** The number of checks that `until` makes without a pause. After that it waits in between, because constant checks would delay the work. */
+/**
+ * The number of checks that `until` makes without a pause. After that it waits in between, because constant checks
+ * would delay the work.
+ */
 const EAGER_TURNS = 50;
 
-/** Repeats `read` until `holds` returns true for its result. Throws with the last result after `within` milliseconds. */
+/**
+ * Repeats `read` until `holds` returns true for its result. Throws with the last result after `within` milliseconds.
+ */
 export async function until<T>(read: () => Promise<T> | T, holds: (value: T) => boolean, within = WAIT_MS): Promise<T> {
   const end = performance.now() + within;
   for (let turn = 0; ; turn++) {
@@ -55,7 +62,10 @@ export function stable(value: Doc): Doc {
   if (value === null || typeof value !== "object") return value;
   const out: Record<string, Doc> = {};
   for (const [key, item] of Object.entries(value)) {
-    if (["uid", "creationTimestamp", "resourceVersion", "managedFields", "deletionTimestamp"].includes(key) && typeof item !== "undefined") {
+    if (
+      ["uid", "creationTimestamp", "resourceVersion", "managedFields", "deletionTimestamp"].includes(key) &&
+      typeof item !== "undefined"
+    ) {
       if (key === "managedFields") continue;
       out[key] = key.toUpperCase();
     } else out[key] = stable(item);

@@ -20,8 +20,12 @@ export class Control {
   }
   call(name: string, fields: Doc = {}, deadline = Number.POSITIVE_INFINITY): Promise<Doc> {
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(...this.#types(name), fields, this.#metadata, { deadline }, (error: ServiceError | null, answer?: Doc) =>
-        error ? reject(error) : resolve(answer),
+      this.#client.makeUnaryRequest(
+        ...this.#types(name),
+        fields,
+        this.#metadata,
+        { deadline },
+        (error: ServiceError | null, answer?: Doc) => (error ? reject(error) : resolve(answer)),
       );
     });
   }

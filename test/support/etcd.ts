@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
-import type { Cluster } from "../../cluster/index.js";
 import { file_etcd_api_etcdserverpb_rpc as rpc } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import type { Cluster } from "../../cluster/index.js";
 import type { Doc } from "./http.js";
 
 /** A client of etcd's API, with messages in protobuf's types: bytes, and numbers as bigint. */
@@ -11,7 +11,10 @@ export class Etcd {
   readonly #client: Client;
   constructor({ etcd }: Cluster) {
     const read = (name: string): Buffer => readFileSync(path.join(etcd?.folder ?? "", name));
-    this.#client = new Client(`127.0.0.1:${etcd?.port}`, credentials.createSsl(read("ca.crt"), read("client.key"), read("client.crt")));
+    this.#client = new Client(
+      `127.0.0.1:${etcd?.port}`,
+      credentials.createSsl(read("ca.crt"), read("client.key"), read("client.crt")),
+    );
   }
   #types(method: string) {
     const [service, name] = method.split("/");
@@ -22,7 +25,9 @@ export class Etcd {
   }
   call(method: string, fields: object = {}): Promise<Doc> {
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(...this.#types(method), fields, (error: ServiceError | null, answer?: Doc) => (error ? reject(error) : resolve(answer)));
+      this.#client.makeUnaryRequest(...this.#types(method), fields, (error: ServiceError | null, answer?: Doc) =>
+        error ? reject(error) : resolve(answer),
+      );
     });
   }
   /** All messages of a streaming method. */

@@ -30,11 +30,19 @@ function codeOf({ status, message, details }: Status): number {
 }
 
 /** Runs a command in a pod of the namespace `default`, like `kubectl exec -i`. */
-export function exec({ url, ca, token }: Pick<Cluster, "url" | "ca" | "token">, pod: string, command: readonly string[]): Exec {
+export function exec(
+  { url, ca, token }: Pick<Cluster, "url" | "ca" | "token">,
+  pod: string,
+  command: readonly string[],
+): Exec {
   const query = new URLSearchParams({ stdin: "true", stdout: "true", stderr: "true" });
   for (const word of command) query.append("command", word);
   const options = { secureContext: contextFor(ca), headers: { authorization: `Bearer ${token}` } };
-  const socket = new WebSocket(`${url.replace("https", "wss")}/api/v1/namespaces/default/pods/${pod}/exec?${query}`, ["v5.channel.k8s.io"], options);
+  const socket = new WebSocket(
+    `${url.replace("https", "wss")}/api/v1/namespaces/default/pods/${pod}/exec?${query}`,
+    ["v5.channel.k8s.io"],
+    options,
+  );
   let [text, status] = ["", ""];
   let heard = (): void => {};
   socket.on("message", (bytes: Buffer) => {
@@ -65,4 +73,5 @@ export function exec({ url, ca, token }: Pick<Cluster, "url" | "ca" | "token">, 
 }
 
 /** Runs a shell script in a pod. */
-export const sh = (cluster: Cluster, pod: string, script: string): Promise<Ended> => exec(cluster, pod, ["sh", "-c", script]).ended;
+export const sh = (cluster: Cluster, pod: string, script: string): Promise<Ended> =>
+  exec(cluster, pod, ["sh", "-c", script]).ended;

@@ -28,8 +28,8 @@ export interface Ask {
 
 const contexts = new Map<string, tls.SecureContext>();
 /**
- * The TLS context of clients of a test's own server. Its curve is the one that Go's clients offer first. All connections share it, because to make one takes as
- * long as a request.
+ * The TLS context of clients of a test's own server. Its curve is the one that Go's clients offer first. All
+ * connections share it, because to make one takes as long as a request.
  */
 export function contextFor(ca: string): tls.SecureContext {
   const context = contexts.get(ca) ?? tls.createSecureContext({ ca, ecdhCurve: "X25519" });
@@ -38,9 +38,13 @@ export function contextFor(ca: string): tls.SecureContext {
 }
 
 /** An agent that keeps connections open. */
-export const agentFor = (ca: string): https.Agent => new https.Agent({ keepAlive: true, secureContext: contextFor(ca) });
+export const agentFor = (ca: string): https.Agent =>
+  new https.Agent({ keepAlive: true, secureContext: contextFor(ca) });
 
-/** An HTTP client without knowledge of Kubernetes: one keep-alive pool, JSON in both directions. To be closed at the end. */
+/**
+ * An HTTP client without knowledge of Kubernetes: one keep-alive pool, JSON in both directions. To be closed at the
+ * end.
+ */
 export class Api {
   readonly #agent: https.Agent;
   readonly #token: string;
@@ -58,8 +62,12 @@ export class Api {
 
   /** Rejects if the connection breaks before the answer is complete. */
   ask(method: string, path: string, { body, type = "application/json", headers }: Ask = {}): Promise<Answer> {
-    const payload = body === undefined ? undefined : Buffer.isBuffer(body) || typeof body === "string" ? body : JSON.stringify(body);
-    const more = payload === undefined ? headers : { "content-type": type, "content-length": String(Buffer.byteLength(payload)), ...headers };
+    const payload =
+      body === undefined ? undefined : Buffer.isBuffer(body) || typeof body === "string" ? body : JSON.stringify(body);
+    const more =
+      payload === undefined
+        ? headers
+        : { "content-type": type, "content-length": String(Buffer.byteLength(payload)), ...headers };
     return new Promise((resolve, reject) => {
       const request = https.request(this.url + path, this.#options(method, more), (response) => {
         const chunks: Buffer[] = [];
@@ -80,9 +88,15 @@ export class Api {
   }
 
   /**
-   * Reads a watch until `enough` returns true for the events so far, or the connection ends. Rejects after `within` milliseconds with the events that arrived.
+   * Reads a watch until `enough` returns true for the events so far, or the connection ends. Rejects after `within`
+   * milliseconds with the events that arrived.
    */
-  watch(path: string, enough: (events: readonly WatchEvent[]) => boolean, within = WAIT_MS, headers?: Readonly<Record<string, string>>): Promise<WatchEvent[]> {
+  watch(
+    path: string,
+    enough: (events: readonly WatchEvent[]) => boolean,
+    within = WAIT_MS,
+    headers?: Readonly<Record<string, string>>,
+  ): Promise<WatchEvent[]> {
     return new Promise((resolve, reject) => {
       const events: WatchEvent[] = [];
       const done = (error?: Error): void => {
@@ -91,7 +105,10 @@ export class Api {
         if (error) reject(error);
         else resolve(events);
       };
-      const limit = setTimeout(() => done(new Error(`the watch ${path} did not bring what was awaited: ${JSON.stringify(events.map(brief))}`)), within);
+      const limit = setTimeout(
+        () => done(new Error(`the watch ${path} did not bring what was awaited: ${JSON.stringify(events.map(brief))}`)),
+        within,
+      );
       const request = https.request(this.url + path, this.#options("GET", headers), (response) => {
         let rest = "";
         response.setEncoding("utf8").on("data", (chunk: string) => {

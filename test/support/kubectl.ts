@@ -3,10 +3,10 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe } from "vitest";
-import { findProgram } from "../../scripts/bench/program.js";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
-import { get } from "../../labs/engine/get.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
+import { get } from "../../labs/engine/get.js";
+import { findProgram } from "../../scripts/bench/program.js";
 import type { Doc, WatchEvent } from "./http.js";
 import { printed } from "./printed.js";
 import { WAIT_MS } from "./wait-for.js";
@@ -26,7 +26,9 @@ export interface Said {
 
 /** Splits a command line at spaces, except inside '…' and "…". */
 function words(line: string): string[] {
-  return [...line.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) => word.replace(/'([^']*)'|"([^"]*)"/g, (_, a, b) => a ?? b));
+  return [...line.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) =>
+    word.replace(/'([^']*)'|"([^"]*)"/g, (_, a, b) => a ?? b),
+  );
 }
 
 /** Sends requests without kubectl. The list of resources is read only once, because kubectl caches it, too. */
@@ -44,14 +46,15 @@ async function askedOnce(kubeconfig: string, isOwn: boolean): Promise<ClusterApi
   };
 }
 
-const isReady = (pod: Doc): boolean => pod.status?.conditions?.some((c: Doc) => c.type === "Ready" && c.status === "True") ?? false;
+const isReady = (pod: Doc): boolean =>
+  pod.status?.conditions?.some((c: Doc) => c.type === "Ready" && c.status === "True") ?? false;
 
 /** The pause between two checks. */
 const PAUSE_MS = 50;
 
 /**
- * Runs kubectl in one cluster and one namespace. To look at objects and to wait for them, it asks the API server directly, because starting kubectl takes far
- * longer than a request.
+ * Runs kubectl in one cluster and one namespace. To look at objects and to wait for them, it asks the API server
+ * directly, because starting kubectl takes far longer than a request.
  */
 export class Kubectl {
   private asking: Promise<ClusterApi> | undefined;
@@ -77,10 +80,14 @@ export class Kubectl {
   }
 
   start(line: string): ChildProcess {
-    return spawn(KUBECTL as string, [`--kubeconfig=${this.kubeconfig}`, `--cache-dir=${this.cache}`, `--namespace=${this.namespace}`, ...words(line)], {
-      stdio: ["pipe", "pipe", "pipe"],
-      env: { ...process.env, KUBECONFIG: this.kubeconfig },
-    });
+    return spawn(
+      KUBECTL as string,
+      [`--kubeconfig=${this.kubeconfig}`, `--cache-dir=${this.cache}`, `--namespace=${this.namespace}`, ...words(line)],
+      {
+        stdio: ["pipe", "pipe", "pipe"],
+        env: { ...process.env, KUBECONFIG: this.kubeconfig },
+      },
+    );
   }
 
   /** Runs a command; `input` is its stdin, with objects as JSON. */
@@ -153,13 +160,23 @@ export class Kubectl {
       .map((name) => name.replace(/^.*\//, ""));
   }
 
-  /** Repeats a command until `holds` matches its output, or its error message if it fails; for `within` milliseconds at most. */
+  /**
+   * Repeats a command until `holds` matches its output, or its error message if it fails; for `within` milliseconds at
+   * most.
+   */
   async until(line: string, holds: string | RegExp | ((stdout: string) => boolean), within = WAIT_MS): Promise<string> {
     const end = performance.now() + within;
     for (;;) {
       const { code, stdout, stderr } = (await this.look(line)) ?? (await this.run(line));
       const text = (code === 0 ? stdout : stderr).trimEnd();
-      if (typeof holds === "string" ? text === holds : holds instanceof RegExp ? holds.test(text) : code === 0 && holds(text)) return text;
+      if (
+        typeof holds === "string"
+          ? text === holds
+          : holds instanceof RegExp
+            ? holds.test(text)
+            : code === 0 && holds(text)
+      )
+        return text;
       if (performance.now() > end) throw new Error(`kubectl ${line} did not come to say ${holds}:\n${text}`);
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
@@ -175,13 +192,24 @@ export class Kubectl {
   }
 
   async revision(): Promise<string> {
-    return (await requireSuccess((await this.api).ask("GET", "/api/v1/namespaces/default/configmaps?limit=1"))).metadata.resourceVersion;
+    return (await requireSuccess((await this.api).ask("GET", "/api/v1/namespaces/default/configmaps?limit=1"))).metadata
+      .resourceVersion;
   }
 
-  /** The events for a resource (`pods`, `apis/apps/v1:statefulsets`) after a revision, until `enough` returns true for the events so far. */
-  history(resource: string, from: string, enough: (events: readonly WatchEvent[]) => boolean, within = WAIT_MS): Promise<WatchEvent[]> {
+  /**
+   * The events for a resource (`pods`, `apis/apps/v1:statefulsets`) after a revision, until `enough` returns true for
+   * the events so far.
+   */
+  history(
+    resource: string,
+    from: string,
+    enough: (events: readonly WatchEvent[]) => boolean,
+    within = WAIT_MS,
+  ): Promise<WatchEvent[]> {
     const [base, plural] = resource.includes(":") ? resource.split(":") : ["api/v1", resource];
-    const child = this.start(`get --raw /${base}/namespaces/${this.namespace}/${plural}?watch=1&resourceVersion=${from}`);
+    const child = this.start(
+      `get --raw /${base}/namespaces/${this.namespace}/${plural}?watch=1&resourceVersion=${from}`,
+    );
     return new Promise((resolve, reject) => {
       const events: WatchEvent[] = [];
       let rest = "";
@@ -201,7 +229,11 @@ export class Kubectl {
       });
       child.on("close", () => {
         clearTimeout(limit);
-        reject(new Error(`${resource} did not go as awaited: ${events.map((e) => `${e.type} ${e.object.metadata?.name}`).join(", ")} ${complaint}`));
+        reject(
+          new Error(
+            `${resource} did not go as awaited: ${events.map((e) => `${e.type} ${e.object.metadata?.name}`).join(", ")} ${complaint}`,
+          ),
+        );
       });
     });
   }
@@ -213,8 +245,8 @@ export interface AcceptanceOptions extends ClusterOptions {
 }
 
 /**
- * Defines acceptance tests, which run on a new cluster or on MOCKUBE_TARGET. `fresh` makes a namespace, and returns a kubectl for it. Without kubectl, the
- * tests are skipped.
+ * Defines acceptance tests, which run on a new cluster or on MOCKUBE_TARGET. `fresh` makes a namespace, and returns a
+ * kubectl for it. Without kubectl, the tests are skipped.
  */
 export function acceptance(
   name: string,
@@ -222,7 +254,8 @@ export function acceptance(
   { oursBecause, ...options }: AcceptanceOptions = {},
 ): void {
   if (!KUBECTL || (TARGET && oursBecause)) {
-    describe.skip(`${name} (skipped: ${KUBECTL ? oursBecause : "no kubectl on PATH"})`, () => tests(() => Promise.reject(new Error("skipped"))));
+    describe.skip(`${name} (skipped: ${KUBECTL ? oursBecause : "no kubectl on PATH"})`, () =>
+      tests(() => Promise.reject(new Error("skipped"))));
     return;
   }
   describe(name, () => {
@@ -258,8 +291,8 @@ export function acceptance(
 }
 
 /**
- * The changes of pods as short lines, each when it first applies: "web-0 made", "web-0 ready", "web-0 ending", "web-0 gone". A pod that is created again starts
- * over.
+ * The changes of pods as short lines, each when it first applies: "web-0 made", "web-0 ready", "web-0 ending", "web-0
+ * gone". A pod that is created again starts over.
  */
 export function story(events: readonly WatchEvent[]): string[] {
   const lines: string[] = [];

@@ -1,7 +1,11 @@
 import { CLASS } from "./kubectl.js";
 
-/** Several objects for kubectl. They are no List: for that kind, it asks for the OpenAPI document of all kinds, which a new cluster makes first. */
-export const several = (...objects: readonly object[]): string => objects.map((object) => JSON.stringify(object)).join("\n");
+/**
+ * Several objects for kubectl. They are no List: for that kind, it asks for the OpenAPI document of all kinds, which a
+ * new cluster makes first.
+ */
+export const several = (...objects: readonly object[]): string =>
+  objects.map((object) => JSON.stringify(object)).join("\n");
 
 /** A headless service, and a StatefulSet whose pods each have a volume. */
 export function web({
@@ -41,7 +45,10 @@ export function web({
           serviceName: "nginx",
           replicas,
           selector: { matchLabels: { app: "nginx" } },
-          template: { metadata: { labels: { app: "nginx" } }, spec: { terminationGracePeriodSeconds: 1, containers: [container], ...pod } },
+          template: {
+            metadata: { labels: { app: "nginx" } },
+            spec: { terminationGracePeriodSeconds: 1, containers: [container], ...pod },
+          },
           ...(claims ? { volumeClaimTemplates: [{ metadata: { name: "www" }, spec: claimSpec() }] } : {}),
           ...spec,
         },
@@ -80,5 +87,11 @@ export const volume = (name: string, spec: object = {}): object => ({
   apiVersion: "v1",
   kind: "PersistentVolume",
   metadata: { name },
-  spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: "by-hand", hostPath: { path: "/mnt/data" }, ...spec },
+  spec: {
+    capacity: { storage: "1Gi" },
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "by-hand",
+    hostPath: { path: "/mnt/data" },
+    ...spec,
+  },
 });

@@ -4,8 +4,18 @@ import { bitString, element, oid, sequence, set, TRUE, unsigned } from "../../ap
 import type { KeyAndCert } from "../../server/auth/ca.js";
 import { type CertificateExtension, parseIssuer, writeCertificate } from "../../server/auth/certificate.js";
 
-const TYPES: Readonly<Record<string, string>> = { CN: "2.5.4.3", O: "2.5.4.10", OU: "2.5.4.11", UID: "1.3.6.1.4.1.57683.2" };
-const PURPOSES: Readonly<Record<string, string>> = { client: "1.3.6.1.5.5.7.3.2", server: "1.3.6.1.5.5.7.3.1", any: "2.5.29.37.0", other: "1.2.3.4" };
+const TYPES: Readonly<Record<string, string>> = {
+  CN: "2.5.4.3",
+  O: "2.5.4.10",
+  OU: "2.5.4.11",
+  UID: "1.3.6.1.4.1.57683.2",
+};
+const PURPOSES: Readonly<Record<string, string>> = {
+  client: "1.3.6.1.5.5.7.3.2",
+  server: "1.3.6.1.5.5.7.3.1",
+  any: "2.5.29.37.0",
+  other: "1.2.3.4",
+};
 
 export interface Terms {
   /** In milliseconds since the epoch; by default valid from an hour ago until tomorrow. */
@@ -35,9 +45,17 @@ function keysOf(type: Terms["key"]): { readonly publicKey: KeyObject; readonly p
   return type === "ed25519" ? generateKeyPairSync("ed25519") : generateKeyPairSync("ec", { namedCurve: "P-256" });
 }
 
-/** A certificate for this name and its key, in PEM. Without `by`, it is self-signed. The keys of authorities use P-256. */
+/**
+ * A certificate for this name and its key, in PEM. Without `by`, it is self-signed. The keys of authorities use P-256.
+ */
 export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndCert {
-  const { from = Date.now() - 3_600_000, until = Date.now() + 86_400_000, purposes = ["client"], authority, extensions = [] } = terms;
+  const {
+    from = Date.now() - 3_600_000,
+    until = Date.now() + 86_400_000,
+    purposes = ["client"],
+    authority,
+    extensions = [],
+  } = terms;
   const { publicKey, privateKey } = keysOf(terms.key);
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   const subject = nameOf(name);
@@ -50,8 +68,12 @@ export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndC
     subject,
     key: publicKey,
     extensions: [
-      ...(authority === undefined ? [] : [{ type: "2.5.29.19", critical: true, value: sequence(authority === false ? [] : [TRUE, ...path]) }]),
-      ...(purposes.length ? [{ type: "2.5.29.37", value: sequence(purposes.map((one) => oid(PURPOSES[one] as string))) }] : []),
+      ...(authority === undefined
+        ? []
+        : [{ type: "2.5.29.19", critical: true, value: sequence(authority === false ? [] : [TRUE, ...path]) }]),
+      ...(purposes.length
+        ? [{ type: "2.5.29.37", value: sequence(purposes.map((one) => oid(PURPOSES[one] as string))) }]
+        : []),
       ...extensions,
     ],
   });
@@ -60,15 +82,28 @@ export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndC
 }
 
 /** A valid certificate authority, unless its terms say otherwise. */
-export const authority = (name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndCert => issue(name, { purposes: [], authority: true, ...terms }, by);
+export const authority = (name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndCert =>
+  issue(name, { purposes: [], authority: true, ...terms }, by);
 
 /** The KeyUsage extension; the first usage is the highest bit. */
-export const keyUsage = (bits: number): CertificateExtension => ({ type: "2.5.29.15", critical: true, value: element(3, [Buffer.from([0, bits])]) });
+export const keyUsage = (bits: number): CertificateExtension => ({
+  type: "2.5.29.15",
+  critical: true,
+  value: element(3, [Buffer.from([0, bits])]),
+});
 /** A certificate request as in the API's objects, and its key in PEM. */
 export function requestFor(name: string): { readonly key: string; readonly request: string } {
   const { publicKey, privateKey } = keysOf("ec");
-  const tbs = sequence([unsigned(Buffer.from([0])), nameOf(name), publicKey.export({ type: "spki", format: "der" }), element(0xa0, [])]);
+  const tbs = sequence([
+    unsigned(Buffer.from([0])),
+    nameOf(name),
+    publicKey.export({ type: "spki", format: "der" }),
+    element(0xa0, []),
+  ]);
   const der = sequence([tbs, sequence([oid("1.2.840.10045.4.3.2")]), bitString(sign("sha256", tbs, privateKey))]);
   const text = `-----BEGIN CERTIFICATE REQUEST-----\n${der.toString("base64")}\n-----END CERTIFICATE REQUEST-----\n`;
-  return { key: privateKey.export({ type: "pkcs8", format: "pem" }) as string, request: Buffer.from(text).toString("base64") };
+  return {
+    key: privateKey.export({ type: "pkcs8", format: "pem" }) as string,
+    request: Buffer.from(text).toString("base64"),
+  };
 }

@@ -14,7 +14,9 @@ function valuesAt(object: Doc, path: string): readonly Doc[] | undefined {
   let values: Doc[] = [object];
   for (const [, field, index] of path.matchAll(/\.([\w-]+)|\[(\d+|\*)\]/g)) {
     if (index !== undefined && index !== "*" && values.some((value) => value.length <= Number(index))) return undefined;
-    values = values.flatMap((value) => (index === "*" ? value : [value?.[field ?? index]])).filter((value) => value !== undefined && value !== null);
+    values = values
+      .flatMap((value) => (index === "*" ? value : [value?.[field ?? index]]))
+      .filter((value) => value !== undefined && value !== null);
   }
   return values;
 }

@@ -1,6 +1,12 @@
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import { type AddressInfo, connect, createServer as createPlainServer, type Server as PlainServer, type Socket } from "node:net";
+import {
+  type AddressInfo,
+  connect,
+  createServer as createPlainServer,
+  type Server as PlainServer,
+  type Socket,
+} from "node:net";
 import type { Duplex } from "node:stream";
 
 export interface RunningProxy {
@@ -32,12 +38,20 @@ function join(client: Duplex, port: number, open: Set<Duplex>): void {
   client.pipe(onward).pipe(client);
 }
 
-/** An HTTP proxy on loopback that always connects to `port`. `refusal`: the first line of its answer, if it refuses everything. */
-export function httpProxy(port: () => number, { tls, refusal }: { tls?: { key: string; cert: string }; refusal?: string } = {}): Promise<RunningProxy> {
+/**
+ * An HTTP proxy on loopback that always connects to `port`. `refusal`: the first line of its answer, if it refuses
+ * everything.
+ */
+export function httpProxy(
+  port: () => number,
+  { tls, refusal }: { tls?: { key: string; cert: string }; refusal?: string } = {},
+): Promise<RunningProxy> {
   const asked: string[] = [];
   const open = new Set<Duplex>();
   const note = ({ method, url, headers }: IncomingMessage): void =>
-    void asked.push([method, url, ...(headers["proxy-authorization"] ? [headers["proxy-authorization"]] : [])].join(" "));
+    void asked.push(
+      [method, url, ...(headers["proxy-authorization"] ? [headers["proxy-authorization"]] : [])].join(" "),
+    );
   const forward: RequestListener = (request, response) => {
     note(request);
     response.setHeader("content-type", "application/json").end("{}");
@@ -53,7 +67,10 @@ export function httpProxy(port: () => number, { tls, refusal }: { tls?: { key: s
 }
 
 /** A SOCKS5 proxy on loopback that always connects to `port`. `answer`: its reply code. */
-export function socksProxy(port: () => number, { login, answer = 0 }: { login?: string; answer?: number } = {}): Promise<RunningProxy> {
+export function socksProxy(
+  port: () => number,
+  { login, answer = 0 }: { login?: string; answer?: number } = {},
+): Promise<RunningProxy> {
   const asked: string[] = [];
   const open = new Set<Duplex>();
   const server = createPlainServer((socket) => {

@@ -1,4 +1,7 @@
-/** Counts how often parts of a value are read. The count shows quadratic work, and does not depend on the load of the machine. */
+/**
+ * Counts how often parts of a value are read. The count shows quadratic work, and does not depend on the load of the
+ * machine.
+ */
 export function readsOf<T>(value: T, use: (value: T) => unknown): number {
   let reads = 0;
   const seen = new Map<object, object>();

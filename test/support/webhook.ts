@@ -1,9 +1,12 @@
-import { createServer, type Server } from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { generateCertificates } from "../../server/auth/ca.js";
 
-/** Handles a webhook's requests. The returned value is sent as JSON; undefined means that the hook has answered itself, or does not answer. */
+/**
+ * Handles a webhook's requests. The returned value is sent as JSON; undefined means that the hook has answered itself,
+ * or does not answer.
+ */
 export type Hook = (body: unknown, request: IncomingMessage, response: ServerResponse) => unknown;
 
 export interface Webhook {
@@ -15,7 +18,11 @@ export interface Webhook {
 }
 
 /** An HTTPS server on loopback with its own certificate authority. */
-export async function webhook(hook: Hook, port = 0, certificates?: Awaited<ReturnType<typeof generateCertificates>>): Promise<Webhook> {
+export async function webhook(
+  hook: Hook,
+  port = 0,
+  certificates?: Awaited<ReturnType<typeof generateCertificates>>,
+): Promise<Webhook> {
   const { ca, server: own } = certificates ?? (await generateCertificates(["localhost"], ["127.0.0.1"], Date.now()));
   const server = createServer({ key: own.key, cert: own.cert }, (request, response) => {
     const parts: Buffer[] = [];
@@ -23,7 +30,10 @@ export async function webhook(hook: Hook, port = 0, certificates?: Awaited<Retur
     request.on("end", () => {
       const text = Buffer.concat(parts).toString("utf8");
       const answer = hook(text === "" ? undefined : JSON.parse(text), request, response);
-      if (answer !== undefined) response.setHeader("content-type", "application/json").end(typeof answer === "string" ? answer : JSON.stringify(answer));
+      if (answer !== undefined)
+        response
+          .setHeader("content-type", "application/json")
+          .end(typeof answer === "string" ? answer : JSON.stringify(answer));
     });
   });
   await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));

@@ -1,12 +1,12 @@
 import { h, render } from "preact";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { startApp } from "../../ui/app.js";
 import type { Actions } from "../../ui/actions.js";
+import { type PageApi, PageRefusal } from "../../ui/api.js";
+import { startApp } from "../../ui/app.js";
 import { Film, type FilmChange } from "../../ui/film/film.js";
-import { type ObjectSummary, summaryKey, type PodSummary } from "../../ui/film/summary.js";
+import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/film/summary.js";
 import { Markdown } from "../../ui/lab/markdown.js";
 import type { LabCourse } from "../../ui/lab/state.js";
-import { PageRefusal, type PageApi } from "../../ui/api.js";
 import type { PageState } from "../../ui/state.js";
 import { Details } from "../../ui/views/details.js";
 import { en } from "../../ui/words/en.js";
@@ -24,7 +24,16 @@ const pod = (name: string, owner?: string): PodSummary => ({
 });
 const front: ObjectSummary = { kind: "Deployment", namespace: "default", name: "front", wanted: 3, ready: 3 };
 const EVENT = { kind: "Event", namespace: "default", reason: "Odd", count: 1, last: 0 } as const;
-const COURSE: LabCourse = { title: "Pods", intro: "", step: 0, begun: 1, steps: 2, now: { title: "One", text: "Do it." }, terminal: false, language: "en" };
+const COURSE: LabCourse = {
+  title: "Pods",
+  intro: "",
+  step: 0,
+  begun: 1,
+  steps: 2,
+  now: { title: "One", text: "Do it." },
+  terminal: false,
+  language: "en",
+};
 
 const SOON = { timeout: 60_000, interval: 5 };
 
@@ -110,25 +119,51 @@ describe("the page", () => {
   });
   it("lights up what belongs to a chosen object, and names it", async () => {
     const server = open(
-      { kind: "PersistentVolume", namespace: "", name: "pv-1", status: "Bound", claim: "PersistentVolumeClaim/default/data" },
-      { kind: "PersistentVolumeClaim", namespace: "default", name: "data", status: "Bound", volume: "pv-1", size: "1Gi" },
+      {
+        kind: "PersistentVolume",
+        namespace: "",
+        name: "pv-1",
+        status: "Bound",
+        claim: "PersistentVolumeClaim/default/data",
+      },
+      {
+        kind: "PersistentVolumeClaim",
+        namespace: "default",
+        name: "data",
+        status: "Bound",
+        volume: "pv-1",
+        size: "1Gi",
+      },
       { ...pod("web"), claims: ["data"], node: "a" },
       pod("other"),
       { kind: "Node", namespace: "", name: "a", ready: true },
     );
     await shown("data 1Gi Bound to pv-1 used by web");
-    const lit = () => [...new Set([...page.querySelectorAll("main .lit")].map((name) => name.getAttribute("data-choose")))].sort();
+    const lit = () =>
+      [...new Set([...page.querySelectorAll("main .lit")].map((name) => name.getAttribute("data-choose")))].sort();
     expect(lit()).toEqual([]);
     one(".volumes .name").click();
     await shown("What belongs to it\nUsed by\n- web Pod\n- a Node\nStores data in\n- pv-1 PV");
-    expect(lit()).toEqual(["Node//a", "PersistentVolume//pv-1", "PersistentVolumeClaim/default/data", "Pod/default/web"]);
+    expect(lit()).toEqual([
+      "Node//a",
+      "PersistentVolume//pv-1",
+      "PersistentVolumeClaim/default/data",
+      "Pod/default/web",
+    ]);
     // the claim goes, and its volume is kept
     await server.tell(
       { at: 1000, key: "PersistentVolumeClaim/default/data" },
       {
         at: 1000,
         key: "PersistentVolume//pv-1",
-        now: { kind: "PersistentVolume", namespace: "", name: "pv-1", status: "Released", size: "1Gi", claim: "PersistentVolumeClaim/default/data" },
+        now: {
+          kind: "PersistentVolume",
+          namespace: "",
+          name: "pv-1",
+          status: "Released",
+          size: "1Gi",
+          claim: "PersistentVolumeClaim/default/data",
+        },
       },
     );
     await shown("pv-1 1Gi kept: its claim data is gone");
@@ -150,7 +185,8 @@ describe("the page", () => {
   });
   it("has one arrowhead at the pods that a policy lets several workloads reach", async () => {
     const app = (name: string) => ({ ...pod(name), labels: { app: name }, owner: `Deployment/default/${name}` });
-    const workload = (name: string) => ({ kind: "Deployment", namespace: "default", name, wanted: 1, ready: 1, labels: { app: name } }) as const;
+    const workload = (name: string) =>
+      ({ kind: "Deployment", namespace: "default", name, wanted: 1, ready: 1, labels: { app: name } }) as const;
     const from = ["api", "web"].map((name) => ({ podSelector: { matchLabels: { app: name } } }));
     open(...["api", "db", "web"].flatMap((name) => [workload(name), app(name)]), {
       kind: "NetworkPolicy",
@@ -165,9 +201,17 @@ describe("the page", () => {
   });
   it("says why a new revision does not come, although all pods are there", async () => {
     const server = open(front, pod("front-new", summaryKey(front)));
-    const cause = { because: "its image is missing", unblocks: "it is there", sentence: "front-new is not Ready: its image is missing", below: [] };
+    const cause = {
+      because: "its image is missing",
+      unblocks: "it is there",
+      sentence: "front-new is not Ready: its image is missing",
+      below: [],
+    };
     const sentence = `deployment front has 1 of 3 pods updated: 3 must be (RollingUpdate). ${cause.sentence}`;
-    server.answers.set("/mockube/why?object=deployment", { reasons: [{ because: "3 must be", rule: "RollingUpdate", sentence, below: [cause] }], text: "" });
+    server.answers.set("/mockube/why?object=deployment", {
+      reasons: [{ because: "3 must be", rule: "RollingUpdate", sentence, below: [cause] }],
+      text: "",
+    });
     await shown(
       "3 of 3 ready\nfront-new is not Ready: its image is missing continues when it is there\ndeployment front has 1 of 3 pods updated: 3 must be (RollingUpdate)\n",
     );
@@ -199,12 +243,19 @@ describe("the page", () => {
   it("begins a pod with its image, its state and where it is", async () => {
     const server = open({ ...pod("web"), status: "Running", ready: true, restarts: 2, node: "a", ip: "10.244.0.2" });
     const ports = [{ containerPort: 80 }, { containerPort: 53, protocol: "UDP" }];
-    server.answers.set("/api/v1/namespaces/default/pods/web", { spec: { containers: [{ name: "web", image: "nginx:1.27", ports }] } });
+    server.answers.set("/api/v1/namespaces/default/pods/web", {
+      spec: { containers: [{ name: "web", image: "nginx:1.27", ports }] },
+    });
     await shown("web Ready");
     one(".pod").click();
-    await shown(/Image\n*nginx:1.27\n*State● Running and ready\n*Restarts2\n*Ports80\/TCP, 53\/UDP\n*Nodea\n*Address10.244.0.2[\s\S]*started/);
+    await shown(
+      /Image\n*nginx:1.27\n*State● Running and ready\n*Restarts2\n*Ports80\/TCP, 53\/UDP\n*Nodea\n*Address10.244.0.2[\s\S]*started/,
+    );
     // what was chosen differs from what belongs to it
-    const looks = [...page.querySelectorAll(".map .lit")].map((lit) => [lit.getAttribute("data-choose"), lit.classList.contains("chosen")]);
+    const looks = [...page.querySelectorAll(".map .lit")].map((lit) => [
+      lit.getAttribute("data-choose"),
+      lit.classList.contains("chosen"),
+    ]);
     expect(looks.sort()).toEqual([
       ["Node//a", false],
       ["Pod/default/web", true],
@@ -266,7 +317,10 @@ describe("a lab on the page", () => {
         asked: undefined,
         lab,
       };
-      const actions = { type: (text: string) => void typed.push(text), followLog: () => () => {} } as unknown as Actions;
+      const actions = {
+        type: (text: string) => void typed.push(text),
+        followLog: () => () => {},
+      } as unknown as Actions;
       render(h(Details, { of: { key }, state, actions }), page);
       const buttons = page.querySelectorAll<HTMLElement>(".buttons button");
       for (const button of buttons) button.click();
@@ -276,7 +330,10 @@ describe("a lab on the page", () => {
     // an Event can name anything
     expect(offers("Pod/shop/x; reboot", true)).toBe(0);
     expect(offers("Pod/shop/web-0", true)).toBe(2);
-    expect(typed).toEqual(["kubectl exec --stdin --tty web-0 --namespace shop -- sh", "kubectl edit pod/web-0 --namespace shop"]);
+    expect(typed).toEqual([
+      "kubectl exec --stdin --tty web-0 --namespace shop -- sh",
+      "kubectl edit pod/web-0 --namespace shop",
+    ]);
   });
   it("forgets what a check has said when the step begins anew, whoever reset it", async () => {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
@@ -302,7 +359,12 @@ describe("a lab on the page", () => {
 describe("an exam on the page", () => {
   it("shows its result when it is over, and keeps it beside its tasks", async () => {
     const { now, ...course } = COURSE;
-    const exam: LabCourse = { ...course, now, again: "mockube lab start maps --again", exam: { minutesLeft: 1, finished: true, tasks: ["One", "Two"] } };
+    const exam: LabCourse = {
+      ...course,
+      now,
+      again: "mockube lab start maps --again",
+      exam: { minutesLeft: 1, finished: true, tasks: ["One", "Two"] },
+    };
     const tasks = { points: 0, of: 2, missing: [] };
     const server = new FakeServer([front]);
     server.answers = new Map<string, object>([
@@ -324,7 +386,9 @@ describe("an exam on the page", () => {
     ]);
     startApp(page, server, end.signal);
     await shown("this result stays");
-    expect(readAloud(page)).toMatch(/the exam is over[\s\S]*mockube lab start maps --again[\s\S]*One: 0\/2[\s\S]*no map[\s\S]*Two: 0\/2 · not begun/);
+    expect(readAloud(page)).toMatch(
+      /the exam is over[\s\S]*mockube lab start maps --again[\s\S]*One: 0\/2[\s\S]*no map[\s\S]*Two: 0\/2 · not begun/,
+    );
     page.querySelector<HTMLButtonElement>('nav [aria-label="2: Two"]')?.click();
     await shown("Do this.");
     expect(readAloud(page)).toContain("this result stays");
@@ -347,13 +411,20 @@ describe("the text of a lab", () => {
 describe("what comes from objects and labs", () => {
   it("stays text, and leads only to the page's own server", async () => {
     const event = (about: string, message: string): ObjectSummary => ({ ...EVENT, name: message, about, message });
-    const server = open(event("constructor/default/..", "<img src=x>"), event("__proto__//", "//elsewhere.example"), { ...front, namespace: "__proto__" });
+    const server = open(event("constructor/default/..", "<img src=x>"), event("__proto__//", "//elsewhere.example"), {
+      ...front,
+      namespace: "__proto__",
+    });
     await shown("Odd");
     expect(readAloud(page)).toMatch(/Odd \/\/elsewhere\.example\n.* Odd <img src=x>/);
     for (const button of page.querySelectorAll<HTMLElement>("[data-choose]")) button.click();
     await shown("It is not there any more.");
     const places = new Set(server.asked.map((path) => path.replace(/\?.*/, "")));
-    expect([...places].sort()).toEqual(["/apis/apps/v1/namespaces/__proto__/deployments/front", "/lab", "/mockube/why"]);
+    expect([...places].sort()).toEqual([
+      "/apis/apps/v1/namespaces/__proto__/deployments/front",
+      "/lab",
+      "/mockube/why",
+    ]);
   });
   it.each([
     ["[a](https://kubernetes.io/docs/)", "https://kubernetes.io/docs/"],

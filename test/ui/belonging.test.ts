@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary } from "../../ui/film/summary.js";
+import { keyOf, type ObjectSummary, type PodSummary, parseSummaryKey, summaryKey } from "../../ui/film/summary.js";
 import { belongingTo } from "../../ui/picture/belonging.js";
 import { ingressesIn } from "../../ui/picture/ingresses.js";
 import { relationsOf } from "../../ui/picture/relations.js";
@@ -60,7 +60,11 @@ describe("the picture of volumes", () => {
       claim("lost", "pv-4", { status: "Lost" }),
       pod("web-2", "a", ["www-web-2", "used"]),
     );
-    expect(volumesIn(scene, everywhere).claims.map(({ claim, condition, pods }) => [claim.name, condition, ...pods].join(" "))).toEqual([
+    expect(
+      volumesIn(scene, everywhere).claims.map(({ claim, condition, pods }) =>
+        [claim.name, condition, ...pods].join(" "),
+      ),
+    ).toEqual([
       "leaving leaving",
       "lost lost",
       "stuck unbound",
@@ -79,7 +83,8 @@ describe("the picture of volumes", () => {
       volume("free", "Available"),
       volume("reserved", "Available", "www-web-2"),
     );
-    const loose = (isShown: (namespace: string) => boolean) => volumesIn(scene, isShown).loose.map(({ volume, condition }) => `${volume.name} ${condition}`);
+    const loose = (isShown: (namespace: string) => boolean) =>
+      volumesIn(scene, isShown).loose.map(({ volume, condition }) => `${volume.name} ${condition}`);
     expect(loose(everywhere).sort()).toEqual(["broken failed", "free free", "old kept", "reserved reserved"]);
     // a volume has no namespace, but its claim had one
     expect(loose((namespace) => namespace === "" || namespace === "shop")).toEqual(["free free"]);
@@ -91,14 +96,16 @@ describe("the picture of Ingresses", () => {
     const shop: ObjectSummary = {
       ...named("shop"),
       kind: "Ingress",
-      routes: [{ from: "shop.example/", service: "web", port: 80 }, { from: "shop.example/cart", service: "cart", port: "http" }, { from: "*" }],
+      routes: [
+        { from: "shop.example/", service: "web", port: 80 },
+        { from: "shop.example/cart", service: "cart", port: "http" },
+        { from: "*" },
+      ],
     };
     const [picture] = ingressesIn(sceneOf(shop, service("web")), everywhere);
-    expect(picture?.routes.map(({ from, name, isMissing }) => `${from} ${name}${isMissing ? " is missing" : ""}`)).toEqual([
-      "shop.example/ web:80",
-      "shop.example/cart cart:http is missing",
-      "* ",
-    ]);
+    expect(
+      picture?.routes.map(({ from, name, isMissing }) => `${from} ${name}${isMissing ? " is missing" : ""}`),
+    ).toEqual(["shop.example/ web:80", "shop.example/cart cart:http is missing", "* "]);
   });
 });
 
@@ -149,14 +156,25 @@ describe("what belongs to an object", () => {
     pods: { matchLabels: { app: "db" } },
     ingress: [{ from: [{ podSelector: { matchLabels: { app: "api" } } }], ports: [] }],
   };
-  const [db, api] = ["db", "api"].map((app): ObjectSummary => ({ ...named(app), kind: "Deployment", wanted: 1, ready: 1, labels: { app } })) as [ObjectSummary, ObjectSummary];
+  const [db, api] = ["db", "api"].map(
+    (app): ObjectSummary => ({ ...named(app), kind: "Deployment", wanted: 1, ready: 1, labels: { app } }),
+  ) as [ObjectSummary, ObjectSummary];
   const limited = new Map([
     ...scene,
-    ...sceneOf(policy, db, api, ...[db, api].map((one) => ({ ...pod(`${one.name}-x`, "b", [], summaryKey(one)), labels: { app: one.name } }))),
+    ...sceneOf(
+      policy,
+      db,
+      api,
+      ...[db, api].map((one) => ({ ...pod(`${one.name}-x`, "b", [], summaryKey(one)), labels: { app: one.name } })),
+    ),
   ]);
   it.each([
     ["a pod", "Pod/default/web-0", "managedBy web; runsOn a; reachedThrough door front; storesIn pv-0 www-web-0"],
-    ["a StatefulSet", summaryKey(web), "manages web-0 web-1; runsOn a b; reachedThrough door front; storesIn pv-0 pv-1 pv-2 www-web-0 www-web-1 www-web-2"],
+    [
+      "a StatefulSet",
+      summaryKey(web),
+      "manages web-0 web-1; runsOn a b; reachedThrough door front; storesIn pv-0 pv-1 pv-2 www-web-0 www-web-1 www-web-2",
+    ],
     ["a Service", "Service/default/other", "leadsTo a other"],
     ["a claim", claimKey("www-web-2"), "usedBy web; storesIn pv-2"],
     ["a volume", "PersistentVolume//pv-2", "usedBy web www-web-2"],

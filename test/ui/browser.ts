@@ -5,14 +5,38 @@ import { type HTMLElement as HappyElement, Window } from "happy-dom";
 export function openBrowser(language = "en"): HTMLElement {
   const window = new Window({ url: "http://page/" });
   const { document, HTMLElement, Event, KeyboardEvent } = window;
-  const globals = { document, HTMLElement, Event, KeyboardEvent, navigator: { language }, requestAnimationFrame: (draw: () => void) => setImmediate(draw) };
-  for (const [name, value] of Object.entries(globals)) Object.defineProperty(globalThis, name, { value, configurable: true, writable: true });
+  const globals = {
+    document,
+    HTMLElement,
+    Event,
+    KeyboardEvent,
+    navigator: { language },
+    requestAnimationFrame: (draw: () => void) => setImmediate(draw),
+  };
+  for (const [name, value] of Object.entries(globals))
+    Object.defineProperty(globalThis, name, { value, configurable: true, writable: true });
   const root = document.createElement("div");
   document.body.appendChild(root);
   return root as HappyElement as unknown as HTMLElement;
 }
 
-const BLOCKS = new Set(["P", "LI", "H1", "H2", "H3", "H4", "SECTION", "PRE", "HEADER", "FORM", "DIV", "UL", "OL", "ASIDE", "MAIN"]);
+const BLOCKS = new Set([
+  "P",
+  "LI",
+  "H1",
+  "H2",
+  "H3",
+  "H4",
+  "SECTION",
+  "PRE",
+  "HEADER",
+  "FORM",
+  "DIV",
+  "UL",
+  "OL",
+  "ASIDE",
+  "MAIN",
+]);
 
 /** What a person reads, line by line: each block of the page on a line of its own. */
 export function readAloud(element: Element): string {

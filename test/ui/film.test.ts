@@ -1,18 +1,27 @@
 import { describe, expect, it } from "vitest";
-import { type FilmChange, Film } from "../../ui/film/film.js";
-import type { NodeObjectSummary } from "../../ui/film/summary.js";
+import { Film, type FilmChange } from "../../ui/film/film.js";
 import { momentsOf } from "../../ui/film/moments.js";
+import type { NodeObjectSummary } from "../../ui/film/summary.js";
 
 const node = (name: string, ready = true): NodeObjectSummary => ({ kind: "Node", namespace: "", name, ready });
 const change = (at: number, name: string, now?: NodeObjectSummary): FilmChange => ({ at, key: `Node//${name}`, now });
-const names = (scene: ReadonlyMap<string, { name: string }>): string => [...scene.values()].map(({ name }) => name).join(" ");
+const names = (scene: ReadonlyMap<string, { name: string }>): string =>
+  [...scene.values()].map(({ name }) => name).join(" ");
 
 describe("a film of what has happened", () => {
   it("shows any moment again", () => {
     const film = new Film({ at: 0, scene: [["Node//a", node("a")]], changes: [] });
     film.add([change(10, "b", node("b")), change(20, "a")]);
     film.add([change(30, "c", node("c"))]);
-    expect([0, 9, 10, 20, 29, 30, 99].map((moment) => names(film.at(moment)))).toEqual(["a", "a", "a b", "b", "b", "b c", "b c"]);
+    expect([0, 9, 10, 20, 29, 30, 99].map((moment) => names(film.at(moment)))).toEqual([
+      "a",
+      "a",
+      "a b",
+      "b",
+      "b",
+      "b c",
+      "b c",
+    ]);
     expect(names(film.now)).toBe("b c");
   });
   it("another film that begins with it shows the same", () => {
@@ -31,7 +40,13 @@ describe("a film of what has happened", () => {
   });
   it("can be gone through change by change, without what nobody sees", () => {
     const event = (at: number): FilmChange => ({ at, key: "Event/default/x" });
-    const changes = [change(100, "a"), change(150, "b"), event(400), { at: 500, key: "Pod/kube-system/dns" }, { at: 900, key: "Pod/default/web" }];
+    const changes = [
+      change(100, "a"),
+      change(150, "b"),
+      event(400),
+      { at: 500, key: "Pod/kube-system/dns" },
+      { at: 900, key: "Pod/default/web" },
+    ];
     expect(momentsOf(changes, (namespace) => namespace !== "kube-system")).toEqual([150, 900]);
   });
 });

@@ -24,15 +24,31 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
   beforeAll(async () => {
     home = mkdtempSync(path.join(os.tmpdir(), "mockube-page-"));
     // the lab's cluster runs as long as its shell
-    lab = mockube(["lab", "start", "deployment-or-statefulset", "--state", path.join(home, "lab"), "--language", "en", "--", "sleep", "600"], {
-      env: { HOME: home, SHELL: "sh" },
-    });
+    lab = mockube(
+      [
+        "lab",
+        "start",
+        "deployment-or-statefulset",
+        "--state",
+        path.join(home, "lab"),
+        "--language",
+        "en",
+        "--",
+        "sleep",
+        "600",
+      ],
+      {
+        env: { HOME: home, SHELL: "sh" },
+      },
+    );
     const [[url = ""], opened] = await Promise.all([lab.shows(/http:\S+/), openChromium()]);
     browser = opened;
     page = await browser.newPage({ colorScheme: "dark" });
     page.on("requestfinished", async (request) => {
       // the last ones may end with the browser
-      const { responseBodySize, responseHeadersSize } = await request.sizes().catch(() => ({ responseBodySize: 0, responseHeadersSize: 0 }));
+      const { responseBodySize, responseHeadersSize } = await request
+        .sizes()
+        .catch(() => ({ responseBodySize: 0, responseHeadersSize: 0 }));
       loaded += responseBodySize + responseHeadersSize;
     });
     troubles = troublesOf(page);
@@ -65,7 +81,9 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     // it covers nothing, however far the picture is scrolled
     await page.evaluate("document.querySelector('main').scrollTo(0, 200)");
     expect(
-      await page.evaluate("document.querySelector('main').getBoundingClientRect().bottom <= document.querySelector('.terminal').getBoundingClientRect().top"),
+      await page.evaluate(
+        "document.querySelector('main').getBoundingClientRect().bottom <= document.querySelector('.terminal').getBoundingClientRect().top",
+      ),
     ).toBe(true);
     expect(loaded).toBeGreaterThan(50_000);
     expect(loaded).toBeLessThan(MOST_BYTES);

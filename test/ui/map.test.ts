@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ObjectSummary, keyOf, summaryKey, type PodSummary, type PolicySummary } from "../../ui/film/summary.js";
+import { keyOf, type ObjectSummary, type PodSummary, type PolicySummary, summaryKey } from "../../ui/film/summary.js";
 import type { ShownReason } from "../../ui/film/told.js";
 import { belongingTo } from "../../ui/picture/belonging.js";
 import { mapsOf } from "../../ui/picture/map/map.js";
@@ -19,14 +19,25 @@ const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   claims: [],
   ...more,
 });
-const claim = (name: string): ObjectSummary => ({ ...named(name), kind: "PersistentVolumeClaim", status: "Bound", volume: `pv-${name}` });
+const claim = (name: string): ObjectSummary => ({
+  ...named(name),
+  kind: "PersistentVolumeClaim",
+  status: "Bound",
+  volume: `pv-${name}`,
+});
 const node = (name: string): ObjectSummary => ({ kind: "Node", namespace: "", name, ready: true });
 const service = (name: string, ...pods: string[]): ObjectSummary[] => [
   { ...named(name), kind: "Service", type: "ClusterIP", ports: [] },
-  { ...named(`${name}-x`), kind: "EndpointSlice", service: name, answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: one !== "late" })) },
+  {
+    ...named(`${name}-x`),
+    kind: "EndpointSlice",
+    service: name,
+    answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: one !== "late" })),
+  },
 ];
 const SET: ObjectSummary = { ...named("db"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["data"] };
-const ofSet = (i: number): PodSummary => pod(`db-${i}`, { owner: summaryKey(SET), claims: [`data-db-${i}`], node: `node-${i}` });
+const ofSet = (i: number): PodSummary =>
+  pod(`db-${i}`, { owner: summaryKey(SET), claims: [`data-db-${i}`], node: `node-${i}` });
 const NOTHING = { waits: new Map<string, ShownReason>(), turned: new Set<string>() };
 const mapOf = (...all: ObjectSummary[]) => {
   const { columns, maps } = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING });
@@ -37,7 +48,14 @@ type DrawnMap = ReturnType<typeof mapOf>;
 /** `from to`, by name. */
 const linesOf = ({ tracks }: DrawnMap): string[] =>
   [
-    ...new Set(tracks.flat().map(({ line: { from, to, isSilent } }) => `${from.id.split("/").at(-1)} ${to.id.split("/").at(-1)}${isSilent ? " silent" : ""}`)),
+    ...new Set(
+      tracks
+        .flat()
+        .map(
+          ({ line: { from, to, isSilent } }) =>
+            `${from.id.split("/").at(-1)} ${to.id.split("/").at(-1)}${isSilent ? " silent" : ""}`,
+        ),
+    ),
   ].sort();
 
 describe("the map of a namespace", () => {
@@ -68,9 +86,23 @@ describe("the map of a namespace", () => {
   });
   it("keeps the claims of a pod in its rows", () => {
     const two = { ...ofSet(0), claims: ["data-db-0", "log"] };
-    const map = mapOf(SET, two, ofSet(1), pod("web"), claim("data-db-0"), claim("log"), claim("data-db-1"), node("node-0"));
-    const tops = map.groups.flatMap(({ sections }) => sections.flatMap(({ slots }) => slots)).map(({ slot, top }) => [slot.name, top] as const);
-    const topOf = new Map([...tops, ...map.cards.claims.map(({ key, top }) => [key.split("/")[2] as string, top] as const)]);
+    const map = mapOf(
+      SET,
+      two,
+      ofSet(1),
+      pod("web"),
+      claim("data-db-0"),
+      claim("log"),
+      claim("data-db-1"),
+      node("node-0"),
+    );
+    const tops = map.groups
+      .flatMap(({ sections }) => sections.flatMap(({ slots }) => slots))
+      .map(({ slot, top }) => [slot.name, top] as const);
+    const topOf = new Map([
+      ...tops,
+      ...map.cards.claims.map(({ key, top }) => [key.split("/")[2] as string, top] as const),
+    ]);
     expect(topOf.get("data-db-0")).toBe(topOf.get("db-0"));
     expect(topOf.get("data-db-1")).toBe(topOf.get("db-1"));
     expect(topOf.get("log")).toBeGreaterThan(topOf.get("db-0") as number);
@@ -84,7 +116,12 @@ describe("the map of a namespace", () => {
   it("marks the way to a pod that does not answer, and has no Service that leads out of the cluster", () => {
     const outside: ObjectSummary[] = [
       { ...named("kubernetes"), kind: "Service", type: "ClusterIP", ports: [] },
-      { ...named("kubernetes"), kind: "EndpointSlice", service: "kubernetes", answers: [{ address: "172.18.0.1", ready: true }] },
+      {
+        ...named("kubernetes"),
+        kind: "EndpointSlice",
+        service: "kubernetes",
+        answers: [{ address: "172.18.0.1", ready: true }],
+      },
     ];
     const map = mapOf(...outside, ...service("front", "web", "late"), pod("web"), pod("late", { ready: false }));
     expect(linesOf(map)).toEqual(["front late silent", "front web"]);
@@ -92,13 +129,22 @@ describe("the map of a namespace", () => {
   });
   it("separates the ReplicaSets of a rollout", () => {
     const shop: ObjectSummary = { ...named("shop"), kind: "Deployment", wanted: 2, ready: 2 };
-    const sets = ["old", "new"].map((name): ObjectSummary => ({ ...named(`shop-${name}`), kind: "ReplicaSet", ready: 1, owner: summaryKey(shop) }));
+    const sets = ["old", "new"].map(
+      (name): ObjectSummary => ({ ...named(`shop-${name}`), kind: "ReplicaSet", ready: 1, owner: summaryKey(shop) }),
+    );
     const map = mapOf(shop, ...sets, ...sets.map((set) => pod(`${set.name}-x`, { owner: summaryKey(set) })));
-    expect(map.groups.map(({ sections }) => sections.map(({ key }) => key))).toEqual([["ReplicaSet/default/shop-new", "ReplicaSet/default/shop-old"]]);
+    expect(map.groups.map(({ sections }) => sections.map(({ key }) => key))).toEqual([
+      ["ReplicaSet/default/shop-new", "ReplicaSet/default/shop-old"],
+    ]);
   });
   it("folds many pods, until the user unfolds them", () => {
     const pods = Array.from({ length: 50 }, (_, i) => ({ ...ofSet(i), node: `node-${i % 3}` }));
-    const all = [SET, ...pods, ...pods.map(({ claims }) => claim(claims[0] as string)), ...[0, 1, 2].map((i) => node(`node-${i}`))];
+    const all = [
+      SET,
+      ...pods,
+      ...pods.map(({ claims }) => claim(claims[0] as string)),
+      ...[0, 1, 2].map((i) => node(`node-${i}`)),
+    ];
     const folded = mapOf(...all);
     expect(folded.height).toBeLessThan(20);
     expect(linesOf(folded)).toEqual(["db db claims", "db claims db claims volumes"].sort());
@@ -108,7 +154,9 @@ describe("the map of a namespace", () => {
     expect(unfolded?.cards.claims).toHaveLength(50);
   });
   it("says which workload a broken pod holds up, but not that a complete one keeps an old failure", () => {
-    const [broken, done] = [named("broken"), named("done")].map((name): ObjectSummary => ({ ...name, kind: "Job", wanted: 1, ready: name.name === "done" ? 1 : 0 }));
+    const [broken, done] = [named("broken"), named("done")].map(
+      (name): ObjectSummary => ({ ...name, kind: "Job", wanted: 1, ready: name.name === "done" ? 1 : 0 }),
+    );
     const error = { ready: false, ended: true, status: "Error" } as const;
     const map = mapOf(
       broken as ObjectSummary,
@@ -127,21 +175,44 @@ describe("the map of a namespace", () => {
   it("begins with what the first Ingress leads to, then has what this reaches, also while pods are gone", () => {
     const app = (name: string) => ({ matchLabels: { app: name } });
     const names = ["alone", "api", "cart", "db", "web"];
-    const workloads = names.map((name): ObjectSummary => ({ ...named(name), kind: name === "db" ? "StatefulSet" : "Deployment", ready: 1, labels: { app: name } }));
-    const services = names.slice(1).map((name): ObjectSummary => ({ ...named(name), kind: "Service", type: "ClusterIP", ports: [], selector: { app: name } }));
+    const workloads = names.map(
+      (name): ObjectSummary => ({
+        ...named(name),
+        kind: name === "db" ? "StatefulSet" : "Deployment",
+        ready: 1,
+        labels: { app: name },
+      }),
+    );
+    const services = names.slice(1).map(
+      (name): ObjectSummary => ({
+        ...named(name),
+        kind: "Service",
+        type: "ClusterIP",
+        ports: [],
+        selector: { app: name },
+      }),
+    );
     const routes = ["web", "api"].map((one) => ({ from: one, service: one }));
     const rest: ObjectSummary[] = [
       { ...named("door"), kind: "Ingress", routes },
-      { ...named("limit"), kind: "NetworkPolicy", pods: app("db"), ingress: [{ from: [{ podSelector: app("api") }], ports: [] }] },
+      {
+        ...named("limit"),
+        kind: "NetworkPolicy",
+        pods: app("db"),
+        ingress: [{ from: [{ podSelector: app("api") }], ports: [] }],
+      },
     ];
-    const pods = names.map((name) => pod(`${name}-0`, { owner: summaryKey(workloads[names.indexOf(name)] as ObjectSummary), labels: { app: name } }));
+    const pods = names.map((name) =>
+      pod(`${name}-0`, { owner: summaryKey(workloads[names.indexOf(name)] as ObjectSummary), labels: { app: name } }),
+    );
     const slices = names.slice(1).flatMap((name) => service(name, `${name}-0`)[1] as ObjectSummary);
     const inOrder = ["web", "api", "db", "cart", "alone"];
     const full = mapOf(...workloads, ...services, ...rest, ...pods, ...slices);
     expect(full.groups.map(({ group }) => group.name)).toEqual(inOrder);
     const empty = mapOf(...workloads, ...services, ...rest);
     expect(empty.groups.map(({ group }) => group.name)).toEqual(inOrder);
-    const servicesOf = ({ cards }: DrawnMap) => [...cards.services].sort((a, b) => a.top - b.top).map(({ key }) => key.split("/")[2]);
+    const servicesOf = ({ cards }: DrawnMap) =>
+      [...cards.services].sort((a, b) => a.top - b.top).map(({ key }) => key.split("/")[2]);
     expect([servicesOf(full), servicesOf(empty)]).toEqual([inOrder.slice(0, 4), inOrder.slice(0, 4)]);
   });
   it("leaves out namespaces, and says how many", () => {
@@ -160,7 +231,12 @@ describe("the map of a namespace", () => {
 });
 
 describe("NetworkPolicies", () => {
-  const to = (pods: object, ingress: PolicySummary["ingress"]): PolicySummary => ({ ...named("limit"), kind: "NetworkPolicy", pods, ingress });
+  const to = (pods: object, ingress: PolicySummary["ingress"]): PolicySummary => ({
+    ...named("limit"),
+    kind: "NetworkPolicy",
+    pods,
+    ingress,
+  });
   const home = { kind: "Namespace", namespace: "", name: "default", labels: { team: "a" } } as const;
   const scene = sceneOf(
     home,
@@ -174,7 +250,11 @@ describe("NetworkPolicies", () => {
   );
   const found = (policy: PolicySummary) => {
     const [picture] = policiesIn(new Map([...scene, [summaryKey(policy), policy]]), everywhere);
-    return { pods: [...(picture?.pods ?? [])].map((key) => key.split("/")[2]), sources: picture?.sources, isOpen: picture?.isOpen };
+    return {
+      pods: [...(picture?.pods ?? [])].map((key) => key.split("/")[2]),
+      sources: picture?.sources,
+      isOpen: picture?.isOpen,
+    };
   };
   const app = (name: string) => ({ matchLabels: { app: name } });
 
@@ -182,7 +262,11 @@ describe("NetworkPolicies", () => {
     ["an empty selector", {}, ["db", "api"]],
     ["a label", app("db"), ["db"]],
     ["In", { matchExpressions: [{ key: "app", operator: "In", values: ["api", "x"] }] }, ["api"]],
-    ["NotIn, also without the label", { matchExpressions: [{ key: "tier", operator: "NotIn", values: ["back"] }] }, ["db"]],
+    [
+      "NotIn, also without the label",
+      { matchExpressions: [{ key: "tier", operator: "NotIn", values: ["back"] }] },
+      ["db"],
+    ],
     ["Exists", { matchExpressions: [{ key: "tier", operator: "Exists" }] }, ["api"]],
     ["DoesNotExist", { matchExpressions: [{ key: "tier", operator: "DoesNotExist" }] }, ["db"]],
   ])("select pods of their namespace with %s", (_, pods, names) => expect(found(to(pods, [])).pods).toEqual(names));
@@ -200,12 +284,18 @@ describe("NetworkPolicies", () => {
     ["pods that are not there", [{ from: [{ podSelector: app("new") }], ports: [] }], ["app=new"], false],
     ["addresses", [{ from: [{ ipBlock: { cidr: "10.0.0.0/8" } }], ports: [] }], ["10.0.0.0/8"], false],
     ["all that others allow, if they are only about egress", undefined, undefined, false],
-  ])("let %s in", (_, ingress, sources, isOpen) => expect(found(to(app("db"), ingress))).toEqual({ pods: ["db"], sources, isOpen }));
+  ])("let %s in", (_, ingress, sources, isOpen) =>
+    expect(found(to(app("db"), ingress))).toEqual({ pods: ["db"], sources, isOpen }),
+  );
 
   it("belong to the pods that they select", () => {
     const policy = to(app("db"), []);
     const all = new Map([...scene, [summaryKey(policy), policy]]);
-    expect([...belongingTo(all, summaryKey(policy))].sort()).toEqual(["NetworkPolicy/default/limit", "Node//node-0", "Pod/default/db"]);
+    expect([...belongingTo(all, summaryKey(policy))].sort()).toEqual([
+      "NetworkPolicy/default/limit",
+      "Node//node-0",
+      "Pod/default/db",
+    ]);
     expect(belongingTo(all, keyOf("Pod", "default", "db")).has(summaryKey(policy))).toBe(true);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ObjectSummary, summaryKey, type PodSummary, type WorkloadSummary } from "../../ui/film/summary.js";
+import { type ObjectSummary, type PodSummary, summaryKey, type WorkloadSummary } from "../../ui/film/summary.js";
 import { machinesOf } from "../../ui/picture/nodes.js";
 import { lookOf } from "../../ui/picture/pods.js";
 import { type ReasonSummary, summarizeReasons } from "../../ui/picture/reasons.js";
@@ -20,17 +20,28 @@ const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   claims: [],
   ...more,
 });
-const workload = (kind: WorkloadSummary["kind"], name: string, more: Partial<WorkloadSummary> = {}): WorkloadSummary => ({
+const workload = (
+  kind: WorkloadSummary["kind"],
+  name: string,
+  more: Partial<WorkloadSummary> = {},
+): WorkloadSummary => ({
   kind,
   namespace: "default",
   name,
   ready: 0,
   ...more,
 });
-const claim = (name: string): ObjectSummary => ({ kind: "PersistentVolumeClaim", namespace: "default", name, status: "Bound" });
+const claim = (name: string): ObjectSummary => ({
+  kind: "PersistentVolumeClaim",
+  namespace: "default",
+  name,
+  status: "Bound",
+});
 /** `web: web-0 ready, web-1 missing`. */
 const drawn = (...all: ObjectSummary[]): string[] =>
-  groupsOf(sceneOf(...all), everywhere).map(({ name, slots }) => `${name}: ${slots.map((slot) => `${slot.name} ${slot.look}`).join(", ")}`);
+  groupsOf(sceneOf(...all), everywhere).map(
+    ({ name, slots }) => `${name}: ${slots.map((slot) => `${slot.name} ${slot.look}`).join(", ")}`,
+  );
 
 describe("the picture of workloads", () => {
   it.each<[string, Partial<PodSummary>]>([
@@ -73,14 +84,22 @@ describe("the picture of workloads", () => {
   it("shows pods with who they belong to in the end", () => {
     const shop = workload("Deployment", "shop", { wanted: 2 });
     const set = workload("ReplicaSet", "shop-1", { wanted: 2, owner: summaryKey(shop) });
-    expect(drawn(shop, set, pod("shop-1-b", { owner: summaryKey(set) }), pod("shop-1-a", { owner: summaryKey(set) }), pod("alone"))).toEqual([
-      "shop: shop-1-a ready, shop-1-b ready",
-      ": alone ready",
-    ]);
+    expect(
+      drawn(
+        shop,
+        set,
+        pod("shop-1-b", { owner: summaryKey(set) }),
+        pod("shop-1-a", { owner: summaryKey(set) }),
+        pod("alone"),
+      ),
+    ).toEqual(["shop: shop-1-a ready, shop-1-b ready", ": alone ready"]);
   });
   it("shows a workload whose own owner is of a kind that it does not know", () => {
     const set = workload("StatefulSet", "db", { wanted: 1, owner: "Database/default/db" });
-    expect(drawn(set, pod("db-0", { owner: summaryKey(set) }), pod("job", { owner: "Database/default/db" }))).toEqual(["db: db-0 ready", "db: job ready"]);
+    expect(drawn(set, pod("db-0", { owner: summaryKey(set) }), pod("job", { owner: "Database/default/db" }))).toEqual([
+      "db: db-0 ready",
+      "db: job ready",
+    ]);
   });
   it("ends with objects that own each other", () => {
     const [a, b] = [workload("Job", "a", { owner: "Job/default/b" }), workload("Job", "b", { owner: "Job/default/a" })];
@@ -96,10 +115,20 @@ describe("the picture of nodes and Services", () => {
       name: "n1",
       ready: true,
     });
-    expect(machinesOf(scene, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual(["n1: ", "n2: b", ": c"]);
+    expect(machinesOf(scene, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual([
+      "n1: ",
+      "n2: b",
+      ": c",
+    ]);
   });
   it("shows who answers, and whose address it is", () => {
-    const service: ObjectSummary = { kind: "Service", namespace: "default", name: "web", type: "ClusterIP", ports: ["80/TCP"] };
+    const service: ObjectSummary = {
+      kind: "Service",
+      namespace: "default",
+      name: "web",
+      type: "ClusterIP",
+      ports: ["80/TCP"],
+    };
     const slice: ObjectSummary = {
       kind: "EndpointSlice",
       namespace: "default",
@@ -111,7 +140,10 @@ describe("the picture of nodes and Services", () => {
       ],
     };
     const scene = sceneOf(service, slice, pod("a", { ip: "10.1.0.1" }));
-    expect(answeringIn(scene, everywhere)[0]?.answers.map(({ name, ready }) => `${name} ${ready}`)).toEqual(["a true", "b false"]);
+    expect(answeringIn(scene, everywhere)[0]?.answers.map(({ name, ready }) => `${name} ${ready}`)).toEqual([
+      "a true",
+      "b false",
+    ]);
     expect(podAt(scene, "10.1.0.1")).toBe("Pod/default/a");
   });
 });
@@ -131,24 +163,41 @@ describe("what is waited for", () => {
       pod("alone", { ready: false, status: "Pending" }),
       pod("fine"),
     );
-    expect(waitingIn(groupsOf(scene, everywhere))).toEqual(["Deployment/default/b", "Deployment/default/c", "Pod/default/alone"]);
+    expect(waitingIn(groupsOf(scene, everywhere))).toEqual([
+      "Deployment/default/b",
+      "Deployment/default/c",
+      "Pod/default/alone",
+    ]);
   });
   it("draws no more places than somebody can look at", () => {
     const [group] = groupsOf(sceneOf(workload("StatefulSet", "web", { wanted: 2_000_000_000 })), everywhere);
     expect(group?.slots).toHaveLength(1000);
   });
   it("says the cause first, then by which rule it holds up the others", () => {
-    const image: ReasonSummary = { because: "its image is missing.", unblocks: "it is there", sentence: "web-0 is not Ready: its image is missing", below: [] };
+    const image: ReasonSummary = {
+      because: "its image is missing.",
+      unblocks: "it is there",
+      sentence: "web-0 is not Ready: its image is missing",
+      below: [],
+    };
     const order: ReasonSummary = {
       because: "web-0 is not Ready",
       rule: "OrderedReady",
       sentence: `web-1 is not created: web-0 is not Ready (OrderedReady). ${image.sentence}`,
       below: [image],
     };
-    const without: ReasonSummary = { because: "web-0 is not Ready", sentence: `web has 0 of 1 pods: web-0 is not Ready. ${image.sentence}`, below: [image] };
+    const without: ReasonSummary = {
+      because: "web-0 is not Ready",
+      sentence: `web has 0 of 1 pods: web-0 is not Ready. ${image.sentence}`,
+      below: [image],
+    };
     const cause = "web-0 is not Ready: its image is missing\ncontinues when it is there";
-    expect(summarizeReasons({ reasons: [order], text: "" }, en)).toBe(`${cause}\nweb-1 is not created: web-0 is not Ready (OrderedReady)`);
-    expect(summarizeReasons({ reasons: [without], timeStandsStill: true, text: "…\n  time stands still" }, en)).toBe(`${cause}\ntime stands still`);
+    expect(summarizeReasons({ reasons: [order], text: "" }, en)).toBe(
+      `${cause}\nweb-1 is not created: web-0 is not Ready (OrderedReady)`,
+    );
+    expect(summarizeReasons({ reasons: [without], timeStandsStill: true, text: "…\n  time stands still" }, en)).toBe(
+      `${cause}\ntime stands still`,
+    );
     expect(summarizeReasons({ reasons: [], text: "web waits for nothing" }, en)).toBe("");
   });
 });

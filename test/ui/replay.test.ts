@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Film, type FilmChange } from "../../ui/film/film.js";
-import { type ObjectSummary, summaryKey, type PodSummary } from "../../ui/film/summary.js";
 import { lastSeries } from "../../ui/film/moments.js";
 import { playerOf } from "../../ui/film/player.js";
+import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/film/summary.js";
 import { reasonsAt, toldAt, withTold } from "../../ui/film/told.js";
 import { waitReason } from "../../ui/picture/reasons.js";
 import { storyOf } from "../../ui/picture/story.js";
@@ -30,7 +30,15 @@ describe("what happened at a moment", () => {
     service: "web",
     answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: true })),
   });
-  const event: ObjectSummary = { ...named("e"), kind: "Event", about: "", reason: "Killing", message: "Stopping container", count: 1, last: 20 };
+  const event: ObjectSummary = {
+    ...named("e"),
+    kind: "Event",
+    about: "",
+    reason: "Killing",
+    message: "Stopping container",
+    count: 1,
+    last: 20,
+  };
   const start = [pod("a"), pod("b"), { ...set, ready: 2 }, slice("a", "b")] as const;
   const film = new Film({
     at: 0,
@@ -64,7 +72,11 @@ describe("a replay", () => {
   it.each([
     ["the whole film, if there was no pause", [0, 1, 2, 3], 0],
     ["the last series of changes", [0, 1, 20_000, 20_001, 20_002, 20_003, 20_004], 1],
-    ["the one before, if the last is only another attempt", [0, 20_000, 20_001, 20_002, 20_003, 20_004, 60_000, 60_001], 0],
+    [
+      "the one before, if the last is only another attempt",
+      [0, 20_000, 20_001, 20_002, 20_003, 20_004, 60_000, 60_001],
+      0,
+    ],
   ])("begins with %s", (_, stops, begins) => expect(lastSeries(stops)).toBe(begins));
 
   beforeEach(() => {
@@ -75,8 +87,19 @@ describe("a replay", () => {
   });
 
   it("shows one change after the other at the chosen speed, and ends with now", () => {
-    const film = new Film({ at: 0, scene: [], changes: [1000, 2000, 3000, 4000].map((time) => at(time, pod(`web-${time}`))) });
-    let state = { film, moment: undefined, namespace: "", isPlaying: false, speed: 1, words: en } as unknown as PageState;
+    const film = new Film({
+      at: 0,
+      scene: [],
+      changes: [1000, 2000, 3000, 4000].map((time) => at(time, pod(`web-${time}`))),
+    });
+    let state = {
+      film,
+      moment: undefined,
+      namespace: "",
+      isPlaying: false,
+      speed: 1,
+      words: en,
+    } as unknown as PageState;
     const player = playerOf(
       () => state,
       (change) => {
@@ -110,7 +133,8 @@ describe("the reasons of the past", () => {
       { scene: sceneWith(starting), words: en },
     );
   const told = [100, 100, 200].reduce(
-    (all, time, i) => withTold(all, { at: time, waits: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
+    (all, time, i) =>
+      withTold(all, { at: time, waits: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
     [] as ReturnType<typeof withTold>,
   );
   it("are the last ones that the server gave before", () => {
@@ -120,7 +144,12 @@ describe("the reasons of the past", () => {
   });
   it("never contradict the picture: a text is old as soon as its pod changes", () => {
     const key = "Pod/default/web";
-    expect(reasonsAt(told, sceneWith(starting), undefined).get(key)).toEqual({ text: "web is not Ready 2", short: "it starts", isStuck: true, isOld: false });
+    expect(reasonsAt(told, sceneWith(starting), undefined).get(key)).toEqual({
+      text: "web is not Ready 2",
+      short: "it starts",
+      isStuck: true,
+      isOld: false,
+    });
     expect(reasonsAt(told, sceneWith(pod("web")), undefined).get(key)?.isOld).toBe(true);
     expect(reasonsAt(told, sceneWith(pod("web")), 300).has(key)).toBe(false);
   });

@@ -4,7 +4,10 @@ import { describe, expect, it } from "vitest";
 const css = readFileSync(new URL("../../ui/style.css", import.meta.url), "utf8");
 /** By name: the colour in the light, and in the dark. */
 const colours = new Map(
-  [...css.matchAll(/--([\w-]+): light-dark\((#\w{6}), (#\w{6})\)/g)].map(([, name = "", light = "", dark = ""]) => [name, [light, dark]]),
+  [...css.matchAll(/--([\w-]+): light-dark\((#\w{6}), (#\w{6})\)/g)].map(([, name = "", light = "", dark = ""]) => [
+    name,
+    [light, dark],
+  ]),
 );
 
 /** Source: WCAG 2.2, "relative luminance" and "contrast ratio". */
@@ -25,10 +28,16 @@ describe("colours", () => {
   it.each(texts.flatMap((text) => ["ground", "paper"].map((behind) => [text, behind])))(
     "%s can be read on %s, in the light and in the dark",
     (text, behind) => {
-      for (const theme of [0, 1]) expect(contrast(colours.get(text)?.[theme] ?? "", colours.get(behind)?.[theme] ?? "")).toBeGreaterThanOrEqual(4.5);
+      for (const theme of [0, 1])
+        expect(contrast(colours.get(text)?.[theme] ?? "", colours.get(behind)?.[theme] ?? "")).toBeGreaterThanOrEqual(
+          4.5,
+        );
     },
   );
   it("the main button can be read", () => {
-    for (const theme of [0, 1]) expect(contrast(colours.get("on-accent")?.[theme] ?? "", colours.get("accent")?.[theme] ?? "")).toBeGreaterThanOrEqual(4.5);
+    for (const theme of [0, 1])
+      expect(
+        contrast(colours.get("on-accent")?.[theme] ?? "", colours.get("accent")?.[theme] ?? ""),
+      ).toBeGreaterThanOrEqual(4.5);
   });
 });

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
+import type { PageApi } from "../../ui/api.js";
 import { type ObjectSummary, summaryKey } from "../../ui/film/summary.js";
 import type { WaitReasons } from "../../ui/film/told.js";
-import type { PageApi } from "../../ui/api.js";
 import { lookForWaits } from "../../ui/waits.js";
 import { en } from "../../ui/words/en.js";
 
@@ -13,7 +13,12 @@ it.each([
 ])("%s", async (_, next, isStuck) => {
   vi.useFakeTimers();
   const web: ObjectSummary = { kind: "Deployment", namespace: "default", name: "web", wanted: 1, ready: 0 };
-  const cause = { because: "0/3 nodes are available", sentence: "web-1 is not scheduled: 0/3 nodes are available", next, below: [] };
+  const cause = {
+    because: "0/3 nodes are available",
+    sentence: "web-1 is not scheduled: 0/3 nodes are available",
+    next,
+    below: [],
+  };
   const server = { ask: async () => ({ reasons: [cause], text: "" }) } as unknown as PageApi;
   const told: WaitReasons[] = [];
   const look = lookForWaits(server, (waits) => void told.push(waits));

@@ -1,18 +1,18 @@
 /**
- * What envtest starts as `kube-apiserver`. It passes its flags to the `etcd` process, where mockube is loaded already, and represents the server that runs
- * there.
+ * What envtest starts as `kube-apiserver`. It passes its flags to the `etcd` process, where mockube is loaded already,
+ * and represents the server that runs there.
  */
 import { request } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
 import { releaseOf } from "../../api/kinds/releases/index.js";
-import { ArgumentError, type EnvtestFlags, listOf, readArguments, getFlagValue } from "./arguments.js";
+import { ArgumentError, type EnvtestFlags, getFlagValue, listOf, readArguments } from "./arguments.js";
 import { PROTOCOL } from "./etcd.js";
 import { klogError } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { isOrphan, whenOrphaned } from "./parent.js";
 import { servingCertificates } from "./serving-certs.js";
-import { hear, type EnvtestMessage, say, VERSION_VARIABLE } from "./wire.js";
+import { type EnvtestMessage, hear, say, VERSION_VARIABLE } from "./wire.js";
 
 const kubernetesVersion = (): string | undefined => process.env[VERSION_VARIABLE] || undefined;
 
@@ -52,14 +52,21 @@ function connect(etcd: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
     request(etcd, { headers: { connection: "upgrade", upgrade: PROTOCOL } })
       .on("upgrade", (_response, connection) => resolve(connection))
-      .on("response", () => reject(new Error("this is no etcd of mockube, and the API server of mockube keeps its objects nowhere else")))
+      .on("response", () =>
+        reject(new Error("this is no etcd of mockube, and the API server of mockube keeps its objects nowhere else")),
+      )
       .on("error", reject)
       .end();
   });
 }
 
 /** Stands in for the API server until it exits, a signal stops it, or the parent process dies. */
-function supervise(connection: Socket, words: readonly string[], folders: string[], printError: Output["printError"]): void {
+function supervise(
+  connection: Socket,
+  words: readonly string[],
+  folders: string[],
+  printError: Output["printError"],
+): void {
   let seen = Number.POSITIVE_INFINITY;
   let ready = false;
   let code: number | undefined;
@@ -90,5 +97,10 @@ function supervise(connection: Socket, words: readonly string[], folders: string
     if (ready && !isStopping && code === undefined) setInterval(() => {}, 60_000);
     else process.exit(code ?? 1);
   });
-  say(connection, { words, cwd: process.cwd(), controllers: process.env.MOCKUBE_CONTROLLERS, kubernetesVersion: kubernetesVersion() });
+  say(connection, {
+    words,
+    cwd: process.cwd(),
+    controllers: process.env.MOCKUBE_CONTROLLERS,
+    kubernetesVersion: kubernetesVersion(),
+  });
 }

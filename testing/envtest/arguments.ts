@@ -15,7 +15,9 @@ const FRACTIONS = /^goaway-chance$|-throttle-qps$/;
 function wrong(name: string, value: string): string | undefined {
   const usual = FLAGS[name];
   if (usual === "true" || usual === "false")
-    return /^(1|t|T|TRUE|true|True|0|f|F|FALSE|false|False)$/.test(value) ? undefined : `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`;
+    return /^(1|t|T|TRUE|true|True|0|f|F|FALSE|false|False)$/.test(value)
+      ? undefined
+      : `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`;
   if (/^\d+$/.test(usual) && !FRACTIONS.test(name))
     return /^[-+]?\d+$/.test(value) ? undefined : `strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`;
   if (!/^(\d+(h|m|s))+$/.test(usual)) return undefined;
@@ -33,7 +35,8 @@ export function readArguments(words: readonly string[]): EnvtestFlags {
   const rest = [...words];
   const take = (name: string, value: string, shown = `--${name}`): void => {
     const cause = wrong(name, value);
-    if (cause) throw new ArgumentError(`invalid argument ${JSON.stringify(value)} for ${JSON.stringify(shown)} flag: ${cause}`);
+    if (cause)
+      throw new ArgumentError(`invalid argument ${JSON.stringify(value)} for ${JSON.stringify(shown)} flag: ${cause}`);
     given.set(name, [...(given.get(name) ?? []), value]);
   };
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
@@ -53,7 +56,9 @@ export function readArguments(words: readonly string[]): EnvtestFlags {
     } else loose.push(word);
   }
   if (loose.some(Boolean))
-    throw new ArgumentError(`"kube-apiserver" does not take any arguments, got [${loose.map((word) => JSON.stringify(word)).join(" ")}]`);
+    throw new ArgumentError(
+      `"kube-apiserver" does not take any arguments, got [${loose.map((word) => JSON.stringify(word)).join(" ")}]`,
+    );
   return given;
 }
 
@@ -74,4 +79,5 @@ function readShort(letters: string, rest: string[], take: (name: string, value: 
 /** The last value counts. */
 export const getFlagValue = (given: EnvtestFlags, name: string): string | undefined => given.get(name)?.at(-1);
 /** All values, each a list with commas. */
-export const listOf = (given: EnvtestFlags, name: string): readonly string[] | undefined => given.get(name)?.flatMap((text) => text.split(",").filter(Boolean));
+export const listOf = (given: EnvtestFlags, name: string): readonly string[] | undefined =>
+  given.get(name)?.flatMap((text) => text.split(",").filter(Boolean));

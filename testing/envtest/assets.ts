@@ -2,9 +2,9 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { sqliteName } from "../../storage/index.js";
 import { UserError } from "../../client/user-error.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
+import { sqliteName } from "../../storage/index.js";
 import { isOurs, kubectlScript, serverScript } from "./scripts.js";
 
 const PROGRAMS = ["kube-apiserver", "etcd", "kubectl"];
@@ -19,8 +19,11 @@ interface AssetOptions {
 export async function writeAssets(folder: string, { main, kubernetesVersion, warn }: AssetOptions): Promise<void> {
   await makeFolder(folder);
   // real programs, such as those that setup-envtest downloads
-  const theirs = PROGRAMS.map((name) => path.join(folder, name)).find((file) => existsSync(file) && !isOurs(readHead(file)));
-  if (theirs) throw new UserError(`${theirs} is there already, and is not mockube's: choose another folder, or delete it first`);
+  const theirs = PROGRAMS.map((name) => path.join(folder, name)).find(
+    (file) => existsSync(file) && !isOurs(readHead(file)),
+  );
+  if (theirs)
+    throw new UserError(`${theirs} is there already, and is not mockube's: choose another folder, or delete it first`);
   const paths = { node: process.execPath, main };
   const kubectl = findKubectl(process.env.PATH);
   if (!kubectl) warn("there is no kubectl on the PATH: suites that call it will fail");

@@ -1,6 +1,6 @@
 /**
- * What envtest starts as `etcd`. It answers health checks at once, and the API server runs in this process: mockube is loaded while envtest still waits for
- * etcd. `kube-apiserver` connects to this process.
+ * What envtest starts as `etcd`. It answers health checks at once, and the API server runs in this process: mockube is
+ * loaded while envtest still waits for etcd. `kube-apiserver` connects to this process.
  */
 import { writeSync } from "node:fs";
 import { createServer } from "node:http";
@@ -55,7 +55,9 @@ async function startEtcd(words: readonly string[]): Promise<Etcd> {
   let serve = (connection: Socket): void => void waiting.push(connection);
   const server = createServer((request, response) => {
     const answer = ANSWERS[request.url ?? ""];
-    response.writeHead(answer ? 200 : 404, { "content-type": answer ? "application/json" : "text/plain; charset=utf-8" });
+    response.writeHead(answer ? 200 : 404, {
+      "content-type": answer ? "application/json" : "text/plain; charset=utf-8",
+    });
     response.end(answer ?? "404 page not found\n");
   });
   server.on("upgrade", (request, connection: Socket) => {

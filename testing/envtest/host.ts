@@ -2,18 +2,18 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import path from "node:path";
-import { createControllerFilter } from "../../cluster/options/controller-names.js";
-import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { Logger } from "../../client/component/types.js";
 import { type AuditLog, openAuditLog } from "../../cluster/audit/flags.js";
-import { readArguments, getFlagValue } from "./arguments.js";
+import { type Cluster, startCluster } from "../../cluster/index.js";
+import { createControllerFilter } from "../../cluster/options/controller-names.js";
+import { getFlagValue, readArguments } from "./arguments.js";
 import type { Etcd } from "./etcd.js";
 import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { auditFlagsOf, optionsOf } from "./options.js";
 import { whenOrphaned } from "./parent.js";
 import { servingCertificates, whenSeen } from "./serving-certs.js";
-import { hear, type EnvtestStart, say } from "./wire.js";
+import { type EnvtestStart, hear, say } from "./wire.js";
 
 /** The folder for objects in etcd's data folder: a control plane that starts there again finds them. */
 const STATE = "mockube";
@@ -32,7 +32,8 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
     connections.add(connection);
     connection.on("error", () => {}).on("end", () => connections.delete(connection));
     hear(connection, (line) => {
-      if (connections.size > 1) return refuse(connection, "mockube has one API server for each etcd, and this one has its own already");
+      if (connections.size > 1)
+        return refuse(connection, "mockube has one API server for each etcd, and this one has its own already");
       // the API server before may still be stopping
       last = last.then(() => run(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }));
     });
@@ -67,7 +68,11 @@ interface HostContext {
 }
 
 /** Runs one API server until the connection ends. */
-async function run(connection: Socket, { words, cwd, controllers, kubernetesVersion }: EnvtestStart, { dataDir, folders, warn }: HostContext): Promise<void> {
+async function run(
+  connection: Socket,
+  { words, cwd, controllers, kubernetesVersion }: EnvtestStart,
+  { dataDir, folders, warn }: HostContext,
+): Promise<void> {
   const gone = once(connection, "end");
   let cluster: Cluster;
   let audit: AuditLog | undefined;

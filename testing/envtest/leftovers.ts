@@ -2,10 +2,16 @@ import { realpath, rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 
-/** The names of the temporary folders that envtest makes. Sources: controller-runtime pkg/internal/testing/process Init, pkg/envtest setupCA. */
+/**
+ * The names of the temporary folders that envtest makes. Sources: controller-runtime pkg/internal/testing/process Init,
+ * pkg/envtest setupCA.
+ */
 const MADE_BY_ENVTEST = /^(k8s_test_framework_|envtest-serving-certs-)\d+$/;
 
-/** Removes the folders that a killed envtest made and cannot remove itself. A folder that the test suite has chosen (`CertDir`, `DataDir`) stays. */
+/**
+ * Removes the folders that a killed envtest made and cannot remove itself. A folder that the test suite has chosen
+ * (`CertDir`, `DataDir`) stays.
+ */
 export async function removeLeftovers(folders: Iterable<string>): Promise<void> {
   const temporary = await realpath(os.tmpdir());
   for (const folder of new Set(folders)) {

@@ -1,28 +1,42 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import type { ClusterOptions } from "../../cluster/index.js";
-import { AUTHORIZATION_MODES, type AuthorizationMode } from "../../cluster/options/index.js";
 import { parseCIDRSloppy } from "../../api/machinery/ip.js";
+import type { AuditFlags } from "../../cluster/audit/flags.js";
+import type { ClusterOptions } from "../../cluster/index.js";
+import { admissionSettings } from "../../cluster/options/admission-config.js";
+import { AUTHORIZATION_MODES, type AuthorizationMode } from "../../cluster/options/index.js";
 import { readTokenFile } from "../../server/auth/token-file.js";
 import { FLAGS } from "../../server/http/flags.js";
 import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
-import { admissionSettings } from "../../cluster/options/admission-config.js";
-import type { AuditFlags } from "../../cluster/audit/flags.js";
-import { type EnvtestFlags, listOf, getFlagValue } from "./arguments.js";
+import { type EnvtestFlags, getFlagValue, listOf } from "./arguments.js";
 
-/** The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws an Error in kube-apiserver's words. */
-export async function optionsOf(given: EnvtestFlags, cwd: string, warn: (line: string) => void): Promise<ClusterOptions> {
+/**
+ * The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws
+ * an Error in kube-apiserver's words.
+ */
+export async function optionsOf(
+  given: EnvtestFlags,
+  cwd: string,
+  warn: (line: string) => void,
+): Promise<ClusterOptions> {
   const file = (name: string): string | undefined => {
     const value = getFlagValue(given, name);
     return value ? path.resolve(cwd, value) : undefined;
   };
-  const admission = { enable: listOf(given, "enable-admission-plugins"), disable: listOf(given, "disable-admission-plugins") };
+  const admission = {
+    enable: listOf(given, "enable-admission-plugins"),
+    disable: listOf(given, "disable-admission-plugins"),
+  };
   const tokenFile = file("token-auth-file");
   const port = Number(getFlagValue(given, "secure-port") ?? FLAGS["secure-port"]);
   const modes = listOf(given, "authorization-mode") ?? ["AlwaysAllow"];
   throwAggregate([
-    ...(port >= 1 && port <= 65535 ? [] : [`--secure-port ${port} must be between 1 and 65535, inclusive. It cannot be turned off with 0`]),
-    ...modes.filter((mode) => !MODES.includes(mode)).map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`),
+    ...(port >= 1 && port <= 65535
+      ? []
+      : [`--secure-port ${port} must be between 1 and 65535, inclusive. It cannot be turned off with 0`]),
+    ...modes
+      .filter((mode) => !MODES.includes(mode))
+      .map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`),
     ...validatePluginFlags(admission),
   ]);
   return {
@@ -39,7 +53,12 @@ export async function optionsOf(given: EnvtestFlags, cwd: string, warn: (line: s
     serviceAccountSigningKeyFile: file("service-account-signing-key-file"),
     serviceAccountJwksUri: getFlagValue(given, "service-account-jwks-uri") || undefined,
     apiAudiences: listOf(given, "api-audiences"),
-    flags: Object.fromEntries([...given].map(([name, values]) => [name, FLAGS[name].startsWith("[") ? `[${values.join(",")}]` : (values.at(-1) ?? "")])),
+    flags: Object.fromEntries(
+      [...given].map(([name, values]) => [
+        name,
+        FLAGS[name].startsWith("[") ? `[${values.join(",")}]` : (values.at(-1) ?? ""),
+      ]),
+    ),
   };
 }
 
@@ -67,12 +86,13 @@ function throwAggregate(errors: readonly string[]): void {
 const MODES = ["AlwaysAllow", "AlwaysDeny", "ABAC", "Webhook", "RBAC", "Node"];
 
 /**
- * The first mode that allows a request wins, so AlwaysAllow makes the others irrelevant. Node decides only about requests of kubelets, which mockube does not
- * have.
+ * The first mode that allows a request wins, so AlwaysAllow makes the others irrelevant. Node decides only about
+ * requests of kubelets, which mockube does not have.
  */
 function authorizationOf(modes: readonly string[]): AuthorizationMode {
   const unsupported = modes.find((mode) => mode !== "Node" && !AUTHORIZATION_MODES.includes(mode as AuthorizationMode));
-  if (unsupported) throw new Error(`mockube does not support authorization-mode ${unsupported}: use RBAC or AlwaysAllow`);
+  if (unsupported)
+    throw new Error(`mockube does not support authorization-mode ${unsupported}: use RBAC or AlwaysAllow`);
   return modes.includes("AlwaysAllow") ? "AlwaysAllow" : "RBAC";
 }
 
@@ -86,12 +106,18 @@ function rangeOf(cidrs: readonly string[]): string {
   return range;
 }
 
-/** Without flags, the certificate is read from `--cert-dir`. Source: apiserver pkg/server/options/serving.go MaybeDefaultWithSelfSignedCerts. */
+/**
+ * Without flags, the certificate is read from `--cert-dir`. Source: apiserver pkg/server/options/serving.go
+ * MaybeDefaultWithSelfSignedCerts.
+ */
 function certificateOf(cert?: string, key?: string, dir?: string): ClusterOptions["certificate"] {
   if (cert && key) return { cert: readFileSync(cert, "utf8"), key: readFileSync(key, "utf8") };
   if (!dir) return undefined;
   try {
-    return { cert: readFileSync(path.join(dir, "apiserver.crt"), "utf8"), key: readFileSync(path.join(dir, "apiserver.key"), "utf8") };
+    return {
+      cert: readFileSync(path.join(dir, "apiserver.crt"), "utf8"),
+      key: readFileSync(path.join(dir, "apiserver.key"), "utf8"),
+    };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;

@@ -1,4 +1,7 @@
-/** Ends a process together with its parent. Only the parent's process id shows on every system that the parent has ended. */
+/**
+ * Ends a process together with its parent. Only the parent's process id shows on every system that the parent has
+ * ended.
+ */
 
 /** The scripts pass the process id of the parent in this variable: the shell knows it before Node has started. */
 export const PARENT = "MOCKUBE_PARENT";

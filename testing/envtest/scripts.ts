@@ -69,8 +69,8 @@ export ${VERSION_VARIABLE}=${quote(version)}
 ${run(name, place)}`;
 
 /**
- * Runs kubectl from the path in the script. If it has moved, the first on the PATH that is not a script of mockube's: the folder of these scripts may be on the
- * PATH.
+ * Runs kubectl from the path in the script. If it has moved, the first on the PATH that is not a script of mockube's:
+ * the folder of these scripts may be on the PATH.
  */
 export const kubectlScript = (kubectl: string | undefined): string => `${HEAD}
 kubectl=${quote(kubectl ?? "")}

@@ -22,7 +22,8 @@ export type EnvtestMessage =
   /** The API server has ended with this exit code. This is the last message. */
   | { readonly exit: number };
 
-export const say = (connection: Socket, what: EnvtestStart | EnvtestMessage): void => void connection.write(`${JSON.stringify(what)}\n`);
+export const say = (connection: Socket, what: EnvtestStart | EnvtestMessage): void =>
+  void connection.write(`${JSON.stringify(what)}\n`);
 
 export function hear(connection: Socket, heard: (line: EnvtestStart | EnvtestMessage) => void): void {
   const decoder = new StringDecoder("utf8");

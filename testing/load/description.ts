@@ -1,10 +1,10 @@
 /** Reads the file that says what `mockube load` does. */
 import path from "node:path";
-import { readYamlFile } from "../../cluster/copies/import-export/documents.js";
-import { toPortable } from "../../cluster/copies/import-export/portable.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { prefixError } from "../../client/user-error.js";
+import { readYamlFile } from "../../cluster/copies/import-export/documents.js";
+import { toPortable } from "../../cluster/copies/import-export/portable.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
 import { compileTemplate, type Filler } from "./template.js";
 
@@ -48,9 +48,24 @@ export async function readDescription(file: string): Promise<LoadDescription> {
   }
 }
 
-/** `at`: the folder from which paths of templates begin, and the name if the description has none. Throws an Error that names the wrong field. */
-export async function describeLoad(value: unknown, at: { readonly folder: string; readonly name: string }): Promise<LoadDescription> {
-  const all = fieldsOf(value, "the description", ["name", "seed", "namespaces", "rounds", "rate", "burst", "stages", "objects"]);
+/**
+ * `at`: the folder from which paths of templates begin, and the name if the description has none. Throws an Error that
+ * names the wrong field.
+ */
+export async function describeLoad(
+  value: unknown,
+  at: { readonly folder: string; readonly name: string },
+): Promise<LoadDescription> {
+  const all = fieldsOf(value, "the description", [
+    "name",
+    "seed",
+    "namespaces",
+    "rounds",
+    "rate",
+    "burst",
+    "stages",
+    "objects",
+  ]);
   const name =
     all.name ??
     (at.name
@@ -58,7 +73,8 @@ export async function describeLoad(value: unknown, at: { readonly folder: string
       .replace(/[^a-z0-9]+/g, "-")
       .replace(/^-|-$/g, "") ||
       "load");
-  if (typeof name !== "string" || !/^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name)) throw new Error("name: must be small letters, digits and -, 50 at most");
+  if (typeof name !== "string" || !/^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
+    throw new Error("name: must be small letters, digits and -, 50 at most");
   const objects = listOf(all.objects, "objects");
   if (objects.length === 0) throw new Error("objects: name at least one template");
   return {
@@ -81,17 +97,27 @@ function rateOf({ rate, burst, stages }: LoadFields): LoadRate {
   });
   // k6 begins its ramps at 0, too
   const first = rate ?? (ramps.length > 0 ? 0 : 10);
-  if (typeof first !== "number" || !(first >= 0 && first <= MOST) || (first === 0 && ramps.length === 0)) throw new Error("rate: write requests per second");
+  if (typeof first !== "number" || !(first >= 0 && first <= MOST) || (first === 0 && ramps.length === 0))
+    throw new Error("rate: write requests per second");
   return { rate: first, burst: numberOf(burst ?? 1, "burst", [1, MOST]), stages: ramps };
 }
 
-async function objectsOf(value: unknown, place: string, { name, folder }: { readonly name: string; readonly folder: string }): Promise<LoadObjects> {
+async function objectsOf(
+  value: unknown,
+  place: string,
+  { name, folder }: { readonly name: string; readonly folder: string },
+): Promise<LoadObjects> {
   const all = fieldsOf(value, place, ["count", "scale", "update", "delete", "patch", "template"]);
-  const template = fieldsOf(typeof all.template === "string" ? await readYamlFile(path.resolve(folder, all.template)) : all.template, `${place}.template`);
+  const template = fieldsOf(
+    typeof all.template === "string" ? await readYamlFile(path.resolve(folder, all.template)) : all.template,
+    `${place}.template`,
+  );
   const { apiVersion, kind } = template;
-  if (typeof apiVersion !== "string" || typeof kind !== "string") throw new Error(`${place}.template: needs an apiVersion and a kind`);
+  if (typeof apiVersion !== "string" || typeof kind !== "string")
+    throw new Error(`${place}.template: needs an apiVersion and a kind`);
   const given = fieldsOf(template.metadata ?? {}, `${place}.template.metadata`);
-  const { metadata: kept, ...fields } = given.uid === undefined ? { ...template, metadata: given } : withoutPast(template as KubeObject);
+  const { metadata: kept, ...fields } =
+    given.uid === undefined ? { ...template, metadata: given } : withoutPast(template as KubeObject);
   const { namespace: _, ownerReferences: __, ...metadata } = kept as LoadFields;
   const base = String(metadata.name ?? kind.toLowerCase());
   const remove = shareOf(all.delete, `${place}.delete`);
@@ -104,8 +130,17 @@ async function objectsOf(value: unknown, place: string, { name, folder }: { read
     scale: shareOf(all.scale, `${place}.scale`),
     update: shareOf(all.update, `${place}.update`),
     delete: remove,
-    template: compile({ ...fields, metadata: { ...metadata, name: /\{\{\s*index\s*\}\}/.test(base) ? base : `${base}-{{index}}`, labels } }, place),
-    patch: compile(all.patch ?? { metadata: { annotations: { "mockube.dev/load-update": "update {{1..999999}}" } } }, `${place}.patch`),
+    template: compile(
+      {
+        ...fields,
+        metadata: { ...metadata, name: /\{\{\s*index\s*\}\}/.test(base) ? base : `${base}-{{index}}`, labels },
+      },
+      place,
+    ),
+    patch: compile(
+      all.patch ?? { metadata: { annotations: { "mockube.dev/load-update": "update {{1..999999}}" } } },
+      `${place}.patch`,
+    ),
   };
 }
 
@@ -113,7 +148,8 @@ async function objectsOf(value: unknown, place: string, { name, folder }: { read
 function withoutPast(template: KubeObject): KubeObject {
   const object = toPortable(template, () => false);
   // each Service needs ports of its own
-  if (object.apiVersion === "v1" && object.kind === "Service") for (const port of object.spec.ports ?? []) delete port.nodePort;
+  if (object.apiVersion === "v1" && object.kind === "Service")
+    for (const port of object.spec.ports ?? []) delete port.nodePort;
   return object;
 }
 
@@ -127,7 +163,8 @@ function compile(value: unknown, place: string): Filler {
 
 /** `known`: the fields that may be there; absent: any. */
 function fieldsOf(value: unknown, place: string, known?: readonly string[]): LoadFields {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) throw new Error(`${place}: needs fields, such as ${known?.at(-1) ?? "kind"}`);
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    throw new Error(`${place}: needs fields, such as ${known?.at(-1) ?? "kind"}`);
   const other = known && Object.keys(value).find((key) => !known.includes(key));
   if (other !== undefined) throw new Error(`${place}: there is no field ${other}, only ${known?.join(", ")}`);
   return value as LoadFields;

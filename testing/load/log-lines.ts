@@ -2,8 +2,8 @@
 import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { describeReadError } from "../../cluster/options/text-file.js";
 import { assertText, compressionOf, encodingOf } from "../../api/kinds/text.js";
+import { describeReadError } from "../../cluster/options/text-file.js";
 
 /** In characters. Writes are much shorter, but an event can contain the whole response to a list request. */
 export const MAX_LINE_LENGTH = 32_000_000;
@@ -31,13 +31,16 @@ async function* readText(file: string): AsyncGenerator<string, void> {
   try {
     const raw = await peek(stream);
     // errors of the pipeline are thrown when its last stream is read
-    const { head, chunks } = compressionOf(raw.head) === "gzip" ? await peek(pipeline(raw.chunks, createGunzip(), () => {})) : raw;
+    const { head, chunks } =
+      compressionOf(raw.head) === "gzip" ? await peek(pipeline(raw.chunks, createGunzip(), () => {})) : raw;
     assertText(head, file);
     const decoder = new TextDecoder(encodingOf(head));
     for await (const chunk of chunks) yield decoder.decode(chunk, { stream: true });
   } catch (error) {
     const failure = error as NodeJS.ErrnoException;
-    throw failure.code?.startsWith("Z_") ? new Error(`${file}: cannot decompress this gzip file: ${failure.message}`) : describeReadError(failure, file);
+    throw failure.code?.startsWith("Z_")
+      ? new Error(`${file}: cannot decompress this gzip file: ${failure.message}`)
+      : describeReadError(failure, file);
   } finally {
     stream.destroy();
   }

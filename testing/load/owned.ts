@@ -1,8 +1,8 @@
 /** Finds and deletes what `mockube load` has made, and nothing else. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
+import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import { LOAD_LABEL } from "./description.js";
 
 /** An object that this run or an earlier one has made. */
@@ -12,24 +12,51 @@ export interface OwnedObject {
 }
 
 /** Objects are deleted with their namespace; all others are looked for by their label. */
-export const NAMESPACES: ResourceDescription = { apiVersion: "v1", kind: "Namespace", name: "namespaces", namespaced: false, verbs: [], hasStatus: true };
+export const NAMESPACES: ResourceDescription = {
+  apiVersion: "v1",
+  kind: "Namespace",
+  name: "namespaces",
+  namespaced: false,
+  verbs: [],
+  hasStatus: true,
+};
 
 /** Objects with the label of this description, the namespaces first. */
-export async function ownedBy(api: ClusterApi, name: string, resources: readonly ResourceDescription[]): Promise<OwnedObject[]> {
+export async function ownedBy(
+  api: ClusterApi,
+  name: string,
+  resources: readonly ResourceDescription[],
+): Promise<OwnedObject[]> {
   const found: OwnedObject[] = [];
-  for (const resource of [NAMESPACES, ...resources.filter(({ namespaced, name }) => !namespaced && name !== NAMESPACES.name)]) {
-    const { code, body } = await api.ask("GET", `${collectionPath(resource)}?labelSelector=${encodeURIComponent(`${LOAD_LABEL}=${name}`)}`);
+  for (const resource of [
+    NAMESPACES,
+    ...resources.filter(({ namespaced, name }) => !namespaced && name !== NAMESPACES.name),
+  ]) {
+    const { code, body } = await api.ask(
+      "GET",
+      `${collectionPath(resource)}?labelSelector=${encodeURIComponent(`${LOAD_LABEL}=${name}`)}`,
+    );
     if (code !== 200) throw new UserError(body.message);
-    for (const { metadata } of body.items ?? []) found.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
+    for (const { metadata } of body.items ?? [])
+      found.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
   }
   return found;
 }
 
 /** Deletes these objects, and waits until they are gone. An object of the same name that is not this one stays. */
-export async function removeOwned(api: ClusterApi, owned: readonly OwnedObject[], signal: AbortSignal): Promise<number> {
+export async function removeOwned(
+  api: ClusterApi,
+  owned: readonly OwnedObject[],
+  signal: AbortSignal,
+): Promise<number> {
   const left: OwnedObject[] = [];
   for (const one of owned) {
-    const options = { kind: "DeleteOptions", apiVersion: "v1", propagationPolicy: "Background", preconditions: { uid: one.uid } };
+    const options = {
+      kind: "DeleteOptions",
+      apiVersion: "v1",
+      propagationPolicy: "Background",
+      preconditions: { uid: one.uid },
+    };
     const { code, body } = await api.ask("DELETE", one.path, options);
     if (code < 300) left.push(one);
     else if (code !== 404 && code !== 409) throw new UserError(body.message);
@@ -44,7 +71,10 @@ export async function removeOwned(api: ClusterApi, owned: readonly OwnedObject[]
   return left.length;
 }
 
-/** Pods can be made in a new namespace when a controller has given it a service account. Some clusters have no such controller. */
+/**
+ * Pods can be made in a new namespace when a controller has given it a service account. Some clusters have no such
+ * controller.
+ */
 const ACCOUNT_MS = 5000;
 
 /** Makes a namespace, and waits until pods can be made in it. Undefined if there is one with this name. */
@@ -58,6 +88,10 @@ export async function makeNamespace(api: ClusterApi, name: string, load: string)
   if (code >= 300) throw new UserError(body.message);
   const path = `${collectionPath(NAMESPACES)}/${name}`;
   const began = performance.now();
-  while (performance.now() - began < ACCOUNT_MS && (await api.ask("GET", `${path}/serviceaccounts/default`)).code === 404) await sleep(50);
+  while (
+    performance.now() - began < ACCOUNT_MS &&
+    (await api.ask("GET", `${path}/serviceaccounts/default`)).code === 404
+  )
+    await sleep(50);
   return { path, uid: body.metadata.uid };
 }

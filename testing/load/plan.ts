@@ -1,4 +1,7 @@
-/** Decides which object is created, scaled, updated or deleted, and when. Pure: the same description gives the same steps. */
+/**
+ * Decides which object is created, scaled, updated or deleted, and when. Pure: the same description gives the same
+ * steps.
+ */
 import { type Random, seededRandom } from "../../cluster/random.js";
 import type { LoadDescription, LoadObjects } from "./description.js";
 import { momentsOf } from "./rate.js";
@@ -40,7 +43,10 @@ interface Range {
   readonly to: number;
 }
 
-/** A round with more requests than this is planned in batches of objects, one after the other, which bounds the planner's memory and pauses. */
+/**
+ * A round with more requests than this is planned in batches of objects, one after the other, which bounds the
+ * planner's memory and pauses.
+ */
 const BATCH_SIZE = 250_000;
 
 export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE): Generator<LoadStep, void> {
@@ -55,10 +61,15 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
     let isEmpty = true;
     for (let batch = 0; batch < batches; batch++) {
       // rounded up, so that the first batch has an object of every template
-      const ranges = description.objects.map(({ count }) => ({ from: Math.ceil((count * batch) / batches), to: Math.ceil((count * (batch + 1)) / batches) }));
+      const ranges = description.objects.map(({ count }) => ({
+        from: Math.ceil((count * batch) / batches),
+        to: Math.ceil((count * (batch + 1)) / batches),
+      }));
       const slots = kept[batch] ?? description.objects.map((objects, i) => freeSlots(objects, ranges[i]));
       if (description.rounds > 1) kept[batch] = slots;
-      const turns = slots.flatMap((some, i) => turnsOf(some, ranges[i], description.objects[i], random)).sort((a, b) => a.order - b.order);
+      const turns = slots
+        .flatMap((some, i) => turnsOf(some, ranges[i], description.objects[i], random))
+        .sort((a, b) => a.order - b.order);
       isEmpty &&= turns.length === 0;
       for (const { verb, slot } of turns) {
         const { value: at } = moments.next();
@@ -66,7 +77,14 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
         if (verb === "create") slot.index = ++last[description.objects.indexOf(slot.objects)];
         const body = bodyOf(verb, slot, random);
         slot.exists = verb !== "delete";
-        yield { at, verb, objects: slot.objects, name: slot.name, namespace: ((slot.index - 1) % description.namespaces) + 1, body };
+        yield {
+          at,
+          verb,
+          objects: slot.objects,
+          name: slot.name,
+          namespace: ((slot.index - 1) % description.namespaces) + 1,
+          body,
+        };
       }
     }
     if (isEmpty) return;
@@ -77,13 +95,19 @@ const freeSlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
   Array.from({ length: to - from }, () => ({ objects, index: 0, replicas: 1, exists: false, name: "" }));
 
 /** What happens to these objects in one round. Each is created before it is changed, and deleted last. */
-function turnsOf(slots: readonly Slot[], range: Range, { scale, update, delete: remove }: LoadObjects, random: Random): Turn[] {
+function turnsOf(
+  slots: readonly Slot[],
+  range: Range,
+  { scale, update, delete: remove }: LoadObjects,
+  random: Random,
+): Turn[] {
   const times = [scale, update, remove].map((share) => spread(share, range, random));
   return slots.flatMap((slot, i) => {
     const [scaled, updated, deleted] = times.map((all) => all[i]);
     const born = slot.exists ? 0 : i / slots.length;
     const life = deleted ? 0.2 + 0.8 * random() : 1;
-    const later = (verb: LoadVerb, count: number): Turn[] => Array.from({ length: count }, () => ({ order: born + life * random(), verb, slot }));
+    const later = (verb: LoadVerb, count: number): Turn[] =>
+      Array.from({ length: count }, () => ({ order: born + life * random(), verb, slot }));
     return [
       ...(slot.exists ? [] : [{ order: born, verb: "create" as const, slot }]),
       ...later("scale", scaled),
@@ -93,7 +117,9 @@ function turnsOf(slots: readonly Slot[], range: Range, { scale, update, delete: 
   });
 }
 
-/** How often each object of the range is chosen, so that 30% of 10 are always 3, however they are divided into ranges. */
+/**
+ * How often each object of the range is chosen, so that 30% of 10 are always 3, however they are divided into ranges.
+ */
 export function spread(share: number, { from, to }: Range, random: Random): number[] {
   const count = to - from;
   const all = Math.floor(share);
@@ -114,7 +140,8 @@ function bodyOf(verb: LoadVerb, slot: Slot, random: Random): unknown {
     return object;
   }
   // as the load test of ClusterLoader2: from half of the size to one and a half of it
-  if (verb === "scale") return { spec: { replicas: between(random, Math.ceil(slot.replicas / 2), Math.ceil(slot.replicas * 1.5)) } };
+  if (verb === "scale")
+    return { spec: { replicas: between(random, Math.ceil(slot.replicas / 2), Math.ceil(slot.replicas * 1.5)) } };
   if (verb === "update") return objects.patch(index, random);
   return undefined;
 }

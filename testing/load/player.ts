@@ -22,7 +22,10 @@ interface Playing {
 }
 
 /** Sends each request at its moment, or as soon as there are fewer than 50 without an answer. */
-export async function play(requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>, playing: Playing): Promise<void> {
+export async function play(
+  requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>,
+  playing: Playing,
+): Promise<void> {
   const { signal } = playing;
   const began = performance.now();
   const open = new Set<Promise<void>>();
@@ -46,7 +49,9 @@ export async function play(requests: Iterable<LoadRequest> | AsyncIterable<LoadR
     await playing.prepare?.(request);
     const { object, namespace } = request;
     const before = last.get(object) ?? last.get(`/api/v1/namespaces/${namespace}`);
-    const sent: Promise<void> = (before ? before.then(() => send(request, playing, refused)) : send(request, playing, refused)).finally(() => {
+    const sent: Promise<void> = (
+      before ? before.then(() => send(request, playing, refused)) : send(request, playing, refused)
+    ).finally(() => {
       open.delete(sent);
       answered();
       if (last.get(object) === sent) last.delete(object);
@@ -88,7 +93,9 @@ async function send(request: LoadRequest, { server, report, created }: Playing, 
 
 /** The texts in `Warning` headers, which Node joins with commas: `299 - "one", 299 - "two"`. Their bytes are UTF-8. */
 const warningsIn = (header = ""): string[] =>
-  [...header.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text]) => Buffer.from(text.replace(/\\(.)/g, "$1"), "latin1").toString());
+  [...header.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text]) =>
+    Buffer.from(text.replace(/\\(.)/g, "$1"), "latin1").toString(),
+  );
 
 function refusalIn(code: number, text: string): readonly [reason: string, message: string] {
   try {

@@ -2,8 +2,8 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import { Latencies } from "./latencies.js";
 
 /**
- * How long pods take to be scheduled and to run, as a watcher sees it. ClusterLoader2 calls these create_to_schedule and create_to_run; it reads them from
- * timestamps of whole seconds.
+ * How long pods take to be scheduled and to run, as a watcher sees it. ClusterLoader2 calls these create_to_schedule
+ * and create_to_run; it reads them from timestamps of whole seconds.
  */
 export class PodTimes {
   readonly scheduled = new Latencies();

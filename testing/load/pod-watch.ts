@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { RestTransport } from "../../client/remote/transport.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
+import type { RestTransport } from "../../client/remote/transport.js";
 import { PodTimes } from "./pod-times.js";
 
 export interface PodWatch {
@@ -19,7 +19,11 @@ const STUCK_MS = 30_000;
 const RETRY_MS = 1000;
 
 /** Watches the new pods in these namespaces. Undefined if the user may not list the pods of the cluster. */
-export async function watchPods(api: ClusterApi, server: RestTransport, namespaces: ReadonlySet<string>): Promise<PodWatch | undefined> {
+export async function watchPods(
+  api: ClusterApi,
+  server: RestTransport,
+  namespaces: ReadonlySet<string>,
+): Promise<PodWatch | undefined> {
   const times = new PodTimes();
   let heard = performance.now();
   let isOpen = true;
@@ -57,7 +61,8 @@ export async function watchPods(api: ClusterApi, server: RestTransport, namespac
     times,
     async settled(signal) {
       const began = performance.now();
-      const isSettled = (): boolean => performance.now() - Math.max(heard, began) > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
+      const isSettled = (): boolean =>
+        performance.now() - Math.max(heard, began) > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
       while (!signal.aborted && !isSettled()) await sleep(100, undefined, { signal }).catch(() => {});
     },
     close() {

@@ -14,20 +14,27 @@ export interface LoadRate {
   readonly stages: readonly LoadRamp[];
 }
 
-/** The moment of each request, in milliseconds from the beginning. Behind the last stage, the rate stays; it ends where that is 0. */
+/**
+ * The moment of each request, in milliseconds from the beginning. Behind the last stage, the rate stays; it ends where
+ * that is 0.
+ */
 export function* momentsOf({ rate, burst, stages }: LoadRate): Generator<number, void> {
   let from = rate;
   let began = 0;
   // the number of requests that are due before this stage
   let before = 0;
   let sent = 0;
-  for (const { seconds, target } of [...stages, { seconds: Number.POSITIVE_INFINITY, target: stages.at(-1)?.target ?? rate }]) {
+  for (const { seconds, target } of [
+    ...stages,
+    { seconds: Number.POSITIVE_INFINITY, target: stages.at(-1)?.target ?? rate },
+  ]) {
     const growth = (target - from) / seconds;
     const within = seconds === Number.POSITIVE_INFINITY ? (from > 0 ? seconds : 0) : ((from + target) / 2) * seconds;
     for (; sent - before < within; sent += burst) {
       const due = sent - before;
       // the rate is a line, so the number of requests is a parabola
-      const at = growth === 0 ? due / from : (2 * due) / (from + Math.sqrt(Math.max(0, from * from + 2 * growth * due)) || 1);
+      const at =
+        growth === 0 ? due / from : (2 * due) / (from + Math.sqrt(Math.max(0, from * from + 2 * growth * due)) || 1);
       for (let i = 0; i < burst; i++) yield (began + at) * 1000;
     }
     before += within;

@@ -1,15 +1,22 @@
 /** Makes requests of the writes in an audit log. */
 import type { Event as AuditEvent } from "../../api/kinds/schema/api/audit.v1.js";
 import { jsonText } from "../../api/machinery/exact.js";
+import { UserError } from "../../client/user-error.js";
 import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
 import { parseJson } from "../../server/codec/json.js";
-import { UserError } from "../../client/user-error.js";
 import { MAX_LINE_LENGTH, readLines } from "./log-lines.js";
 import { type LoadRequest, MERGE_PATCH, STRATEGIC_PATCH } from "./request.js";
 
-const METHODS: Readonly<Record<string, string>> = { create: "POST", update: "PUT", patch: "PATCH", delete: "DELETE", deletecollection: "DELETE" };
+const METHODS: Readonly<Record<string, string>> = {
+  create: "POST",
+  update: "PUT",
+  patch: "PATCH",
+  delete: "DELETE",
+  deletecollection: "DELETE",
+};
 /** The target cluster has its own controllers, which write again what these have written. */
-const CONTROL_PLANE = /^system:(serviceaccount:kube-system:|node:|kube-|apiserver$|aggregator$|cloud-controller-manager$)/;
+const CONTROL_PLANE =
+  /^system:(serviceaccount:kube-system:|node:|kube-|apiserver$|aggregator$|cloud-controller-manager$)/;
 /** Connections into containers, and tokens, which the log does not show. */
 const UNPLAYABLE = new Set(["exec", "attach", "portforward", "proxy", "token"]);
 /** Questions that are asked as writes. */
@@ -24,7 +31,12 @@ export interface ReplayCounts {
 }
 
 /** `speed`: 10 plays ten seconds of the log in one. */
-export async function* replay(file: string, speed: number, counts: ReplayCounts, signal: AbortSignal): AsyncGenerator<LoadRequest, void> {
+export async function* replay(
+  file: string,
+  speed: number,
+  counts: ReplayCounts,
+  signal: AbortSignal,
+): AsyncGenerator<LoadRequest, void> {
   let first: number | undefined;
   let number = 0;
   let hasText = false;
@@ -37,7 +49,10 @@ export async function* replay(file: string, speed: number, counts: ReplayCounts,
     hasText = true;
     hasEvents ||= line.includes('"requestURI"');
     if (line.startsWith("{") && !WRITE.test(line)) continue;
-    if (whole.length > MAX_LINE_LENGTH) throw new UserError(`${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`);
+    if (whole.length > MAX_LINE_LENGTH)
+      throw new UserError(
+        `${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`,
+      );
     const event = eventIn(line);
     if (!event) throw new UserError(`${file}, line ${number}: this is no event of an audit log in JSON`);
     if (!isPlayable(event)) continue;
@@ -81,7 +96,12 @@ type ReplayBody = any;
 /** Undefined if the event lacks the object that the request brought. */
 export function replayed(event: AuditEvent, at: number): LoadRequest | undefined {
   const { verb, requestURI, objectRef = {}, requestObject, responseObject } = event;
-  const { resource = "", subresource, namespace, name = (responseObject as ReplayBody)?.metadata?.name ?? "" } = objectRef;
+  const {
+    resource = "",
+    subresource,
+    namespace,
+    name = (responseObject as ReplayBody)?.metadata?.name ?? "",
+  } = objectRef;
   const isRemoval = METHODS[verb] === "DELETE";
   if (!isRemoval && (requestObject === undefined || requestObject === null)) return undefined;
   const [place] = requestURI.split("?");
@@ -94,7 +114,11 @@ export function replayed(event: AuditEvent, at: number): LoadRequest | undefined
     path: requestURI,
     type: verb === "patch" ? patchType(event) : requestObject ? "application/json" : undefined,
     body: requestObject
-      ? jsonText(isRemoval ? deleteOptions(requestObject) : portableBody(requestObject, verb === "create" && !subresource ? name : undefined)).text
+      ? jsonText(
+          isRemoval
+            ? deleteOptions(requestObject)
+            : portableBody(requestObject, verb === "create" && !subresource ? name : undefined),
+        ).text
       : undefined,
     object: subresource ? root.slice(0, -subresource.length - 1) : root,
     // namespaces are their own namespace in the log
@@ -115,7 +139,10 @@ function patchType({ requestObject, requestURI, objectRef }: AuditEvent): string
 /** The log has them in an internal version, which clients cannot send. The recorded objects had other uids. */
 const deleteOptions = ({ preconditions: _, ...options }: ReplayBody): ReplayBody => ({ ...options, apiVersion: "v1" });
 
-/** The body without what only fits the recorded cluster. `name`: the one that the recorded cluster chose, as later requests use it. */
+/**
+ * The body without what only fits the recorded cluster. `name`: the one that the recorded cluster chose, as later
+ * requests use it.
+ */
 function portableBody(body: ReplayBody, name?: string): ReplayBody {
   if (Array.isArray(body) || !body.metadata) return body;
   const { uid, resourceVersion, ...metadata } = body.metadata;

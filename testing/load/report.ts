@@ -37,7 +37,11 @@ export class LoadReport {
   }
 
   /** `failure`: its reason, such as `409 AlreadyExists`, and its message. */
-  answered({ verb, resource }: { readonly verb: string; readonly resource: string }, ms: number, failure?: readonly [reason: string, message: string]): void {
+  answered(
+    { verb, resource }: { readonly verb: string; readonly resource: string },
+    ms: number,
+    failure?: readonly [reason: string, message: string],
+  ): void {
     const key = `${verb} ${resource}`;
     const counts = this.all.get(key) ?? { verb, resource, latencies: new Latencies(), errors: 0 };
     this.all.set(key, counts);
@@ -54,10 +58,19 @@ export class LoadReport {
 
   /** The result, as `--json` prints it. */
   summary(seconds: number, pods?: PodTimes) {
-    const times = (latencies: Latencies) => ({ count: latencies.count, p50Ms: latencies.quantile(0.5), p99Ms: latencies.quantile(0.99) });
+    const times = (latencies: Latencies) => ({
+      count: latencies.count,
+      p50Ms: latencies.quantile(0.5),
+      p99Ms: latencies.quantile(0.99),
+    });
     return {
       seconds: Number(seconds.toFixed(2)),
-      requests: [...this.all.values()].map(({ verb, resource, latencies, errors }) => ({ verb, resource, ...times(latencies), errors })),
+      requests: [...this.all.values()].map(({ verb, resource, latencies, errors }) => ({
+        verb,
+        resource,
+        ...times(latencies),
+        errors,
+      })),
       errors: [...this.failures].map(([reason, { count, message }]) => ({ reason, count, message })),
       pods: pods && { scheduled: times(pods.scheduled), running: times(pods.running), waiting: pods.waiting },
     };

@@ -1,7 +1,7 @@
 /** Makes a request to the API of each step of a plan. Pure. */
 import { jsonText } from "../../api/machinery/exact.js";
-import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
 import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
+import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
 import type { LoadStep } from "./plan.js";
 
 export interface LoadRequest {
@@ -19,18 +19,33 @@ export interface LoadRequest {
   readonly namespace?: string;
   /** Whether the answer with code 201 is a new object. */
   readonly creates: boolean;
-  /** Whether it is only meant for an object that this run has created: one of others may have its name. Absent in a replay, which sends every request. */
+  /**
+   * Whether it is only meant for an object that this run has created: one of others may have its name. Absent in a
+   * replay, which sends every request.
+   */
   readonly follows?: boolean;
 }
 
 export const MERGE_PATCH = "application/merge-patch+json";
 export const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 
-export function requestOf({ at, verb, objects, name, body }: LoadStep, resource: ResourceDescription, namespace: string): LoadRequest {
+export function requestOf(
+  { at, verb, objects, name, body }: LoadStep,
+  resource: ResourceDescription,
+  namespace: string,
+): LoadRequest {
   const place = resource.namespaced ? namespace : "";
   const all = collectionPath(resource, place);
   const object = `${all}/${encodeURIComponent(name)}`;
-  const common = { at, verb, resource: resource.name, object, namespace: place || undefined, creates: verb === "create", follows: verb !== "create" };
+  const common = {
+    at,
+    verb,
+    resource: resource.name,
+    object,
+    namespace: place || undefined,
+    creates: verb === "create",
+    follows: verb !== "create",
+  };
   if (verb === "delete") {
     // as kubectl does: some old kinds would leave their pods behind
     return { ...common, method: "DELETE", path: `${object}?propagationPolicy=Background` };

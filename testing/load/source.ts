@@ -1,7 +1,8 @@
 /** Where the requests of a run come from, and what they need in the cluster. */
-import { discoverResources, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
+
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
+import { discoverResources, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import type { LoadDescription } from "./description.js";
 import { makeNamespace, NAMESPACES, type OwnedObject, ownedBy, removeOwned } from "./owned.js";
 import { planLoad } from "./plan.js";
@@ -28,7 +29,10 @@ export interface LoadTarget {
 }
 
 /** Makes the namespaces of a description. With `--clean`, what an earlier run has left goes first. */
-export async function describedSource(description: LoadDescription, { api, isCleaned, signal }: LoadTarget): Promise<LoadSource> {
+export async function describedSource(
+  description: LoadDescription,
+  { api, isCleaned, signal }: LoadTarget,
+): Promise<LoadSource> {
   const { name, objects } = description;
   const resources = await resourcesOf(description, api);
   const owned = (): Promise<OwnedObject[]> => ownedBy(api, name, [...new Set(resources.values())]);
@@ -38,7 +42,10 @@ export async function describedSource(description: LoadDescription, { api, isCle
       `an earlier run of ${name} has left ${left[0].path.split("/").slice(-2).join("/")}: --clean deletes what it made, before this run and after it`,
     );
   await removeOwned(api, left, signal);
-  const namespaces = Array.from({ length: objects.some((one) => resources.get(one)?.namespaced) ? description.namespaces : 0 }, (_, i) => `${name}-${i + 1}`);
+  const namespaces = Array.from(
+    { length: objects.some((one) => resources.get(one)?.namespaced) ? description.namespaces : 0 },
+    (_, i) => `${name}-${i + 1}`,
+  );
   const made: OwnedObject[] = [];
   for (const namespace of namespaces) {
     if (signal.aborted) break;
@@ -46,11 +53,14 @@ export async function describedSource(description: LoadDescription, { api, isCle
     if (one) made.push(one);
     else {
       await removeOwned(api, made, signal);
-      throw new UserError(`there is a namespace ${namespace} that mockube load has not made: give the description another name, as in \`name: ${name}-load\``);
+      throw new UserError(
+        `there is a namespace ${namespace} that mockube load has not made: give the description another name, as in \`name: ${name}-load\``,
+      );
     }
   }
   function* requests(): Generator<LoadRequest, void> {
-    for (const step of planLoad(description)) yield requestOf(step, resources.get(step.objects) as ResourceDescription, namespaces[step.namespace - 1]);
+    for (const step of planLoad(description))
+      yield requestOf(step, resources.get(step.objects) as ResourceDescription, namespaces[step.namespace - 1]);
   }
   return { requests: requests(), namespaces: new Set(namespaces), owned, notes: () => [] };
 }
@@ -99,8 +109,12 @@ export function recordedSource(file: string, speed: number, { api, isCleaned, si
     owned: async () => made.toReversed(),
     notes() {
       if (counts.incomplete > 0)
-        return [`passed over ${counts.incomplete} writes: the log does not have their objects, which an audit policy with level Request adds`];
-      return counts.playable === 0 && !signal.aborted ? [`nothing to replay: ${file} has no successful writes from clients outside the control plane`] : [];
+        return [
+          `passed over ${counts.incomplete} writes: the log does not have their objects, which an audit policy with level Request adds`,
+        ];
+      return counts.playable === 0 && !signal.aborted
+        ? [`nothing to replay: ${file} has no successful writes from clients outside the control plane`]
+        : [];
     },
   };
 }

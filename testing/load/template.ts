@@ -1,4 +1,7 @@
-/** Fills the placeholders of a template: `{{index}}`, `{{1..5}}` for a whole number, and `{{small|large}}` for one of several words. Pure. */
+/**
+ * Fills the placeholders of a template: `{{index}}`, `{{1..5}}` for a whole number, and `{{small|large}}` for one of
+ * several words. Pure.
+ */
 import type { Random } from "../../cluster/random.js";
 
 /** A value of a template, ready to be filled again and again. */
@@ -8,15 +11,20 @@ const PLACEHOLDER = /\{\{\s*(.*?)\s*\}\}/g;
 const isNumber = (text: string): boolean => /^-?(0|[1-9]\d{0,14})(\.\d+)?$/.test(text);
 
 /** A whole number from `from` to `to`. */
-export const between = (random: Random, from: number, to: number): number => from + Math.floor(random() * (to - from + 1));
+export const between = (random: Random, from: number, to: number): number =>
+  from + Math.floor(random() * (to - from + 1));
 
-/** Undefined for templates of other programs, such as `{{ .Value }}`, which an object may contain. Throws an Error for a placeholder that looks misspelt. */
+/**
+ * Undefined for templates of other programs, such as `{{ .Value }}`, which an object may contain. Throws an Error for a
+ * placeholder that looks misspelt.
+ */
 function fillerOf(words: string): ((index: number, random: Random) => number | string) | undefined {
   if (words === "index") return (index) => index;
   const [, from, to] = /^(\d{1,15})\.\.(\d{1,15})$/.exec(words) ?? [];
   if (from !== undefined && Number(from) <= Number(to)) return (_, random) => between(random, Number(from), Number(to));
   const choices = words.split("|").map((word) => word.trim());
-  if (choices.length > 1 && choices.every((word) => /^\w[^"'`$()]*$/.test(word))) return (_, random) => choices[between(random, 0, choices.length - 1)];
+  if (choices.length > 1 && choices.every((word) => /^\w[^"'`$()]*$/.test(word)))
+    return (_, random) => choices[between(random, 0, choices.length - 1)];
   if (from !== undefined || (/^\w*$/.test(words) && !["else", "end"].includes(words)))
     throw new Error(`{{${words}}} is not known: write {{index}}, {{1..5}} or {{small|large}}`);
   return undefined;

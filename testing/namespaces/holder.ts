@@ -1,4 +1,7 @@
-/** A shell that sets up namespaces, and then only waits, so that they stay. It waits for the end of a pipe, so it also ends when mockube is killed. */
+/**
+ * A shell that sets up namespaces, and then only waits, so that they stay. It waits for the end of a pipe, so it also
+ * ends when mockube is killed.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
@@ -14,7 +17,12 @@ export interface NamespaceHolder {
 /** Resolves when the command has printed a line. Errors: what it says when the machine cannot have such namespaces. */
 export async function hold([program, ...args]: readonly string[]): Promise<NamespaceHolder> {
   // detached, because Ctrl-C in the terminal is for mockube only
-  const child = spawn(program, args, { cwd: "/", env: { PATH: TOOL_PATH, LC_ALL: "C" }, stdio: "pipe", detached: true });
+  const child = spawn(program, args, {
+    cwd: "/",
+    env: { PATH: TOOL_PATH, LC_ALL: "C" },
+    stdio: "pipe",
+    detached: true,
+  });
   child.stdin.on("error", () => {});
   const ended = once(child, "exit").then(() => {});
   const complaint = text(child.stderr);

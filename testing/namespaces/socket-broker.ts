@@ -1,10 +1,16 @@
-/** Sockets in another network namespace. Only a process there can open them, so a short-lived one does, and hands them to mockube. */
+/**
+ * Sockets in another network namespace. Only a process there can open them, so a short-lived one does, and hands them
+ * to mockube.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket as DatagramSocket } from "node:dgram";
 import type { Server, Socket } from "node:net";
 import type { NamespaceTools } from "./tools.js";
 
-/** A program for `node -e`. A handed-over server still accepts connections here until it is closed; a connection must not be read here. */
+/**
+ * A program for `node -e`. A handed-over server still accepts connections here until it is closed; a connection must
+ * not be read here.
+ */
 const SCRIPT = `
 const { connect, createServer } = require("node:net");
 process.on("message", ({ id, what, port, address }) => {
@@ -54,12 +60,16 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
     for (const settle of waiting.values()) settle({ code: "ECONNABORTED" });
   }
   function start(): ChildProcess {
-    const started = spawn(nsenter, [`--target=${owner}`, "--user", "--net", "--preserve-credentials", process.execPath, "-e", SCRIPT], {
-      cwd: "/",
-      env: {},
-      stdio: ["ignore", "ignore", "ignore", "ipc"],
-      detached: true,
-    });
+    const started = spawn(
+      nsenter,
+      [`--target=${owner}`, "--user", "--net", "--preserve-credentials", process.execPath, "-e", SCRIPT],
+      {
+        cwd: "/",
+        env: {},
+        stdio: ["ignore", "ignore", "ignore", "ipc"],
+        detached: true,
+      },
+    );
     started.on("message", ({ id, code }: BrokerResponse, handle) => waiting.get(id)?.({ code }, handle));
     started.on("error", () => {});
     started.on("close", () => child === started && close());

@@ -8,7 +8,9 @@ const ALWAYS_NEEDED = ["nsenter", "unshare", "mount", "pivot_root"] as const;
 
 type FurtherTool = "setpriv" | "prlimit" | "umount" | "ip";
 
-export type NamespaceTools<More extends FurtherTool = never> = Readonly<Record<(typeof ALWAYS_NEEDED)[number] | More, string>>;
+export type NamespaceTools<More extends FurtherTool = never> = Readonly<
+  Record<(typeof ALWAYS_NEEDED)[number] | More, string>
+>;
 export type SandboxTools = NamespaceTools<FurtherTool>;
 
 /** The path of a program in these folders. */

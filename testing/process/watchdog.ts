@@ -1,9 +1,13 @@
-/** Stops a child process when mockube dies without a chance to do so, as after `kill -9`. Node has no access to Linux's parent-death signal. */
+/**
+ * Stops a child process when mockube dies without a chance to do so, as after `kill -9`. Node has no access to Linux's
+ * parent-death signal.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 
 /**
- * Reads a process ID, and the ID of its process group if it has its own. A second line dismisses the watchdog. If the pipe closes instead, mockube has died:
- * the processes get SIGTERM, and SIGKILL after the kubelet's minimum grace period. Each gets SIGTERM only once, because a second one often aborts a shutdown.
+ * Reads a process ID, and the ID of its process group if it has its own. A second line dismisses the watchdog. If the
+ * pipe closes instead, mockube has died: the processes get SIGTERM, and SIGKILL after the kubelet's minimum grace
+ * period. Each gets SIGTERM only once, because a second one often aborts a shutdown.
  */
 const SCRIPT = `
 read -r pid group || exit
@@ -19,13 +23,18 @@ kill -s KILL -- $group $pids
 `;
 
 /**
- * Starts a process with `start`, and guards it and its descendants until it has exited and its output has closed. `isGroupLeader`: it is spawned with
- * `detached`. Windows needs no watchdog: libuv puts children into a job object that ends with the parent.
+ * Starts a process with `start`, and guards it and its descendants until it has exited and its output has closed.
+ * `isGroupLeader`: it is spawned with `detached`. Windows needs no watchdog: libuv puts children into a job object that
+ * ends with the parent.
  */
 export function withWatchdog<T extends ChildProcess>(start: () => T, { isGroupLeader = false } = {}): T {
   if (process.platform === "win32") return start();
   // detached, so that a signal to mockube's process group does not reach it
-  const watchdog = spawn("/bin/sh", ["-c", SCRIPT, "mockube-watchdog"], { cwd: "/", stdio: ["pipe", "ignore", "ignore"], detached: true });
+  const watchdog = spawn("/bin/sh", ["-c", SCRIPT, "mockube-watchdog"], {
+    cwd: "/",
+    stdio: ["pipe", "ignore", "ignore"],
+    detached: true,
+  });
   // without a shell, as in a distroless image, the process runs unguarded
   watchdog.on("error", () => {}).unref();
   watchdog.stdin.on("error", () => {});

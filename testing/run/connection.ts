@@ -3,16 +3,20 @@ import { type IncomingMessage, request } from "node:http";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
-import { createTransport } from "../../client/remote/transport.js";
 import { requireSuccess } from "../../client/remote/cluster-api.js";
+import { createTransport } from "../../client/remote/transport.js";
 import { UserError } from "../../client/user-error.js";
 
 /** `route`: below `/mockube/`. Throws a UserError if the server refuses the upgrade. */
-export type OpenConnection = (route: string, query: Readonly<Record<string, string | number | undefined>>) => Promise<Socket>;
+export type OpenConnection = (
+  route: string,
+  query: Readonly<Record<string, string | number | undefined>>,
+) => Promise<Socket>;
 
 async function throwResponseError(response: IncomingMessage, url: string): Promise<never> {
   const body = await text(response);
-  if (body.startsWith("{")) await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(body) }));
+  if (body.startsWith("{"))
+    await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(body) }));
   throw new UserError(`${url} is not a cluster of mockube's: it says ${JSON.stringify(body.trim().slice(0, 80))}`);
 }
 
@@ -21,11 +25,21 @@ export function upgradeConnector(access: ServerAccess): OpenConnection {
   const { host, pathname } = new URL(access.url);
   return async (route, query) => {
     const socket = await server.connect().catch((error: NodeJS.ErrnoException) => {
-      throw new UserError(`nobody answers at ${access.url} (${error.code ?? error.message}), where the kubeconfig says that the cluster is`);
+      throw new UserError(
+        `nobody answers at ${access.url} (${error.code ?? error.message}), where the kubeconfig says that the cluster is`,
+      );
     });
-    const given = Object.entries(query).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, String(value)]]));
+    const given = Object.entries(query).flatMap(([name, value]): [string, string][] =>
+      value === undefined ? [] : [[name, String(value)]],
+    );
     const path = `${pathname.replace(/\/$/, "")}/mockube/${route}?${new URLSearchParams(given)}`;
-    const headers = { host, connection: "upgrade", upgrade: "mockube", "content-length": "0", ...(await server.headers()) };
+    const headers = {
+      host,
+      connection: "upgrade",
+      upgrade: "mockube",
+      "content-length": "0",
+      ...(await server.headers()),
+    };
     return new Promise((resolve, reject) => {
       request({ createConnection: () => socket, method: "POST", path, headers })
         .on("upgrade", (_response, _socket, head) => {

@@ -1,4 +1,7 @@
-/** Answers the DNS questions of a process that has the pod's network: with the cluster's DNS, and for other names with the resolver of this machine. */
+/**
+ * Answers the DNS questions of a process that has the pod's network: with the cluster's DNS, and for other names with
+ * the resolver of this machine.
+ */
 import { lookup } from "node:dns/promises";
 import { parseAddress } from "../../dns/wire/address.js";
 import { finish, receive } from "../../dns/wire/message.js";
@@ -18,7 +21,10 @@ export interface RunNames {
 }
 
 /** `search`: the domains that the pod's resolver appends to names. */
-export function createNames(askCluster: (question: Buffer) => Promise<Buffer | undefined>, search: readonly string[]): RunNames {
+export function createNames(
+  askCluster: (question: Buffer) => Promise<Buffer | undefined>,
+  search: readonly string[],
+): RunNames {
   const outside = new Set<string>();
 
   async function addressesOf(name: string): Promise<string[]> {
@@ -39,7 +45,10 @@ export function createNames(askCluster: (question: Buffer) => Promise<Buffer | u
       if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`))) return inner;
       const addresses = (await addressesOf(name)).flatMap((address) => parseAddress(address) ?? []);
       if (addresses.length === 0) return inner;
-      const answers = query.question.type === TYPE.A ? addresses.map((address) => ({ name, ttl: TTL, data: { type: TYPE.A, address } })) : [];
+      const answers =
+        query.question.type === TYPE.A
+          ? addresses.map((address) => ({ name, ttl: TTL, data: { type: TYPE.A, address } }))
+          : [];
       return finish(query, emptyAnswer(RCODE.NOERROR, { ra: true, answers }));
     },
   };

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import path from "node:path";
-import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
-import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
-import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-stack.js";
-import { TOKEN_MOUNT } from "../../kubelet/ports.js";
 import { UserError } from "../../client/user-error.js";
+import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
+import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-stack.js";
+import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
+import { TOKEN_MOUNT } from "../../kubelet/ports.js";
 import { findTools } from "../namespaces/tools.js";
 import { openMounts, wordsToJoin } from "./mounts.js";
 import { argumentsOf, isWithin, kubeconfigFor, variablesOf, withRoot } from "./plan.js";
@@ -53,7 +53,10 @@ async function connectHere(port: number): Promise<Socket> {
   return socket;
 }
 
-/** The ports of the pod at which another program of this machine listens. It must not get the pod's connections, or probes would succeed for it. */
+/**
+ * The ports of the pod at which another program of this machine listens. It must not get the pod's connections, or
+ * probes would succeed for it.
+ */
 async function takenPorts({ ports }: RunContainer, { options, warn }: RunSettings): Promise<number[]> {
   const isTaken = async (port: number): Promise<boolean> =>
     (await connectHere(options.port?.get(port) ?? port).catch(() => undefined))?.destroy() !== undefined;
@@ -107,7 +110,10 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
   undo.add(() => removeFolder(folder));
   try {
     // the files for name resolution belong to the pod's network
-    const ofNetwork = options.network === "pod" ? [] : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
+    const ofNetwork =
+      options.network === "pod"
+        ? []
+        : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
     const volumes = placeVolumes(folder, container.mounts).filter((volume) => !ofNetwork.includes(volume.path));
     const root = path.join(folder, "root");
     const needed = [process.cwd(), folder, ...words.filter((word) => path.isAbsolute(word) && existsSync(word))];
@@ -118,17 +124,27 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = container.env;
     const kubeconfig = path.join(folder, "kubeconfig");
     const account = volumes.find((volume) => volume.path === TOKEN_MOUNT)?.source;
-    writeFileSync(kubeconfig, JSON.stringify(kubeconfigFor(joined?.network ? `https://${host}:${port}` : settings.server, namespace, account)));
+    writeFileSync(
+      kubeconfig,
+      JSON.stringify(kubeconfigFor(joined?.network ? `https://${host}:${port}` : settings.server, namespace, account)),
+    );
     const taken = joined?.network ? [] : await takenPorts(container, settings);
     const args = options.args ? argumentsOf(container).map((word) => withRoot(word, root, unmounted)) : [];
     return {
       words: [...(joined?.words ?? []), ...words, ...args],
-      env: variablesOf(process.env, container, { root, unmounted, kubeconfig, server: joined?.network ? undefined : new URL(settings.server) }),
+      env: variablesOf(process.env, container, {
+        root,
+        unmounted,
+        kubeconfig,
+        server: joined?.network ? undefined : new URL(settings.server),
+      }),
       async connect({ port: asked, isNamed, isLocal }) {
         const own = options.port?.get(asked);
         if (joined?.network) return joined.network.connect(own ?? asked, isLocal).catch(() => undefined);
         // pods must not reach other programs of this machine through this pod
-        return (isNamed || own !== undefined) && !taken.includes(asked) ? connectHere(own ?? asked).catch(() => undefined) : undefined;
+        return (isNamed || own !== undefined) && !taken.includes(asked)
+          ? connectHere(own ?? asked).catch(() => undefined)
+          : undefined;
       },
       updateFiles(mount, files) {
         // as in a pod, a part of a volume stays as it was

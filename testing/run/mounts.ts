@@ -1,15 +1,30 @@
 /**
- * Shows volumes at their paths to one process, in a mount namespace of Linux. A user may not make /var/run/secrets, so the process gets a root folder of its own:
- * the folders on the way to each volume are new ones, and all else in them is the machine's.
+ * Shows volumes at their paths to one process, in a mount namespace of Linux. A user may not make /var/run/secrets, so
+ * the process gets a root folder of its own: the folders on the way to each volume are new ones, and all else in them
+ * is the machine's.
  */
-import { type Dirent, existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  type Dirent,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
-import { type NamespaceHolder, hold } from "../namespaces/holder.js";
+import { hold, type NamespaceHolder } from "../namespaces/holder.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { isWithin } from "./plan.js";
 import { isThere, type PlacedVolume } from "./volumes.js";
 
-/** $1 is the new root, $2 the list of mounts, $3 the host name, if it has one of its own. A process may make further user namespaces after pivot_root, but not after chroot. */
+/**
+ * $1 is the new root, $2 the list of mounts, $3 the host name, if it has one of its own. A process may make further
+ * user namespaces after pivot_root, but not after chroot.
+ */
 const SETUP = `
 [ -z "$3" ] || hostname "$3" 2>/dev/null || true
 mount --bind "$1" "$1"
@@ -53,7 +68,10 @@ function entriesOf(folder: string): Dirent[] {
   }
 }
 
-/** Fills a folder of the new root with what the machine has there, except for the paths that are `missing`, and the folders on the way to them. */
+/**
+ * Fills a folder of the new root with what the machine has there, except for the paths that are `missing`, and the
+ * folders on the way to them.
+ */
 function mirror(root: string, folder: string, missing: readonly string[]): FolderBinding[] {
   mkdirSync(path.join(root, folder), { recursive: true });
   return entriesOf(folder).flatMap((entry): FolderBinding[] => {
@@ -69,10 +87,14 @@ function mirror(root: string, folder: string, missing: readonly string[]): Folde
 
 /** Makes the new root, and returns what must be mounted in it, in this order. */
 function prepareRoot(root: string, given: readonly PlacedVolume[]): FolderBinding[] {
-  const volumes = given.map((volume) => ({ ...volume, path: resolved(volume.path) })).sort((a, b) => a.path.length - b.path.length);
+  const volumes = given
+    .map((volume) => ({ ...volume, path: resolved(volume.path) }))
+    .sort((a, b) => a.path.length - b.path.length);
   const isFolder = ({ source }: PlacedVolume): boolean => statSync(source).isDirectory();
   const missing = volumes.filter((volume) => {
-    const outer = volumes.findLast((other) => other.path.length < volume.path.length && isWithin(volume.path, other.path));
+    const outer = volumes.findLast(
+      (other) => other.path.length < volume.path.length && isWithin(volume.path, other.path),
+    );
     if (outer) makeMountPoint(path.join(outer.source, path.relative(outer.path, volume.path)), isFolder(volume));
     // each user may write there, and the process should share its temporary files with the machine
     else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
@@ -88,19 +110,46 @@ function prepareRoot(root: string, given: readonly PlacedVolume[]): FolderBindin
   return [...mirrored, ...volumes.map((volume): FolderBinding => [volume.source, path.join(root, volume.path)])];
 }
 
-const escaped = (file: string): string => file.replace(/[\s\\]/g, (sign) => `\\${sign.charCodeAt(0).toString(8).padStart(3, "0")}`);
+const escaped = (file: string): string =>
+  file.replace(/[\s\\]/g, (sign) => `\\${sign.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
-/** Makes the namespaces, with files below `folder`. With `hostname`, also those for the network and that name. Errors: those of `hold`. */
-export function openMounts({ unshare }: NamespaceTools, folder: string, volumes: readonly PlacedVolume[], hostname = ""): Promise<NamespaceHolder> {
+/**
+ * Makes the namespaces, with files below `folder`. With `hostname`, also those for the network and that name. Errors:
+ * those of `hold`.
+ */
+export function openMounts(
+  { unshare }: NamespaceTools,
+  folder: string,
+  volumes: readonly PlacedVolume[],
+  hostname = "",
+): Promise<NamespaceHolder> {
   const [root, list] = [path.join(folder, "mounted"), path.join(folder, "fstab")];
   // nofail: a file of the machine may be gone by then
-  const lines = prepareRoot(root, volumes).map(([source, target]) => `${escaped(source)} ${escaped(target)} none rbind,nofail 0 0\n`);
+  const lines = prepareRoot(root, volumes).map(
+    ([source, target]) => `${escaped(source)} ${escaped(target)} none rbind,nofail 0 0\n`,
+  );
   writeFileSync(list, lines.join(""));
-  return hold([unshare, "--map-root-user", "--mount", ...(hostname ? OF_NETWORK : []), "sh", "-euc", SETUP, "sh", root, list, hostname]);
+  return hold([
+    unshare,
+    "--map-root-user",
+    "--mount",
+    ...(hostname ? OF_NETWORK : []),
+    "sh",
+    "-euc",
+    SETUP,
+    "sh",
+    root,
+    list,
+    hostname,
+  ]);
 }
 
 /** What goes before a command, so that it runs in the namespaces: as the same user, and in the same folder. */
-export const wordsToJoin = ({ nsenter, unshare }: NamespaceTools, owner: number, hasNetwork: boolean): readonly string[] => [
+export const wordsToJoin = (
+  { nsenter, unshare }: NamespaceTools,
+  owner: number,
+  hasNetwork: boolean,
+): readonly string[] => [
   ...[nsenter, `--target=${owner}`, "--user", "--mount", ...(hasNetwork ? OF_NETWORK : []), "--preserve-credentials"],
   ...[unshare, `--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`, `--wd=${process.cwd()}`, "--"],
 ];

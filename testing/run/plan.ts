@@ -2,15 +2,23 @@
 import path from "node:path";
 import type { RunContainer } from "../../cluster/run/messages.js";
 
-/** The container's command line without its program, which the user's command replaces. An image whose entry point only starts others has it in `args`. */
+/**
+ * The container's command line without its program, which the user's command replaces. An image whose entry point only
+ * starts others has it in `args`.
+ */
 export const argumentsOf = ({ command, args }: Pick<RunContainer, "command" | "args">): readonly string[] =>
   command.length > 0 ? [...command.slice(1), ...args] : args.slice(args[0]?.startsWith("/") ? 1 : 0);
 
 export const isWithin = (file: string, folder: string): boolean => file === folder || file.startsWith(`${folder}/`);
 
-/** Puts `root` before each path in the text that is in one of the mounts: `--cert-dir=/certs` becomes `--cert-dir=ROOT/certs`. */
+/**
+ * Puts `root` before each path in the text that is in one of the mounts: `--cert-dir=/certs` becomes
+ * `--cert-dir=ROOT/certs`.
+ */
 export const withRoot = (text: string, root: string, mounts: readonly string[]): string =>
-  text.replace(/(?<=^|[=,\s])\/[^=,:\s]*/g, (file) => (mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file));
+  text.replace(/(?<=^|[=,\s])\/[^=,:\s]*/g, (file) =>
+    mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file,
+  );
 
 /** The container's values of these are for the files of its image. */
 const OF_THE_MACHINE = ["PATH", "HOME", "LD_LIBRARY_PATH"];
@@ -26,10 +34,22 @@ export interface ProcessPlace {
 }
 
 /** `own`: the variables of the user's shell. */
-export function variablesOf(own: NodeJS.ProcessEnv, container: RunContainer, { root, unmounted, kubeconfig, server }: ProcessPlace): NodeJS.ProcessEnv {
+export function variablesOf(
+  own: NodeJS.ProcessEnv,
+  container: RunContainer,
+  { root, unmounted, kubeconfig, server }: ProcessPlace,
+): NodeJS.ProcessEnv {
   const given = Object.entries(container.env).filter(([name]) => !OF_THE_MACHINE.includes(name));
   const isProxied = !server && ["HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"].some((name) => own[name]);
-  const direct = [own.NO_PROXY ?? own.no_proxy, ".svc", ".cluster.local", ".internal", container.env.KUBERNETES_SERVICE_HOST].filter(Boolean).join(",");
+  const direct = [
+    own.NO_PROXY ?? own.no_proxy,
+    ".svc",
+    ".cluster.local",
+    ".internal",
+    container.env.KUBERNETES_SERVICE_HOST,
+  ]
+    .filter(Boolean)
+    .join(",");
   return {
     ...own,
     ...(isProxied && { NO_PROXY: direct, no_proxy: direct }),
@@ -39,7 +59,10 @@ export function variablesOf(own: NodeJS.ProcessEnv, container: RunContainer, { r
     // client-go prefers ~/.kube/config to the token of the pod, and that file may lead to a real cluster
     KUBECONFIG: kubeconfig,
     ...Object.fromEntries(given.map(([name, value]) => [name, withRoot(value, root, unmounted)])),
-    ...(server && { KUBERNETES_SERVICE_HOST: server.hostname.replace(/^\[|\]$/g, ""), KUBERNETES_SERVICE_PORT: server.port || "443" }),
+    ...(server && {
+      KUBERNETES_SERVICE_HOST: server.hostname.replace(/^\[|\]$/g, ""),
+      KUBERNETES_SERVICE_PORT: server.port || "443",
+    }),
     MOCKUBE_ROOT: root,
   };
 }
@@ -49,7 +72,9 @@ export const kubeconfigFor = (server: string, namespace: string, folder: string 
   apiVersion: "v1",
   kind: "Config",
   "current-context": "pod",
-  clusters: [{ name: "pod", cluster: { server, ...(folder && { "certificate-authority": path.join(folder, "ca.crt") }) } }],
+  clusters: [
+    { name: "pod", cluster: { server, ...(folder && { "certificate-authority": path.join(folder, "ca.crt") }) } },
+  ],
   users: [{ name: "pod", user: folder ? { tokenFile: path.join(folder, "token") } : {} }],
   contexts: [{ name: "pod", context: { cluster: "pod", user: "pod", namespace } }],
 });

@@ -1,20 +1,25 @@
 /**
- * Gives a process the network of its pod. It runs in a network namespace with the pod's address. A veth pair leads to a second namespace, the gateway, in which
- * every address is a local one. mockube listens there on all ports that the process may want, and passes each connection on to the address that it was for.
+ * Gives a process the network of its pod. It runs in a network namespace with the pod's address. A veth pair leads to a
+ * second namespace, the gateway, in which every address is a local one. mockube listens there on all ports that the
+ * process may want, and passes each connection on to the address that it was for.
  */
 import { readFileSync } from "node:fs";
 import { connect, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type RunContainer, splice } from "../../cluster/run/messages.js";
-import { createSocketBroker } from "../namespaces/socket-broker.js";
 import { hold } from "../namespaces/holder.js";
+import { createSocketBroker } from "../namespaces/socket-broker.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { createNames, MACHINE_ADDRESS } from "./dns.js";
 
 /** A program of this machine may listen on 127.0.0.1 or on ::1. */
-export const connectToMachine = (port: number): Socket => connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true });
+export const connectToMachine = (port: number): Socket =>
+  connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true });
 
-/** Runs in the gateway. $1 is a process in the pod's namespace, $2 the pod's address. As in containers, each user may listen on low ports. */
+/**
+ * Runs in the gateway. $1 is a process in the pod's namespace, $2 the pod's address. As in containers, each user may
+ * listen on low ports.
+ */
 const SETUP = `
 ip link set lo up
 ip link add gateway type veth peer name eth0 netns "$1"
@@ -70,12 +75,19 @@ function machinePorts(): number[] {
 }
 
 /** `owner`: a process in the pod's namespaces. Errors: those of `hold`. */
-export async function openPodNetwork(tools: NamespaceTools, owner: number, { address, mounts }: RunContainer, cluster: ClusterSide): Promise<PodNetwork> {
+export async function openPodNetwork(
+  tools: NamespaceTools,
+  owner: number,
+  { address, mounts }: RunContainer,
+  cluster: ClusterSide,
+): Promise<PodNetwork> {
   const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
   const gateway = await hold([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
   const broker = createSocketBroker(tools, Number(gateway.line), BROKER_IDLE_MS);
   const inner = createSocketBroker(tools, owner);
-  const resolver = mounts.flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : [])).join("");
+  const resolver = mounts
+    .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
+    .join("");
   const names = createNames(cluster.ask, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
   const servers = new Map<number, Promise<Server | undefined>>();
 
@@ -91,7 +103,8 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   }
 
   async function update(): Promise<void> {
-    const listen = async (port: number): Promise<Server> => (await broker.listen(port, "0.0.0.0")).on("connection", pass).on("error", () => {});
+    const listen = async (port: number): Promise<Server> =>
+      (await broker.listen(port, "0.0.0.0")).on("connection", pass).on("error", () => {});
     for (const port of [...USUAL_PORTS, ...cluster.ports(), ...machinePorts()])
       if (!servers.has(port))
         servers.set(
@@ -107,7 +120,8 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   let isClosed = false;
   dns.on("message", async (question, from) => {
     const answer = await names.answer(question);
-    // the process connects as soon as it has an address. Most questions are for names with a search domain, and get none
+    // the process connects as soon as it has an address. Most questions are for names with a search domain, and get
+    // none
     if (answer?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
     if (answer && !isClosed) dns.send(answer, from.port, from.address);
   });

@@ -21,7 +21,9 @@ const AFTER_WRAPPER_MS = 10_000;
 /** The command with the path of its program, so that a wrong name is told before a pod is replaced. */
 export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
   if (process.platform === "win32") return [name, ...args];
-  const program = name.includes("/") ? findProgram(path.basename(name), path.resolve(path.dirname(name))) : findProgram(name, process.env.PATH ?? "");
+  const program = name.includes("/")
+    ? findProgram(path.basename(name), path.resolve(path.dirname(name)))
+    : findProgram(name, process.env.PATH ?? "");
   if (!program && name.includes("/") && existsSync(name)) throw new UserError(`${name}: permission denied`, 126);
   if (!program) throw new UserError(`${name}: command not found`, 127);
   return [program, ...args];
@@ -34,9 +36,14 @@ export function startProcess(
   hear: (stream: "stdout" | "stderr", bytes: Buffer) => void,
 ): UserProcess {
   const hasGroups = process.platform !== "win32";
-  // in a group of its own: Ctrl-C would reach it twice otherwise, and controller-runtime gives up its clean stop at a second signal
-  const child = withWatchdog(() => spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups }), { isGroupLeader: true });
-  for (const stream of ["stdout", "stderr"] as const) child[stream].on("data", (bytes: Buffer) => hear(stream, bytes)).pipe(process[stream], { end: false });
+  // in a group of its own: Ctrl-C would reach it twice otherwise, and controller-runtime gives up its clean stop at a
+  // second signal
+  const child = withWatchdog(
+    () => spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups }),
+    { isGroupLeader: true },
+  );
+  for (const stream of ["stdout", "stderr"] as const)
+    child[stream].on("data", (bytes: Buffer) => hear(stream, bytes)).pipe(process[stream], { end: false });
   const signal = (name: NodeJS.Signals): void => {
     try {
       if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, name);
@@ -46,7 +53,8 @@ export function startProcess(
   };
   let isSignalled = false;
   let timer: NodeJS.Timeout | undefined;
-  // as in a container, nothing outlives the first process. But a signal ends `go run` or a shell at once, while the real program still cleans up
+  // as in a container, nothing outlives the first process. But a signal ends `go run` or a shell at once, while the
+  // real program still cleans up
   child.on("exit", () => {
     timer = setTimeout(signal, isSignalled ? AFTER_WRAPPER_MS : 0, "SIGKILL");
   });

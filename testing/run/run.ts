@@ -1,12 +1,23 @@
 /** `mockube run`: starts and stops a local process as the kubelet would a container. */
 import type { Socket } from "node:net";
 import { createLimiter } from "../../client/limiter.js";
-import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "../../cluster/run/messages.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
-import { upgradeConnector, type OpenConnection } from "./connection.js";
+import {
+  exchangeMessages,
+  type FromProcess,
+  type RunContainer,
+  splice,
+  type ToProcess,
+} from "../../cluster/run/messages.js";
+import { type OpenConnection, upgradeConnector } from "./connection.js";
+import {
+  prepareRunEnvironment,
+  type RunEnvironment,
+  type RunSettings,
+  type WorkloadRunOptions,
+} from "./environment.js";
 import { startProcess, type UserProcess, withProgram } from "./process.js";
-import { prepareRunEnvironment, type WorkloadRunOptions, type RunSettings, type RunEnvironment } from "./environment.js";
 
 /** After this time without a pod, the user learns what the workload waits for. */
 const EXPLAIN_AFTER_MS = 5000;
@@ -47,8 +58,12 @@ class WorkloadRun {
     private readonly open: OpenConnection,
     settings: Omit<RunSettings, "cluster">,
   ) {
-    const connectTo = (address: string, port: number): Promise<Socket> => open("run/connect", { run: this.run, address, port });
-    this.settings = { ...settings, cluster: { ports: () => this.ports, connect: connectTo, ask: (question) => this.ask(question) } };
+    const connectTo = (address: string, port: number): Promise<Socket> =>
+      open("run/connect", { run: this.run, address, port });
+    this.settings = {
+      ...settings,
+      cluster: { ports: () => this.ports, connect: connectTo, ask: (question) => this.ask(question) },
+    };
     this.send = exchangeMessages<ToProcess, FromProcess>(
       socket,
       (message) => void this.inTurn(() => this.handle(message)).catch((error: Error) => this.fail(error)),
@@ -97,7 +112,9 @@ class WorkloadRun {
       case "connect":
         return void this.accept(message.id, current?.environment.connect(message));
       case "answer":
-        this.questions.get(message.id)?.(message.message === undefined ? undefined : Buffer.from(message.message, "base64"));
+        this.questions.get(message.id)?.(
+          message.message === undefined ? undefined : Buffer.from(message.message, "base64"),
+        );
         this.questions.delete(message.id);
     }
   }
@@ -107,7 +124,9 @@ class WorkloadRun {
     run.isStopped = true;
   }
 
-  /** The process has a last moment to clean up on this machine: it may have had no warning, as when the cluster stops. */
+  /**
+   * The process has a last moment to clean up on this machine: it may have had no warning, as when the cluster stops.
+   */
   private kill(run: ProcessRun): void {
     this.terminate(run);
     setTimeout(() => this.current === run && run.process.signal("SIGKILL"), SHORTEST_GRACE_MS).unref();
@@ -142,7 +161,10 @@ class WorkloadRun {
     });
     const isLast = this.isEnding || !(run.isStopped || this.settings.options.restart);
     this.send({ type: "exit", start: run.start, code, isLast });
-    if (!isLast) return this.settings.warn(`the program has ended with code ${code}. It starts again when the kubelet starts a container of the workload`);
+    if (!isLast)
+      return this.settings.warn(
+        `the program has ended with code ${code}. It starts again when the kubelet starts a container of the workload`,
+      );
     this.isEnding = true;
     this.finish(this.failure ?? code);
   }
@@ -156,8 +178,10 @@ export async function runWorkload(
   options: WorkloadRunOptions,
   warn: RunSettings["warn"],
 ): Promise<number> {
-  if (options.network === "pod" && !options.mounts) throw new UserError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
-  if (!workload.includes("/")) throw new UserError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
+  if (options.network === "pod" && !options.mounts)
+    throw new UserError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
+  if (!workload.includes("/"))
+    throw new UserError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
   const words = withProgram(command);
   const api = await connect(kubeconfig);
   const namespace = options.namespace || api.namespace;
@@ -166,7 +190,9 @@ export async function runWorkload(
   const run = new WorkloadRun(socket, open, { options, words, namespace, server: api.access.url, warn });
   for (const signal of SIGNALS) process.on(signal, () => run.stop(signal));
   const explain = async (): Promise<void> => {
-    const { text } = await requireSuccess(api.ask("GET", `/mockube/why?${new URLSearchParams({ object: workload, namespace })}`));
+    const { text } = await requireSuccess(
+      api.ask("GET", `/mockube/why?${new URLSearchParams({ object: workload, namespace })}`),
+    );
     if (!run.hasStarted) warn("no container of the workload has started yet:", ...text.split("\n"));
   };
   setTimeout(() => void (run.hasStarted || explain().catch(() => {})), EXPLAIN_AFTER_MS).unref();

@@ -1,5 +1,17 @@
 /** The volumes of the container as files of this machine. */
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 import type { RunFile, RunMount } from "../../cluster/run/messages.js";
 
@@ -18,7 +30,10 @@ const below = (folder: string, name: string): string => path.join(folder, path.p
 
 export const isThere = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 
-/** Replaces all files at once, so that programs which watch them see what they see in a pod. Source: pkg/volume/util/atomic_writer.go. */
+/**
+ * Replaces all files at once, so that programs which watch them see what they see in a pod. Source:
+ * pkg/volume/util/atomic_writer.go.
+ */
 export function writeVolume(folder: string, files: readonly RunFile[]): void {
   mkdirSync(folder, { recursive: true });
   const data = mkdtempSync(path.join(folder, "..20"));
@@ -31,7 +46,8 @@ export function writeVolume(folder: string, files: readonly RunFile[]): void {
   symlinkSync(path.basename(data), `${link}_tmp`);
   renameSync(`${link}_tmp`, link);
   const names = readdirSync(data);
-  for (const name of names) if (!isThere(path.join(folder, name))) symlinkSync(path.join(DATA, name), path.join(folder, name));
+  for (const name of names)
+    if (!isThere(path.join(folder, name))) symlinkSync(path.join(DATA, name), path.join(folder, name));
   if (!old) return;
   for (const name of readdirSync(old)) if (!names.includes(name)) rmSync(path.join(folder, name), { force: true });
   rmSync(old, { recursive: true });
@@ -40,7 +56,10 @@ export function writeVolume(folder: string, files: readonly RunFile[]): void {
 /** The folder that has the volume of this mount. */
 export const volumeFolder = (folder: string, mount: number): string => path.join(folder, "volumes", String(mount));
 
-/** Writes the volumes below `folder`. Volumes that are folders stay where the cluster has them, unless it runs on another machine. */
+/**
+ * Writes the volumes below `folder`. Volumes that are folders stay where the cluster has them, unless it runs on
+ * another machine.
+ */
 export function placeVolumes(folder: string, mounts: readonly RunMount[]): PlacedVolume[] {
   mkdirSync(path.join(folder, "volumes"));
   return mounts.flatMap((mount, index) => {

@@ -6,7 +6,9 @@ export interface BaseClusterCache<Options, C> {
   stop(): Promise<void>;
 }
 
-export function createBaseClusterCache<Options, C extends { stop(): Promise<void> }>(start: (options: Options) => Promise<C>): BaseClusterCache<Options, C> {
+export function createBaseClusterCache<Options, C extends { stop(): Promise<void> }>(
+  start: (options: Options) => Promise<C>,
+): BaseClusterCache<Options, C> {
   const started: { readonly options: Options; readonly cluster: Promise<C> }[] = [];
   return {
     getOrStart(options) {

@@ -1,7 +1,7 @@
 /** Applies what Vitest's `test.beforeAll` writes to the clusters of all tests in a file or a `describe`. */
 import type { Cluster, ThreadCluster } from "mockube";
+import { type BaseClusterCache, createBaseClusterCache } from "./base-clusters.js";
 import { pushKubeconfig } from "./kubeconfig-env.js";
-import { createBaseClusterCache, type BaseClusterCache } from "./base-clusters.js";
 
 /** The fixtures that provide a cluster. */
 interface FixtureClusters {
@@ -40,21 +40,30 @@ const given = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<Fix
   new Proxy({ [name]: cluster } as Partial<FixtureClusters>, {
     get(lent, wanted) {
       if (wanted === name) return lent[name];
-      throw new Error(`test.beforeAll: a hook that takes ${name} cannot take ${String(wanted)}, too: write another hook for it`);
+      throw new Error(
+        `test.beforeAll: a hook that takes ${name} cannot take ${String(wanted)}, too: write another hook for it`,
+      );
     },
   });
 
 /** `first`: the clusters before any hook. */
-export function createHookLayers(first: { readonly [name in FixtureName]: BaseClusterCache<object, FixtureClusters[name]> }) {
+export function createHookLayers(
+  first: { readonly [name in FixtureName]: BaseClusterCache<object, FixtureClusters[name]> },
+) {
   const layers = new WeakMap<Suite, HookLayer[]>();
   /** The clusters with the changes of all hooks for a suite. `before`: only of the hooks before this one. */
-  const last = (name: FixtureName, suite: Suite, before?: HookLayer): BaseClusterCache<object, Cluster | ThreadCluster> => {
+  const last = (
+    name: FixtureName,
+    suite: Suite,
+    before?: HookLayer,
+  ): BaseClusterCache<object, Cluster | ThreadCluster> => {
     const all = [...enclosingSuites(suite)].flatMap((one) => layers.get(one) ?? []);
     const earlier = before ? all.slice(0, all.indexOf(before)) : all;
     return earlier.findLast((layer) => layer.name === name)?.clusters ?? first[name];
   };
   return {
-    clusterFor: <N extends FixtureName>(name: N, options: object, suite: Suite): Promise<FixtureClusters[N]> => last(name, suite).getOrStart(options) as Promise<FixtureClusters[N]>,
+    clusterFor: <N extends FixtureName>(name: N, options: object, suite: Suite): Promise<FixtureClusters[N]> =>
+      last(name, suite).getOrStart(options) as Promise<FixtureClusters[N]>,
 
     /** The functions that Vitest runs before and after the tests of a suite. */
     hooksFor(name: FixtureName, write: FixtureWriter) {

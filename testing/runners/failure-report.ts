@@ -2,7 +2,15 @@
 import type { Cluster, Explanation, Reason } from "mockube";
 
 /** Workloads come before the objects that they own, so that each problem is reported once. */
-const KINDS = ["deployments", "statefulsets", "daemonsets", "replicasets", "jobs", "pods", "persistentvolumeclaims"] as const;
+const KINDS = [
+  "deployments",
+  "statefulsets",
+  "daemonsets",
+  "replicasets",
+  "jobs",
+  "pods",
+  "persistentvolumeclaims",
+] as const;
 const MAX_REPORTED = 3;
 const MAX_LINE_LENGTH = 400;
 
@@ -43,7 +51,10 @@ export interface TestFailure {
 }
 
 /** Adds to an error which objects are not ready. If this fails, the original error stays. */
-export async function explainFailure(failure: TestFailure | undefined, cluster: Pick<Cluster, "list" | "why">): Promise<void> {
+export async function explainFailure(
+  failure: TestFailure | undefined,
+  cluster: Pick<Cluster, "list" | "why">,
+): Promise<void> {
   const trouble = await describeUnreadyObjects(cluster).catch(() => "");
   // the error of `wait` already contains this
   if (!failure || !trouble || failure.message.includes(trouble.split("\n")[1].trim())) return;

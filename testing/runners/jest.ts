@@ -6,7 +6,10 @@ import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
 const START_MS = 30_000;
 
-/** `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a file or a `describe`: always the cluster of the current test. */
+/**
+ * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a file or a `describe`: always the cluster of
+ * the current test.
+ */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<undefined>({
   before: (run) => beforeAll(run, START_MS),
   after: (run) => afterAll(run),

@@ -1,6 +1,7 @@
 /**
- * Sets `KUBECONFIG` to the cluster of the current test, so that the tested code and the programs that it starts use that cluster, and not the one of the user
- * who runs the tests. Hooks, and tests without a cluster, do not find the user's cluster either.
+ * Sets `KUBECONFIG` to the cluster of the current test, so that the tested code and the programs that it starts use
+ * that cluster, and not the one of the user who runs the tests. Hooks, and tests without a cluster, do not find the
+ * user's cluster either.
  */
 import { readFileSync } from "node:fs";
 import { CLUSTER_ENV_VARIABLES, pointToKubeconfig } from "../../cluster/identity/environment.js";
@@ -12,18 +13,27 @@ interface ActiveKubeconfig {
   readonly kubeconfig: string;
 }
 
-/** Tests that run at the same time share one environment, so it can name no cluster. kubectl shows the name of this context. */
+/**
+ * Tests that run at the same time share one environment, so it can name no cluster. kubectl shows the name of this
+ * context.
+ */
 const concurrentTestsKubeconfig = lazyKubeconfigFile(`apiVersion: v1
 kind: Config
 current-context: none-because-several-tests-run-at-the-same-time
 `);
 
-/** A path that cannot exist. For a missing file, clients would use another cluster; below a device they fail, and show this name. */
+/**
+ * A path that cannot exist. For a missing file, clients would use another cluster; below a device they fail, and show
+ * this name.
+ */
 const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
 
 const active: ActiveKubeconfig[] = [];
 /** The environment that tests see, and the one that programs get which they start. */
-const environments = [...new Set([process.env, realProcess.env])].map((env) => ({ env, outside: CLUSTER_ENV_VARIABLES.map((name) => [name, env[name]] as const) }));
+const environments = [...new Set([process.env, realProcess.env])].map((env) => ({
+  env,
+  outside: CLUSTER_ENV_VARIABLES.map((name) => [name, env[name]] as const),
+}));
 let lastApplied = process.env.KUBECONFIG;
 /** All values that this module has given to `KUBECONFIG`. */
 const ours = new Set([NO_CLUSTER]);
@@ -41,10 +51,15 @@ function isUnderMockubeExec({ MOCKUBE_URL: url, KUBECONFIG: file }: NodeJS.Proce
 
 function updateEnvironment(): void {
   const named = process.env.KUBECONFIG;
-  // The author of the tests has chosen another cluster. Unsetting the variable, or restoring its earlier value, does not count as a choice.
+  // The author of the tests has chosen another cluster. Unsetting the variable, or restoring its earlier value, does
+  // not count as a choice.
   if (named && named !== lastApplied && !ours.has(named)) return;
   const last = active.at(-1);
-  const file = last ? (active.every(({ test }) => test === last.test) ? last.kubeconfig : concurrentTestsKubeconfig()) : idleKubeconfig;
+  const file = last
+    ? active.every(({ test }) => test === last.test)
+      ? last.kubeconfig
+      : concurrentTestsKubeconfig()
+    : idleKubeconfig;
   for (const { env, outside } of environments) {
     for (const [name, value] of outside) {
       if (value === undefined) delete env[name];
@@ -57,8 +72,8 @@ function updateEnvironment(): void {
 }
 
 /**
- * Makes this cluster the current one. If a test has several clusters, the last one counts. The returned function must be called when the test no longer has the
- * cluster.
+ * Makes this cluster the current one. If a test has several clusters, the last one counts. The returned function must
+ * be called when the test no longer has the cluster.
  */
 export function pushKubeconfig(kubeconfig: string, test?: unknown): () => void {
   const own: ActiveKubeconfig = { test, kubeconfig };

@@ -1,6 +1,7 @@
 /** `import { clusterPerTest } from "mockube/mocha"`: each test gets its own cluster. */
-import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
+
 import { explainFailure, type TestFailure } from "./failure-report.js";
+import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 
 interface MochaContext {
   timeout(ms: number): void;
@@ -11,16 +12,20 @@ type MochaHook = (run: (this: MochaContext) => Promise<void>) => void;
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
 const START_MS = 30_000;
 
-/** Finds a hook by its name in the interface bdd or tdd. Mocha provides them as globals, so Mocha need not be imported. */
+/**
+ * Finds a hook by its name in the interface bdd or tdd. Mocha provides them as globals, so Mocha need not be imported.
+ */
 function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
-  const found = names.map((name) => (globalThis as unknown as Record<string, MochaHook | undefined>)[name]).find((one) => typeof one === "function");
+  const found = names
+    .map((name) => (globalThis as unknown as Record<string, MochaHook | undefined>)[name])
+    .find((one) => typeof one === "function");
   if (!found) throw new Error(`mockube/mocha is for tests that Mocha runs: there is no ${names[0]}() here`);
   found(run);
 }
 
 /**
- * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a `describe`: always the cluster of the current test. Outside of a `describe`, Mocha's
- * hooks apply to the tests of all files.
+ * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a `describe`: always the cluster of the
+ * current test. Outside of a `describe`, Mocha's hooks apply to the tests of all files.
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext["currentTest"]>({
   before: (run) =>

@@ -1,14 +1,14 @@
 /** `import { clusterPerTest } from "mockube/node-test"`: each test gets its own cluster. */
 import { after, afterEach, before, beforeEach, type TestContext } from "node:test";
-import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 import { describeUnreadyObjects } from "./failure-report.js";
+import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 
 /** Fields that are missing in the types of the oldest supported Node. */
 type NodeTestContext = TestContext & { readonly fullName?: string; readonly passed?: boolean };
 
 /**
- * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a file or a `describe`: always the cluster of the current test. Subtests share the
- * cluster of their test.
+ * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a file or a `describe`: always the cluster of
+ * the current test. Subtests share the cluster of their test.
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestContext>({
   before,

@@ -1,5 +1,12 @@
 /** Starts one cluster for the tests of a file or a block, and gives each test a copy. */
-import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster, type ThreadOptions } from "mockube";
+import {
+  type Cluster,
+  type ClusterOptions,
+  startCluster,
+  startClusterInThread,
+  type ThreadCluster,
+  type ThreadOptions,
+} from "mockube";
 import { validateOptionsStrictly } from "../../cluster/options/validate.js";
 import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 
@@ -27,7 +34,10 @@ export interface RunnerHooks<T> {
 const CONCURRENT_TESTS_MESSAGE =
   "tests that run at the same time cannot share what clusterPerTest gives: start one with startCluster() before them, and let each take `await cluster.fork()`";
 
-/** Methods that can be called while the cluster starts: node:test does not wait for a file's first hook before it calls the next. */
+/**
+ * Methods that can be called while the cluster starts: node:test does not wait for a file's first hook before it calls
+ * the next.
+ */
 const ASYNC_METHODS: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
   "apply",
   "wait",
@@ -43,14 +53,16 @@ const ASYNC_METHODS: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
 ]);
 
 /**
- * Returns an object that always stands for the cluster of the current test. Outside of tests it stands for the original, so that each test has what hooks write
- * before the tests.
+ * Returns an object that always stands for the cluster of the current test. Outside of tests it stands for the
+ * original, so that each test has what hooks write before the tests.
  */
 export const createClusterPerTest = <T>(hooks: RunnerHooks<T>): ClusterPerTest =>
   (({ thread = false, ...options }: ClusterOptions & { readonly thread?: boolean } = {}) => {
     validateOptionsStrictly("clusterPerTest", options);
     // the types do not offer what a cluster in a thread lacks
-    const start = thread ? () => startClusterInThread(options as ThreadOptions) as Promise<unknown> as Promise<Cluster> : () => startCluster(options);
+    const start = thread
+      ? () => startClusterInThread(options as ThreadOptions) as Promise<unknown> as Promise<Cluster>
+      : () => startCluster(options);
     return createCurrentClusterProxy(hooks, start);
   }) as ClusterPerTest;
 
@@ -110,10 +122,13 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
       const cluster = present();
       if (cluster) return Reflect.get(cluster, name);
       const soon = starting;
-      if (soon && ASYNC_METHODS.has(name)) return async (...given: unknown[]) => Reflect.get(await soon, name)(...given);
+      if (soon && ASYNC_METHODS.has(name))
+        return async (...given: unknown[]) => Reflect.get(await soon, name)(...given);
       // printing or awaiting the object reads these properties
       if (typeof name === "symbol" || name === "then" || name === "toJSON") return undefined;
-      throw new Error(`cluster.${name}: there is no cluster yet. It starts before the first test: use it in tests and hooks`);
+      throw new Error(
+        `cluster.${name}: there is no cluster yet. It starts before the first test: use it in tests and hooks`,
+      );
     },
     has: (_, name) => name in (present() ?? {}),
     // for `{ ...cluster }`

@@ -1,15 +1,18 @@
 /** `import { test } from "mockube/vitest"`: each test that takes `cluster` gets its own. */
 import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster } from "mockube";
-import { afterAll, beforeAll, type TestAPI, type TestContext, test as base } from "vitest";
+import { afterAll, test as base, beforeAll, type TestAPI, type TestContext } from "vitest";
 import { validateOptionsStrictly } from "../../cluster/options/validate.js";
 import { removeProcessTempFolder } from "../../cluster/state/temporary/process-folder.js";
-import { createHookLayers, type Suite, requestedFixture } from "./before-all.js";
-import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 import { createBaseClusterCache } from "./base-clusters.js";
+import { createHookLayers, requestedFixture, type Suite } from "./before-all.js";
 import { explainFailure } from "./failure-report.js";
+import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 
 interface ClusterFixtures {
-  /** The test's own cluster: a copy of one that all tests of a worker share. It exists only for tests that take it, and stops after them. */
+  /**
+   * The test's own cluster: a copy of one that all tests of a worker share. It exists only for tests that take it, and
+   * stops after them.
+   */
   cluster: Cluster;
   /** The same in a worker thread, for tests that call kubectl with `execSync`. */
   threadCluster: ThreadCluster;
@@ -62,8 +65,8 @@ const extractClusterOptions = ([fixtures, ...more]: readonly unknown[]): unknown
   fixtures === "clusterOptions" ? more.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
 
 /**
- * Adds a `beforeAll` that can write to the clusters of all tests that follow: `test.beforeAll(({ cluster }) => cluster.apply("manifests"))`. `options`: those
- * of the clusters.
+ * Adds a `beforeAll` that can write to the clusters of all tests that follow: `test.beforeAll(({ cluster }) =>
+ * cluster.apply("manifests"))`. `options`: those of the clusters.
  */
 function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
   const { extend, beforeAll: others = beforeAll } = test;
@@ -73,7 +76,8 @@ function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
       const name = requestedFixture(hook);
       if (!name) return Reflect.apply(others, test, [hook, timeoutMs]);
       const { before, after } = layers.hooksFor(name, hook as () => unknown);
-      // Vitest 4 passes the suite after the fixtures. It reads from the function's text which fixtures a hook needs, and this one needs none
+      // Vitest 4 passes the suite after the fixtures. It reads from the function's text which fixtures a hook needs,
+      // and this one needs none
       const start = function () {
         // biome-ignore lint/complexity/noArguments: see above
         return before([...arguments].at(-1), typeof options === "object" ? (options as ClusterOptions) : undefined);
@@ -106,7 +110,8 @@ const extended = base.extend<WorkerFixtures>({
   ],
   // `clusterOrigins` is listed, so that Vitest stops the shared clusters
   cluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("cluster", clusterOptions, task, use),
-  threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("threadCluster", clusterOptions, task, use),
+  threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) =>
+    provideCluster("threadCluster", clusterOptions, task, use),
 });
 
 export const test = withHooks(extended as unknown as UntypedVitest, {}) as unknown as TestAPI<ClusterFixtures>;

@@ -1,6 +1,6 @@
 /** Starts the teacher's board, and follows the class. */
 import { render } from "preact";
-import { PageRefusal, type PageApi } from "../api.js";
+import { type PageApi, PageRefusal } from "../api.js";
 import { Notice } from "../views/notice.js";
 import type { Board, LearnerRow } from "./state.js";
 import { BoardPage, type BoardState } from "./view.js";
@@ -33,11 +33,14 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   }
   async function reset({ id, name }: LearnerRow): Promise<void> {
     if (!confirm(state.words.sure(name))) return;
-    await server.ask(`/board/reset?${new URLSearchParams({ learner: id })}`, {}).catch((error: Error) => set({ trouble: error.message }));
+    await server
+      .ask(`/board/reset?${new URLSearchParams({ learner: id })}`, {})
+      .catch((error: Error) => set({ trouble: error.message }));
     await look();
   }
   async function follow(): Promise<void> {
-    while (!signal.aborted && (document.hidden || (await look()))) await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    while (!signal.aborted && (document.hidden || (await look())))
+      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
   void follow();
 }

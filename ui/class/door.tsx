@@ -44,7 +44,8 @@ export const hasDoor = (server: PageApi): Promise<boolean> =>
 export function showDoor(root: HTMLElement, server: PageApi, open: (token: string) => void): void {
   const words = wordsFor(navigator.language);
   document.documentElement.lang = words.language;
-  const draw = (trouble?: string): void => render(<Door words={words} trouble={trouble} enter={(code) => void enter(code)} />, root);
+  const draw = (trouble?: string): void =>
+    render(<Door words={words} trouble={trouble} enter={(code) => void enter(code)} />, root);
   async function enter(code: string): Promise<void> {
     try {
       const { token, waitMs } = await server.ask<DoorAnswer>(`/door?${new URLSearchParams({ code })}`, {});

@@ -5,10 +5,13 @@ const TIMES = 2;
 const MINUTE_MS = 60_000;
 
 /**
- * Whether a learner is stuck: after three failed checks, or without progress for twice the usual time of a step. Learners who have not opened the page yet, or
- * have finished, are not. Pure.
+ * Whether a learner is stuck: after three failed checks, or without progress for twice the usual time of a step.
+ * Learners who have not opened the page yet, or have finished, are not. Pure.
  */
-export function isStuck({ step, missing, vain, quietMs, hasCome }: LearnerRow, { steps, minutes }: Pick<Board, "steps" | "minutes">): boolean {
+export function isStuck(
+  { step, missing, vain, quietMs, hasCome }: LearnerRow,
+  { steps, minutes }: Pick<Board, "steps" | "minutes">,
+): boolean {
   if (!hasCome || step >= steps || missing?.length === 0) return false;
   return vain >= CHECKS || quietMs > (TIMES * minutes * MINUTE_MS) / steps;
 }

@@ -10,4 +10,5 @@ export const opensBoard = (token: string): boolean => token.startsWith(BOARD) &&
 /** Whether it is a learner's own token. */
 export const opensLearner = (token: string): boolean => token.startsWith(LEARNER);
 /** Whether to show how learners use kubectl on their own machines. */
-export const hasKit = (token: string): boolean => opensLearner(token) || (token.startsWith(BOARD) && token.includes("/"));
+export const hasKit = (token: string): boolean =>
+  opensLearner(token) || (token.startsWith(BOARD) && token.includes("/"));

@@ -40,7 +40,8 @@ function Learner({ of, board, words, reset }: LearnerProps) {
         {stuck && <span class="sign"> ▲ {words.stuck}</span>}
       </th>
       <td>
-        <progress max={steps} value={step} aria-hidden="true" /> {isDone ? <span class="done">✓ {words.finished}</span> : words.stepOf(step + 1, steps)}
+        <progress max={steps} value={step} aria-hidden="true" />{" "}
+        {isDone ? <span class="done">✓ {words.finished}</span> : words.stepOf(step + 1, steps)}
       </td>
       <LastCheck of={of} board={board} words={words} />
       <td class="quiet">{!isDone && hasCome && words.minutes(Math.floor(quietMs / MINUTE_MS))}</td>

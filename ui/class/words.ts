@@ -17,8 +17,10 @@ const en = {
   lookAt: (name: string) => `Look at the page of ${name}`,
   reset: "Reset the step",
   resetOf: (name: string) => `Reset the step of ${name}`,
-  sure: (name: string) => `Bring the cluster of ${name} back to the beginning of this step? What ${name} has done since then is gone.`,
-  summary: (all: number, done: number, stuck: number) => `${all} ${all === 1 ? "learner" : "learners"}, ${done} done, ${stuck} stuck`,
+  sure: (name: string) =>
+    `Bring the cluster of ${name} back to the beginning of this step? What ${name} has done since then is gone.`,
+  summary: (all: number, done: number, stuck: number) =>
+    `${all} ${all === 1 ? "learner" : "learners"}, ${done} done, ${stuck} stuck`,
   theme: "Light or dark",
   lost: "The class does not answer. The page tries again.",
   code: "Your code:",
@@ -33,7 +35,8 @@ const en = {
   windows: "On Windows, in PowerShell:",
   tryIt: "Your cluster has three nodes:",
   install: "You need `kubectl`: [how to install it](https://kubernetes.io/docs/tasks/tools/).",
-  instead: "Where the lab says `mockube why`, click the name of the object on this page. The buttons do what `mockube lab` does.",
+  instead:
+    "Where the lab says `mockube why`, click the name of the object on this page. The buttons do what `mockube lab` does.",
 };
 
 export type BoardWords = typeof en;
@@ -72,7 +75,8 @@ const ko: BoardWords = {
   windows: "Windows의 PowerShell에서는 다음과 같이 합니다.",
   tryIt: "클러스터에는 노드가 세 개 있습니다.",
   install: "`kubectl`이 필요합니다. [설치 방법](https://kubernetes.io/docs/tasks/tools/)을 참고하세요.",
-  instead: "실습에 `mockube why`가 나오면 이 페이지에서 그 오브젝트의 이름을 누르세요. `mockube lab`이 하는 일은 버튼으로 합니다.",
+  instead:
+    "실습에 `mockube why`가 나오면 이 페이지에서 그 오브젝트의 이름을 누르세요. `mockube lab`이 하는 일은 버튼으로 합니다.",
 };
 
 /** The texts for a language; English if there are none. */

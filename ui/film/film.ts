@@ -1,4 +1,7 @@
-/** Records the changes so far, so that any moment can be shown again. The server has one for pages that are opened later, and each page has its own. */
+/**
+ * Records the changes so far, so that any moment can be shown again. The server has one for pages that are opened
+ * later, and each page has its own.
+ */
 import type { ObjectSummary } from "./summary.js";
 
 export interface FilmChange {

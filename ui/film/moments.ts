@@ -11,7 +11,8 @@ const FEW = 5;
 export function momentsOf(changes: readonly FilmChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
   for (const { at, key } of changes) {
-    // An Event only reports a change. This runs for each frame with thousands of changes, so the keys are not split completely.
+    // An Event only reports a change. This runs for each frame with thousands of changes, so the keys are not split
+    // completely.
     const from = key.indexOf("/") + 1;
     if (key.startsWith("Event/") || !isShown(key.slice(from, key.indexOf("/", from)))) continue;
     const last = moments.length - 1;

@@ -27,7 +27,14 @@ export interface PodSummary extends SummaryBase {
 }
 
 export interface WorkloadSummary extends SummaryBase {
-  readonly kind: "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Job" | "ReplicationController" | "CronJob";
+  readonly kind:
+    | "StatefulSet"
+    | "Deployment"
+    | "ReplicaSet"
+    | "DaemonSet"
+    | "Job"
+    | "ReplicationController"
+    | "CronJob";
   /** The wanted number of pods; undefined if it is not set. */
   readonly wanted?: number;
   readonly ready: number;
@@ -96,7 +103,11 @@ export interface IngressSummary extends SummaryBase {
 /** A LabelSelector of the API. An empty one selects everything. */
 export interface LabelPicker {
   readonly matchLabels?: LabelPairs;
-  readonly matchExpressions?: readonly { readonly key: string; readonly operator: string; readonly values?: readonly string[] }[];
+  readonly matchExpressions?: readonly {
+    readonly key: string;
+    readonly operator: string;
+    readonly values?: readonly string[];
+  }[];
 }
 
 /** A peer of a NetworkPolicy: pods, or addresses. */
@@ -109,7 +120,9 @@ export interface ReachPeer {
 export interface PolicySummary extends SummaryBase {
   readonly kind: "NetworkPolicy";
   readonly pods: LabelPicker;
-  /** Who may reach the pods; a rule without `from` allows all connections. Undefined if the policy does not limit this. */
+  /**
+   * Who may reach the pods; a rule without `from` allows all connections. Undefined if the policy does not limit this.
+   */
   readonly ingress?: readonly { readonly from?: readonly ReachPeer[]; readonly ports: readonly string[] }[];
 }
 

@@ -19,7 +19,8 @@ export function withTold(before: readonly ToldReasons[], told: ToldReasons): rea
   return [...earlier.slice(-MOST), told];
 }
 
-export const toldAt = (all: readonly ToldReasons[], moment = Number.POSITIVE_INFINITY): WaitReasons => all.findLast(({ at }) => at <= moment)?.waits ?? NONE;
+export const toldAt = (all: readonly ToldReasons[], moment = Number.POSITIVE_INFINITY): WaitReasons =>
+  all.findLast(({ at }) => at <= moment)?.waits ?? NONE;
 
 export interface ShownReason {
   readonly text: string;
@@ -30,11 +31,16 @@ export interface ShownReason {
 }
 
 /** The reasons for a moment; undefined means now. For the past there will be no new text, so old ones are left out. */
-export function reasonsAt(all: readonly ToldReasons[], scene: Scene, moment: number | undefined): ReadonlyMap<string, ShownReason> {
+export function reasonsAt(
+  all: readonly ToldReasons[],
+  scene: Scene,
+  moment: number | undefined,
+): ReadonlyMap<string, ShownReason> {
   const shown = new Map<string, ShownReason>();
   for (const [key, reason] of toldAt(all, moment)) {
     const isOld = isOutdated(reason, scene);
-    if (!isOld || moment === undefined) shown.set(key, { text: reason.text, short: reason.short, isStuck: reason.isStuck, isOld });
+    if (!isOld || moment === undefined)
+      shown.set(key, { text: reason.text, short: reason.short, isStuck: reason.isStuck, isOld });
   }
   return shown;
 }

@@ -3,7 +3,7 @@ import type { Actions } from "../actions.js";
 import type { PageApi } from "../api.js";
 import type { TerminalScreen } from "../terminal/index.js";
 import type { Words } from "../words/index.js";
-import type { CheckResult, LabCourse, LabState, NoCourse, ExamSummary } from "./state.js";
+import type { CheckResult, ExamSummary, LabCourse, LabState, NoCourse } from "./state.js";
 
 interface LabView {
   readonly lab: LabState | undefined;
@@ -13,7 +13,10 @@ interface LabView {
 /** How often the page checks whether the learner has continued in another terminal. */
 const LOOK_AGAIN_MS = 3000;
 
-type LabActions = Pick<Actions, "check" | "hint" | "solution" | "next" | "task" | "reset" | "finish" | "openTerminal" | "type">;
+type LabActions = Pick<
+  Actions,
+  "check" | "hint" | "solution" | "next" | "task" | "reset" | "finish" | "openTerminal" | "type"
+>;
 
 export function labDesk(
   server: PageApi,
@@ -75,7 +78,9 @@ export function labDesk(
       const { text, isLast } = await server.ask<{ text: string; isLast: boolean }>("/lab/hint", {});
       change({ hints: [...new Set([...(get().lab?.hints ?? []), text])], hasNoMoreHints: isLast });
     }),
-    solution: doing(async () => change({ solution: (await server.ask<{ commands: string }>("/lab/solution")).commands })),
+    solution: doing(async () =>
+      change({ solution: (await server.ask<{ commands: string }>("/lab/solution")).commands }),
+    ),
     next: doing(async () => fresh(await server.ask<LabCourse>("/lab/next", {}))),
     task: (number) => doing(async () => fresh(await server.ask<LabCourse>(`/lab/step?number=${number}`, {})))(),
     reset: doing(async () => fresh(await server.ask<LabCourse>("/lab/reset", {}))),
@@ -84,7 +89,9 @@ export function labDesk(
     },
     openTerminal(place) {
       const { terminal: label, shellEnded: ended } = get().words;
-      const opened = import("../terminal/index.js").then(({ openScreen }) => openScreen(place, () => server.socket("/terminal"), { label, ended }));
+      const opened = import("../terminal/index.js").then(({ openScreen }) =>
+        openScreen(place, () => server.socket("/terminal"), { label, ended }),
+      );
       screen = opened;
       return () => void opened.then((one) => one.close());
     },

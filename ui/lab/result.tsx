@@ -1,5 +1,5 @@
-import { inline } from "./markdown.js";
 import type { Words } from "../words/index.js";
+import { inline } from "./markdown.js";
 import type { ExamSummary as Reached } from "./state.js";
 
 interface ResultProps {

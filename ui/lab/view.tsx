@@ -82,7 +82,10 @@ interface ChecksProps extends Omit<LabProps, "actions"> {
 /** The results of checks and hints. A new hint is scrolled into view, and screen readers read only that. */
 function Checks({ of: { checked, hints, solution, trouble }, words, onCode }: ChecksProps) {
   const place = useRef<HTMLDivElement>(null);
-  useEffect(() => place.current?.lastElementChild?.scrollIntoView({ block: "nearest" }), [checked, hints.length, solution, trouble]);
+  useEffect(
+    () => place.current?.lastElementChild?.scrollIntoView({ block: "nearest" }),
+    [checked, hints.length, solution, trouble],
+  );
   return (
     <div ref={place} role="status" aria-atomic={false} class="checks">
       {checked?.missing.length === 0 && <p class="done">✓ {words.done}</p>}

@@ -12,7 +12,8 @@ const everywhere = (): boolean => true;
 /** Each Service with the Ingresses that lead to it, by the key of the Service. */
 function entrancesIn(scene: Scene): ReadonlyMap<string, readonly string[]> {
   const entrances = new Map<string, string[]>();
-  for (const { key, routes } of ingressesIn(scene, everywhere)) for (const { to } of routes) if (to) entrances.set(to, [...(entrances.get(to) ?? [to]), key]);
+  for (const { key, routes } of ingressesIn(scene, everywhere))
+    for (const { to } of routes) if (to) entrances.set(to, [...(entrances.get(to) ?? [to]), key]);
   return entrances;
 }
 
@@ -54,10 +55,14 @@ function* togetherIn(scene: Scene): Iterable<readonly string[]> {
   }
 }
 
-/** The keys of the object and of all that belongs to it; nothing for an object that the page does not draw. Another object of its kind only shares something with it. */
+/**
+ * The keys of the object and of all that belongs to it; nothing for an object that the page does not draw. Another
+ * object of its kind only shares something with it.
+ */
 export function belongingTo(scene: Scene, key: string): ReadonlySet<string> {
   const kind = key.slice(0, key.indexOf("/") + 1);
   const found = new Set<string>();
-  for (const together of togetherIn(scene)) if (together.includes(key)) for (const one of together) if (one === key || !one.startsWith(kind)) found.add(one);
+  for (const together of togetherIn(scene))
+    if (together.includes(key)) for (const one of together) if (one === key || !one.startsWith(kind)) found.add(one);
   return found;
 }

@@ -18,7 +18,10 @@ const NAMES: ReadonlyMap<string, FaultName> = new Map([
   ["Error", "error"],
 ]);
 
-/** A pod that ended before the others came is no fault: a Deployment keeps evicted pods, and a Job those that it tried again. */
+/**
+ * A pod that ended before the others came is no fault: a Deployment keeps evicted pods, and a Job those that it tried
+ * again.
+ */
 export function faultOf({ slots, wanted, ready }: WorkloadPicture): FaultPicture | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;
   const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));

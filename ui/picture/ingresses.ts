@@ -25,7 +25,12 @@ export function ingressesIn(scene: Scene, isShown: (namespace: string) => boolea
     if (ingress.kind !== "Ingress" || !isShown(ingress.namespace)) continue;
     const routes = ingress.routes.map(({ from, service, port }): RoutePicture => {
       const to = service && keyOf("Service", ingress.namespace, service);
-      return { from, to, name: [service, port].filter(Boolean).join(":"), isMissing: to !== undefined && !scene.has(to) };
+      return {
+        from,
+        to,
+        name: [service, port].filter(Boolean).join(":"),
+        isMissing: to !== undefined && !scene.has(to),
+      };
     });
     ingresses.push({ key, ingress, routes });
   }

@@ -1,7 +1,7 @@
 /** Groups pods by node. Pure. */
 import type { Scene } from "../film/film.js";
 import type { NodeObjectSummary, PodSummary } from "../film/summary.js";
-import { type PodLook, lookOf } from "./pods.js";
+import { lookOf, type PodLook } from "./pods.js";
 
 export interface NodePicture {
   readonly key: string;
@@ -10,7 +10,9 @@ export interface NodePicture {
   readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodLook }[];
 }
 
-/** Why a node cannot run its pods. It is stopped at once, but the control plane says only later that it is not ready. */
+/**
+ * Why a node cannot run its pods. It is stopped at once, but the control plane says only later that it is not ready.
+ */
 export function troubleOf(node: NodeObjectSummary): "stopped" | "notReady" | undefined {
   if (node.stopped) return "stopped";
   return node.ready ? undefined : "notReady";
@@ -18,7 +20,10 @@ export function troubleOf(node: NodeObjectSummary): "stopped" | "notReady" | und
 
 /** Pods without a node come last, in a group without a name. */
 export function machinesOf(scene: Scene, isShown: (namespace: string) => boolean): readonly NodePicture[] {
-  const machines = new Map<string, { key: string; name: string; node: NodeObjectSummary | undefined; pods: NodePicture["pods"][number][] }>();
+  const machines = new Map<
+    string,
+    { key: string; name: string; node: NodeObjectSummary | undefined; pods: NodePicture["pods"][number][] }
+  >();
   const at = (name: string) => {
     const there = machines.get(name) ?? { key: `Node//${name}`, name, node: undefined, pods: [] };
     machines.set(name, there);
@@ -27,9 +32,16 @@ export function machinesOf(scene: Scene, isShown: (namespace: string) => boolean
   for (const [key, glimpse] of scene) {
     if (glimpse.kind === "Node") at(glimpse.name).node = glimpse;
     // finished pods use no resources of a node
-    else if (glimpse.kind === "Pod" && !glimpse.ended && isShown(glimpse.namespace)) at(glimpse.node ?? "").pods.push(podOf(key, glimpse));
+    else if (glimpse.kind === "Pod" && !glimpse.ended && isShown(glimpse.namespace))
+      at(glimpse.node ?? "").pods.push(podOf(key, glimpse));
   }
-  return [...machines.values()].sort((a, b) => Number(a.name === "") - Number(b.name === "") || (a.name < b.name ? -1 : 1));
+  return [...machines.values()].sort(
+    (a, b) => Number(a.name === "") - Number(b.name === "") || (a.name < b.name ? -1 : 1),
+  );
 }
 
-const podOf = (key: string, pod: PodSummary): NodePicture["pods"][number] => ({ key, name: pod.name, look: lookOf(pod) });
+const podOf = (key: string, pod: PodSummary): NodePicture["pods"][number] => ({
+  key,
+  name: pod.name,
+  look: lookOf(pod),
+});

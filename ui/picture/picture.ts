@@ -2,7 +2,7 @@
 import type { Scene } from "../film/film.js";
 import { type IngressPicture, ingressesIn } from "./ingresses.js";
 import { machinesOf, type NodePicture } from "./nodes.js";
-import { policiesIn, type PolicyPicture } from "./policies.js";
+import { type PolicyPicture, policiesIn } from "./policies.js";
 import { type Answering, answeringIn } from "./services.js";
 import { type VolumesPicture, volumesIn } from "./volumes.js";
 import { groupsOf, type WorkloadPicture } from "./workloads.js";

@@ -14,7 +14,14 @@ export function lookOf({ deleting, ended, ready, status }: PodSummary): PodLook 
 }
 
 /** Each state has its own sign, because not all users can tell the colours apart. */
-export const SIGNS: Readonly<Record<PodLook, string>> = { ready: "●", starting: "◐", failing: "✕", ended: "✓", leaving: "◌", missing: "·" };
+export const SIGNS: Readonly<Record<PodLook, string>> = {
+  ready: "●",
+  starting: "◐",
+  failing: "✕",
+  ended: "✓",
+  leaving: "◌",
+  missing: "·",
+};
 
 /** The number at the end of a StatefulSet's pod name; -1 if there is none. */
 export const numberOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? -1);

@@ -1,6 +1,14 @@
 /** Finds which pods NetworkPolicies select, and from where these may be reached. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf, type LabelPairs, type LabelPicker, parseSummaryKey, type PodSummary, type PolicySummary, type ReachPeer } from "../film/summary.js";
+import {
+  keyOf,
+  type LabelPairs,
+  type LabelPicker,
+  type PodSummary,
+  type PolicySummary,
+  parseSummaryKey,
+  type ReachPeer,
+} from "../film/summary.js";
 import { topOf } from "./workloads.js";
 
 export interface PolicyPicture {
@@ -8,7 +16,10 @@ export interface PolicyPicture {
   readonly policy: PolicySummary;
   /** The keys of the pods that it selects. */
   readonly pods: ReadonlySet<string>;
-  /** Who may reach these pods: names of workloads, selectors without a pod, and addresses. Undefined if the policy does not limit this. */
+  /**
+   * Who may reach these pods: names of workloads, selectors without a pod, and addresses. Undefined if the policy does
+   * not limit this.
+   */
   readonly sources: readonly string[] | undefined;
   /** The keys of the workloads and pods among them. */
   readonly allowed: ReadonlySet<string>;
@@ -19,7 +30,10 @@ export interface PolicyPicture {
 const NO_LABELS: LabelPairs = {};
 
 /** Source: staging/src/k8s.io/apimachinery/pkg/labels/selector.go, Requirement.Matches. */
-function meets(labels: LabelPairs, { key, operator, values = [] }: NonNullable<LabelPicker["matchExpressions"]>[number]): boolean {
+function meets(
+  labels: LabelPairs,
+  { key, operator, values = [] }: NonNullable<LabelPicker["matchExpressions"]>[number],
+): boolean {
   const has = Object.hasOwn(labels, key);
   if (operator === "Exists") return has;
   if (operator === "DoesNotExist") return !has;
@@ -27,13 +41,22 @@ function meets(labels: LabelPairs, { key, operator, values = [] }: NonNullable<L
   return operator === "In" ? isIn : !isIn;
 }
 
-export const picks = ({ matchLabels = {}, matchExpressions = [] }: LabelPicker, labels: LabelPairs = NO_LABELS): boolean =>
-  Object.entries(matchLabels).every(([key, value]) => labels[key] === value) && matchExpressions.every((one) => meets(labels, one));
+export const picks = (
+  { matchLabels = {}, matchExpressions = [] }: LabelPicker,
+  labels: LabelPairs = NO_LABELS,
+): boolean =>
+  Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+  matchExpressions.every((one) => meets(labels, one));
 
 /** `app=api, tier in (back)`, as kubectl writes selectors. */
 function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelPicker): string {
   const pairs = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
-  return [...pairs, ...matchExpressions.map(({ key, operator, values }) => `${key} ${operator}${values ? ` (${values.join(", ")})` : ""}`)].join(", ");
+  return [
+    ...pairs,
+    ...matchExpressions.map(
+      ({ key, operator, values }) => `${key} ${operator}${values ? ` (${values.join(", ")})` : ""}`,
+    ),
+  ].join(", ");
 }
 
 type PodsByNamespace = ReadonlyMap<string, readonly (readonly [string, PodSummary])[]>;
@@ -77,7 +100,12 @@ function sourcesOf(
     }
   }
   if (sources.size > 0) return sources;
-  return new Map([[[formatSelector(podSelector), namespaceSelector && formatSelector(namespaceSelector)].filter(Boolean).join(" · "), undefined]]);
+  return new Map([
+    [
+      [formatSelector(podSelector), namespaceSelector && formatSelector(namespaceSelector)].filter(Boolean).join(" · "),
+      undefined,
+    ],
+  ]);
 }
 
 export function policiesIn(scene: Scene, isShown: (namespace: string) => boolean): readonly PolicyPicture[] {

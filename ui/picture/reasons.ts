@@ -1,8 +1,11 @@
-/** Shortens the explanation of `mockube why` for users who see the picture: the cause comes first, then its effects. Pure. */
+/**
+ * Shortens the explanation of `mockube why` for users who see the picture: the cause comes first, then its effects.
+ * Pure.
+ */
 import type { Scene } from "../film/film.js";
 import { keyOf } from "../film/summary.js";
-import { lookOf } from "./pods.js";
 import type { Words } from "../words/index.js";
+import { lookOf } from "./pods.js";
 
 /** The fields of a reason that the page uses. */
 export interface ReasonSummary {
@@ -24,7 +27,8 @@ export interface Explained {
 }
 
 /** The reasons at the end of the chain. */
-const causes = (reason: ReasonSummary): ReasonSummary[] => (reason.below.length === 0 ? [reason] : reason.below.flatMap(causes));
+const causes = (reason: ReasonSummary): ReasonSummary[] =>
+  reason.below.length === 0 ? [reason] : reason.below.flatMap(causes);
 
 /** The reason's own part of its sentence, without the reasons below. */
 function ownWords({ sentence, because, rule }: ReasonSummary): string {
@@ -33,7 +37,10 @@ function ownWords({ sentence, because, rule }: ReasonSummary): string {
 }
 
 /** The explanation in lines, with the cause first. "" if the object waits for nothing. */
-export function summarizeReasons({ reasons, timeStandsStill, text }: Explained, { continues }: Pick<Words, "continues">): string {
+export function summarizeReasons(
+  { reasons, timeStandsStill, text }: Explained,
+  { continues }: Pick<Words, "continues">,
+): string {
   const lines = reasons.flatMap((reason) => [
     ...causes(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
     // without a rule, the line would only repeat what the picture shows
@@ -60,13 +67,24 @@ function stateIn(scene: Scene, key: string): string {
   return pod?.kind === "Pod" ? `${lookOf(pod)} ${pod.status}` : "";
 }
 
-export function waitReason(explained: Explained, { scene, words }: { readonly scene: Scene; readonly words: Pick<Words, "continues"> }): WaitReason {
+export function waitReason(
+  explained: Explained,
+  { scene, words }: { readonly scene: Scene; readonly words: Pick<Words, "continues"> },
+): WaitReason {
   const all = explained.reasons.flatMap(causes);
-  const pods = all.flatMap(({ about }) => (about?.kind === "Pod" ? keyOf("Pod", about.namespace ?? "", about.name) : []));
+  const pods = all.flatMap(({ about }) =>
+    about?.kind === "Pod" ? keyOf("Pod", about.namespace ?? "", about.name) : [],
+  );
   const [first] = all;
   const short = (first?.because ?? "").replace(/\.$/, "");
-  return { text: summarizeReasons(explained, words), short, isStuck: !first?.next, causes: [...new Set(pods)].map((pod) => [pod, stateIn(scene, pod)]) };
+  return {
+    text: summarizeReasons(explained, words),
+    short,
+    isStuck: !first?.next,
+    causes: [...new Set(pods)].map((pod) => [pod, stateIn(scene, pod)]),
+  };
 }
 
 /** Whether a pod has changed since the server gave the reason, so that the text may contradict the picture. */
-export const isOutdated = ({ causes: pods }: WaitReason, scene: Scene): boolean => pods.some(([pod, state]) => stateIn(scene, pod) !== state);
+export const isOutdated = ({ causes: pods }: WaitReason, scene: Scene): boolean =>
+  pods.some(([pod, state]) => stateIn(scene, pod) !== state);

@@ -18,16 +18,22 @@ export function answeringIn(scene: Scene, isShown: (namespace: string) => boolea
       const of = keyOf("Service", glimpse.namespace, glimpse.service);
       const own = answers.get(of) ?? [];
       answers.set(of, own);
-      for (const { pod, address, ready } of glimpse.answers) own.push({ key: pod ? keyOf("Pod", glimpse.namespace, pod) : "", name: pod ?? address, ready });
+      for (const { pod, address, ready } of glimpse.answers)
+        own.push({ key: pod ? keyOf("Pod", glimpse.namespace, pod) : "", name: pod ?? address, ready });
     }
   }
   return services
-    .map(([key, service]) => ({ key, service, answers: (answers.get(key) ?? []).sort((a, b) => (a.name < b.name ? -1 : 1)) }))
+    .map(([key, service]) => ({
+      key,
+      service,
+      answers: (answers.get(key) ?? []).sort((a, b) => (a.name < b.name ? -1 : 1)),
+    }))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
 /** The pod at an address. */
 export function podAt(scene: Scene, address: string): string | undefined {
-  for (const [key, glimpse] of scene) if (glimpse.kind === "Pod" && glimpse.ip === address && !glimpse.ended) return key;
+  for (const [key, glimpse] of scene)
+    if (glimpse.kind === "Pod" && glimpse.ip === address && !glimpse.ended) return key;
   return undefined;
 }

@@ -1,6 +1,9 @@
-/** Tells what changed at a moment of the past: the states of pods, workloads and Services, and what the cluster says about it. Pure. */
+/**
+ * Tells what changed at a moment of the past: the states of pods, workloads and Services, and what the cluster says
+ * about it. Pure.
+ */
 import type { Film } from "../film/film.js";
-import { type EventSummary, type ObjectSummary, keyOf } from "../film/summary.js";
+import { type EventSummary, keyOf, type ObjectSummary } from "../film/summary.js";
 import { troubleOf } from "./nodes.js";
 import { lookOf, type PodLook } from "./pods.js";
 
@@ -29,12 +32,15 @@ interface StoryTime {
   isShown(namespace: string): boolean;
 }
 
-const answersIn = (one: ObjectSummary | undefined): number => (one?.kind === "EndpointSlice" ? one.answers.filter(({ ready }) => ready).length : 0);
+const answersIn = (one: ObjectSummary | undefined): number =>
+  one?.kind === "EndpointSlice" ? one.answers.filter(({ ready }) => ready).length : 0;
 /** The state of a workload, a claim or a node. A ReplicaSet only repeats what its Deployment says. */
 function stateOf(one: ObjectSummary | undefined): string {
   if (one?.kind === "PersistentVolumeClaim") return one.status;
   if (one?.kind === "Node") return troubleOf(one) ? "NotReady" : "Ready";
-  return one && one.kind !== "ReplicaSet" && "ready" in one && typeof one.ready === "number" ? `${one.ready}/${one.wanted ?? "?"}` : "";
+  return one && one.kind !== "ReplicaSet" && "ready" in one && typeof one.ready === "number"
+    ? `${one.ready}/${one.wanted ?? "?"}`
+    : "";
 }
 
 function happeningOf(key: string, before: ObjectSummary | undefined, now: ObjectSummary | undefined): Happening[] {
@@ -47,7 +53,9 @@ function happeningOf(key: string, before: ObjectSummary | undefined, now: Object
   }
   if (one?.kind === "EndpointSlice") {
     const answers = answersIn(now);
-    return answers === answersIn(before) ? [] : [{ key: keyOf("Service", one.namespace, one.service), name: one.service, answers }];
+    return answers === answersIn(before)
+      ? []
+      : [{ key: keyOf("Service", one.namespace, one.service), name: one.service, answers }];
   }
   const status = stateOf(now);
   return !one || status === "" || status === stateOf(before) ? [] : [{ key, name: one.name, status }];

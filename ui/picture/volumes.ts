@@ -31,7 +31,11 @@ function inOrder<T>(all: readonly T[], nameOf: (one: T) => string): T[] {
   return named.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ one }) => one);
 }
 
-function conditionOf(scene: Scene, { deleting, status, storageClass = "" }: ClaimSummary, pods: readonly string[]): ClaimCondition {
+function conditionOf(
+  scene: Scene,
+  { deleting, status, storageClass = "" }: ClaimSummary,
+  pods: readonly string[],
+): ClaimCondition {
   if (deleting) return "leaving";
   if (status === "Bound") return "bound";
   if (status === "Lost") return "lost";
@@ -72,5 +76,8 @@ export function volumesIn(scene: Scene, isShown: (namespace: string) => boolean)
   const loose = volumes
     .filter(([, { name, claim }]) => !taken.has(name) && isShown(parseSummaryKey(claim ?? "").namespace))
     .map(([key, volume]): LooseVolume => ({ key, volume, condition: conditionOfLoose(volume) }));
-  return { claims: inOrder(pictures, ({ key }) => key), loose: inOrder(loose, ({ key, volume }) => volume.claim ?? key) };
+  return {
+    claims: inOrder(pictures, ({ key }) => key),
+    loose: inOrder(loose, ({ key, volume }) => volume.claim ?? key),
+  };
 }

@@ -1,8 +1,16 @@
 /** Groups pods by workload, as the picture shows them. Pure. */
 import type { Scene } from "../film/film.js";
-import { type ClaimSummary, type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary, type WorkloadSummary } from "../film/summary.js";
+import {
+  type ClaimSummary,
+  keyOf,
+  type ObjectSummary,
+  type PodSummary,
+  parseSummaryKey,
+  summaryKey,
+  type WorkloadSummary,
+} from "../film/summary.js";
 import { troubleOf } from "./nodes.js";
-import { type PodLook, lookOf, numberOf } from "./pods.js";
+import { lookOf, numberOf, type PodLook } from "./pods.js";
 
 /** The place of a pod. A StatefulSet has one for each number, even before the pod exists. */
 export interface PodSlot {
@@ -30,7 +38,8 @@ export interface WorkloadPicture {
 /** The most places to draw, because a user may ask for a million pods. */
 const MOST_PLACES = 1000;
 
-const isWorkload = (one: ObjectSummary | undefined): one is WorkloadSummary => one !== undefined && "ready" in one && one.kind !== "Pod" && one.kind !== "Node";
+const isWorkload = (one: ObjectSummary | undefined): one is WorkloadSummary =>
+  one !== undefined && "ready" in one && one.kind !== "Pod" && one.kind !== "Node";
 
 /** The topmost owner that the page shows: the Deployment, not its ReplicaSet. */
 export function topOf(scene: Scene, { owner }: ObjectSummary): string | undefined {
@@ -45,9 +54,19 @@ export function topOf(scene: Scene, { owner }: ObjectSummary): string | undefine
 }
 
 function slotOf(scene: Scene, pod: PodSummary): PodSlot {
-  const claims = pod.claims.map((name) => ({ name, claim: scene.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined }));
+  const claims = pod.claims.map((name) => ({
+    name,
+    claim: scene.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined,
+  }));
   const node = scene.get(keyOf("Node", "", pod.node ?? ""));
-  return { key: summaryKey(pod), name: pod.name, look: lookOf(pod), pod, claims, nodeTrouble: node?.kind === "Node" ? troubleOf(node) : undefined };
+  return {
+    key: summaryKey(pod),
+    name: pod.name,
+    look: lookOf(pod),
+    pod,
+    claims,
+    nodeTrouble: node?.kind === "Node" ? troubleOf(node) : undefined,
+  };
 }
 
 /** The places of a StatefulSet by number. */
@@ -58,7 +77,9 @@ function numbered(scene: Scene, set: WorkloadSummary, pods: readonly PodSummary[
     const missing = `${name}-${i}`;
     if (slots.has(missing)) continue;
     const own = claims.flatMap((template) => {
-      const claim = scene.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as ClaimSummary | undefined;
+      const claim = scene.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as
+        | ClaimSummary
+        | undefined;
       return claim ? { name: claim.name, claim } : [];
     });
     slots.set(missing, { key: keyOf("Pod", namespace, missing), name: missing, look: "missing", claims: own });
@@ -66,7 +87,11 @@ function numbered(scene: Scene, set: WorkloadSummary, pods: readonly PodSummary[
   return [...slots.values()].sort((a, b) => numberOf(a.name) - numberOf(b.name));
 }
 
-function keptClaims(claims: readonly ClaimSummary[], { claims: templates = [], name }: WorkloadSummary, slots: readonly PodSlot[]): ClaimSummary[] {
+function keptClaims(
+  claims: readonly ClaimSummary[],
+  { claims: templates = [], name }: WorkloadSummary,
+  slots: readonly PodSlot[],
+): ClaimSummary[] {
   const used = new Set(slots.flatMap((slot) => slot.claims.map((claim) => claim.name)));
   const own = new Set(templates.map((template) => `${template}-${name}`));
   return claims.filter((claim) => !used.has(claim.name) && own.has(claim.name.replace(/-\d+$/, "")));
@@ -95,18 +120,24 @@ export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean):
     const { kind, namespace, name } = parseSummaryKey(key);
     const own = pods.get(key) ?? [];
     const isNumbered = workload?.kind === "StatefulSet";
-    const slots = isNumbered ? numbered(scene, workload, own) : own.map((pod) => slotOf(scene, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
+    const slots = isNumbered
+      ? numbered(scene, workload, own)
+      : own.map((pod) => slotOf(scene, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
     const kept = isNumbered ? keptClaims(claims.get(namespace) ?? [], workload, slots) : [];
     const ready = workload ? workload.ready : own.filter((pod) => pod.ready).length;
     return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, kept };
   });
-  const order = (group: WorkloadPicture): string => `${ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
+  const order = (group: WorkloadPicture): string =>
+    `${ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
   return groups.sort((a, b) => (order(a) < order(b) ? -1 : 1));
 }
 
 const isThere = ({ look }: PodSlot): boolean => look === "ready" || look === "ended";
 
-/** The keys of objects that may wait for something: workloads, even with all their pods, because a new revision may be stuck, and pods without a workload. */
+/**
+ * The keys of objects that may wait for something: workloads, even with all their pods, because a new revision may be
+ * stuck, and pods without a workload.
+ */
 export function waitingIn(groups: readonly WorkloadPicture[]): string[] {
   return groups.flatMap(({ key, wanted, ready, slots }) => {
     if (wanted === undefined) return slots.filter((slot) => !isThere(slot)).map((slot) => slot.key);
@@ -114,4 +145,13 @@ export function waitingIn(groups: readonly WorkloadPicture[]): string[] {
   });
 }
 
-const ORDER = ["StatefulSet", "Deployment", "ReplicaSet", "ReplicationController", "DaemonSet", "Job", "CronJob", "Pod"];
+const ORDER = [
+  "StatefulSet",
+  "Deployment",
+  "ReplicaSet",
+  "ReplicationController",
+  "DaemonSet",
+  "Job",
+  "CronJob",
+  "Pod",
+];

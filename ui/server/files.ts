@@ -33,9 +33,17 @@ export function fileAt(place: string): PageFile | undefined {
 }
 
 /** Sends the compressed file to browsers that accept it, for slow networks. */
-export async function sendFile({ type, plain, small }: PageFile, { headers }: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function sendFile(
+  { type, plain, small }: PageFile,
+  { headers }: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const isSmall = /\bgzip\b/.test(String(headers["accept-encoding"]));
   response
-    .writeHead(200, { "content-type": type, vary: "accept-encoding", ...(isSmall ? { "content-encoding": "gzip" } : {}) })
+    .writeHead(200, {
+      "content-type": type,
+      vary: "accept-encoding",
+      ...(isSmall ? { "content-encoding": "gzip" } : {}),
+    })
     .end(isSmall ? await small() : plain);
 }

@@ -1,7 +1,7 @@
 /** Follows a cluster for the pages that show it. */
 import { Readable } from "node:stream";
 import type { Cluster } from "../../cluster/index.js";
-import { type FilmChange, Film } from "../film/film.js";
+import { Film, type FilmChange } from "../film/film.js";
 import { summaryKey } from "../film/summary.js";
 import { SEEN } from "./summary.js";
 
@@ -56,7 +56,11 @@ export function follow({ informers }: Pick<Cluster, "informers">): FilmStream {
   });
 
   // existing objects are the beginning, not a change
-  const begun = new Film({ at: Date.now(), scene: fresh.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])), changes: [] });
+  const begun = new Film({
+    at: Date.now(),
+    scene: fresh.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])),
+    changes: [],
+  });
   fresh = [];
   film = begun;
 

@@ -5,17 +5,28 @@ import os from "node:os";
 import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
 
 /** The host name without its port, as browsers write it. */
-const nameIn = (host: string): string => (URL.canParse(`http://${host}`) ? new URL(`http://${host}`).hostname.replace(/\.$/, "") : "");
+const nameIn = (host: string): string =>
+  URL.canParse(`http://${host}`) ? new URL(`http://${host}`).hostname.replace(/\.$/, "") : "";
 
 /**
- * Whether a browser may use this name for a page that listens at `host`. Another site can point its own name at this machine (DNS rebinding), but not an IP
- * address. A page that is open to other machines accepts the names by which they reach it.
+ * Whether a browser may use this name for a page that listens at `host`. Another site can point its own name at this
+ * machine (DNS rebinding), but not an IP address. A page that is open to other machines accepts the names by which they
+ * reach it.
  */
 export function isNameOf(host: string, asked = ""): boolean {
   const name = nameIn(asked);
   const own = ["localhost", host.toLowerCase(), os.hostname().toLowerCase()];
-  return isUnspecifiedAddress(host) || own.includes(name) || name.endsWith(".localhost") || isIP(name.replace(/^\[(.*)\]$/, "$1")) !== 0;
+  return (
+    isUnspecifiedAddress(host) ||
+    own.includes(name) ||
+    name.endsWith(".localhost") ||
+    isIP(name.replace(/^\[(.*)\]$/, "$1")) !== 0
+  );
 }
 
-/** Whether a page of another site sent the request. The browser would hide the answer from it, but the request itself could change something. */
-export const isFromElsewhere = ({ headers: { origin, host } }: IncomingMessage): boolean => origin !== undefined && origin !== `http://${host}`;
+/**
+ * Whether a page of another site sent the request. The browser would hide the answer from it, but the request itself
+ * could change something.
+ */
+export const isFromElsewhere = ({ headers: { origin, host } }: IncomingMessage): boolean =>
+  origin !== undefined && origin !== `http://${host}`;

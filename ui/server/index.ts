@@ -17,10 +17,11 @@ export interface ClusterPage {
 }
 
 /**
- * A token that opens the page of a cluster but cannot be used to log in to the cluster. It stays the same as long as the cluster's credentials, so an open page
- * survives a restart.
+ * A token that opens the page of a cluster but cannot be used to log in to the cluster. It stays the same as long as
+ * the cluster's credentials, so an open page survives a restart.
  */
-export const pageToken = ({ token }: Pick<Cluster, "token">): string => createHmac("sha256", token).update("page").digest("base64url");
+export const pageToken = ({ token }: Pick<Cluster, "token">): string =>
+  createHmac("sha256", token).update("page").digest("base64url");
 
 interface ClusterSite extends PageSite {
   stop(): void;
@@ -51,12 +52,17 @@ interface PageSettings {
   readonly terminals?: Terminals;
 }
 
-/** Checks the port before the cluster starts, so that a start does not fail at the end. Error: the operating system's. */
+/**
+ * Checks the port before the cluster starts, so that a start does not fail at the end. Error: the operating system's.
+ */
 export async function mustBeFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
   (await listenTcp(host, port, (socket) => socket.destroy())).close();
 }
 
-export async function openPage(cluster: Cluster, { host = "127.0.0.1", port, more, terminals }: PageSettings = {}): Promise<ClusterPage> {
+export async function openPage(
+  cluster: Cluster,
+  { host = "127.0.0.1", port, more, terminals }: PageSettings = {},
+): Promise<ClusterPage> {
   const token = pageToken(cluster);
   const site = { ...siteOfCluster(cluster, more), terminals };
   const open = (at: number) => openPages(host, at, sitesBy([[token, () => site]]));

@@ -3,11 +3,11 @@ import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
-import type { Cluster } from "../../cluster/index.js";
+import { describeError, UserError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
+import type { Cluster } from "../../cluster/index.js";
 import { ApiError } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import { UserError, describeError } from "../../client/user-error.js";
 import { fileAt, sendFile } from "./files.js";
 import { isFromElsewhere, isNameOf } from "./hosts.js";
 import { acceptSockets } from "./sockets.js";
@@ -46,8 +46,13 @@ const HEADERS = {
 };
 const MAX_BODY_BYTES = 64 * 1024;
 
-/** Finds the site that a token opens. Tokens are compared by their digests, so the time that it takes reveals nothing about them. */
-export function sitesBy(tokens: readonly (readonly [token: string, site: () => PageSite])[]): (token: string) => PageSite | undefined {
+/**
+ * Finds the site that a token opens. Tokens are compared by their digests, so the time that it takes reveals nothing
+ * about them.
+ */
+export function sitesBy(
+  tokens: readonly (readonly [token: string, site: () => PageSite])[],
+): (token: string) => PageSite | undefined {
   const digest = (token: string): string => createHash("sha256").update(token).digest("base64");
   const sites = new Map(tokens.map(([token, site]) => [digest(token), site]));
   return (shown) => sites.get(digest(shown))?.();
@@ -92,9 +97,14 @@ export async function openPages(host: string, port: number, siteOf: SiteFinder):
       const url = new URL(request.url ?? "/", "http://page");
       const file = fileAt(url.pathname);
       if (file) return sendFile(file, request, response);
-      const site = siteOf((request.headers.authorization ?? "").replace(/^Bearer */, ""), request.socket.remoteAddress ?? "");
-      if (!site) return answer(response, 401, { message: "this link does not work any more: `mockube ui` opens a new one" });
-      if (!isNameOf(host, request.headers.host)) return answer(response, 403, { message: "the page has another address: `mockube ui` prints it" });
+      const site = siteOf(
+        (request.headers.authorization ?? "").replace(/^Bearer */, ""),
+        request.socket.remoteAddress ?? "",
+      );
+      if (!site)
+        return answer(response, 401, { message: "this link does not work any more: `mockube ui` opens a new one" });
+      if (!isNameOf(host, request.headers.host))
+        return answer(response, 403, { message: "the page has another address: `mockube ui` prints it" });
       if (isFromElsewhere(request)) return answer(response, 403, { message: "this is for mockube's own page" });
       await serve(site, request, response, url);
     } catch (error) {

@@ -15,10 +15,15 @@ export function acceptSockets(server: Server, host: string, siteOf: SiteFinder):
     const [protocol, token = ""] = (request.headers["sec-websocket-protocol"] ?? "").split(/, */);
     const { terminals } = siteOf(token, request.socket.remoteAddress ?? "") ?? {};
     const isOurs = isNameOf(host, request.headers.host) && !isFromElsewhere(request);
-    if (!terminals || protocol !== SOCKET_PROTOCOL || request.url !== "/terminal" || !isOurs) return connection.end("HTTP/1.1 403 Forbidden\r\n\r\n");
+    if (!terminals || protocol !== SOCKET_PROTOCOL || request.url !== "/terminal" || !isOurs)
+      return connection.end("HTTP/1.1 403 Forbidden\r\n\r\n");
     connection.on("error", () => {});
     const { WebSocketServer } = await import("ws");
-    sockets ??= new WebSocketServer({ noServer: true, maxPayload: MOST_MESSAGE_BYTES, handleProtocols: () => SOCKET_PROTOCOL });
+    sockets ??= new WebSocketServer({
+      noServer: true,
+      maxPayload: MOST_MESSAGE_BYTES,
+      handleProtocols: () => SOCKET_PROTOCOL,
+    });
     sockets.handleUpgrade(request, connection, head, terminals);
   });
   return () => {

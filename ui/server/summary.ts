@@ -1,5 +1,12 @@
 /** Reduces objects to what the picture shows. */
-import type { KubeObject, ResourceRef } from "../../cluster/index.js";
+
+import { podSummary } from "../../api/kinds/core/pod/printer.js";
+import type {
+  IngressBackend,
+  IngressSpec,
+  NetworkPolicyPort,
+  NetworkPolicySpec,
+} from "../../api/kinds/schema/api/networking.v1.js";
 import {
   CLAIMS,
   CRON_JOBS,
@@ -15,11 +22,10 @@ import {
   STATEFUL_SETS,
   VOLUMES,
 } from "../../client/api.js";
+import type { KubeObject, ResourceRef } from "../../cluster/index.js";
 import { REVISION } from "../../controllers/deployment/annotations.js";
-import type { IngressBackend, IngressSpec, NetworkPolicyPort, NetworkPolicySpec } from "../../api/kinds/schema/api/networking.v1.js";
-import { podSummary } from "../../api/kinds/core/pod/printer.js";
 import { isStopped } from "../../kubelet/node/status.js";
-import { type ObjectSummary, keyOf, type WorkloadSummary, type SummaryBase } from "../film/summary.js";
+import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../film/summary.js";
 
 function summarizeMetadata({ metadata }: KubeObject): SummaryBase {
   const { namespace = "", name = "", ownerReferences = [], deletionTimestamp } = metadata;
@@ -33,13 +39,17 @@ function summarizeMetadata({ metadata }: KubeObject): SummaryBase {
 }
 
 const isTrue = (object: KubeObject, type: string): boolean =>
-  (object.status?.conditions ?? []).some((one: { type: string; status: string }) => one.type === type && one.status === "True");
+  (object.status?.conditions ?? []).some(
+    (one: { type: string; status: string }) => one.type === type && one.status === "True",
+  );
 
 const claimsOf = (pod: KubeObject): string[] =>
-  (pod.spec?.volumes ?? []).flatMap((volume: { name: string; persistentVolumeClaim?: { claimName: string }; ephemeral?: object }) => {
-    if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim.claimName;
-    return volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : [];
-  });
+  (pod.spec?.volumes ?? []).flatMap(
+    (volume: { name: string; persistentVolumeClaim?: { claimName: string }; ephemeral?: object }) => {
+      if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim.claimName;
+      return volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : [];
+    },
+  );
 
 function summarizePod(pod: KubeObject): ObjectSummary {
   const { status } = podSummary(pod, { now: 0 });
@@ -52,7 +62,10 @@ function summarizePod(pod: KubeObject): ObjectSummary {
     status,
     ready: isTrue(pod, "Ready"),
     ...(phase === "Succeeded" || phase === "Failed" ? { ended: true } : {}),
-    restarts: containerStatuses.reduce((sum: number, one: { restartCount?: number }) => sum + (one.restartCount ?? 0), 0),
+    restarts: containerStatuses.reduce(
+      (sum: number, one: { restartCount?: number }) => sum + (one.restartCount ?? 0),
+      0,
+    ),
     node: nodeName || undefined,
     ip: podIP || undefined,
     host: subdomain ? `${hostname || pod.metadata.name}.${subdomain}` : undefined,
@@ -72,7 +85,11 @@ const workload =
 const replicas = ({ spec, status }: KubeObject) => ({ wanted: spec?.replicas ?? 1, ready: status?.readyReplicas ?? 0 });
 
 function summarizeEndpoints(slice: KubeObject): ObjectSummary {
-  const answers = (slice.endpoints ?? []) as { addresses: string[]; conditions?: { ready?: boolean }; targetRef?: { kind?: string; name?: string } }[];
+  const answers = (slice.endpoints ?? []) as {
+    addresses: string[];
+    conditions?: { ready?: boolean };
+    targetRef?: { kind?: string; name?: string };
+  }[];
   return {
     ...summarizeMetadata(slice),
     kind: "EndpointSlice",
@@ -87,28 +104,53 @@ function summarizeEndpoints(slice: KubeObject): ObjectSummary {
 
 function summarizeIngress(ingress: KubeObject): ObjectSummary {
   const { defaultBackend, rules = [] }: IngressSpec = ingress.spec ?? {};
-  const route = (from: string, { service }: IngressBackend) => ({ from, service: service?.name, port: service?.port?.name || service?.port?.number });
+  const route = (from: string, { service }: IngressBackend) => ({
+    from,
+    service: service?.name,
+    port: service?.port?.name || service?.port?.number,
+  });
   return {
     ...summarizeMetadata(ingress),
     kind: "Ingress",
     routes: [
-      ...rules.flatMap(({ host, http }) => (http?.paths ?? []).map(({ path, backend }) => route(`${host || "*"}${path || "/"}`, backend))),
+      ...rules.flatMap(({ host, http }) =>
+        (http?.paths ?? []).map(({ path, backend }) => route(`${host || "*"}${path || "/"}`, backend)),
+      ),
       ...(defaultBackend ? [route("*", defaultBackend)] : []),
     ],
   };
 }
 
-const portsOf = ({ port = "", endPort, protocol = "TCP" }: NetworkPolicyPort): string => `${port}${endPort ? `-${endPort}` : ""}/${protocol}`;
+const portsOf = ({ port = "", endPort, protocol = "TCP" }: NetworkPolicyPort): string =>
+  `${port}${endPort ? `-${endPort}` : ""}/${protocol}`;
 
 function summarizePolicy(policy: KubeObject): ObjectSummary {
   const { podSelector = {}, policyTypes = ["Ingress"], ingress = [] }: NetworkPolicySpec = policy.spec ?? {};
   // an empty list of peers allows all connections, as a missing one does
-  const rules = ingress.map(({ from, ports = [] }) => ({ from: from?.length ? from : undefined, ports: ports.map(portsOf) }));
-  return { ...summarizeMetadata(policy), kind: "NetworkPolicy", pods: podSelector, ...(policyTypes.includes("Ingress") ? { ingress: rules } : {}) };
+  const rules = ingress.map(({ from, ports = [] }) => ({
+    from: from?.length ? from : undefined,
+    ports: ports.map(portsOf),
+  }));
+  return {
+    ...summarizeMetadata(policy),
+    kind: "NetworkPolicy",
+    pods: podSelector,
+    ...(policyTypes.includes("Ingress") ? { ingress: rules } : {}),
+  };
 }
 
 function summarizeEvent(event: KubeObject): ObjectSummary {
-  const { involvedObject = {}, type, reason = "", message = "", count, series, lastTimestamp, eventTime, metadata } = event;
+  const {
+    involvedObject = {},
+    type,
+    reason = "",
+    message = "",
+    count,
+    series,
+    lastTimestamp,
+    eventTime,
+    metadata,
+  } = event;
   return {
     ...summarizeMetadata(event),
     kind: "Event",
@@ -124,7 +166,10 @@ function summarizeEvent(event: KubeObject): ObjectSummary {
 const portText = ({ port, protocol }: { port: number; protocol?: string }): string => `${port}/${protocol ?? "TCP"}`;
 
 /** The resources that the page shows, and how each object is reduced. */
-export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: (object: KubeObject) => ObjectSummary }[] = [
+export const SEEN: readonly {
+  readonly resource: ResourceRef;
+  readonly glimpse: (object: KubeObject) => ObjectSummary;
+}[] = [
   {
     resource: NODES,
     glimpse: (node) => ({
@@ -147,14 +192,26 @@ export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: 
   { resource: DEPLOYMENTS, glimpse: workload("Deployment", replicas) },
   {
     resource: REPLICA_SETS,
-    glimpse: workload("ReplicaSet", (set) => ({ ...replicas(set), revision: Number(set.metadata.annotations?.[REVISION]) || undefined })),
+    glimpse: workload("ReplicaSet", (set) => ({
+      ...replicas(set),
+      revision: Number(set.metadata.annotations?.[REVISION]) || undefined,
+    })),
   },
   { resource: REPLICATION_CONTROLLERS, glimpse: workload("ReplicationController", replicas) },
   {
     resource: DAEMON_SETS,
-    glimpse: workload("DaemonSet", ({ status }) => ({ wanted: status?.desiredNumberScheduled ?? 0, ready: status?.numberReady ?? 0 })),
+    glimpse: workload("DaemonSet", ({ status }) => ({
+      wanted: status?.desiredNumberScheduled ?? 0,
+      ready: status?.numberReady ?? 0,
+    })),
   },
-  { resource: JOBS, glimpse: workload("Job", ({ spec, status }) => ({ wanted: spec?.completions ?? undefined, ready: status?.succeeded ?? 0 })) },
+  {
+    resource: JOBS,
+    glimpse: workload("Job", ({ spec, status }) => ({
+      wanted: spec?.completions ?? undefined,
+      ready: status?.succeeded ?? 0,
+    })),
+  },
   { resource: CRON_JOBS, glimpse: workload("CronJob", () => ({ ready: 0 })) },
   {
     resource: CLAIMS,
@@ -171,7 +228,9 @@ export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: 
     resource: VOLUMES,
     glimpse: (volume) => {
       const { capacity, claimRef } = volume.spec ?? {};
-      const claim = claimRef ? { claim: keyOf("PersistentVolumeClaim", claimRef.namespace ?? "", claimRef.name ?? "") } : {};
+      const claim = claimRef
+        ? { claim: keyOf("PersistentVolumeClaim", claimRef.namespace ?? "", claimRef.name ?? "") }
+        : {};
       return {
         ...summarizeMetadata(volume),
         kind: "PersistentVolume",
@@ -184,19 +243,33 @@ export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: 
   },
   {
     resource: { group: "storage.k8s.io", version: "v1", resource: "storageclasses" },
-    glimpse: (one) => ({ ...summarizeMetadata(one), kind: "StorageClass", ...(one.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}) }),
+    glimpse: (one) => ({
+      ...summarizeMetadata(one),
+      kind: "StorageClass",
+      ...(one.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}),
+    }),
   },
   {
     resource: { group: "", version: "v1", resource: "services" },
     glimpse: (service) => {
       const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
       const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
-      return { ...summarizeMetadata(service), kind: "Service", ip, type, ports: ports.map(portText), ...(selector ? { selector } : {}) };
+      return {
+        ...summarizeMetadata(service),
+        kind: "Service",
+        ip,
+        type,
+        ports: ports.map(portText),
+        ...(selector ? { selector } : {}),
+      };
     },
   },
   { resource: { group: "networking.k8s.io", version: "v1", resource: "ingresses" }, glimpse: summarizeIngress },
   { resource: { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" }, glimpse: summarizePolicy },
-  { resource: NAMESPACES, glimpse: (one) => ({ ...summarizeMetadata(one), kind: "Namespace", labels: one.metadata.labels }) },
+  {
+    resource: NAMESPACES,
+    glimpse: (one) => ({ ...summarizeMetadata(one), kind: "Namespace", labels: one.metadata.labels }),
+  },
   { resource: { group: "discovery.k8s.io", version: "v1", resource: "endpointslices" }, glimpse: summarizeEndpoints },
   { resource: EVENTS, glimpse: summarizeEvent },
 ];

@@ -55,7 +55,10 @@ export interface ShellInvocation {
 }
 
 /** Opens a shell for each page that asks for one. Undefined on systems that the library does not support. */
-export async function terminalsFor({ words: [command = "", ...args], env }: ShellInvocation, folder: string): Promise<Terminals | undefined> {
+export async function terminalsFor(
+  { words: [command = "", ...args], env }: ShellInvocation,
+  folder: string,
+): Promise<Terminals | undefined> {
   const library = await import("@lydell/node-pty").catch(() => undefined);
   if (!library) return undefined;
   return (socket) => joinPage(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));

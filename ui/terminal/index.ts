@@ -15,8 +15,8 @@ interface Spoken {
 }
 
 /**
- * Accepts text that is not typed with a key, for example from an emoji menu. In screen reader mode, the library ignores such text (CoreBrowserTerminal
- * _inputEvent).
+ * Accepts text that is not typed with a key, for example from an emoji menu. In screen reader mode, the library ignores
+ * such text (CoreBrowserTerminal _inputEvent).
  */
 function takeText(terminal: Terminal): void {
   let isTyped = false;

@@ -7,7 +7,8 @@ import { List } from "./list.js";
 
 /** The state of the pod: a short text of the page's own, or kubectl's status if something is wrong. */
 export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, words: Words): string {
-  if (look === "failing" || look === "starting") return pod?.status === "Running" ? words.notReady : (pod?.status ?? "");
+  if (look === "failing" || look === "starting")
+    return pod?.status === "Running" ? words.notReady : (pod?.status ?? "");
   return words.looks[look];
 }
 

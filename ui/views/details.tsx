@@ -9,8 +9,8 @@ import type { Words } from "../words/index.js";
 import { Belonging, Choose } from "./choose.js";
 import { Commands } from "./commands.js";
 import { EventList, latestEvents } from "./events.js";
-import { List } from "./list.js";
 import { Icon } from "./icon.js";
+import { List } from "./list.js";
 import { Log } from "./log.js";
 import { PodFacts } from "./pod-facts.js";
 import { Reason } from "./reason.js";
@@ -27,7 +27,9 @@ const MOST = 20;
 
 const SHORT_KINDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "PVC", PersistentVolume: "PV" };
 
-/** The names of what belongs to the object, for users who do not see it light up: with a screen reader, or on a phone. */
+/**
+ * The names of what belongs to the object, for users who do not see it light up: with a screen reader, or on a phone.
+ */
 function Together({ of, state }: { readonly of: string; readonly state: PageState }) {
   const { words } = state;
   const belonging = useContext(Belonging);
@@ -64,7 +66,9 @@ function Together({ of, state }: { readonly of: string; readonly state: PageStat
 /** That nothing is missing. A pod says this among its facts. */
 function Rest({ of, words }: { readonly of: ObjectSummary; readonly words: Words }) {
   if (of.kind === "Pod" || of.kind === "CronJob" || !("wanted" in of)) return null;
-  return <p class="answer">● {of.kind === "Job" ? words.doneOf(of.ready, of.wanted) : words.readyOf(of.ready, of.wanted)}</p>;
+  return (
+    <p class="answer">● {of.kind === "Job" ? words.doneOf(of.ready, of.wanted) : words.readyOf(of.ready, of.wanted)}</p>
+  );
 }
 
 /** The details of the selected object. */
@@ -77,7 +81,13 @@ export function Details({ of: { key, gone, why, isAtRest, yaml, containers }, st
   const present = moment !== undefined && <small> ({words.now})</small>;
   return (
     <section class="details" aria-labelledby="details">
-      <button type="button" class="close" aria-label={words.close} title={words.close} onClick={() => actions.choose(undefined)}>
+      <button
+        type="button"
+        class="close"
+        aria-label={words.close}
+        title={words.close}
+        onClick={() => actions.choose(undefined)}
+      >
         ✕
       </button>
       <h2 id="details" tabIndex={-1}>

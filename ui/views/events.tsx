@@ -13,7 +13,8 @@ export function latestEvents(state: PageState, about?: string): EventSummary[] {
   const isShown = shows(state);
   const events: EventSummary[] = [];
   for (const one of sceneOf(state).values())
-    if (one.kind === "Event" && (about === undefined ? isShown(one.namespace) && isNews(one) : one.about === about)) events.push(one);
+    if (one.kind === "Event" && (about === undefined ? isShown(one.namespace) && isNews(one) : one.about === about))
+      events.push(one);
   // reversed first, so that within one second the latest Event comes first
   return events
     .reverse()

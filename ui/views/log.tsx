@@ -15,7 +15,12 @@ function showEnd(log: HTMLElement): void {
   log.style.paddingBottom = "";
   const hidden = log.scrollHeight - log.clientHeight;
   let first = log.lastElementChild as HTMLElement | null;
-  for (let before = first; before && before.offsetTop >= hidden; before = before.previousElementSibling as HTMLElement | null) first = before;
+  for (
+    let before = first;
+    before && before.offsetTop >= hidden;
+    before = before.previousElementSibling as HTMLElement | null
+  )
+    first = before;
   if (first && hidden > 0) log.style.paddingBottom = `${Math.max(0, first.offsetTop - hidden)}px`;
   log.scrollTop = log.scrollHeight;
 }
@@ -28,7 +33,10 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
   const place = useRef<HTMLPreElement>(null);
   const isAtEnd = useRef(true);
   // a log ends with its container, and the status and the number of restarts say that there is another one
-  useEffect(() => follow({ pod: of, container, hear: (now) => setLines([...now]) }), [follow, of, container, status, restarts]);
+  useEffect(
+    () => follow({ pod: of, container, hear: (now) => setLines([...now]) }),
+    [follow, of, container, status, restarts],
+  );
   useEffect(() => {
     const { current } = place;
     if (current && isAtEnd.current) showEnd(current);
@@ -42,7 +50,11 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
       <div class="choice">
         <h3>{words.log}</h3>
         {containers && (
-          <select aria-label={words.container} value={container} onChange={(event) => choose(event.currentTarget.value)}>
+          <select
+            aria-label={words.container}
+            value={container}
+            onChange={(event) => choose(event.currentTarget.value)}
+          >
             {containers.map((one) => (
               <option key={one} value={one}>
                 {one}
@@ -51,8 +63,17 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
           </select>
         )}
       </div>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
-      <pre ref={place} class="log" role="log" aria-live="off" tabIndex={0} aria-label={words.log} lang="en" onScroll={noticeEnd}>
+      <pre
+        ref={place}
+        class="log"
+        role="log"
+        aria-live="off"
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be reachable by keyboard
+        tabIndex={0}
+        aria-label={words.log}
+        lang="en"
+        onScroll={noticeEnd}
+      >
         {lines.length > 0
           ? lines.map((line, i) => (
               <span key={i}>

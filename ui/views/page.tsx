@@ -3,9 +3,9 @@ import type { Actions } from "../actions.js";
 import { reasonsAt } from "../film/told.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
-import { type PageState, sceneOf, shows } from "../state.js";
 import { belongingTo } from "../picture/belonging.js";
 import { pictureOf } from "../picture/picture.js";
+import { type PageState, sceneOf, shows } from "../state.js";
 import { Belonging, Chosen } from "./choose.js";
 import { Details } from "./details.js";
 import { Events } from "./events.js";
@@ -23,7 +23,10 @@ interface PageProps {
 
 const NONE: ReadonlySet<string> = new Set();
 
-/** What belongs to the chosen object. The same set as before if it has the same content, because each new set draws all names again. */
+/**
+ * What belongs to the chosen object. The same set as before if it has the same content, because each new set draws all
+ * names again.
+ */
 function useBelonging(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);
   const now = state.details ? belongingTo(sceneOf(state), state.details.key) : NONE;

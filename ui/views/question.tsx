@@ -50,17 +50,27 @@ export function Question({ state, actions }: QuestionProps) {
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const { elements } = event.currentTarget;
-    const said = (name: string): string => (elements.namedItem(name) as HTMLInputElement | HTMLSelectElement).value.trim();
+    const said = (name: string): string =>
+      (elements.namedItem(name) as HTMLInputElement | HTMLSelectElement).value.trim();
     actions.ask(said("name"), said("from"), said("type"));
   };
   return (
     <form class="question" onSubmit={submit}>
       <h3>{words.ask}</h3>
       <label>
-        {words.askName} <input name="name" required autocomplete="off" autocapitalize="off" spellcheck={false} placeholder="web-0.nginx" />
+        {words.askName}{" "}
+        <input
+          name="name"
+          required
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          placeholder="web-0.nginx"
+        />
       </label>{" "}
       <label>
-        {words.askFrom} <input name="from" required autocapitalize="off" spellcheck={false} defaultValue={namespace || "default"} />
+        {words.askFrom}{" "}
+        <input name="from" required autocapitalize="off" spellcheck={false} defaultValue={namespace || "default"} />
       </label>{" "}
       <select name="type" aria-label="type">
         {TYPES.map((type) => (

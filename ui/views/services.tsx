@@ -46,7 +46,11 @@ function Service({ of: { key, service, answers }, state }: ServiceProps) {
       <Choose of={key} class="name">
         {name}
       </Choose>{" "}
-      <small>{[namespaceShown(state, namespace), ip ?? (isElsewhere ? type : words.headless), ...ports].filter(Boolean).join(" · ")}</small>
+      <small>
+        {[namespaceShown(state, namespace), ip ?? (isElsewhere ? type : words.headless), ...ports]
+          .filter(Boolean)
+          .join(" · ")}
+      </small>
       {!isElsewhere && " → "}
       {!isElsewhere && answers.length === 0 && <span class="nobody">{words.nobody}</span>}
       {!isElsewhere &&

@@ -6,10 +6,17 @@ const GENERATED_NAME = /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 export const isGenerated = (volume: string): boolean => GENERATED_NAME.test(volume);
 
-/** The size and the class of a volume whose name is generated. Undefined for other objects, which their names describe. */
-export function volumeFacts(scene: Scene, key: string): { readonly size: string; readonly storageClass?: string } | undefined {
+/**
+ * The size and the class of a volume whose name is generated. Undefined for other objects, which their names describe.
+ */
+export function volumeFacts(
+  scene: Scene,
+  key: string,
+): { readonly size: string; readonly storageClass?: string } | undefined {
   const one = scene.get(key);
-  return one?.kind === "PersistentVolume" && one.size && isGenerated(one.name) ? { size: one.size, storageClass: one.storageClass } : undefined;
+  return one?.kind === "PersistentVolume" && one.size && isGenerated(one.name)
+    ? { size: one.size, storageClass: one.storageClass }
+    : undefined;
 }
 
 /** The name of an object. Of a generated one, only screen readers get all of it, and others see what it stands for. */

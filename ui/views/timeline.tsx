@@ -1,8 +1,8 @@
 import type { TargetedMouseEvent } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { SPEEDS } from "../film/player.js";
 import { stopsOf } from "../film/moments.js";
+import { SPEEDS } from "../film/player.js";
 import { SIGNS } from "../picture/pods.js";
 import { type Happening, storyOf } from "../picture/story.js";
 import { type PageState, shows } from "../state.js";
@@ -18,7 +18,10 @@ interface TimeProps {
   readonly actions: Actions;
 }
 
-/** A slider with one step for the beginning and for each change, so that the arrow keys go through them. Now is after the last change. */
+/**
+ * A slider with one step for the beginning and for each change, so that the arrow keys go through them. Now is after
+ * the last change.
+ */
 export function TimeLine({ state, actions }: TimeProps) {
   const { words, film, moment, isLive, isPlaying } = state;
   const stops = stopsOf(film, shows(state));
@@ -33,7 +36,13 @@ export function TimeLine({ state, actions }: TimeProps) {
   const label = isPlaying ? words.pause : words.play;
   return (
     <>
-      <button type="button" class="play" aria-label={label} title={label} onClick={isPlaying ? actions.pause : actions.play}>
+      <button
+        type="button"
+        class="play"
+        aria-label={label}
+        title={label}
+        onClick={isPlaying ? actions.pause : actions.play}
+      >
         <svg viewBox="0 0 10 10" aria-hidden="true">
           <path d={isPlaying ? "M2 1h2v8H2zM6 1h2v8H6z" : "M2 1l7 4-7 4z"} />
         </svg>
@@ -73,7 +82,10 @@ function textOf({ key, look, status, answers }: Happening, words: Words): string
 /** While changes are played, the first object that changes is scrolled into view. */
 function useSight(key: string | undefined, isPlaying: boolean): void {
   useEffect(() => {
-    if (isPlaying && key) document.querySelector(`.map [data-choose="${CSS.escape(key)}"]`)?.scrollIntoView({ block: "nearest", behavior: "smooth" });
+    if (isPlaying && key)
+      document
+        .querySelector(`.map [data-choose="${CSS.escape(key)}"]`)
+        ?.scrollIntoView({ block: "nearest", behavior: "smooth" });
   }, [key, isPlaying]);
 }
 
@@ -98,7 +110,12 @@ export function StoryLine({ state, actions, moment }: TimeProps & { readonly mom
         >
           ◂
         </button>
-        <button type="button" aria-label={words.stepOn} title={words.stepOn} onClick={() => actions.goTo(stops.find((one) => one > moment))}>
+        <button
+          type="button"
+          aria-label={words.stepOn}
+          title={words.stepOn}
+          onClick={() => actions.goTo(stops.find((one) => one > moment))}
+        >
           ▸
         </button>
       </div>

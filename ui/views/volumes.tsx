@@ -48,7 +48,11 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
         </>
       )}
       {volume && (
-        <Choose of={keyOf("PersistentVolume", "", volume)} class={condition === "bound" ? "state ready" : undefined} title={volume}>
+        <Choose
+          of={keyOf("PersistentVolume", "", volume)}
+          class={condition === "bound" ? "state ready" : undefined}
+          title={volume}
+        >
           {condition === "bound" ? <BoundTo volume={volume} words={words} /> : volume}
         </Choose>
       )}{" "}

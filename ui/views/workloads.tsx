@@ -1,6 +1,6 @@
 import { summaryKey } from "../film/summary.js";
-import { Code } from "../lab/markdown.js";
 import type { ShownReason } from "../film/told.js";
+import { Code } from "../lab/markdown.js";
 import { faultOf } from "../picture/faults.js";
 import type { ScenePicture } from "../picture/picture.js";
 import { type WorkloadPicture, waitingIn } from "../picture/workloads.js";
@@ -21,14 +21,22 @@ interface WorkloadProps {
   readonly waits: ReadonlyMap<string, ShownReason>;
 }
 
-function Title({ of: { key, kind, name, namespace, ready, wanted }, state, look }: Omit<WorkloadProps, "waits"> & { readonly look: string }) {
+function Title({
+  of: { key, kind, name, namespace, ready, wanted },
+  state,
+  look,
+}: Omit<WorkloadProps, "waits"> & { readonly look: string }) {
   const { words } = state;
   const apart = namespaceShown(state, namespace);
   if (name === "") return <h3>{[words.loosePods, apart].filter(Boolean).join(" · ")}</h3>;
   return (
     <h3>
       <Icon of={kind} /> <Choose of={key}>{name}</Choose> <small>{[kind, apart].filter(Boolean).join(" · ")}</small>{" "}
-      {kind !== "CronJob" && <span class={`count ${look}`}>{kind === "Job" ? words.doneOf(ready, wanted) : words.readyOf(ready, wanted)}</span>}
+      {kind !== "CronJob" && (
+        <span class={`count ${look}`}>
+          {kind === "Job" ? words.doneOf(ready, wanted) : words.readyOf(ready, wanted)}
+        </span>
+      )}
     </h3>
   );
 }
@@ -40,7 +48,11 @@ function Workload({ of, state, waits }: WorkloadProps) {
   const reasons = waitingIn([of]).flatMap((waiting) => waits.get(waiting) ?? []);
   return (
     <section class={`group ${kind}`}>
-      <Title of={of} state={state} look={isFault ? "lost" : reasons.length > 0 || (wanted !== undefined && ready < wanted) ? "lacks" : ""} />
+      <Title
+        of={of}
+        state={state}
+        look={isFault ? "lost" : reasons.length > 0 || (wanted !== undefined && ready < wanted) ? "lacks" : ""}
+      />
       {reasons.map(({ text, isOld }) => (
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}
@@ -67,13 +79,19 @@ function Workload({ of, state, waits }: WorkloadProps) {
   );
 }
 
-export function Workloads({ state, picture: { groups }, waits }: Omit<WorkloadProps, "of"> & { readonly picture: ScenePicture }) {
+export function Workloads({
+  state,
+  picture: { groups },
+  waits,
+}: Omit<WorkloadProps, "of"> & { readonly picture: ScenePicture }) {
   const { words, moment } = state;
   return (
     <section class="workloads" aria-labelledby="workloads">
       <h2 id="workloads">{words.workloads}</h2>
       {groups.length === 0 && <p class="empty">{words.noWorkloads}</p>}
-      {groups.length === 0 && !state.lab && moment === undefined && <Code text="kubectl create deployment web --image nginx --replicas 3" />}
+      {groups.length === 0 && !state.lab && moment === undefined && (
+        <Code text="kubectl create deployment web --image nginx --replicas 3" />
+      )}
       {groups.map((one) => (
         <Workload key={one.key} of={one} state={state} waits={waits} />
       ))}

@@ -43,9 +43,18 @@ export const en = {
   workloads: "Workloads",
   noWorkloads: "No pods. What you create with kubectl appears here at once.",
   loosePods: "Pods on their own",
-  readyOf: (ready: number, wanted: number | undefined) => (wanted === undefined ? `${ready} ready` : `${ready} of ${wanted} ready`),
-  doneOf: (done: number, wanted: number | undefined) => (wanted === undefined ? `${done} done` : `${done} of ${wanted} done`),
-  looks: { ready: "Ready", starting: "starting", failing: "failing", ended: "done", leaving: "terminating", missing: "not created yet" },
+  readyOf: (ready: number, wanted: number | undefined) =>
+    wanted === undefined ? `${ready} ready` : `${ready} of ${wanted} ready`,
+  doneOf: (done: number, wanted: number | undefined) =>
+    wanted === undefined ? `${done} done` : `${done} of ${wanted} done`,
+  looks: {
+    ready: "Ready",
+    starting: "starting",
+    failing: "failing",
+    ended: "done",
+    leaving: "terminating",
+    missing: "not created yet",
+  },
   onNode: (node: string) => `on ${node}`,
   noNode: "without a node",
   restarts: (count: number) => (count === 1 ? "1 restart" : `${count} restarts`),
@@ -131,7 +140,8 @@ export const en = {
   nextTask: "Next task",
   examOver: "the exam is over",
   resultStays: "The exam is over, and this result stays.",
-  examAgain: (command: string) => `To take it again, end the shell of this lab with Ctrl-D, then run \`${command}\`. This deletes the result and your files.`,
+  examAgain: (command: string) =>
+    `To take it again, end the shell of this lab with Ctrl-D, then run \`${command}\`. This deletes the result and your files.`,
   notBegun: "not begun",
   minutesLeft: (minutes: number) => `${minutes} min left`,
   terminal: "Terminal",

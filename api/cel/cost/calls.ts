@@ -1,10 +1,11 @@
 /**
- * The estimated cost of a call, and the size of its result. Sources: cel-go checker/cost.go functionCost; apiserver pkg/cel/library/cost.go EstimateCallCost.
+ * The estimated cost of a call, and the size of its result. Sources: cel-go checker/cost.go functionCost; apiserver
+ * pkg/cel/library/cost.go EstimateCallCost.
  */
 import type { Overload } from "../declarations.js";
 import type { CallEstimate, Estimate } from "./arguments.js";
 import { COLLECTIONS } from "./collections.js";
-import { add, fixed, MOST, multiply, NOTHING, ONE, type CostRange, scale, union } from "./range.js";
+import { add, type CostRange, fixed, MOST, multiply, NOTHING, ONE, scale, union } from "./range.js";
 import { CHECK_COST, LIST_COST, PATTERN_FACTOR, STRING_FACTOR, STRUCT_COST } from "./runtime.js";
 
 interface CelCall {
@@ -17,10 +18,12 @@ interface CelCall {
 type Arguments = Parameters<Estimate>[0];
 
 const traversal = (size: CostRange): CostRange => scale(size, STRING_FACTOR);
-const pattern = (text: CostRange, regex: CostRange): CostRange => multiply(traversal(add(text, ONE)), scale(regex, PATTERN_FACTOR));
+const pattern = (text: CostRange, regex: CostRange): CostRange =>
+  multiply(traversal(add(text, ONE)), scale(regex, PATTERN_FACTOR));
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
-const each = (names: string, estimate: Estimate): [string, Estimate][] => names.split(" ").map((name) => [name, estimate]);
+const each = (names: string, estimate: Estimate): [string, Estimate][] =>
+  names.split(" ").map((name) => [name, estimate]);
 
 /** Reads every element, and the whole text of each string. */
 const overElements: Estimate = (args) => {
@@ -34,9 +37,22 @@ const overElements: Estimate = (args) => {
 const replace: Estimate = (args) => {
   const { size } = args[0];
   const [from, to] = [args[1].size, args[2].size];
-  const most = from.min === 0 ? [Math.min(size.max + 1, MOST), size.max] : to.max <= from.min ? [0, size.max] : [Math.ceil(size.max / from.min), 0];
-  const least = from.max === 0 ? [Math.min(size.min + 1, MOST), size.min] : from.max <= to.min ? [0, size.min] : [Math.ceil(size.min / from.max), 0];
-  const [count, kept] = [0, 1].map((i) => ({ min: least[i] as number, max: most[i] as number })) as [CostRange, CostRange];
+  const most =
+    from.min === 0
+      ? [Math.min(size.max + 1, MOST), size.max]
+      : to.max <= from.min
+        ? [0, size.max]
+        : [Math.ceil(size.max / from.min), 0];
+  const least =
+    from.max === 0
+      ? [Math.min(size.min + 1, MOST), size.min]
+      : from.max <= to.min
+        ? [0, size.min]
+        : [Math.ceil(size.min / from.max), 0];
+  const [count, kept] = [0, 1].map((i) => ({ min: least[i] as number, max: most[i] as number })) as [
+    CostRange,
+    CostRange,
+  ];
   return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(count, to), kept) };
 };
 
@@ -59,7 +75,8 @@ const join: Estimate = (args) => {
 const ADDRESS: CostRange = { min: 4, max: 16 };
 const PREFIXES = traversal(add(ADDRESS, ADDRESS));
 /** A string must be parsed first. */
-const parsed = (args: Arguments, overload: Overload | undefined): CostRange => (overload?.args[1]?.kind === "string" ? traversal(args[1].size) : NOTHING);
+const parsed = (args: Arguments, overload: Overload | undefined): CostRange =>
+  overload?.args[1]?.kind === "string" ? traversal(args[1].size) : NOTHING;
 
 const selector: Estimate = (args) => {
   const { size } = args[1];
@@ -75,12 +92,18 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ["check", () => ({ cost: fixed(CHECK_COST) })],
   ...each("fieldSelector labelSelector", selector),
   ...each("isSorted sum max min indexOf lastIndexOf", overElements),
-  ...each("url jsonpatch.escapeKey lowerAscii upperAscii substring trim", (args) => ({ cost: traversal(args[0].size), size: args[0].size })),
+  ...each("url jsonpatch.escapeKey lowerAscii upperAscii substring trim", (args) => ({
+    cost: traversal(args[0].size),
+    size: args[0].size,
+  })),
   ...each("cidr isIP isCIDR quantity isQuantity semver isSemver", (args) => ({ cost: traversal(args[0].size) })),
   ["replace", replace],
   ["split", split],
   ["join", join],
-  ...each("find findAll", (args) => ({ cost: pattern(args[0].size, args[1].size), size: { min: 0, max: args[0].size.max } })),
+  ...each("find findAll", (args) => ({
+    cost: pattern(args[0].size, args[1].size),
+    size: { min: 0, max: args[0].size.max },
+  })),
   ["ip", (args, overload) => ({ cost: overload?.member ? ONE : traversal(args[0].size) })],
   ["ip.isCanonical", (args) => ({ cost: scale(args[0].size, 2 * STRING_FACTOR) })],
   ["containsIP", (args, overload) => ({ cost: add(PREFIXES, parsed(args, overload)) })],
@@ -111,12 +134,19 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
     case "format":
       return { cost: traversal(args[0].size) };
     case "bytes":
-      return kind === "string" ? { cost: traversal(args[0].size), size: { min: args[0].size.min, max: Math.min(args[0].size.max * 4, MOST) } } : { cost: ONE };
+      return kind === "string"
+        ? { cost: traversal(args[0].size), size: { min: args[0].size.min, max: Math.min(args[0].size.max * 4, MOST) } }
+        : { cost: ONE };
     case "string":
-      return kind === "bytes" ? { cost: traversal(args[0].size), size: { min: Math.floor(args[0].size.min / 4), max: args[0].size.max } } : { cost: ONE };
+      return kind === "bytes"
+        ? { cost: traversal(args[0].size), size: { min: Math.floor(args[0].size.min / 4), max: args[0].size.max } }
+        : { cost: ONE };
     case "strings.quote":
       // Upstream's sum overflows for a string of unknown size, and becomes zero.
-      return { cost: traversal(args[0].size), size: { min: args[0].size.min + 2, max: (args[0].size.max * 2 + 2) % (2 * MOST) } };
+      return {
+        cost: traversal(args[0].size),
+        size: { min: args[0].size.min + 2, max: (args[0].size.max * 2 + 2) % (2 * MOST) },
+      };
     case "startsWith":
     case "endsWith":
       return { cost: traversal(args[1].size) };

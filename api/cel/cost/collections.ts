@@ -1,10 +1,16 @@
-/** The estimated cost of functions on lists and sets. Source: cel-go ext/lists.go estimateAllocatingListCall, ext/sets.go estimateSetsCost. */
+/**
+ * The estimated cost of functions on lists and sets. Source: cel-go ext/lists.go estimateAllocatingListCall,
+ * ext/sets.go estimateSetsCost.
+ */
 import type { Argument, Estimate } from "./arguments.js";
-import { add, fixed, MOST, multiply, ONE, type CostRange, scale } from "./range.js";
+import { add, type CostRange, fixed, MOST, multiply, ONE, scale } from "./range.js";
 import { LIST_COST, STRING_FACTOR } from "./runtime.js";
 
 /** A new list, with `work` for each of its elements. */
-const newList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange } => ({ cost: add(scale(size, work), ONE, fixed(LIST_COST)), size });
+const newList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange } => ({
+  cost: add(scale(size, work), ONE, fixed(LIST_COST)),
+  size,
+});
 
 /** The value of a number literal; for other arguments the worst case. */
 const written = (arg: Argument | undefined, otherwise: number): number =>

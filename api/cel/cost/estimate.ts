@@ -4,13 +4,13 @@ import type { Overload } from "../declarations.js";
 import type { CheckedExpression } from "../index.js";
 import type { CelType } from "../types.js";
 import type { Argument, CallEstimate, Estimate } from "./arguments.js";
-import { unionEstimates, estimateCall } from "./calls.js";
-import { add, fixed, MOST, multiply, NOTHING, ONE, type CostRange, UNKNOWN, union } from "./range.js";
+import { estimateCall, unionEstimates } from "./calls.js";
+import { add, type CostRange, fixed, MOST, multiply, NOTHING, ONE, UNKNOWN, union } from "./range.js";
 import { LIST_COST, MAP_COST, STRUCT_COST } from "./runtime.js";
 
 /**
- * The maximum number of characters, bytes, items or entries at a path; undefined if unknown. The path begins with the name of a variable, which upstream
- * ignores; then come names of fields, `@items`, `@values` and `@keys`.
+ * The maximum number of characters, bytes, items or entries at a path; undefined if unknown. The path begins with the
+ * name of a variable, which upstream ignores; then come names of fields, `@items`, `@values` and `@keys`.
  */
 export type Sizes = (path: readonly string[]) => number | undefined;
 
@@ -107,10 +107,15 @@ class Estimator {
     if (e.name === "_?_:_") return this.conditional(e.args as [Expr, Expr, Expr], e, args);
     const member = callee?.member ?? false;
     const target = member && e.target ? this.cost(e.target) : NOTHING;
-    const nodes = (member && e.target ? [e.target, ...e.args] : e.args).map((arg) => this.argument(arg)) as unknown as Parameters<Estimate>[0];
+    const nodes = (member && e.target ? [e.target, ...e.args] : e.args).map((arg) =>
+      this.argument(arg),
+    ) as unknown as Parameters<Estimate>[0];
     let estimate: CallEstimate | undefined;
     for (const overload of callee?.overloads ?? ANY) {
-      estimate = unionEstimates(estimate, estimateCall({ name: callee?.name ?? e.name, overload, member, args: nodes }));
+      estimate = unionEstimates(
+        estimate,
+        estimateCall({ name: callee?.name ?? e.name, overload, member, args: nodes }),
+      );
       const container = e.name === "_[_]" ? overload?.args[0]?.kind : undefined;
       if (container === "list" || container === "map") {
         const { size: _, ...rest } = estimate;
@@ -126,7 +131,11 @@ class Estimator {
     return add(target, estimate?.cost ?? NOTHING, ...args);
   }
 
-  private conditional([, yes, no]: readonly [Expr, Expr, Expr], e: Expr, costs: readonly [CostRange, CostRange, CostRange]): CostRange {
+  private conditional(
+    [, yes, no]: readonly [Expr, Expr, Expr],
+    e: Expr,
+    costs: readonly [CostRange, CostRange, CostRange],
+  ): CostRange {
     this.joinEntries(e, yes, no);
     this.sizes.set(e, union(this.sizeOf(yes) ?? UNKNOWN, this.sizeOf(no) ?? UNKNOWN));
     return add(costs[0], union(costs[1], costs[2]));
@@ -149,14 +158,21 @@ class Estimator {
   private construct(e: Expr, container: "list" | "map", keys: readonly Expr[], values: readonly Expr[]): CostRange {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
     const none: CostRange = { min: values.length === 0 ? 0 : MOST, max: 0 };
-    const range = (parts: readonly Expr[]): CostRange => parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), none);
+    const range = (parts: readonly Expr[]): CostRange =>
+      parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), none);
     this.entries.set(e, { container, key: container === "list" ? ONE : range(keys), value: range(values) });
     return cost;
   }
 
   /** Whether a loop is `cel.bind` or a similar macro: a loop over an empty list. */
   private isBind(e: Comprehension): boolean {
-    return e.range.kind === "list" && e.range.elements.length === 0 && e.condition.kind === "literal" && e.condition.value === false && e.accu !== "__result__";
+    return (
+      e.range.kind === "list" &&
+      e.range.elements.length === 0 &&
+      e.condition.kind === "literal" &&
+      e.condition.value === false &&
+      e.accu !== "__result__"
+    );
   }
 
   private bind(e: Comprehension): CostRange {
@@ -185,7 +201,11 @@ class Estimator {
   private variables(e: Comprehension): [string, Local][] {
     const entry = this.entryOf(e.range);
     const isList = (entry?.container ?? this.facts.typeOf(e.range).kind) === "list";
-    const at = (place: string, size: CostRange | undefined): Local => ({ path: [...this.pathOf(e.range), place], size, entry: undefined });
+    const at = (place: string, size: CostRange | undefined): Local => ({
+      path: [...this.pathOf(e.range), place],
+      size,
+      entry: undefined,
+    });
     const value = at(isList ? "@items" : "@values", entry?.value);
     if (e.iter2 === undefined) return [[e.iter, isList ? value : at("@keys", entry?.key)]];
     return [
@@ -226,7 +246,10 @@ class Estimator {
     if (written !== undefined) return fixed(written);
     const declared = this.sizeAt(this.pathOf(e));
     this.setSize(e, declared);
-    return declared ?? (isScalar(this.facts.typeOf(e)) ? ONE : e.kind === "ident" ? this.locals.get(e.name)?.size : undefined);
+    return (
+      declared ??
+      (isScalar(this.facts.typeOf(e)) ? ONE : e.kind === "ident" ? this.locals.get(e.name)?.size : undefined)
+    );
   }
 
   private entryOf(e: Expr): EntrySizeEstimate | undefined {
@@ -241,7 +264,8 @@ class Estimator {
 
   private joinEntries(e: Expr, a: Expr, b: Expr): void {
     const [x, y] = [this.entryOf(a), this.entryOf(b)];
-    if (x && y) this.entries.set(e, { container: x.container, key: union(x.key, y.key), value: union(x.value, y.value) });
+    if (x && y)
+      this.entries.set(e, { container: x.container, key: union(x.key, y.key), value: union(x.value, y.value) });
   }
 }
 

@@ -18,7 +18,16 @@ export const add = (...ranges: readonly CostRange[]): CostRange => ({
   min: upTo(ranges.reduce((sum, range) => sum + range.min, 0)),
   max: upTo(ranges.reduce((sum, range) => sum + range.max, 0)),
 });
-export const multiply = (a: CostRange, b: CostRange): CostRange => ({ min: upTo(a.min * b.min), max: upTo(a.max * b.max) });
+export const multiply = (a: CostRange, b: CostRange): CostRange => ({
+  min: upTo(a.min * b.min),
+  max: upTo(a.max * b.max),
+});
 /** Multiplies a range with the cost of one unit, rounded up. */
-export const scale = ({ min, max }: CostRange, factor: number): CostRange => ({ min: upTo(Math.ceil(min * factor)), max: upTo(Math.ceil(max * factor)) });
-export const union = (a: CostRange, b: CostRange): CostRange => ({ min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) });
+export const scale = ({ min, max }: CostRange, factor: number): CostRange => ({
+  min: upTo(Math.ceil(min * factor)),
+  max: upTo(Math.ceil(max * factor)),
+});
+export const union = (a: CostRange, b: CostRange): CostRange => ({
+  min: Math.min(a.min, b.min),
+  max: Math.max(a.max, b.max),
+});

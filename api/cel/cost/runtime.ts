@@ -1,4 +1,7 @@
-/** The actual cost of a call. Sources: cel-go interpreter/runtimecost.go costCall; apiserver pkg/cel/library/cost.go CallCost. */
+/**
+ * The actual cost of a call. Sources: cel-go interpreter/runtimecost.go costCall; apiserver pkg/cel/library/cost.go
+ * CallCost.
+ */
 import type { Callee } from "../checker.js";
 import { isMap, mapEntries, mapSize } from "../evaluate/maps.js";
 import { Optional } from "../evaluate/optional.js";
@@ -29,11 +32,12 @@ export function sizeOf(value: CelResult | undefined): number {
 
 const traversal = (value: CelResult): number => Math.ceil(sizeOf(value) * STRING_FACTOR);
 const twice = (value: CelResult): number => Math.ceil(sizeOf(value) * 2 * STRING_FACTOR);
-const pattern = (text: CelResult, regex: number): number => Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regex * PATTERN_FACTOR);
+const pattern = (text: CelResult, regex: number): number =>
+  Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regex * PATTERN_FACTOR);
 
 /**
- * An extra cost for calls that upstream counts as cheap although they do much work. Upstream evaluates in other threads and ends slow calls; here other
- * requests would wait. Only very large values have this cost.
+ * An extra cost for calls that upstream counts as cheap although they do much work. Upstream evaluates in other threads
+ * and ends slow calls; here other requests would wait. Only very large values have this cost.
  */
 export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0 : Math.trunc(parts / per));
 /** `per` for the keys of a map, which take much longer to count and to list. */
@@ -61,9 +65,16 @@ const prefixes = (cidr: CelResult): number => Math.ceil(2 * sizeOf(cidr) * STRIN
 
 /** A new list, and the work to make it. Source: cel-go ext/lists.go trackAllocatingListCall. */
 const newList = (work: number): number => Math.trunc(work) + 1 + LIST_COST;
-/** Each element may be compared with every other one. Upstream fails on an error here, even if an operator could absorb it. */
+/**
+ * Each element may be compared with every other one. Upstream fails on an error here, even if an operator could absorb
+ * it.
+ */
 const selfCompare = (list: CelResult): number => {
-  if (list instanceof CelError) throw new Aborted("internal error: interface conversion: *types.Err is not traits.Lister: missing method Add", false);
+  if (list instanceof CelError)
+    throw new Aborted(
+      "internal error: interface conversion: *types.Err is not traits.Lister: missing method Add",
+      false,
+    );
   const first = Array.isArray(list) ? list[0] : undefined;
   const isLong = typeof first === "string" || first instanceof Uint8Array;
   return newList(sizeOf(list) ** 2 * (isLong ? 2 + STRING_FACTOR : 2));
@@ -76,8 +87,14 @@ const BY_NAME: ReadonlyMap<string, Cost> = new Map([
   ["check", CHECK_COST],
   ...each("fieldSelector labelSelector", selector),
   // Short strings cost nothing.
-  ...each("isSorted sum max min indexOf lastIndexOf", (list) => deepTraversal(list) + (Array.isArray(list) ? surcharge(list.length) : 0)),
-  ...each("url lowerAscii upperAscii substring trim jsonpatch.escapeKey cidr isIP isCIDR quantity isQuantity semver isSemver", traversal),
+  ...each(
+    "isSorted sum max min indexOf lastIndexOf",
+    (list) => deepTraversal(list) + (Array.isArray(list) ? surcharge(list.length) : 0),
+  ),
+  ...each(
+    "url lowerAscii upperAscii substring trim jsonpatch.escapeKey cidr isIP isCIDR quantity isQuantity semver isSemver",
+    traversal,
+  ),
   ...each("replace split ip.isCanonical", twice),
   ["join", (_a, _b, result) => twice(result)],
   ...each("find findAll", (text, regex) => pattern(text, sizeOf(regex))),
@@ -99,14 +116,16 @@ const BY_OVERLOAD: ReadonlyMap<string, Cost> = new Map([
 
 const smaller = (a: CelResult, b: CelResult): number => {
   // Most strings are short, so their characters need not be counted.
-  if (typeof a === "string" && typeof b === "string" && a !== "" && b !== "" && (a.length <= 10 || b.length <= 10)) return 1;
+  if (typeof a === "string" && typeof b === "string" && a !== "" && b !== "" && (a.length <= 10 || b.length <= 10))
+    return 1;
   return Math.ceil(Math.min(sizeOf(a), sizeOf(b)) * STRING_FACTOR);
 };
 
 /** Comparing two values of Kubernetes' own types costs 1, whatever their size. */
 const equality = (a: CelResult, b: CelResult): number => (isForeign(a) ? 1 : smaller(a, b));
 
-const joined = (a: CelResult, b: CelResult): number => 1 + (Array.isArray(a) && Array.isArray(b) ? surcharge(a.length + b.length) : 0);
+const joined = (a: CelResult, b: CelResult): number =>
+  1 + (Array.isArray(a) && Array.isArray(b) ? surcharge(a.length + b.length) : 0);
 
 /** Upstream reads the whole string for a cost of 1. */
 const lookedThrough = (text: CelResult): number => 1 + (typeof text === "string" ? surcharge(text.length, 20) : 0);
@@ -117,7 +136,12 @@ const isText = (kind: string | undefined): boolean => kind === "string" || kind 
 export function callCost({ name, overloads, member }: Callee): Cost {
   const known = BY_NAME.get(name);
   // An address or a prefix in a string must be parsed first.
-  if (typeof known === "function" && /^contains./.test(name) && overloads.length === 1 && overloads[0]?.args[1]?.kind === "string")
+  if (
+    typeof known === "function" &&
+    /^contains./.test(name) &&
+    overloads.length === 1 &&
+    overloads[0]?.args[1]?.kind === "string"
+  )
     return (cidr, other, result) => known(cidr, other, result) + traversal(other);
   if (known !== undefined) return known;
   if (name === "_==_") return equality;
@@ -127,7 +151,11 @@ export function callCost({ name, overloads, member }: Callee): Cost {
   const kind = overloads.length === 1 ? overloads[0]?.args[0]?.kind : undefined;
   switch (name) {
     case "size":
-      return (value, _, size) => 1 + (typeof size === "number" && typeof value === "object" && !Array.isArray(value) ? surcharge(size, PER_KEYS) : 0);
+      return (value, _, size) =>
+        1 +
+        (typeof size === "number" && typeof value === "object" && !Array.isArray(value)
+          ? surcharge(size, PER_KEYS)
+          : 0);
     case "charAt":
       return lookedThrough;
     case "format":

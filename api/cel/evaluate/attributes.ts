@@ -1,9 +1,9 @@
 /** Fields and elements of values. Source: cel-go interpreter/attributes.go. */
 import { isMap, mapGet } from "./maps.js";
 import { Optional } from "./optional.js";
-import { isFailed, type CelResult, type CelStep } from "./step.js";
+import { type CelResult, type CelStep, isFailed } from "./step.js";
 import { goText, goType } from "./text.js";
-import { CelError, Double, typeName, Uint, type CelValue } from "./values.js";
+import { CelError, type CelValue, Double, typeName, Uint } from "./values.js";
 
 /** The position that an index means; integers of all types are allowed. */
 function place(index: CelValue): number | bigint | CelError {
@@ -28,7 +28,8 @@ function find(target: CelValue, key: CelValue): CelResult | undefined {
   return isMap(target) ? mapGet(target, key) : undefined;
 }
 
-const missing = (target: CelValue, key: CelValue): CelError => new CelError(`${Array.isArray(target) ? "index out of bounds" : "no such key"}: ${goText(key)}`);
+const missing = (target: CelValue, key: CelValue): CelError =>
+  new CelError(`${Array.isArray(target) ? "index out of bounds" : "no such key"}: ${goText(key)}`);
 
 /** Selects a field or an element. A selection from an optional value is optional too. */
 function qualify(frame: { cost: number }, target: CelResult, key: CelResult, optional: boolean): CelResult {
@@ -51,7 +52,8 @@ export function fieldStep(root: CelStep, name: string, optional: boolean, writte
   return (frame) => {
     const target = root(frame);
     // The target is nearly always a plain object from JSON.parse.
-    if (typeof target !== "object" || target === null || Object.getPrototypeOf(target) !== PLAIN) return qualify(frame, target, name, false);
+    if (typeof target !== "object" || target === null || Object.getPrototypeOf(target) !== PLAIN)
+      return qualify(frame, target, name, false);
     frame.cost++;
     const value = (target as Record<string, CelValue>)[name];
     return value === undefined ? error : value;

@@ -1,4 +1,7 @@
-/** Calls of functions and operators. Source: cel-go interpreter/interpretable.go evalUnary, evalBinary, evalVarArgs, evalEq. */
+/**
+ * Calls of functions and operators. Source: cel-go interpreter/interpretable.go evalUnary, evalBinary, evalVarArgs,
+ * evalEq.
+ */
 import type { Callee } from "../checker.js";
 import { type Cost, callCost, surcharge } from "../cost/runtime.js";
 import { LIBRARY } from "../library/index.js";
@@ -6,10 +9,18 @@ import { sumOf } from "../library/lists.js";
 import type { CelType } from "../types.js";
 import { equals, work } from "./equality.js";
 import { LANGUAGE, UNGUARDED } from "./functions.js";
-import { isCertain, checkOverload } from "./guards.js";
+import { checkOverload, isCertain } from "./guards.js";
 import { BINARY, FAST, UNARY } from "./operators.js";
-import { charge, type EvaluationFrame, isFailed, NO_SUCH_OVERLOAD, type CelResult, type CelStep, invoke } from "./step.js";
-import { CelError, isForeign, type LibraryFunction, typeName, type CelValue } from "./values.js";
+import {
+  type CelResult,
+  type CelStep,
+  charge,
+  type EvaluationFrame,
+  invoke,
+  isFailed,
+  NO_SUCH_OVERLOAD,
+} from "./step.js";
+import { CelError, type CelValue, isForeign, type LibraryFunction, typeName } from "./values.js";
 
 function spend(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, result: CelResult): CelResult {
   charge(frame, typeof cost === "number" ? cost : cost(a, b, result));
@@ -39,7 +50,8 @@ function equalityStep(same: boolean, a: CelStep, b: CelStep, cost: Cost): CelSte
     const y = b(frame);
     if (isFailed(x) || isFailed(y)) return spend(frame, cost, x, y, isFailed(x) ? x : y);
     // Values that cannot be compared are an error, and so not equal.
-    if (typeof x === "object" && isForeign(x) && y !== null && typeName(y) !== x.type) return spend(frame, cost, x, y, same ? NO_SUCH_OVERLOAD : true);
+    if (typeof x === "object" && isForeign(x) && y !== null && typeName(y) !== x.type)
+      return spend(frame, cost, x, y, same ? NO_SUCH_OVERLOAD : true);
     work.parts = 0;
     const result = equals(x, y) === same;
     if (typeof x === "object" || typeof x === "string") {
@@ -69,8 +81,15 @@ export function alternativeStep(
 const find = (table: Readonly<Record<string, LibraryFunction>>, name: string): LibraryFunction | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
-/** The closure of a call with compiled arguments. `isPattern`: upstream has compiled the regular expression in advance. */
-export function callStep(callee: Callee, args: readonly CelStep[], types: readonly CelType[], isPattern: boolean): CelStep {
+/**
+ * The closure of a call with compiled arguments. `isPattern`: upstream has compiled the regular expression in advance.
+ */
+export function callStep(
+  callee: Callee,
+  args: readonly CelStep[],
+  types: readonly CelType[],
+  isPattern: boolean,
+): CelStep {
   const { name } = callee;
   const cost = callCost(callee);
   const [a, b] = args as [CelStep, CelStep];
@@ -109,8 +128,12 @@ export function callStep(callee: Callee, args: readonly CelStep[], types: readon
     const values: CelValue[] = [];
     for (const arg of args) {
       const value = arg(frame);
-      // A call with more than two arguments or several possible functions ends at the first error, and has its cost only if that was the last argument.
-      if (isFailed(value)) return values.length === args.length - 1 ? spend(frame, cost, values[0] as CelValue, values[1] as CelValue, value) : value;
+      // A call with more than two arguments or several possible functions ends at the first error, and has its cost
+      // only if that was the last argument.
+      if (isFailed(value))
+        return values.length === args.length - 1
+          ? spend(frame, cost, values[0] as CelValue, values[1] as CelValue, value)
+          : value;
       values.push(value);
     }
     return spend(frame, cost, values[0] as CelValue, values[1] as CelValue, call(...values));

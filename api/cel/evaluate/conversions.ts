@@ -2,11 +2,23 @@
 import { parseInt64 } from "../../machinery/int64.js";
 import { durationText, goNumber } from "./text.js";
 import { parseDuration, parseTimestamp, timestampOf, timestampText } from "./time.js";
-import { Double, CelDuration, fail, intOf, type CelLibrary, SpecialValue, Timestamp, typeName, Uint, type CelValue } from "./values.js";
+import {
+  CelDuration,
+  type CelLibrary,
+  type CelValue,
+  Double,
+  fail,
+  intOf,
+  SpecialValue,
+  Timestamp,
+  typeName,
+  Uint,
+} from "./values.js";
 
 const SECOND = 1_000_000_000n;
 
-const impossible = (value: CelValue, to: string): never => fail(`type conversion error from '${typeName(value)}' to '${to}'`);
+const impossible = (value: CelValue, to: string): never =>
+  fail(`type conversion error from '${typeName(value)}' to '${to}'`);
 
 /** Seconds since 1970, rounded down. */
 const unix = ({ ns }: Timestamp): bigint => (ns - (((ns % SECOND) + SECOND) % SECOND)) / SECOND;
@@ -16,7 +28,8 @@ function toInt(value: CelValue): CelValue {
   if (typeof value === "string") return parseInt64(value) ?? impossible(value, "int");
   if (value instanceof Uint) return intOf(value.value);
   // The limits themselves are refused: as doubles they also stand for neighbouring integers.
-  if (value instanceof Double) return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
+  if (value instanceof Double)
+    return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
   if (value instanceof Timestamp) return intOf(unix(value));
   return value instanceof CelDuration ? intOf(value.ns) : impossible(value, "int");
 }
@@ -26,15 +39,25 @@ function toUint(value: CelValue): CelValue {
   if (value instanceof Uint) return value;
   if (typeof value === "number" || typeof value === "bigint") return checked(BigInt(value));
   if (value instanceof Double)
-    return Number.isFinite(value.value) && value.value >= 0 ? checked(BigInt(Math.trunc(value.value))) : fail("unsigned integer overflow");
-  if (typeof value !== "string" || !/^\d{1,400}$/.test(value) || BigInt(value) >= 2n ** 64n) return impossible(value, "uint");
+    return Number.isFinite(value.value) && value.value >= 0
+      ? checked(BigInt(Math.trunc(value.value)))
+      : fail("unsigned integer overflow");
+  if (typeof value !== "string" || !/^\d{1,400}$/.test(value) || BigInt(value) >= 2n ** 64n)
+    return impossible(value, "uint");
   return new Uint(BigInt(value));
 }
 
 /** A string as strconv.ParseFloat reads it; undefined for invalid and too large numbers. */
 function parseFloat64(text: string): number | undefined {
   const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(text);
-  if (special) return special[2] ? (special[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY) : special[1] ? undefined : Number.NaN;
+  if (special)
+    return special[2]
+      ? special[1] === "-"
+        ? Number.NEGATIVE_INFINITY
+        : Number.POSITIVE_INFINITY
+      : special[1]
+        ? undefined
+        : Number.NaN;
   // An underscore may stand only between two digits, or after 0x.
   if (/_(?![0-9a-f])|(?<![0-9a-fx])_/i.test(text)) return undefined;
   const plain = text.replaceAll("_", "");
@@ -86,7 +109,11 @@ const BOOLS: Readonly<Record<string, boolean>> = {
 };
 
 const toBool = (value: CelValue): CelValue =>
-  typeof value === "string" ? (Object.hasOwn(BOOLS, value) ? (BOOLS[value] as boolean) : impossible(value, "bool")) : value;
+  typeof value === "string"
+    ? Object.hasOwn(BOOLS, value)
+      ? (BOOLS[value] as boolean)
+      : impossible(value, "bool")
+    : value;
 
 function toTimestamp(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * SECOND);

@@ -2,7 +2,17 @@
 import { ListOf } from "./lists.js";
 import { type AnyMap, CelMap, isMap, mapEntries, mapGet, mapSize } from "./maps.js";
 import { Optional } from "./optional.js";
-import { Double, CelDuration, fail, type CelList, type PlainMap, SpecialValue, Timestamp, Uint, type CelValue } from "./values.js";
+import {
+  CelDuration,
+  type CelList,
+  type CelValue,
+  Double,
+  fail,
+  type PlainMap,
+  SpecialValue,
+  Timestamp,
+  Uint,
+} from "./values.js";
 
 /** Whether two values are equal in CEL. Never fails: values of different types are unequal. */
 export function equals(a: CelValue, b: CelValue): boolean {
@@ -18,7 +28,8 @@ export function equals(a: CelValue, b: CelValue): boolean {
   return a instanceof SpecialValue && b instanceof SpecialValue && a.constructor === b.constructor && a.equals(b);
 }
 
-const sameContent = (a: CelValue | undefined, b: CelValue | undefined): boolean => (a === undefined || b === undefined ? a === b : equals(a, b));
+const sameContent = (a: CelValue | undefined, b: CelValue | undefined): boolean =>
+  a === undefined || b === undefined ? a === b : equals(a, b);
 
 /** How many parts of lists and maps were compared. Callers that need the number set it to 0 before. */
 export const work = { parts: 0 };
@@ -55,7 +66,8 @@ const sign = (a: number | bigint, b: number | bigint): number => (a < b ? -1 : a
 function compareNumbers(a: CelValue, b: CelValue): number | undefined {
   const x = a instanceof Double || a instanceof Uint ? a.value : a;
   const y = b instanceof Double || b instanceof Uint ? b.value : b;
-  if ((typeof x !== "number" && typeof x !== "bigint") || (typeof y !== "number" && typeof y !== "bigint")) return undefined;
+  if ((typeof x !== "number" && typeof x !== "bigint") || (typeof y !== "number" && typeof y !== "bigint"))
+    return undefined;
   if (Number.isNaN(x) || Number.isNaN(y)) return Number.NaN;
   // In a comparison with a double, integers are converted to double.
   return a instanceof Double || b instanceof Double ? sign(Number(x), Number(y)) : sign(x, y);
@@ -84,6 +96,7 @@ export function compare(a: CelValue, b: CelValue): number {
   const order = compareNumbers(a, b);
   if (order !== undefined) return Number.isNaN(order) ? fail("NaN values cannot be ordered") : order;
   if (typeof a === "boolean" && typeof b === "boolean") return Number(a) - Number(b);
-  if ((a instanceof Timestamp && b instanceof Timestamp) || (a instanceof CelDuration && b instanceof CelDuration)) return sign(a.ns, b.ns);
+  if ((a instanceof Timestamp && b instanceof Timestamp) || (a instanceof CelDuration && b instanceof CelDuration))
+    return sign(a.ns, b.ns);
   return a instanceof Uint8Array && b instanceof Uint8Array ? Buffer.compare(a, b) : fail("no such overload");
 }

@@ -1,11 +1,26 @@
-/** The functions of the language itself, and of optional values. Sources: cel-go common/stdlib/standard.go, cel/library.go. */
+/**
+ * The functions of the language itself, and of optional values. Sources: cel-go common/stdlib/standard.go,
+ * cel/library.go.
+ */
 import { goRegExp, RegExpError } from "../../regexp/index.js";
 import { CONVERSIONS } from "./conversions.js";
 import { type CelMap, isMap, mapEntries, mapGet, mapSize } from "./maps.js";
 import { Optional } from "./optional.js";
 import { goText } from "./text.js";
 import { TIME_FUNCTIONS, timePart } from "./time.js";
-import { characters, Double, type CelDuration, fail, type CelLibrary, type CelList, Timestamp, TypeValue, typeName, Uint, type CelValue } from "./values.js";
+import {
+  type CelDuration,
+  type CelLibrary,
+  type CelList,
+  type CelValue,
+  characters,
+  Double,
+  fail,
+  Timestamp,
+  TypeValue,
+  typeName,
+  Uint,
+} from "./values.js";
 
 function size(value: CelValue): number {
   if (typeof value === "string") return characters(value);
@@ -49,13 +64,19 @@ function isZero(value: CelValue): boolean {
   if (value instanceof Double || value instanceof Uint) return Number(value.value) === 0;
   // The zero time is in the year 1.
   if (value instanceof Timestamp) return value.ns === -62_135_596_800_000_000_000n;
-  return isMap(value) ? mapSize(value) === 0 : typeName(value) === "google.protobuf.Duration" && (value as CelDuration).ns === 0n;
+  return isMap(value)
+    ? mapSize(value) === 0
+    : typeName(value) === "google.protobuf.Duration" && (value as CelDuration).ns === 0n;
 }
 
-const unwrap = (list: readonly Optional[]): CelList => list.flatMap((each) => (each.content === undefined ? [] : [each.content]));
+const unwrap = (list: readonly Optional[]): CelList =>
+  list.flatMap((each) => (each.content === undefined ? [] : [each.content]));
 const at = (value: CelValue | undefined): Optional => (value === undefined ? Optional.none : Optional.of(value));
 
-/** Changes the map in place: only the loops of macros call it, with a map of their own. Source: common/types/map.go InsertMapKeyValue. */
+/**
+ * Changes the map in place: only the loops of macros call it, with a map of their own. Source: common/types/map.go
+ * InsertMapKeyValue.
+ */
 function insert(map: CelMap, key: CelValue, value: CelValue): CelMap {
   if (mapGet(map, key) !== undefined) fail(`insert failed: key ${goText(key)} already exists`);
   map.set(key, value);
@@ -70,7 +91,12 @@ function insertAll(map: CelMap, key: CelValue, value?: CelValue): CelMap {
 
 export const LANGUAGE: CelLibrary = {
   ...CONVERSIONS,
-  ...Object.fromEntries(TIME_FUNCTIONS.map((name) => [name, (value: Timestamp | CelDuration, zone?: string) => timePart(name, value, zone)])),
+  ...Object.fromEntries(
+    TIME_FUNCTIONS.map((name) => [
+      name,
+      (value: Timestamp | CelDuration, zone?: string) => timePart(name, value, zone),
+    ]),
+  ),
   "cel.@mapInsert": insertAll,
   first: (list: CelList) => at(list[0]),
   last: (list: CelList) => at(list[list.length - 1]),

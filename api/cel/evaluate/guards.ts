@@ -1,21 +1,31 @@
-/** Checks the arguments of functions. Source: cel-go common/types/types.go IsAssignableRuntimeType, common/decls/decls.go. */
+/**
+ * Checks the arguments of functions. Source: cel-go common/types/types.go IsAssignableRuntimeType,
+ * common/decls/decls.go.
+ */
 import type { Callee } from "../checker.js";
 import type { CelType } from "../types.js";
 import { isMap, mapEntries } from "./maps.js";
-import { CelError, SpecialValue, typeName, type CelValue } from "./values.js";
+import { CelError, type CelValue, SpecialValue, typeName } from "./values.js";
 
-const isAny = (type: CelType): boolean => type.kind === "dyn" || type.kind === "any" || type.kind === "param" || type.kind === "error";
+const isAny = (type: CelType): boolean =>
+  type.kind === "dyn" || type.kind === "any" || type.kind === "param" || type.kind === "error";
 
-/** Whether a type is fully known, so that its values need no check. Times in `namespaceObject` are strings, although their type says otherwise. */
-export const isCertain = (type: CelType): boolean => !isAny(type) && type.kind !== "timestamp" && type.params.every(isCertain);
+/**
+ * Whether a type is fully known, so that its values need no check. Times in `namespaceObject` are strings, although
+ * their type says otherwise.
+ */
+export const isCertain = (type: CelType): boolean =>
+  !isAny(type) && type.kind !== "timestamp" && type.params.every(isCertain);
 
 /** Checks only the first element of a list or a map. */
 function fits(type: CelType, value: CelValue): boolean {
   if (isAny(type)) return true;
-  if (type.kind === "list") return Array.isArray(value) && (value.length === 0 || fits(type.params[0] as CelType, value[0] as CelValue));
+  if (type.kind === "list")
+    return Array.isArray(value) && (value.length === 0 || fits(type.params[0] as CelType, value[0] as CelValue));
   if (type.kind === "map") {
     if (!isMap(value)) return false;
-    for (const [key, each] of mapEntries(value)) return fits(type.params[0] as CelType, key) && fits(type.params[1] as CelType, each);
+    for (const [key, each] of mapEntries(value))
+      return fits(type.params[0] as CelType, key) && fits(type.params[1] as CelType, each);
     return true;
   }
   if (type.kind === "struct" && !(value instanceof SpecialValue)) return isMap(value);
@@ -24,6 +34,12 @@ function fits(type: CelType, value: CelValue): boolean {
 
 /** The error for the arguments of a call; undefined when an overload accepts them. */
 export function checkOverload({ name, overloads }: Callee, args: readonly CelValue[]): CelError | undefined {
-  if (overloads.some((overload) => overload.args.length === args.length && overload.args.every((type, i) => fits(type, args[i] as CelValue)))) return undefined;
+  if (
+    overloads.some(
+      (overload) =>
+        overload.args.length === args.length && overload.args.every((type, i) => fits(type, args[i] as CelValue)),
+    )
+  )
+    return undefined;
   return new CelError(`no such overload: ${name}(${args.map(typeName).join(", ")})`);
 }

@@ -1,16 +1,23 @@
-/** Converts JSON without a schema to CEL values, and back. Source: cel-go common/types NativeToValue, for the output of apimachinery's decoder. */
+/**
+ * Converts JSON without a schema to CEL values, and back. Source: cel-go common/types NativeToValue, for the output of
+ * apimachinery's decoder.
+ */
 import { define, NumberText, RawText } from "../../machinery/exact.js";
 import { int64 } from "../../machinery/int64.js";
 import { isMap, mapEntries } from "./maps.js";
 import { durationText } from "./text.js";
 import { timestampText } from "./time.js";
-import { Double, CelDuration, fail, Timestamp, typeName, Uint, type CelValue } from "./values.js";
+import { CelDuration, type CelValue, Double, fail, Timestamp, typeName, Uint } from "./values.js";
 
-/** Keys with the value undefined count as absent. Values that need no conversion are returned unchanged; `known` is a value that needs none. */
+/**
+ * Keys with the value undefined count as absent. Values that need no conversion are returned unchanged; `known` is a
+ * value that needs none.
+ */
 export function celValue(json: unknown, known?: unknown): CelValue {
   if (typeof json === "number") return Number.isInteger(json) ? json : new Double(json);
   if (typeof json !== "object" || json === null || json === known) return json as CelValue;
-  if (json instanceof NumberText) return /^-?\d{1,40}$/.test(json.text) ? int64(BigInt(json.text)) : new Double(json.value);
+  if (json instanceof NumberText)
+    return /^-?\d{1,40}$/.test(json.text) ? int64(BigInt(json.text)) : new Double(json.value);
   if (json instanceof RawText) return celValue(JSON.parse(json.text));
   return Array.isArray(json) ? listValue(json, known) : mapValue(json as Record<string, unknown>, known);
 }
@@ -50,13 +57,16 @@ function convertedJson(value: Converted): string | null {
 const isConverted = (value: CelValue): value is Converted =>
   value === null || value instanceof Uint8Array || value instanceof Timestamp || value instanceof CelDuration;
 
-/** The JSON of a value. Throws a CelError for values that have none. Source: cel-go ConvertToNative, to structpb.Value. */
+/**
+ * The JSON of a value. Throws a CelError for values that have none. Source: cel-go ConvertToNative, to structpb.Value.
+ */
 export function jsonValue(value: CelValue, convert: (value: Converted) => unknown = convertedJson): unknown {
   if (isConverted(value)) return convert(value);
   if (typeof value !== "object") return value;
   if (Array.isArray(value)) return value.map((each) => jsonValue(each, convert));
   if (isMap(value)) {
-    const key = (name: CelValue): string => (typeof name === "string" ? name : fail(`unsupported type conversion from '${typeName(name)}' to string`));
+    const key = (name: CelValue): string =>
+      typeof name === "string" ? name : fail(`unsupported type conversion from '${typeName(name)}' to string`);
     return Object.fromEntries(Array.from(mapEntries(value), ([name, each]) => [key(name), jsonValue(each, convert)]));
   }
   if (value instanceof Double) return value.value;

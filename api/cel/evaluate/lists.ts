@@ -1,4 +1,7 @@
-/** Lists of custom objects that are sets or maps: the order of their elements does not count. Source: apiserver pkg/cel/common/valuesunstructured.go. */
+/**
+ * Lists of custom objects that are sets or maps: the order of their elements does not count. Source: apiserver
+ * pkg/cel/common/valuesunstructured.go.
+ */
 import type { CelList, CelValue } from "./values.js";
 
 /** What identifies an element: its value in a set, its keys in a map list. */
@@ -24,7 +27,10 @@ export class ListOf extends Array<CelValue> {
     return new Map(this.map((element, i) => [this.identity(element), i]));
   }
 
-  /** Adds the new elements of the other list at the end; in a map list, elements of the other list replace those with the same keys. */
+  /**
+   * Adds the new elements of the other list at the end; in a map list, elements of the other list replace those with
+   * the same keys.
+   */
   plus(other: CelList): ListOf {
     const sum = ListOf.make(this, this.identity);
     const places = this.places();

@@ -1,5 +1,5 @@
 import type { Expr } from "../ast.js";
-import { Double, intOf, Uint, type CelValue } from "./values.js";
+import { type CelValue, Double, intOf, Uint } from "./values.js";
 
 export function literalValue(e: Expr & { kind: "literal" }): CelValue {
   switch (e.type) {

@@ -1,7 +1,9 @@
-/** Loops, which macros such as `all` and `map` expand to. Source: cel-go interpreter/interpretable.go evalFold, folder. */
+/**
+ * Loops, which macros such as `all` and `map` expand to. Source: cel-go interpreter/interpretable.go evalFold, folder.
+ */
 import { PER_KEYS, surcharge } from "../cost/runtime.js";
 import { CelMap, isMap, mapEntries, mapKeys, mapSize } from "./maps.js";
-import { charge, type EvaluationFrame, isFailed, NO_SUCH_OVERLOAD, type CelResult, type CelStep } from "./step.js";
+import { type CelResult, type CelStep, charge, type EvaluationFrame, isFailed, NO_SUCH_OVERLOAD } from "./step.js";
 import { goType } from "./text.js";
 import { CelError, type CelList, type CelValue } from "./values.js";
 
@@ -19,7 +21,9 @@ interface CelLoop {
 }
 
 const notIterable = (value: CelValue, two: boolean): CelError =>
-  new CelError(two ? `unsupported comprehension range type: ${goType(value)}` : `got '${goType(value)}', expected iterable type`);
+  new CelError(
+    two ? `unsupported comprehension range type: ${goType(value)}` : `got '${goType(value)}', expected iterable type`,
+  );
 
 /** A new copy of an empty list or map, so that the loop can add to it in place. */
 function fresh(start: CelValue | undefined): CelValue | undefined {
@@ -69,7 +73,10 @@ export interface CelQuantifier {
 }
 
 /** Runs such a loop over a list without a step for each part, at the same cost. */
-function quantify({ iter }: CelLoop, { predicate, settles }: CelQuantifier): (frame: EvaluationFrame, list: CelList) => CelResult {
+function quantify(
+  { iter }: CelLoop,
+  { predicate, settles }: CelQuantifier,
+): (frame: EvaluationFrame, list: CelList) => CelResult {
   const condition = settles ? 3 : 2;
   return (frame, list) => {
     let answer: CelResult = !settles;

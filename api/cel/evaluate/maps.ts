@@ -1,5 +1,5 @@
 /** Maps: plain objects with string keys, and maps that expressions build. Source: cel-go common/types/map.go. */
-import { Double, type PlainMap, SpecialValue, Uint, type CelValue } from "./values.js";
+import { type CelValue, Double, type PlainMap, SpecialValue, Uint } from "./values.js";
 
 /** The form of a key for look-ups: equal integers of all types are the same key. */
 export function lookupKey(key: CelValue): unknown {
@@ -59,11 +59,13 @@ export function mapGet(map: AnyMap, key: CelValue): CelValue | undefined {
   return typeof key === "string" && Object.hasOwn(map, key) ? map[key] : undefined;
 }
 
-export const mapHas = (map: AnyMap, key: CelValue): boolean => (map instanceof CelMap ? map.has(key) : mapGet(map, key) !== undefined);
+export const mapHas = (map: AnyMap, key: CelValue): boolean =>
+  map instanceof CelMap ? map.has(key) : mapGet(map, key) !== undefined;
 
 export const mapSize = (map: AnyMap): number => (map instanceof CelMap ? map.size : Object.keys(map).length);
 
-export const mapEntries = (map: AnyMap): Iterable<readonly [CelValue, CelValue]> => (map instanceof CelMap ? map.entries() : Object.entries(map));
+export const mapEntries = (map: AnyMap): Iterable<readonly [CelValue, CelValue]> =>
+  map instanceof CelMap ? map.entries() : Object.entries(map);
 
 export function mapKeys(map: AnyMap): readonly CelValue[] {
   return map instanceof CelMap ? Array.from(map.entries(), ([key]) => key) : Object.keys(map);

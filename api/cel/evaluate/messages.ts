@@ -1,6 +1,6 @@
 /**
- * Objects that expressions build with the types of patches: `Object.spec{…}`. Upstream checks at run time that each object is at the path that its type names.
- * Source: apiserver pkg/cel/mutation/dynamic/objects.go.
+ * Objects that expressions build with the types of patches: `Object.spec{…}`. Upstream checks at run time that each
+ * object is at the path that its type names. Source: apiserver pkg/cel/mutation/dynamic/objects.go.
  */
 import { CelMap, isMap, mapEntries } from "./maps.js";
 import type { CelValue } from "./values.js";
@@ -14,16 +14,22 @@ export function setMessageType<T extends object>(message: T, type: string): T {
 }
 
 /** The type of such an object, undefined for every other value. */
-export const typeOfMessage = (value: CelValue): string | undefined => (typeof value === "object" && value !== null ? types.get(value) : undefined);
+export const typeOfMessage = (value: CelValue): string | undefined =>
+  typeof value === "object" && value !== null ? types.get(value) : undefined;
 
-/** The error for an object that is at another path than its type names. Lists and maps between objects have no names. */
+/**
+ * The error for an object that is at another path than its type names. Lists and maps between objects have no names.
+ */
 export function findMisplacedObjects(value: CelValue, path = typeOfMessage(value) ?? ""): string[] {
   if (Array.isArray(value)) return value.flatMap((each) => findMisplacedObjects(each, path));
   const type = typeOfMessage(value);
   // only values that the expression has built can contain such objects
   if (!isMap(value) || (type === undefined && !(value instanceof CelMap))) return [];
   const out =
-    type === undefined || type === path ? [] : [`unexpected type name "${type}", expected "${path}", which matches field name path from root Object type`];
-  for (const [key, each] of mapEntries(value)) out.push(...findMisplacedObjects(each, type === undefined ? path : `${path}.${String(key)}`));
+    type === undefined || type === path
+      ? []
+      : [`unexpected type name "${type}", expected "${path}", which matches field name path from root Object type`];
+  for (const [key, each] of mapEntries(value))
+    out.push(...findMisplacedObjects(each, type === undefined ? path : `${path}.${String(key)}`));
   return out;
 }

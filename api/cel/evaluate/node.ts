@@ -1,10 +1,10 @@
 /** A node of the compiled plan for an expression. Source: cel-go interpreter/interpretable.go. */
-import type { EvaluationFrame, CelResult, CelStep } from "./step.js";
+import type { CelResult, CelStep, EvaluationFrame } from "./step.js";
 import type { CelValue } from "./values.js";
 
 /**
- * In cel-go, a variable with its selections is one attribute: it costs 1 for the variable and 1 for each selection. As an index or a branch of `?:`, the
- * variable is free, so the caller says whether it costs.
+ * In cel-go, a variable with its selections is one attribute: it costs 1 for the variable and 1 for each selection. As
+ * an index or a branch of `?:`, the variable is free, so the caller says whether it costs.
  */
 export class Planned {
   private constructor(

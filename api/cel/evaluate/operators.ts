@@ -4,12 +4,13 @@ import { compare, equals } from "./equality.js";
 import { ListOf } from "./lists.js";
 import { isMap, mapHas } from "./maps.js";
 import { durationOf, timestampOf } from "./time.js";
-import { Double, CelDuration, fail, intOf, Timestamp, Uint, type CelValue } from "./values.js";
+import { CelDuration, type CelValue, Double, fail, intOf, Timestamp, Uint } from "./values.js";
 
 type BinaryOperator = (a: CelValue, b: CelValue) => CelValue;
 
 const UINT_MAX = 2n ** 64n - 1n;
-const uintOf = (value: bigint): Uint => (value < 0n || value > UINT_MAX ? fail("unsigned integer overflow") : new Uint(value));
+const uintOf = (value: bigint): Uint =>
+  value < 0n || value > UINT_MAX ? fail("unsigned integer overflow") : new Uint(value);
 
 const isInt = (value: CelValue): value is Int64 => typeof value === "number" || typeof value === "bigint";
 
@@ -29,16 +30,23 @@ const ARITHMETIC: Readonly<Record<string, Arithmetic>> = {
   "_%_": { whole: (a, b) => a % divisible(b, "modulus") },
 };
 
-/** Whether the error for a wrong left operand leaves out the operator's name: types with methods, and types that can be added. Source: traits of each type. */
+/**
+ * Whether the error for a wrong left operand leaves out the operator's name: types with methods, and types that can be
+ * added. Source: traits of each type.
+ */
 const isPlainRefusal = (name: string, a: CelValue): boolean =>
-  typeof a === "string" || a instanceof Timestamp || a instanceof CelDuration || (name === "_+_" && (Array.isArray(a) || a instanceof Uint8Array));
+  typeof a === "string" ||
+  a instanceof Timestamp ||
+  a instanceof CelDuration ||
+  (name === "_+_" && (Array.isArray(a) || a instanceof Uint8Array));
 
 function arithmetic(name: string): BinaryOperator {
   const { whole, fraction } = ARITHMETIC[name] as Arithmetic;
   return (a, b) => {
     if (isInt(a)) return isInt(b) ? intOf(whole(BigInt(a), BigInt(b))) : fail("no such overload");
     if (a instanceof Uint) return b instanceof Uint ? uintOf(whole(a.value, b.value)) : fail("no such overload");
-    if (a instanceof Double && fraction) return b instanceof Double ? new Double(fraction(a.value, b.value)) : fail("no such overload");
+    if (a instanceof Double && fraction)
+      return b instanceof Double ? new Double(fraction(a.value, b.value)) : fail("no such overload");
     return fail(isPlainRefusal(name, a) ? "no such overload" : `no such overload: ${name}`);
   };
 }
@@ -72,7 +80,13 @@ function isIn(a: CelValue, b: CelValue): boolean {
 
 /** Whether a value has an order; for others the error contains the operator's name. */
 const isOrdered = (a: CelValue): boolean =>
-  typeof a === "object" ? a instanceof Double || a instanceof Uint || a instanceof Timestamp || a instanceof CelDuration || a instanceof Uint8Array : true;
+  typeof a === "object"
+    ? a instanceof Double ||
+      a instanceof Uint ||
+      a instanceof Timestamp ||
+      a instanceof CelDuration ||
+      a instanceof Uint8Array
+    : true;
 
 const ordered =
   (name: string, fits: (order: number) => boolean): BinaryOperator =>

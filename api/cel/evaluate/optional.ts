@@ -1,4 +1,4 @@
-import { fail, SpecialValue, type CelValue } from "./values.js";
+import { type CelValue, fail, SpecialValue } from "./values.js";
 
 /** A value that may be missing. Source: cel-go common/types/optional.go. */
 export class Optional extends SpecialValue {

@@ -9,30 +9,46 @@ import type { CelType } from "../types.js";
 import { badKey, fieldStep, indexStep, testStep } from "./attributes.js";
 import { alternativeStep, callStep } from "./calls.js";
 import { literalValue } from "./literal.js";
-import { appendStep, loopStep, type CelQuantifier } from "./loops.js";
+import { appendStep, type CelQuantifier, loopStep } from "./loops.js";
 import { CelMap, lookupKey } from "./maps.js";
 import { setMessageType } from "./messages.js";
 import { Planned } from "./node.js";
 import { Optional } from "./optional.js";
-import { EvaluationFrame, isFailed, NO_SUCH_OVERLOAD, type CelResult, type CelStep } from "./step.js";
+import { type CelResult, type CelStep, EvaluationFrame, isFailed, NO_SUCH_OVERLOAD } from "./step.js";
 import { goText } from "./text.js";
-import { CelError, Double, TypeValue, Uint, type CelValue } from "./values.js";
+import { CelError, type CelValue, Double, TypeValue, Uint } from "./values.js";
 
 /** An expression that cannot become a program: the error of its creation. */
 export class ProgramError {
   constructor(readonly message: string) {}
 }
 
-const CONVERSIONS = new Set(["bool", "bytes", "double", "duration", "dyn", "int", "string", "timestamp", "type", "uint"]);
+const CONVERSIONS = new Set([
+  "bool",
+  "bytes",
+  "double",
+  "duration",
+  "dyn",
+  "int",
+  "string",
+  "timestamp",
+  "type",
+  "uint",
+]);
 
-/** Types that an environment declares are known to the type check, but not when the program is created. The same applies to two type names of Kubernetes. */
-const isDefined = (type: string): boolean => Object.hasOwn(TYPE_NAMES, type) && type !== "duration" && type !== "timestamp";
+/**
+ * Types that an environment declares are known to the type check, but not when the program is created. The same applies
+ * to two type names of Kubernetes.
+ */
+const isDefined = (type: string): boolean =>
+  Object.hasOwn(TYPE_NAMES, type) && type !== "duration" && type !== "timestamp";
 
 /** Operators that are not compiled as functions. */
 const OPERATORS = new Set(["_&&_", "_||_", "_?_:_", "_?._", "_[_]", "_[?_]"]);
 
 /**
- * Functions whose second argument is a regular expression. A constant one must be valid, and upstream compiles it in advance.
+ * Functions whose second argument is a regular expression. A constant one must be valid, and upstream compiles it in
+ * advance.
  * Source: regex.go FindRegexOptimization.
  */
 const PATTERNED = new Set(["matches", "find", "findAll"]);
@@ -79,7 +95,9 @@ export class Planner {
         return Planned.constant(literalValue(e));
       case "select": {
         const operand = this.plan(e.operand, scope);
-        return Planned.attribute((own) => (e.testOnly ? testStep(operand.root(0), e.field) : fieldStep(operand.root(own), e.field, false, e.written)));
+        return Planned.attribute((own) =>
+          e.testOnly ? testStep(operand.root(0), e.field) : fieldStep(operand.root(own), e.field, false, e.written),
+        );
       }
       case "call":
         return this.call(e, scope);
@@ -99,8 +117,10 @@ export class Planner {
   private name(e: Expr, name: string, scope: CelScope): Planned {
     const local = scope.get(name);
     const type = this.facts.typeOf(e);
-    if (!local && type.kind === "type" && !isDefined(name)) throw new ProgramError(`reference to undefined type: ${name}`);
-    if (!local && type.kind === "type") return Planned.constant(new TypeValue((type.params[0] as CelType | undefined)?.name ?? "type"));
+    if (!local && type.kind === "type" && !isDefined(name))
+      throw new ProgramError(`reference to undefined type: ${name}`);
+    if (!local && type.kind === "type")
+      return Planned.constant(new TypeValue((type.params[0] as CelType | undefined)?.name ?? "type"));
     const slot = local?.slot ?? this.variables.get(name) ?? this.places++;
     if (!local) this.variables.set(name, slot);
     const unknown = new CelError(`no such attribute(s): ${name}`);
@@ -137,7 +157,8 @@ export class Planner {
     const args = nodes.map((node) => this.plan(node, scope));
     const [one, two] = args as [Planned, Planned];
     const { name } = callee;
-    if (callee.member && (name === "or" || name === "orValue")) return Planned.step(alternativeStep(name === "orValue", one.run, two.run, isOptional));
+    if (callee.member && (name === "or" || name === "orValue"))
+      return Planned.step(alternativeStep(name === "orValue", one.run, two.run, isOptional));
     if (name === "@in" && callee.overloads.length === 1) {
       const known = membership(one.run, two.constant);
       if (known) return known;
@@ -166,7 +187,8 @@ export class Planner {
         const value = (steps[i] as CelStep)(frame);
         if (isFailed(value)) return value;
         if (!e.optional.has(i)) list.push(value);
-        else if (!isOptional(value)) return new CelError(`cannot initialize optional list element from non-optional value ${goText(value)}`);
+        else if (!isOptional(value))
+          return new CelError(`cannot initialize optional list element from non-optional value ${goText(value)}`);
         else if (value.content !== undefined) list.push(value.content);
       }
       return list;
@@ -175,7 +197,9 @@ export class Planner {
   }
 
   private map(e: Expr & { kind: "map" }, scope: CelScope): Planned {
-    const entries = e.entries.map((entry) => [this.plan(entry.key, scope), this.plan(entry.value, scope), entry.optional] as const);
+    const entries = e.entries.map(
+      (entry) => [this.plan(entry.key, scope), this.plan(entry.value, scope), entry.optional] as const,
+    );
     const steps = entries.map(([key, value, optional]) => [key.run, value.run, optional] as const);
     const make = (frame: EvaluationFrame): CelResult => {
       const map = new CelMap();
@@ -185,7 +209,10 @@ export class Planner {
         const value = valueStep(frame);
         if (isFailed(value)) return value;
         if (!optional) map.set(key, value);
-        else if (!isOptional(value)) return new CelError(`cannot initialize optional entry '${goText(key)}' from non-optional value ${goText(value)}`);
+        else if (!isOptional(value))
+          return new CelError(
+            `cannot initialize optional entry '${goText(key)}' from non-optional value ${goText(value)}`,
+          );
         else if (value.content === undefined) map.delete(key);
         else map.set(key, value.content);
       }
@@ -204,7 +231,8 @@ export class Planner {
         const value = step(frame);
         if (isFailed(value)) return value;
         if (!optional) message.push([name, value]);
-        else if (!isOptional(value)) return new CelError(`cannot initialize optional entry '${name}' from non-optional value ${goText(value)}`);
+        else if (!isOptional(value))
+          return new CelError(`cannot initialize optional entry '${name}' from non-optional value ${goText(value)}`);
         else if (value.content !== undefined) message.push([name, value.content]);
       }
       return setMessageType(Object.fromEntries(message), e.name);
@@ -222,22 +250,39 @@ export class Planner {
     const condition = this.plan(e.condition, inner).run;
     const step = this.append(e, accu, inner) ?? this.plan(e.step, inner).run;
     const result = this.plan(e.result, withAccu).run;
-    return Planned.step(loopStep({ range, condition, step, result, accu, iter, iter2, start: init.constant }, this.quantifier(e, inner)));
+    return Planned.step(
+      loopStep({ range, condition, step, result, accu, iter, iter2, start: init.constant }, this.quantifier(e, inner)),
+    );
   }
 
   /** The condition of `all` and `exists` with one variable, the only loops that have such a condition. */
   private quantifier(e: Comprehension, scope: CelScope): CelQuantifier | undefined {
-    if (e.iter2 !== undefined || e.condition.kind !== "call" || e.condition.name !== "@not_strictly_false" || e.step.kind !== "call") return undefined;
+    if (
+      e.iter2 !== undefined ||
+      e.condition.kind !== "call" ||
+      e.condition.name !== "@not_strictly_false" ||
+      e.step.kind !== "call"
+    )
+      return undefined;
     return { predicate: this.plan(e.step.args[1] as Expr, scope).run, settles: e.step.name === "_||_" };
   }
 
-  /** The step of a loop that appends to a list, with or without a filter. Only macros use accumulators with this prefix. */
+  /**
+   * The step of a loop that appends to a list, with or without a filter. Only macros use accumulators with this prefix.
+   */
   private append(e: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
     if (!e.accu.startsWith("@")) return undefined;
-    const [sum, filter] = e.step.kind === "call" && e.step.name === "_?_:_" ? [e.step.args[1], e.step.args[0]] : [e.step, undefined];
+    const [sum, filter] =
+      e.step.kind === "call" && e.step.name === "_?_:_" ? [e.step.args[1], e.step.args[0]] : [e.step, undefined];
     if (sum?.kind !== "call" || sum.name !== "_+_") return undefined;
     const [accumulator, added] = sum.args;
-    if (accumulator?.kind !== "ident" || accumulator.name !== e.accu || added?.kind !== "list" || added.elements.length !== 1) return undefined;
+    if (
+      accumulator?.kind !== "ident" ||
+      accumulator.name !== e.accu ||
+      added?.kind !== "list" ||
+      added.elements.length !== 1
+    )
+      return undefined;
     const element = this.plan(added.elements[0] as Expr, scope);
     const append = appendStep(accu, element.run, element.constant === undefined ? LIST_COST : 0);
     if (!filter) return append;
@@ -294,7 +339,8 @@ function constructed(parts: readonly Planned[], make: (frame: EvaluationFrame) =
 function membership(value: CelStep, list: CelValue | undefined): Planned | undefined {
   if (!Array.isArray(list)) return undefined;
   if (list.length === 0) return Planned.constant(false);
-  if (!list.every((each) => typeof each !== "object" || each instanceof Uint || each instanceof Double)) return undefined;
+  if (!list.every((each) => typeof each !== "object" || each instanceof Uint || each instanceof Double))
+    return undefined;
   const known = new Set(list.map(lookupKey));
   return Planned.step((frame) => {
     const found = value(frame);

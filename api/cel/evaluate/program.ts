@@ -1,7 +1,7 @@
 /** An expression that can be run. Source: cel-go cel/program.go; apiserver pkg/apis/cel/config.go. */
 import type { CheckedExpression } from "../index.js";
 import { Planner, ProgramError } from "./plan.js";
-import { Aborted, charge, EvaluationFrame, isFailed, type CelResult, type CelStep } from "./step.js";
+import { Aborted, type CelResult, type CelStep, charge, EvaluationFrame, isFailed } from "./step.js";
 import { CelError, type CelValue } from "./values.js";
 
 /** The cost limit of one evaluation. */
@@ -36,13 +36,16 @@ export class CelProgram {
     try {
       const value = this.step(frame);
       charge(frame, 0);
-      return isFailed(value) ? { error: value.message, cost: frame.cost, exceeded: false } : { value, cost: frame.cost };
+      return isFailed(value)
+        ? { error: value.message, cost: frame.cost, exceeded: false }
+        : { value, cost: frame.cost };
     } catch (e) {
       // Some values cannot be compared; no operator absorbs this error.
       if (e instanceof CelError) return { error: e.message, cost: frame.cost, exceeded: false };
       if (e instanceof Aborted) return { error: e.message, cost: frame.cost, exceeded: e.exceeded };
       // Go's stack grows, the JavaScript stack does not.
-      if (e instanceof RangeError) return { error: "internal error: expression is too deep", cost: frame.cost, exceeded: false };
+      if (e instanceof RangeError)
+        return { error: "internal error: expression is too deep", cost: frame.cost, exceeded: false };
       throw e;
     }
   }

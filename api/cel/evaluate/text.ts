@@ -1,8 +1,11 @@
-/** Values as errors and `string()` print them. Source: Go's strconv.FormatFloat; cel-go common/types: String and ConvertToType of each type. */
+/**
+ * Values as errors and `string()` print them. Source: Go's strconv.FormatFloat; cel-go common/types: String and
+ * ConvertToType of each type.
+ */
 import { isMap, mapEntries } from "./maps.js";
 import { Optional } from "./optional.js";
 import { timestampText } from "./time.js";
-import { Double, CelDuration, Timestamp, TypeValue, typeName, Uint, type CelValue } from "./values.js";
+import { CelDuration, type CelValue, Double, Timestamp, TypeValue, typeName, Uint } from "./values.js";
 
 /** Digits without an exponent: strconv's format 'f' with the fewest digits. */
 function plainNumber(value: number): string {
@@ -42,9 +45,11 @@ export function goText(value: CelValue): string {
   if (value instanceof Timestamp) return timestampText(value);
   if (value instanceof CelDuration) return durationText(value);
   if (value instanceof TypeValue) return value.name;
-  if (value instanceof Optional) return value.content === undefined ? "optional.none()" : `optional(${goText(value.content)})`;
+  if (value instanceof Optional)
+    return value.content === undefined ? "optional.none()" : `optional(${goText(value.content)})`;
   if (value instanceof Uint8Array) return `[${value.join(" ")}]`;
-  if (isMap(value)) return `{${Array.from(mapEntries(value), ([key, each]) => `${goText(key)}: ${goText(each)}`).join(", ")}}`;
+  if (isMap(value))
+    return `{${Array.from(mapEntries(value), ([key, each]) => `${goText(key)}: ${goText(each)}`).join(", ")}}`;
   return String(value);
 }
 

@@ -8,10 +8,12 @@ const FIRST = -62_135_596_800n * SECOND;
 const LAST = 253_402_300_800n * SECOND;
 
 /** Throws when the duration does not fit in an int64 of nanoseconds. */
-export const durationOf = (ns: bigint): CelDuration => (ns > INT_MAX || ns < -INT_MAX - 1n ? fail("integer overflow") : new CelDuration(ns));
+export const durationOf = (ns: bigint): CelDuration =>
+  ns > INT_MAX || ns < -INT_MAX - 1n ? fail("integer overflow") : new CelDuration(ns);
 
 /** Throws when the timestamp is not within the years 1 to 9999. */
-export const timestampOf = (ns: bigint, offset = 0): Timestamp => (ns < FIRST || ns >= LAST ? fail("timestamp overflow") : new Timestamp(ns, offset));
+export const timestampOf = (ns: bigint, offset = 0): Timestamp =>
+  ns < FIRST || ns >= LAST ? fail("timestamp overflow") : new Timestamp(ns, offset);
 
 const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:Z|([+-])(\d\d):(\d\d))$/;
 
@@ -21,13 +23,22 @@ const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 +
 export function parseTimestamp(text: string): { readonly ns: bigint; readonly offset: number } | undefined {
   const m = TIMESTAMP.exec(text);
   if (!m) return undefined;
-  const [year, month, day, hour, minute, second] = m.slice(1, 7).map(Number) as [number, number, number, number, number, number];
+  const [year, month, day, hour, minute, second] = m.slice(1, 7).map(Number) as [
+    number,
+    number,
+    number,
+    number,
+    number,
+    number,
+  ];
   const [offsetHour, offsetMinute] = [Number(m[9] ?? 0), Number(m[10] ?? 0)];
-  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59) return undefined;
+  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59)
+    return undefined;
   if (offsetHour > 24 || offsetMinute > 59) return undefined;
   const offset = (offsetHour * 3600 + offsetMinute * 60) * (m[8] === "-" ? -1 : 1);
   // Date.UTC reads the years 0 to 99 as 1900 to 1999.
-  const millis = new Date(0).setUTCFullYear(year, month - 1, day) + ((hour * 60 + minute) * 60 + second - offset) * 1000;
+  const millis =
+    new Date(0).setUTCFullYear(year, month - 1, day) + ((hour * 60 + minute) * 60 + second - offset) * 1000;
   return { ns: BigInt(millis) * 1_000_000n + BigInt((m[7] ?? "").slice(0, 9).padEnd(9, "0")), offset };
 }
 
@@ -36,7 +47,10 @@ export function timestampText({ ns, offset }: Timestamp): string {
   const { millis, nanos } = split(ns);
   const fraction = nanos === 0 ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;
   const two = (n: number): string => String(Math.trunc(n)).padStart(2, "0");
-  const zone = offset === 0 ? "Z" : `${offset < 0 ? "-" : "+"}${two(Math.abs(offset) / 3600)}:${two((Math.abs(offset) / 60) % 60)}`;
+  const zone =
+    offset === 0
+      ? "Z"
+      : `${offset < 0 ? "-" : "+"}${two(Math.abs(offset) / 3600)}:${two((Math.abs(offset) / 60) % 60)}`;
   return `${new Date(millis + offset * 1000).toISOString().slice(0, 19)}${fraction}${zone}`;
 }
 
@@ -62,7 +76,9 @@ const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|
 export function parseDuration(text: string): bigint | undefined {
   if (!DURATION.test(text)) return undefined;
   let total = 0n;
-  for (const [, whole = "", fraction = "", unit] of text.matchAll(/(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g)) {
+  for (const [, whole = "", fraction = "", unit] of text.matchAll(
+    /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g,
+  )) {
     const size = UNITS[unit as string] as bigint;
     if (whole.length > 1000) return undefined;
     // Further digits add less than a nanosecond.
@@ -83,7 +99,8 @@ function zoneOffset(zone: string, millis: number): number {
 }
 
 /** An integer as strconv.Atoi reads it. */
-const atoi = (text: string): number => (/^[+-]?\d+$/.test(text) ? Number(text) : fail(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`));
+const atoi = (text: string): number =>
+  /^[+-]?\d+$/.test(text) ? Number(text) : fail(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`);
 
 /** Seconds east of UTC, for the name of a zone or an offset such as `-08:00`. */
 function offsetOf(zone: string, millis: number): number {
@@ -115,7 +132,9 @@ export function timePart(name: string, value: Timestamp | CelDuration, zone = "U
   }
   const { millis, nanos } = split(value.ns);
   const offset = offsetOf(zone, millis);
-  return name === "getMilliseconds" ? Math.trunc(nanos / 1_000_000) : (PARTS[name] as (time: Date) => number)(new Date(millis + offset * 1000));
+  return name === "getMilliseconds"
+    ? Math.trunc(nanos / 1_000_000)
+    : (PARTS[name] as (time: Date) => number)(new Date(millis + offset * 1000));
 }
 
 export const TIME_FUNCTIONS: readonly string[] = [...Object.keys(PARTS), "getMilliseconds"];

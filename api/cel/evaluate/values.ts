@@ -10,7 +10,8 @@
  * | map, message        | a plain object, or a `CelMap` for keys that are no strings; `maps.ts` reads both                             |
  * | everything else     | a `Special`: `Double`, `Uint`, `Timestamp`, `Duration`, `Optional`, `TypeValue`, and the types of libraries  |
  *
- * All values are canonical: no `number` is a fraction, no `bigint` a safe integer. Callers that pass objects ensure this.
+ * All values are canonical: no `number` is a fraction, no `bigint` a safe integer. Callers that pass objects ensure
+ * this.
  */
 import type { Int64 } from "../../machinery/int64.js";
 
@@ -19,17 +20,23 @@ export type CelList = readonly CelValue[];
 export type PlainMap = { readonly [key: string]: CelValue };
 
 /**
- * A function of a library. It gets values, never errors, and fails by throwing a `CelError`. All overloads in `declarations.ts` with one name share one
- * implementation; the target of a method is the first argument. The evaluator has checked the arguments, as deep as cel-go does (the first element of a list).
- * Costs are in `cost/`.
+ * A function of a library. It gets values, never errors, and fails by throwing a `CelError`. All overloads in
+ * `declarations.ts` with one name share one implementation; the target of a method is the first argument. The evaluator
+ * has checked the arguments, as deep as cel-go does (the first element of a list). Costs are in `cost/`.
  */
 // biome-ignore lint/suspicious/noExplicitAny: each function names the types that its overloads let through
 export type LibraryFunction = (...args: any[]) => CelValue;
 
-/** Functions by their names in `declarations.ts`: `{ isIP: (text: string) => …, "ip.isCanonical": …, family: (ip: IP) => … }`. */
+/**
+ * Functions by their names in `declarations.ts`: `{ isIP: (text: string) => …, "ip.isCanonical": …, family: (ip: IP) =>
+ * … }`.
+ */
 export type CelLibrary = Readonly<Record<string, LibraryFunction>>;
 
-/** An error during an evaluation. `||`, `&&` and the quantifiers can absorb it. It is no `Error`, because a stack trace would cost more than the rule. */
+/**
+ * An error during an evaluation. `||`, `&&` and the quantifiers can absorb it. It is no `Error`, because a stack trace
+ * would cost more than the rule.
+ */
 export class CelError {
   constructor(readonly message: string) {}
 }
@@ -51,8 +58,11 @@ export abstract class SpecialValue {
   }
 }
 
-/** Whether the value's type comes from a library. Upstream refuses to compare such values with values of other types. */
-export const isForeign = (value: unknown): value is SpecialValue => value instanceof SpecialValue && /^(?:net|kubernetes)\./.test(value.type);
+/**
+ * Whether the value's type comes from a library. Upstream refuses to compare such values with values of other types.
+ */
+export const isForeign = (value: unknown): value is SpecialValue =>
+  value instanceof SpecialValue && /^(?:net|kubernetes)\./.test(value.type);
 
 export class Double extends SpecialValue {
   readonly type = "double";

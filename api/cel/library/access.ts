@@ -1,6 +1,6 @@
 /** Authorization checks in expressions. Source: apiserver pkg/cel/library/authz.go. */
 import { nameIsDNSLabel, nameIsDNSSubdomain } from "../../machinery/names.js";
-import { fail, type CelLibrary, SpecialValue } from "../evaluate/values.js";
+import { type CelLibrary, fail, SpecialValue } from "../evaluate/values.js";
 
 /** An action on a resource or on a non-resource path. */
 type AccessAttributes =
@@ -20,7 +20,10 @@ interface AccessSubject {
 }
 
 /** Answers whether a subject may do something; undefined stands for the user who makes the request. */
-export type AccessCheck = (access: AccessAttributes, subject: AccessSubject | undefined) => { readonly allowed: boolean; readonly reason: string };
+export type AccessCheck = (
+  access: AccessAttributes,
+  subject: AccessSubject | undefined,
+) => { readonly allowed: boolean; readonly reason: string };
 
 /** Two of these values are never equal. */
 abstract class UniqueValue extends SpecialValue {
@@ -99,7 +102,10 @@ function serviceAccount({ ask }: CelAuthorizer, namespace: string, name: string)
 
 function check(of: PathCheck | ResourceCheck, verb: string): CelDecision {
   const { ask, subject } = of.authorizer;
-  const { allowed, reason } = ask(of instanceof PathCheck ? { verb, path: of.path } : { verb, ...of.resource }, subject);
+  const { allowed, reason } = ask(
+    of instanceof PathCheck ? { verb, path: of.path } : { verb, ...of.resource },
+    subject,
+  );
   return new CelDecision(allowed, reason);
 }
 
@@ -111,7 +117,13 @@ export const ACCESS: CelLibrary = {
   group: (authorizer: CelAuthorizer, group: string) => new GroupCheck(authorizer, group),
   serviceAccount,
   resource: ({ authorizer, group }: GroupCheck, resource: string) =>
-    new ResourceCheck(authorizer, { group, resource: needed(resource, "resource"), subresource: "", namespace: "", name: "" }),
+    new ResourceCheck(authorizer, {
+      group,
+      resource: needed(resource, "resource"),
+      subresource: "",
+      namespace: "",
+      name: "",
+    }),
   subresource: narrowed("subresource"),
   namespace: narrowed("namespace"),
   name: narrowed("name"),

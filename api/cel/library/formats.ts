@@ -1,5 +1,15 @@
-/** Named formats, which return the errors of a text. Sources: apiserver pkg/cel/library/format.go; kube-openapi pkg/validation/strfmt. */
-import { isQualifiedName, isValidLabelValue, nameIsDNS1035Label, nameIsDNSLabel, nameIsDNSSubdomain, type NameRule } from "../../machinery/names.js";
+/**
+ * Named formats, which return the errors of a text. Sources: apiserver pkg/cel/library/format.go; kube-openapi
+ * pkg/validation/strfmt.
+ */
+import {
+  isQualifiedName,
+  isValidLabelValue,
+  type NameRule,
+  nameIsDNS1035Label,
+  nameIsDNSLabel,
+  nameIsDNSSubdomain,
+} from "../../machinery/names.js";
 import { parseRequestURI } from "../../machinery/url.js";
 import { Optional } from "../evaluate/optional.js";
 import { parseTimestamp } from "../evaluate/time.js";
@@ -33,12 +43,15 @@ function uriFindings(text: string): string[] {
 
 const UUID = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i;
 const isBase64 = (text: string): boolean => text !== "" && text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text);
-const isDate = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
+const isDate = (text: string): boolean =>
+  /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
 
 /** Upstream accepts any character before the fraction, and lower-case letters. */
 function isDateTime(text: string): boolean {
   const [date, time] = text.toLowerCase().split("t", 2) as [string, string | undefined];
-  return time !== undefined && isDate(date) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time);
+  return (
+    time !== undefined && isDate(date) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time)
+  );
 }
 
 const FORMATS: ReadonlyMap<string, NamedFormat> = new Map([

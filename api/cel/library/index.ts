@@ -1,4 +1,7 @@
-/** The functions of all libraries, by name. Where two libraries have a function with the same name, the types of the arguments decide. */
+/**
+ * The functions of all libraries, by name. Where two libraries have a function with the same name, the types of the
+ * arguments decide.
+ */
 import type { CelLibrary, CelValue } from "../evaluate/values.js";
 import { ACCESS } from "./access.js";
 import { FORMAT } from "./formats.js";
@@ -23,7 +26,9 @@ const COMPARISONS: CelLibrary = {
 };
 
 /** Source: apiserver pkg/cel/library/jsonpatch.go. */
-const PATCHES: CelLibrary = { "jsonpatch.escapeKey": (key: string) => key.replace(/[~/]/g, (char) => (char === "/" ? "~1" : "~0")) };
+const PATCHES: CelLibrary = {
+  "jsonpatch.escapeKey": (key: string) => key.replace(/[~/]/g, (char) => (char === "/" ? "~1" : "~0")),
+};
 
 export const LIBRARY: CelLibrary = {
   ...STRINGS,

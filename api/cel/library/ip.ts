@@ -1,13 +1,16 @@
 /** IP addresses and networks. Sources: apiserver pkg/cel/library/ip.go, cidr.go; pkg/cel/ip.go, cidr.go. */
+
+import { type AddressBytes, isMapped, parseAddress, parsePrefix } from "../../machinery/addresses.js";
 import { quote } from "../../machinery/field.js";
 import { ipText } from "../../machinery/ip.js";
-import { fail, type CelLibrary, type CelValue, SpecialValue } from "../evaluate/values.js";
-import { type AddressBytes, isMapped, parseAddress, parsePrefix } from "../../machinery/addresses.js";
 import { invoke, isFailed } from "../evaluate/step.js";
+import { type CelLibrary, type CelValue, fail, SpecialValue } from "../evaluate/values.js";
 
-const sameBytes = (a: AddressBytes, b: AddressBytes): boolean => a.length === b.length && a.every((byte, i) => byte === b[i]);
+const sameBytes = (a: AddressBytes, b: AddressBytes): boolean =>
+  a.length === b.length && a.every((byte, i) => byte === b[i]);
 
-const formatAddress = (bytes: AddressBytes): string => (bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, leadingZeros: false }));
+const formatAddress = (bytes: AddressBytes): string =>
+  bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, leadingZeros: false });
 
 export class IP extends SpecialValue {
   readonly type = "net.IP";
@@ -49,11 +52,13 @@ export class CIDR extends SpecialValue {
 }
 
 /** Sets the bits after the prefix to zero. */
-const masked = (bytes: AddressBytes, length: number): AddressBytes => bytes.map((byte, i) => byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i))));
+const masked = (bytes: AddressBytes, length: number): AddressBytes =>
+  bytes.map((byte, i) => byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i))));
 
 function parseIP(text: string): IP {
   const parsed = parseAddress(text);
-  if ("error" in parsed) return fail(`IP Address ${quote(text)} parse error during conversion from string: ${parsed.error}`);
+  if ("error" in parsed)
+    return fail(`IP Address ${quote(text)} parse error during conversion from string: ${parsed.error}`);
   if (parsed.zone !== "") fail(`IP address ${quote(text)} with zone value is not allowed`);
   return isMapped(parsed.bytes) ? fail(`IPv4-mapped IPv6 address ${quote(text)} is not allowed`) : new IP(parsed.bytes);
 }
@@ -64,7 +69,9 @@ function parseCIDR(text: string): CIDR {
   const parsed = parsePrefix(text);
   // Upstream repeats the text.
   if ("error" in parsed) return fail(WRONG_NETWORK + WRONG_NETWORK + parsed.error);
-  return isMapped(parsed.bytes) ? fail(`${WRONG_NETWORK}IPv4-mapped IPv6 address ${quote(text)} is not allowed`) : new CIDR(parsed.bytes, parsed.length);
+  return isMapped(parsed.bytes)
+    ? fail(`${WRONG_NETWORK}IPv4-mapped IPv6 address ${quote(text)} is not allowed`)
+    : new CIDR(parsed.bytes, parsed.length);
 }
 
 /** Whether a text is valid. */
@@ -110,7 +117,8 @@ export const IPS: CelLibrary = {
   ip: (value: string | CIDR) => (typeof value === "string" ? parseIP(value) : new IP(value.bytes)),
   "ip.isCanonical": (text: string) => parseIP(text).toString() === text,
   isCIDR: reads(parseCIDR),
-  isGlobalUnicast: (ip: IP) => ![isUnspecified, isLoopback, isLinkLocalUnicast, isMulticast, isBroadcast].some((test) => test(ip)),
+  isGlobalUnicast: (ip: IP) =>
+    ![isUnspecified, isLoopback, isLinkLocalUnicast, isMulticast, isBroadcast].some((test) => test(ip)),
   isIP,
   isLinkLocalMulticast: on(
     ([a, b, c]) => a === 224 && b === 0 && c === 0,

@@ -1,10 +1,24 @@
-/** Functions on lists, including those that Kubernetes adds. Sources: cel-go ext/lists.go; apiserver pkg/cel/library/lists.go. */
+/**
+ * Functions on lists, including those that Kubernetes adds. Sources: cel-go ext/lists.go; apiserver
+ * pkg/cel/library/lists.go.
+ */
 import { compare, equals } from "../evaluate/equality.js";
-import { durationOf } from "../evaluate/time.js";
-import { Double, CelDuration, fail, intOf, type CelLibrary, type LibraryFunction, type CelList, typeName, Uint, type CelValue } from "../evaluate/values.js";
-import { simpleType, type CelType } from "../types.js";
-import { textIndexOf, textLastIndexOf } from "./strings.js";
 import { invoke } from "../evaluate/step.js";
+import { durationOf } from "../evaluate/time.js";
+import {
+  CelDuration,
+  type CelLibrary,
+  type CelList,
+  type CelValue,
+  Double,
+  fail,
+  intOf,
+  type LibraryFunction,
+  typeName,
+  Uint,
+} from "../evaluate/values.js";
+import { type CelType, simpleType } from "../types.js";
+import { textIndexOf, textLastIndexOf } from "./strings.js";
 
 /** Whether the first value is greater than the second; false for values without an order. */
 function isAfter(a: CelValue, b: CelValue): boolean {
@@ -20,12 +34,17 @@ function extreme(name: string, list: CelList, isBetter: (a: CelValue, b: CelValu
 function add(a: CelValue, b: CelValue): CelValue {
   if (a instanceof Double && b instanceof Double) return new Double(a.value + b.value);
   if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns + b.ns);
-  if (a instanceof Uint && b instanceof Uint) return a.value + b.value < 2n ** 64n ? new Uint(a.value + b.value) : fail("unsigned integer overflow");
+  if (a instanceof Uint && b instanceof Uint)
+    return a.value + b.value < 2n ** 64n ? new Uint(a.value + b.value) : fail("unsigned integer overflow");
   const sum = Number(a) + Number(b);
   return Number.isSafeInteger(sum) ? sum : intOf(BigInt(a as number) + BigInt(b as number));
 }
 
-const ZEROS: Readonly<Record<string, CelValue>> = { double: new Double(0), duration: new CelDuration(0n), uint: new Uint(0n) };
+const ZEROS: Readonly<Record<string, CelValue>> = {
+  double: new Double(0),
+  duration: new CelDuration(0n),
+  uint: new Uint(0n),
+};
 
 /** The sum of a list of this type: the type's zero when the list is empty. */
 export function sumOf(type: CelType): LibraryFunction {
@@ -33,7 +52,16 @@ export function sumOf(type: CelType): LibraryFunction {
   return (list: CelList) => (list.length === 0 ? zero : list.reduce(add));
 }
 
-const COMPARABLE = new Set(["int", "uint", "double", "bool", "google.protobuf.Duration", "google.protobuf.Timestamp", "string", "bytes"]);
+const COMPARABLE = new Set([
+  "int",
+  "uint",
+  "double",
+  "bool",
+  "google.protobuf.Duration",
+  "google.protobuf.Timestamp",
+  "string",
+  "bytes",
+]);
 
 function sortBy(list: CelList, keys: CelList): CelList {
   if (list.length !== keys.length)
@@ -46,11 +74,20 @@ function sortBy(list: CelList, keys: CelList): CelList {
   if (keys.some((key) => typeName(key) !== type)) fail("list elements must have the same type");
   const order = keys
     .map((_, i) => i)
-    .sort((a, b) => (isAfter(keys[a] as CelValue, keys[b] as CelValue) ? 1 : isAfter(keys[b] as CelValue, keys[a] as CelValue) ? -1 : 0));
+    .sort((a, b) =>
+      isAfter(keys[a] as CelValue, keys[b] as CelValue)
+        ? 1
+        : isAfter(keys[b] as CelValue, keys[a] as CelValue)
+          ? -1
+          : 0,
+    );
   return order.map((i) => list[i] as CelValue);
 }
 
-/** The look-up key of a simple value; undefined for other values, which are compared one by one. Equal integers of all types have the same key. */
+/**
+ * The look-up key of a simple value; undefined for other values, which are compared one by one. Equal integers of all
+ * types have the same key.
+ */
 function keyOf(value: CelValue): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Double) return Number.isNaN(value.value) ? undefined : value.value;
@@ -97,7 +134,9 @@ function slice(list: CelList, start: number, end: number): CelList {
   return list.length < end ? refused(`list is length ${list.length}`) : list.slice(start, end);
 }
 
-/** A list that is too long for any cost limit has no elements: the evaluation ends before an expression can read them. */
+/**
+ * A list that is too long for any cost limit has no elements: the evaluation ends before an expression can read them.
+ */
 const range = (count: number): CelList =>
   count > 1_000_000 ? new Array(Math.min(count, 2 ** 32 - 1)) : Array.from({ length: Math.max(0, count) }, (_, i) => i);
 
@@ -106,10 +145,14 @@ export const LISTS: CelLibrary = {
   distinct,
   flatten,
   indexOf: (list: CelList | string, wanted: CelValue, offset?: number) =>
-    typeof list === "string" ? textIndexOf(list, wanted as string, offset) : list.findIndex((each) => equals(each, wanted)),
+    typeof list === "string"
+      ? textIndexOf(list, wanted as string, offset)
+      : list.findIndex((each) => equals(each, wanted)),
   isSorted: (list: CelList) => list.every((each, i) => i === 0 || !isAfter(list[i - 1] as CelValue, each)),
   lastIndexOf: (list: CelList | string, wanted: CelValue, offset?: number) =>
-    typeof list === "string" ? textLastIndexOf(list, wanted as string, offset) : list.findLastIndex((each) => equals(each, wanted)),
+    typeof list === "string"
+      ? textLastIndexOf(list, wanted as string, offset)
+      : list.findLastIndex((each) => equals(each, wanted)),
   "lists.range": range,
   max: (list: CelList) => extreme("max", list, isAfter),
   min: (list: CelList) => extreme("min", list, (a, b) => isAfter(b, a)),

@@ -19,7 +19,8 @@ function rounded(value: number, places: number): bigint {
   return rest > denominator || (rest === denominator && whole % 2n === 1n) ? whole + 1n : whole;
 }
 
-const special = (value: number): string | undefined => (Number.isNaN(value) ? "NaN" : Number.isFinite(value) ? undefined : value > 0 ? "∞" : "-∞");
+const special = (value: number): string | undefined =>
+  Number.isNaN(value) ? "NaN" : Number.isFinite(value) ? undefined : value > 0 ? "∞" : "-∞";
 const signOf = (value: number): string => (value < 0 ? "-" : "");
 
 /** The digits before and after the decimal point. */

@@ -1,4 +1,6 @@
 /** Resource quantities. Source: apiserver pkg/cel/library/quantity.go, pkg/cel/quantity.go. */
+
+import type { Int64 } from "../../machinery/int64.js";
 import {
   addQuantity,
   compareQuantity,
@@ -12,8 +14,7 @@ import {
   QuantityError,
   signQuantity,
 } from "../../machinery/quantity.js";
-import type { Int64 } from "../../machinery/int64.js";
-import { Double, fail, intOf, type CelLibrary, SpecialValue, type CelValue } from "../evaluate/values.js";
+import { type CelLibrary, type CelValue, Double, fail, intOf, SpecialValue } from "../evaluate/values.js";
 
 const LIMIT = 2n ** 63n;
 
@@ -63,11 +64,13 @@ const operand = (other: QuantityValue | Int64): Quantity =>
   other instanceof QuantityValue ? other.quantity : { unscaled: BigInt(other), scale: 0, format: "DecimalExponent" };
 
 /** Versions use these comparisons too. */
-export const compareQuantities = (a: QuantityValue, b: QuantityValue): number => compareQuantity(a.quantity, b.quantity);
+export const compareQuantities = (a: QuantityValue, b: QuantityValue): number =>
+  compareQuantity(a.quantity, b.quantity);
 
 export const QUANTITY: CelLibrary = {
   add: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, operand(b)),
-  asApproximateFloat: ({ quantity }: QuantityValue) => new Double(Number(quantity.unscaled) * Number(`1e${quantity.scale}`)),
+  asApproximateFloat: ({ quantity }: QuantityValue) =>
+    new Double(Number(quantity.unscaled) * Number(`1e${quantity.scale}`)),
   asInteger: (value: QuantityValue) => intOf(whole(value) ?? fail("cannot convert value to integer")),
   isInteger: (value: QuantityValue) => whole(value) !== undefined,
   isQuantity,

@@ -1,7 +1,7 @@
 /** Regular expressions. Sources: cel-go common/types/string.go Match; apiserver pkg/cel/library/regex.go. */
 import { goRegExp, RegExpError } from "../../regexp/index.js";
 import type { RegExpMachine } from "../../regexp/machine.js";
-import { fail, type CelLibrary, type CelList } from "../evaluate/values.js";
+import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 
 function using<T>(pattern: string, prefix: string, run: (regex: RegExpMachine) => T): T {
   try {
@@ -35,6 +35,7 @@ function allMatches(regex: RegExpMachine, text: string, limit: number): CelList 
 
 export const REGEX: CelLibrary = {
   find,
-  findAll: (text: string, pattern: string, limit = -1) => using(pattern, "Illegal regex: ", (regex) => allMatches(regex, text, limit)),
+  findAll: (text: string, pattern: string, limit = -1) =>
+    using(pattern, "Illegal regex: ", (regex) => allMatches(regex, text, limit)),
   matches: (text: string, pattern: string) => using(pattern, "", (regex) => regex.test(text)),
 };

@@ -1,7 +1,7 @@
 /** Semantic versions. Sources: apiserver pkg/cel/library/semverlib.go; github.com/blang/semver/v4. */
 import { quote } from "../../machinery/field.js";
-import { fail, intOf, type CelLibrary, SpecialValue } from "../evaluate/values.js";
 import { invoke, isFailed } from "../evaluate/step.js";
+import { type CelLibrary, fail, intOf, SpecialValue } from "../evaluate/values.js";
 
 type Identifier = bigint | string;
 
@@ -27,12 +27,17 @@ function parseNumber(text: string, what: string): bigint {
 
 function unsigned(text: string): bigint {
   if (text === "") fail(`strconv.ParseUint: parsing "": invalid syntax`);
-  return text.length > 20 || BigInt(text) >= 2n ** 64n ? fail(`strconv.ParseUint: parsing ${quote(text)}: value out of range`) : BigInt(text);
+  return text.length > 20 || BigInt(text) >= 2n ** 64n
+    ? fail(`strconv.ParseUint: parsing ${quote(text)}: value out of range`)
+    : BigInt(text);
 }
 
 function parseIdentifier(text: string): Identifier {
   if (text === "") fail("Prerelease is empty");
-  if (/^\d+$/.test(text)) return /^0\d/.test(text) ? fail(`Numeric PreRelease version must not contain leading zeroes ${quote(text)}`) : unsigned(text);
+  if (/^\d+$/.test(text))
+    return /^0\d/.test(text)
+      ? fail(`Numeric PreRelease version must not contain leading zeroes ${quote(text)}`)
+      : unsigned(text);
   return /^[0-9A-Za-z-]+$/.test(text) ? text : fail(`Invalid character(s) found in prerelease ${quote(text)}`);
 }
 
@@ -62,7 +67,8 @@ function normalized(text: string): string {
   const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];
   const plain = parts.map((part) => (part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part));
-  if (plain.length < 3 && /[+-]/.test(plain[plain.length - 1] as string)) fail("short version cannot contain PreRelease/Build meta data");
+  if (plain.length < 3 && /[+-]/.test(plain[plain.length - 1] as string))
+    fail("short version cannot contain PreRelease/Build meta data");
   return [...plain, "0", "0"].slice(0, 3).join(".");
 }
 
@@ -77,9 +83,11 @@ function compareIdentifiers(a: Identifier, b: Identifier): number {
 }
 
 export function compareVersions(a: Semver, b: Semver): number {
-  for (const [i, number] of a.numbers.entries()) if (number !== b.numbers[i]) return number < (b.numbers[i] as bigint) ? -1 : 1;
+  for (const [i, number] of a.numbers.entries())
+    if (number !== b.numbers[i]) return number < (b.numbers[i] as bigint) ? -1 : 1;
   // A version comes after its prereleases.
-  if (a.prerelease.length === 0 || b.prerelease.length === 0) return Number(b.prerelease.length > 0) - Number(a.prerelease.length > 0);
+  if (a.prerelease.length === 0 || b.prerelease.length === 0)
+    return Number(b.prerelease.length > 0) - Number(a.prerelease.length > 0);
   for (const [i, identifier] of a.prerelease.entries()) {
     const other = b.prerelease[i];
     if (other === undefined) return 1;

@@ -1,6 +1,7 @@
 /** String functions: positions count characters, not UTF-16 units. Source: cel-go ext/strings.go, version 2. */
-import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
+
 import { goText } from "../evaluate/text.js";
+import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is what it is about
 const isPlain = (text: string): boolean => /^[\x00-\x7f]*$/.test(text);
@@ -27,7 +28,8 @@ function substring(text: string, start: number, end?: number): string {
 /** The number of characters before a UTF-16 unit. */
 const place = (text: string, unit: number): number => (unit < 0 ? -1 : charactersOf(text.slice(0, unit)).length);
 /** The UTF-16 unit at which a character begins. */
-const unitOf = (chars: string | readonly string[], index: number): number => (typeof chars === "string" ? index : part(chars, 0, index).length);
+const unitOf = (chars: string | readonly string[], index: number): number =>
+  typeof chars === "string" ? index : part(chars, 0, index).length;
 
 /** The index of a string in another, searched from `offset`. */
 export function textIndexOf(text: string, wanted: string, offset = 0): number {

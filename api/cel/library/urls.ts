@@ -1,6 +1,6 @@
 /** URLs. Source: apiserver pkg/cel/library/urls.go, pkg/cel/url.go; net/url EscapedPath, ParseQuery, Hostname. */
 import { escapedPath, type GoURL, parseRequestURI, parseURL } from "../../machinery/url.js";
-import { fail, type CelLibrary, type PlainMap, SpecialValue } from "../evaluate/values.js";
+import { type CelLibrary, fail, type PlainMap, SpecialValue } from "../evaluate/values.js";
 
 class URLValue extends SpecialValue {
   readonly type = "kubernetes.URL";

@@ -1,4 +1,6 @@
-/** What bindings of validating and mutating policies have in common. Source: pkg/apis/admissionregistration/validation. */
+/**
+ * What bindings of validating and mutating policies have in common. Source: pkg/apis/admissionregistration/validation.
+ */
 import { type FieldError, required } from "../../machinery/field.js";
 import type { KubeObject } from "../object.js";
 import type { MutatingAdmissionPolicyBindingSpec } from "../schema/api/admissionregistration.v1.js";

@@ -1,7 +1,9 @@
-/** Match conditions of webhooks and policies. Source: apiserver pkg/admission/plugin/webhook/matchconditions/matcher.go. */
+/**
+ * Match conditions of webhooks and policies. Source: apiserver pkg/admission/plugin/webhook/matchconditions/matcher.go.
+ */
 import { aggregate } from "../go-fmt.js";
 import type { MatchCondition } from "../schema/api/admissionregistration.v1.js";
-import { type PolicyExpression, Expressions, OutOfBudget, type ExpressionScope } from "./expressions.js";
+import { type ExpressionScope, Expressions, OutOfBudget, type PolicyExpression } from "./expressions.js";
 
 /** The cost budget of all conditions together. Source: pkg/apis/cel/config.go RuntimeCELCostBudgetMatchConditions. */
 const BUDGET = 2_500_000;
@@ -17,7 +19,10 @@ export class MatchConditions {
     this.#compiled = conditions.map(({ expression }) => expressions.compile(expression));
   }
 
-  /** Whether all conditions hold, or the error that prevents an answer. One condition that does not hold decides, whatever errors the others have. */
+  /**
+   * Whether all conditions hold, or the error that prevents an answer. One condition that does not hold decides,
+   * whatever errors the others have.
+   */
   judge(scope: ExpressionScope): boolean | string {
     const errors: string[] = [];
     const round = this.expressions.round(scope, BUDGET);

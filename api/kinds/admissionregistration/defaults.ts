@@ -1,6 +1,11 @@
 /** Source: pkg/apis/admissionregistration/v1/defaults.go. */
 import type { KubeObject } from "../object.js";
-import type { MatchResources, MutatingWebhook, RuleWithOperations, ValidatingWebhook } from "../schema/api/admissionregistration.v1.js";
+import type {
+  MatchResources,
+  MutatingWebhook,
+  RuleWithOperations,
+  ValidatingWebhook,
+} from "../schema/api/admissionregistration.v1.js";
 
 const defaultRules = (rules: readonly RuleWithOperations[] | null | undefined): void => {
   for (const rule of rules ?? []) rule.scope ??= "*";

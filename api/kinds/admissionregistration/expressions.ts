@@ -1,4 +1,7 @@
-/** Expressions of policies and match conditions, as requests run them. Sources: apiserver pkg/admission/plugin/cel/{condition,composition,activation}.go. */
+/**
+ * Expressions of policies and match conditions, as requests run them. Sources: apiserver
+ * pkg/admission/plugin/cel/{condition,composition,activation}.go.
+ */
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import { CelMap } from "../../cel/evaluate/maps.js";
 import { type CelProgram, programOf } from "../../cel/evaluate/program.js";
@@ -9,7 +12,10 @@ import { DYN } from "../../cel/types.js";
 import { type FieldError, internal, invalid } from "../../machinery/field.js";
 import { variableType } from "./variables.js";
 
-/** Values by their names: `object`, `oldObject`, `request`, `namespaceObject`, `params`, `authorizer`, `authorizer.requestResource`. */
+/**
+ * Values by their names: `object`, `oldObject`, `request`, `namespaceObject`, `params`, `authorizer`,
+ * `authorizer.requestResource`.
+ */
 export interface ExpressionScope {
   readonly [name: string]: CelValue;
   /** The variables of the current round. */
@@ -23,10 +29,17 @@ export interface PolicyExpression {
 }
 
 /**
- * Findings on an expression that must have one of the types `wanted`; [] accepts any type. `shown` is what errors print as the value.
+ * Findings on an expression that must have one of the types `wanted`; [] accepts any type. `shown` is what errors print
+ * as the value.
  * Source: pkg/apis/admissionregistration/validation validateCELCondition.
  */
-export function expressionErrors(environment: CelEnvironment, text: string, wanted: readonly string[], path: string, shown = text): FieldError[] {
+export function expressionErrors(
+  environment: CelEnvironment,
+  text: string,
+  wanted: readonly string[],
+  path: string,
+  shown = text,
+): FieldError[] {
   const checked = environment.compile(text);
   const error = "error" in checked ? `compilation failed: ${checked.error}` : typeError(checked.type, wanted);
   if ("error" in checked || error !== undefined) return [invalid(path, shown, error ?? "")];
@@ -54,10 +67,15 @@ export class Expressions {
   }
 
   #compiled(text: string, has: AdmissionVariables): [PolicyExpression, Type] {
-    const checked = admissionEnvironment({ authorizer: true, ...this.has, ...has, variables: this.#types }).compile(text);
+    const checked = admissionEnvironment({ authorizer: true, ...this.has, ...has, variables: this.#types }).compile(
+      text,
+    );
     if ("error" in checked) return [{ text, program: { error: `compilation failed: ${checked.error}` } }, DYN];
     const program = programOf(checked);
-    return [{ text, program: "error" in program ? { error: `program instantiation failed: ${program.error}` } : program }, variableType(checked.type)];
+    return [
+      { text, program: "error" in program ? { error: `program instantiation failed: ${program.error}` } : program },
+      variableType(checked.type),
+    ];
   }
 
   /** Begins a round of evaluations with one cost budget. Variables are computed again. */

@@ -1,4 +1,7 @@
-/** Which requests match a rule of a webhook or a policy. Source: apiserver pkg/admission/plugin/webhook/predicates/rules. */
+/**
+ * Which requests match a rule of a webhook or a policy. Source: apiserver
+ * pkg/admission/plugin/webhook/predicates/rules.
+ */
 import type { RuleWithOperations } from "../schema/api/admissionregistration.v1.js";
 
 /** What rules look at. `namespace` is the object's own name for a Namespace, "" for other cluster-scoped objects. */
@@ -11,17 +14,25 @@ export interface AdmissionSubject {
   readonly namespace: string;
 }
 
-const has = (items: readonly string[] | null | undefined, wanted: string): boolean => items?.some((item) => item === "*" || item === wanted) === true;
+const has = (items: readonly string[] | null | undefined, wanted: string): boolean =>
+  items?.some((item) => item === "*" || item === wanted) === true;
 
-const isNamespace = ({ group, version, resource }: AdmissionSubject): boolean => group === "" && version === "v1" && resource === "namespaces";
+const isNamespace = ({ group, version, resource }: AdmissionSubject): boolean =>
+  group === "" && version === "v1" && resource === "namespaces";
 
 function hasScope(scope: string | null | undefined, subject: AdmissionSubject): boolean {
   const inNamespace = !isNamespace(subject) && subject.namespace !== "";
   return (scope ?? "*") === "*" || (scope === "Namespaced" ? inNamespace : scope === "Cluster" && !inNamespace);
 }
 
-/** `pods` is the resource without subresources, `pods/*` the resource with its subresources, `*` all resources without subresources. */
-function hasResource(resources: readonly string[] | null | undefined, { resource, subresource }: AdmissionSubject): boolean {
+/**
+ * `pods` is the resource without subresources, `pods/*` the resource with its subresources, `*` all resources without
+ * subresources.
+ */
+function hasResource(
+  resources: readonly string[] | null | undefined,
+  { resource, subresource }: AdmissionSubject,
+): boolean {
   return (resources ?? []).some((item) => {
     const slash = item.indexOf("/");
     const [name, sub] = slash < 0 ? [item, ""] : [item.slice(0, slash), item.slice(slash + 1)];
@@ -39,7 +50,8 @@ export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject)
 const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;
 
 /**
- * Webhooks and policies do not judge their own configuration: otherwise a mistake in it could not be corrected. Source: IsExemptAdmissionConfigurationResource.
+ * Webhooks and policies do not judge their own configuration: otherwise a mistake in it could not be corrected. Source:
+ * IsExemptAdmissionConfigurationResource.
  */
 export const isExempt = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
   group === "admissionregistration.k8s.io" && EXEMPT.test(kind);

@@ -1,24 +1,31 @@
-/** What validating and mutating admission policies have in common. Source: pkg/apis/admissionregistration/validation, apiserver pkg/admission/plugin/cel/composition.go. */
+/**
+ * What validating and mutating admission policies have in common. Source: pkg/apis/admissionregistration/validation,
+ * apiserver pkg/admission/plugin/cel/composition.go.
+ */
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import type { Type } from "../../cel/index.js";
 import { DYN } from "../../cel/types.js";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../machinery/field.js";
+import { isDNS1035Label, isDNS1123Subdomain, nameIsPathSegment } from "../../machinery/names.js";
+import { builtInKind } from "../builtin.js";
 import type { Kind } from "../kind.js";
 import type { KubeObject } from "../object.js";
 import type { ParamKind, ParamRef, Variable } from "../schema/api/admissionregistration.v1.js";
 import { semanticEqual } from "../validation/equality.js";
 import { validateLabelSelector } from "../validation/metadata.js";
-import { isDNS1035Label, isDNS1123Subdomain, nameIsPathSegment } from "../../machinery/names.js";
 import { expressionErrors } from "./expressions.js";
 import { variableType } from "./variables.js";
-import { builtInKind } from "../builtin.js";
 
 const STATIC_SUFFIX = ".static.k8s.io";
 
-/** Warns about names that kube-apiserver reserves for policies from manifest files. Source: validation/static_suffix.go. */
+/**
+ * Warns about names that kube-apiserver reserves for policies from manifest files. Source: validation/static_suffix.go.
+ */
 const staticSuffixWarnings = (object: KubeObject): string[] =>
   object.metadata.name?.endsWith(STATIC_SUFFIX)
-    ? [`metadata.name: names ending with "${STATIC_SUFFIX}" are reserved for static manifest-based configurations and cannot be managed via the API`]
+    ? [
+        `metadata.name: names ending with "${STATIC_SUFFIX}" are reserved for static manifest-based configurations and cannot be managed via the API`,
+      ]
     : [];
 
 /** The names and the common fields of the kinds of this group. */
@@ -37,7 +44,11 @@ export const admissionKind = (kind: string) =>
 function groupVersion(apiVersion: string): readonly [group: string, version: string] | undefined {
   if (apiVersion === "" || apiVersion === "/") return ["", ""];
   const parts = apiVersion.split("/");
-  return parts.length === 1 ? ["", apiVersion] : parts.length === 2 ? [parts[0] as string, parts[1] as string] : undefined;
+  return parts.length === 1
+    ? ["", apiVersion]
+    : parts.length === 2
+      ? [parts[0] as string, parts[1] as string]
+      : undefined;
 }
 
 export function validateParamKind(paramKind: ParamKind | null | undefined, path: string): FieldError[] {
@@ -46,7 +57,8 @@ export function validateParamKind(paramKind: ParamKind | null | undefined, path:
   const out: FieldError[] = [];
   const parsed = groupVersion(apiVersion);
   if (apiVersion === "") out.push(required(`${path}.apiVersion`));
-  else if (!parsed) out.push(invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
+  else if (!parsed)
+    out.push(invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
   else {
     const [group, version] = parsed;
     const groupTexts = group === "" ? [] : isDNS1123Subdomain(group);
@@ -57,14 +69,22 @@ export function validateParamKind(paramKind: ParamKind | null | undefined, path:
   }
   const kindTexts = kind === "" ? [] : isDNS1035Label(kind.toLowerCase());
   if (kind === "") out.push(required(`${path}.kind`));
-  else if (kindTexts.length > 0) out.push(invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindTexts.join(",")}`));
+  else if (kindTexts.length > 0)
+    out.push(invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindTexts.join(",")}`));
   return out;
 }
 
-const RESERVED = new Set("true false null in as break const continue else for function if import let loop package namespace return var void while".split(" "));
+const RESERVED = new Set(
+  "true false null in as break const continue else for function if import let loop package namespace return var void while".split(
+    " ",
+  ),
+);
 const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) && !RESERVED.has(name);
 
-/** Compiles the expressions of one policy. A variable can use those before it, and all other expressions can use all variables. */
+/**
+ * Compiles the expressions of one policy. A variable can use those before it, and all other expressions can use all
+ * variables.
+ */
 export class PolicyCompiler {
   private readonly variables: Map<string, Type> | undefined;
 
@@ -77,11 +97,25 @@ export class PolicyCompiler {
   }
 
   private environment(has: AdmissionVariables) {
-    return admissionEnvironment({ authorizer: true, ...this.has, ...has, ...(this.variables ? { variables: this.variables } : {}) });
+    return admissionEnvironment({
+      authorizer: true,
+      ...this.has,
+      ...has,
+      ...(this.variables ? { variables: this.variables } : {}),
+    });
   }
 
-  /** Findings on an expression that must have one of the types `wanted`. `has` lists the variables that differ from the policy's own. */
-  errors(expression: string, wanted: readonly string[], path: string, has: AdmissionVariables = {}, shown = expression): FieldError[] {
+  /**
+   * Findings on an expression that must have one of the types `wanted`. `has` lists the variables that differ from the
+   * policy's own.
+   */
+  errors(
+    expression: string,
+    wanted: readonly string[],
+    path: string,
+    has: AdmissionVariables = {},
+    shown = expression,
+  ): FieldError[] {
     return expressionErrors(this.environment(has), expression, wanted, path, shown);
   }
 
@@ -104,7 +138,8 @@ export class PolicyCompiler {
 
 /** Whether an update changes the conditions, or the parameters that they may use: then they are validated again. */
 export const conditionsChanged = (object: KubeObject, old: KubeObject): boolean =>
-  !semanticEqual(object.spec?.paramKind, old.spec?.paramKind) || !semanticEqual(object.spec?.matchConditions, old.spec?.matchConditions);
+  !semanticEqual(object.spec?.paramKind, old.spec?.paramKind) ||
+  !semanticEqual(object.spec?.matchConditions, old.spec?.matchConditions);
 
 export function validateParamRef(ref: ParamRef | null | undefined, path: string): FieldError[] {
   if (!ref) return [];
@@ -122,7 +157,8 @@ export function validateParamRef(ref: ParamRef | null | undefined, path: string)
   if (name === "" && !selector) out.push(required(path, "one of name or selector must be specified"));
   const action = ref.parameterNotFoundAction ?? "";
   if (action === "") out.push(required(`${path}.parameterNotFoundAction`));
-  else if (action !== "Deny" && action !== "Allow") out.push(notSupported(`${path}.parameterNotFoundAction`, action, ["Deny", "Allow"]));
+  else if (action !== "Deny" && action !== "Allow")
+    out.push(notSupported(`${path}.parameterNotFoundAction`, action, ["Deny", "Allow"]));
   return out;
 }
 
@@ -137,7 +173,8 @@ function selectorText({ matchLabels = {}, matchExpressions = [] }: NonNullable<P
     .sort()
     .map((key) => `${key}: ${matchLabels[key]},`);
   const terms = matchExpressions.map(
-    (e) => `LabelSelectorRequirement{Key:${e.key ?? ""},Operator:${e.operator ?? ""},Values:[${(e.values ?? []).join(" ")}],},`,
+    (e) =>
+      `LabelSelectorRequirement{Key:${e.key ?? ""},Operator:${e.operator ?? ""},Values:[${(e.values ?? []).join(" ")}],},`,
   );
   return `&LabelSelector{MatchLabels:map[string]string{${labels.join("")}},MatchExpressions:[]LabelSelectorRequirement{${terms.join("")}},}`;
 }

@@ -4,19 +4,38 @@ import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
 import { paramKindCell, paramRefCell } from "./policy.js";
 
 export const webhookPrinter: Printer = objectPrinter(
-  [column("Webhooks", "integer", "Webhooks indicates the number of webhooks registered in this configuration"), AGE_COLUMN],
+  [
+    column("Webhooks", "integer", "Webhooks indicates the number of webhooks registered in this configuration"),
+    AGE_COLUMN,
+  ],
   (o) => [o.webhooks?.length ?? 0],
 );
 
-const PARAM_KIND = column("ParamKind", "string", "ParamKind specifies the kind of resources used to parameterize this policy");
+const PARAM_KIND = column(
+  "ParamKind",
+  "string",
+  "ParamKind specifies the kind of resources used to parameterize this policy",
+);
 
 export const validatingPolicyPrinter: Printer = objectPrinter(
-  [column("Validations", "integer", "Validations indicates the number of validation rules defined in this configuration"), PARAM_KIND, AGE_COLUMN],
+  [
+    column(
+      "Validations",
+      "integer",
+      "Validations indicates the number of validation rules defined in this configuration",
+    ),
+    PARAM_KIND,
+    AGE_COLUMN,
+  ],
   (o) => [o.spec?.validations?.length ?? 0, paramKindCell(o)],
 );
 
 export const mutatingPolicyPrinter: Printer = objectPrinter(
-  [column("Mutations", "integer", "Mutation indicates the number of mutations rules defined in this configuration"), PARAM_KIND, AGE_COLUMN],
+  [
+    column("Mutations", "integer", "Mutation indicates the number of mutations rules defined in this configuration"),
+    PARAM_KIND,
+    AGE_COLUMN,
+  ],
   (o) => [o.spec?.mutations?.length ?? 0, paramKindCell(o)],
 );
 

@@ -1,4 +1,7 @@
-/** The question to admission webhooks, and how their answers are read. Source: apiserver pkg/admission/plugin/webhook/request/admissionreview.go. */
+/**
+ * The question to admission webhooks, and how their answers are read. Source: apiserver
+ * pkg/admission/plugin/webhook/request/admissionreview.go.
+ */
 import { quote } from "../../machinery/field.js";
 import { goJson } from "../../machinery/go-json.js";
 import { kindText, type ReviewVersion } from "../reviews.js";
@@ -30,7 +33,12 @@ export interface AdmissionQuestion {
   readonly name: string;
   readonly namespace: string;
   readonly operation: string;
-  readonly user: { readonly name?: string; readonly uid?: string; readonly groups: readonly string[]; readonly extra?: object };
+  readonly user: {
+    readonly name?: string;
+    readonly uid?: string;
+    readonly groups: readonly string[];
+    readonly extra?: object;
+  };
   readonly object: string | undefined;
   readonly old: string | undefined;
   readonly dryRun: boolean;
@@ -88,11 +96,16 @@ export interface AdmissionVerdict {
 }
 
 /** What is wrong with the answer of a webhook that speaks v1. Version v1beta1 was never strict. */
-function verifyAdmissionResponse({ kind = "", apiVersion = "", response = {} }: Reviewed, uid: string, mutating: boolean): string | undefined {
+function verifyAdmissionResponse(
+  { kind = "", apiVersion = "", response = {} }: Reviewed,
+  uid: string,
+  mutating: boolean,
+): string | undefined {
   const { uid: answered = "", patch = "", patchType } = response;
   if (answered !== uid) return `expected response.uid=${quote(uid)}, got ${quote(answered)}`;
   const expected = `${ADMISSION_GROUP}/v1`;
-  if (kind !== KIND || apiVersion !== expected) return `expected webhook response of ${kindText(expected, KIND)}, got ${kindText(apiVersion, kind)}`;
+  if (kind !== KIND || apiVersion !== expected)
+    return `expected webhook response of ${kindText(expected, KIND)}, got ${kindText(apiVersion, kind)}`;
   if (!mutating) {
     if (patch !== "") return "validating webhook may not return response.patch";
     return patchType === undefined ? undefined : "validating webhook may not return response.patchType";
@@ -103,7 +116,12 @@ function verifyAdmissionResponse({ kind = "", apiVersion = "", response = {} }: 
 }
 
 /** The answer in a review, or what is wrong with it. Source: VerifyAdmissionResponse. */
-export function verdictOf(review: Reviewed, version: ReviewVersion, uid: string, mutating: boolean): AdmissionVerdict | { readonly fault: string } {
+export function verdictOf(
+  review: Reviewed,
+  version: ReviewVersion,
+  uid: string,
+  mutating: boolean,
+): AdmissionVerdict | { readonly fault: string } {
   const { response } = review;
   if (!response) return { fault: "webhook response was absent" };
   const fault = version === "v1" ? verifyAdmissionResponse(review, uid, mutating) : undefined;

@@ -1,9 +1,14 @@
 /** Which requests match a webhook or a policy. Source: pkg/apis/admissionregistration/validation. */
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import { duplicate, type FieldError, invalid, notSupported, required, tooMany } from "../../machinery/field.js";
-import type { MatchCondition, MatchResources, NamedRuleWithOperations, RuleWithOperations } from "../schema/api/admissionregistration.v1.js";
-import { validateLabelSelector } from "../validation/metadata.js";
 import { isQualifiedName, nameIsPathSegment } from "../../machinery/names.js";
+import type {
+  MatchCondition,
+  MatchResources,
+  NamedRuleWithOperations,
+  RuleWithOperations,
+} from "../schema/api/admissionregistration.v1.js";
+import { validateLabelSelector } from "../validation/metadata.js";
 import { expressionErrors } from "./expressions.js";
 
 export const FAILURE_POLICIES = ["Fail", "Ignore"] as const;
@@ -16,7 +21,12 @@ const SCOPES = ["*", "Cluster", "Namespaced"];
 const MAX_MATCH_CONDITIONS = 64;
 
 /** Findings on a field with a fixed set of values, which may be required or optional. */
-export function oneOf(value: string | null | undefined, supported: readonly string[], path: string, need: boolean): FieldError[] {
+export function oneOf(
+  value: string | null | undefined,
+  supported: readonly string[],
+  path: string,
+  need: boolean,
+): FieldError[] {
   if (value === undefined || value === null) return need ? [required(path)] : [];
   return supported.includes(value) ? [] : [notSupported(path, value, supported)];
 }
@@ -37,13 +47,17 @@ function validateResources(resources: readonly string[], path: string): FieldErr
       continue;
     }
     const [name, sub] = [resource.slice(0, slash), resource.slice(slash + 1)];
-    if (wholeResources.has(name)) out.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
-    if (anyResource.has(sub)) out.push(invalid(`${path}[${i}]`, resource, `if '*/${sub}' is present, must not specify ${resource}`));
+    if (wholeResources.has(name))
+      out.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
+    if (anyResource.has(sub))
+      out.push(invalid(`${path}[${i}]`, resource, `if '*/${sub}' is present, must not specify ${resource}`));
     if (sub === "*") wholeResources.add(name);
     if (name === "*") anyResource.add(sub);
   }
-  if (resources.length > 1 && resources.includes("*/*")) out.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
-  if (resources.includes("*") && plain) out.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
+  if (resources.length > 1 && resources.includes("*/*"))
+    out.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
+  if (resources.includes("*") && plain)
+    out.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
   return out;
 }
 
@@ -56,7 +70,11 @@ function validateRule(rule: RuleWithOperations, path: string): FieldError[] {
   if (apiVersions.length > 1 && apiVersions.includes("*"))
     out.push(invalid(`${path}.apiVersions`, apiVersions, "if '*' is present, must not specify other API versions"));
   for (const [i, version] of apiVersions.entries()) if (version === "") out.push(required(`${path}.apiVersions[${i}]`));
-  return [...out, ...validateResources(resources, `${path}.resources`), ...oneOf(scope, SCOPES, `${path}.scope`, false)];
+  return [
+    ...out,
+    ...validateResources(resources, `${path}.resources`),
+    ...oneOf(scope, SCOPES, `${path}.scope`, false),
+  ];
 }
 
 export function validateRuleWithOperations(rule: RuleWithOperations, path: string): FieldError[] {
@@ -89,7 +107,9 @@ export function validateMatchResources(match: MatchResources | null | undefined,
     ...selector("namespaceSelector"),
     ...selector("objectSelector"),
     ...(match.resourceRules ?? []).flatMap((rule, i) => validateNamedRule(rule, `${path}.resourceRules[${i}]`)),
-    ...(match.excludeResourceRules ?? []).flatMap((rule, i) => validateNamedRule(rule, `${path}.excludeResourceRules[${i}]`)),
+    ...(match.excludeResourceRules ?? []).flatMap((rule, i) =>
+      validateNamedRule(rule, `${path}.excludeResourceRules[${i}]`),
+    ),
   ];
 }
 
@@ -103,11 +123,18 @@ export const validateMutatingOperations = (match: MatchResources | null | undefi
 /** Findings on the match constraints of a policy, which are required. */
 export function validateMatchConstraints(match: MatchResources | null | undefined, path: string): FieldError[] {
   if (!match) return [required(path)];
-  return [...validateMatchResources(match, path), ...(match.resourceRules?.length ? [] : [required(`${path}.resourceRules`)])];
+  return [
+    ...validateMatchResources(match, path),
+    ...(match.resourceRules?.length ? [] : [required(`${path}.resourceRules`)]),
+  ];
 }
 
 /** Conditions are compiled as written, without trimming white space. */
-export function validateMatchConditions(conditions: readonly MatchCondition[] | null | undefined, has: AdmissionVariables, path: string): FieldError[] {
+export function validateMatchConditions(
+  conditions: readonly MatchCondition[] | null | undefined,
+  has: AdmissionVariables,
+  path: string,
+): FieldError[] {
   const list = conditions ?? [];
   if (list.length === 0) return [];
   const env = admissionEnvironment({ ...has, authorizer: true });

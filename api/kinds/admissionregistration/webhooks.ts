@@ -1,13 +1,23 @@
-/** Validating and mutating webhook configurations. Source: pkg/apis/admissionregistration/validation validate{Validating,Mutating}WebhookConfiguration. */
+/**
+ * Validating and mutating webhook configurations. Source: pkg/apis/admissionregistration/validation
+ * validate{Validating,Mutating}WebhookConfiguration.
+ */
 import { duplicate, type FieldError, invalid, notSupported, required } from "../../machinery/field.js";
+import { isFullyQualifiedName, nameIsDNSSubdomain } from "../../machinery/names.js";
 import type { KubeObject } from "../object.js";
+import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
 import type { MutatingWebhook, ValidatingWebhook } from "../schema/api/admissionregistration.v1.js";
 import { semanticEqual } from "../validation/equality.js";
 import { validateLabelSelector, validateObjectMeta } from "../validation/metadata.js";
-import { isFullyQualifiedName, nameIsDNSSubdomain } from "../../machinery/names.js";
 import { validateReviewVersions, validateWebhookClient } from "../validation/webhook.js";
-import { FAILURE_POLICIES, MATCH_POLICIES, oneOf, REINVOCATION_POLICIES, validateMatchConditions, validateRuleWithOperations } from "./rules.js";
-import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
+import {
+  FAILURE_POLICIES,
+  MATCH_POLICIES,
+  oneOf,
+  REINVOCATION_POLICIES,
+  validateMatchConditions,
+  validateRuleWithOperations,
+} from "./rules.js";
 
 export type Webhook = ValidatingWebhook & MutatingWebhook;
 
@@ -20,7 +30,13 @@ interface WebhookStrictness {
   readonly invalidSelectors: boolean;
 }
 
-const STRICT: WebhookStrictness = { conditions: true, noSideEffects: true, knownReviewVersion: true, uniqueNames: true, invalidSelectors: false };
+const STRICT: WebhookStrictness = {
+  conditions: true,
+  noSideEffects: true,
+  knownReviewVersion: true,
+  uniqueNames: true,
+  invalidSelectors: false,
+};
 const NO_REVIEWS = `must specify one of ${REVIEW_VERSIONS.join(", ")}`;
 const SIDE_EFFECTS = ["None", "NoneOnDryRun", "Some", "Unknown"];
 const NO_SIDE_EFFECTS = ["None", "NoneOnDryRun"];
@@ -29,11 +45,15 @@ const webhooksOf = (object: KubeObject): Webhook[] => object.webhooks ?? [];
 
 function strictnessFor(object: KubeObject, old: KubeObject): WebhookStrictness {
   const [now, before] = [webhooksOf(object), webhooksOf(old)];
-  const isRefused = (selector: Webhook["namespaceSelector"]): boolean => validateLabelSelector(selector, {}, "").length > 0;
+  const isRefused = (selector: Webhook["namespaceSelector"]): boolean =>
+    validateLabelSelector(selector, {}, "").length > 0;
   return {
-    conditions: now.length !== before.length || before.some((w, i) => !semanticEqual(now[i]?.matchConditions, w.matchConditions)),
+    conditions:
+      now.length !== before.length || before.some((w, i) => !semanticEqual(now[i]?.matchConditions, w.matchConditions)),
     noSideEffects: before.every((w) => NO_SIDE_EFFECTS.includes(w.sideEffects ?? "")),
-    knownReviewVersion: before.every((w) => !w.admissionReviewVersions?.length || knownReviewVersion(w.admissionReviewVersions) !== undefined),
+    knownReviewVersion: before.every(
+      (w) => !w.admissionReviewVersions?.length || knownReviewVersion(w.admissionReviewVersions) !== undefined,
+    ),
     uniqueNames: new Set(before.map((w) => w.name)).size === before.length,
     invalidSelectors: before.some((w) => isRefused(w.namespaceSelector) || isRefused(w.objectSelector)),
   };
@@ -41,19 +61,28 @@ function strictnessFor(object: KubeObject, old: KubeObject): WebhookStrictness {
 
 function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStrictness, path: string): FieldError[] {
   const out = isFullyQualifiedName(`${path}.name`, webhook.name ?? "");
-  for (const [i, rule] of (webhook.rules ?? []).entries()) out.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
+  for (const [i, rule] of (webhook.rules ?? []).entries())
+    out.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
   out.push(...oneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
   out.push(...oneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
   const sideEffects = strict.noSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
   if (webhook.sideEffects === undefined || webhook.sideEffects === null)
     out.push(required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(", ")}`));
-  else if (!sideEffects.includes(webhook.sideEffects)) out.push(notSupported(`${path}.sideEffects`, webhook.sideEffects, sideEffects));
+  else if (!sideEffects.includes(webhook.sideEffects))
+    out.push(notSupported(`${path}.sideEffects`, webhook.sideEffects, sideEffects));
   const { timeoutSeconds } = webhook;
   if (typeof timeoutSeconds === "number" && (timeoutSeconds > 30 || timeoutSeconds < 1))
     out.push(invalid(`${path}.timeoutSeconds`, timeoutSeconds, "the timeout value must be between 1 and 30 seconds"));
   for (const name of ["namespaceSelector", "objectSelector"] as const)
-    out.push(...validateLabelSelector(webhook[name], { allowInvalidLabelValueInSelector: strict.invalidSelectors }, `${path}.${name}`));
-  if (mutating) out.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
+    out.push(
+      ...validateLabelSelector(
+        webhook[name],
+        { allowInvalidLabelValueInSelector: strict.invalidSelectors },
+        `${path}.${name}`,
+      ),
+    );
+  if (mutating)
+    out.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
   out.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));
   if (strict.conditions) out.push(...validateMatchConditions(webhook.matchConditions, {}, `${path}.matchConditions`));
   return out;
@@ -65,15 +94,22 @@ function validateAll(object: KubeObject, mutating: boolean, strict: WebhookStric
     const path = `webhooks[${i}]`;
     const out = [
       ...validateWebhook(webhook, mutating, strict, path),
-      ...validateReviewVersions(webhook.admissionReviewVersions ?? [], strict.knownReviewVersion, `${path}.admissionReviewVersions`, NO_REVIEWS),
+      ...validateReviewVersions(
+        webhook.admissionReviewVersions ?? [],
+        strict.knownReviewVersion,
+        `${path}.admissionReviewVersions`,
+        NO_REVIEWS,
+      ),
     ];
-    if (strict.uniqueNames && webhook.name && names.has(webhook.name)) out.push(duplicate(`${path}.name`, webhook.name));
+    if (strict.uniqueNames && webhook.name && names.has(webhook.name))
+      out.push(duplicate(`${path}.name`, webhook.name));
     names.add(webhook.name);
     return out;
   });
 }
 
-export const validateWebhooks = (object: KubeObject, mutating: boolean): FieldError[] => validateAll(object, mutating, STRICT);
+export const validateWebhooks = (object: KubeObject, mutating: boolean): FieldError[] =>
+  validateAll(object, mutating, STRICT);
 
 export const validateWebhooksUpdate = (object: KubeObject, old: KubeObject, mutating: boolean): FieldError[] => [
   ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),

@@ -1,5 +1,6 @@
 /**
- * Paths into a kind's objects, as rules and selectable fields name them: `.spec.size`, `.spec['odd.name']`, `.labels.key`.
+ * Paths into a kind's objects, as rules and selectable fields name them: `.spec.size`, `.spec['odd.name']`,
+ * `.labels.key`.
  * Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go ValidFieldPath.
  */
 import type { Structural } from "./structural.js";
@@ -14,7 +15,17 @@ export interface FieldPath {
 /** A token: `.`, `[`, `]`, a text in single quotes, or the text between these. */
 const TOKEN = /[.[\]]|'(?:\\'|[^'\\]|\\(?!'))*'|'[\s\S]*|[^.[\]]+/gy;
 
-const ESCAPES: Readonly<Record<string, string>> = { "'": "'", "\\": "\\", a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  "'": "'",
+  "\\": "\\",
+  a: "\x07",
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+};
 
 class BadPath extends Error {}
 
@@ -44,7 +55,8 @@ function parse(text: string, root: Structural, brackets: boolean): FieldPath {
     if (opening === "[" && !brackets) throw new BadPath("array notation is not allowed");
     let name = next();
     if (opening === "[") {
-      if (!/^'[\s\S]*'$/.test(name) || name.length < 2) throw new BadPath(`expected single quoted string but got ${name}`);
+      if (!/^'[\s\S]*'$/.test(name) || name.length < 2)
+        throw new BadPath(`expected single quoted string but got ${name}`);
       name = name.slice(1, -1).replace(/\\(.)/g, (escaped, c: string) => {
         const char = ESCAPES[c];
         if (char === undefined) throw new BadPath(`invalid string literal: invalid escape char ${escaped}`);

@@ -1,6 +1,7 @@
 /**
  * The kind that a version of a definition makes: the same hooks as a built-in kind, from its schema.
- * Sources: apiextensions-apiserver pkg/apiserver/customresource_handler.go, pkg/registry/customresource/{strategy,status_strategy}.go.
+ * Sources: apiextensions-apiserver pkg/apiserver/customresource_handler.go,
+ * pkg/registry/customresource/{strategy,status_strategy}.go.
  */
 import { cloneJson, define } from "../../machinery/exact.js";
 import { goPlain, sameJson } from "../go-fmt.js";
@@ -37,7 +38,8 @@ const made = new WeakMap<CustomResourceDefinition, DefinedVersions>();
 export function kindsOf(definition: CustomResourceDefinition, convert?: Conversion): Kind[] {
   const versions = definition.spec.versions ?? [];
   // a definition with one version needs no conversion
-  if (convert && versions.length > 1 && !made.has(definition)) made.set(definition, new DefinedVersions(definition, convert));
+  if (convert && versions.length > 1 && !made.has(definition))
+    made.set(definition, new DefinedVersions(definition, convert));
   return versions.filter(({ served }) => served).map(({ name }) => kindOf(definition, name));
 }
 
@@ -94,7 +96,11 @@ class OwnSchema implements CustomSchema {
   }
 }
 
-function makeKind(definition: CustomResourceDefinition, version: CustomResourceDefinitionVersion, versions: Versions): Kind {
+function makeKind(
+  definition: CustomResourceDefinition,
+  version: CustomResourceDefinitionVersion,
+  versions: Versions,
+): Kind {
   const { spec, status } = definition;
   const { group } = spec;
   const names = status?.acceptedNames?.plural ? status.acceptedNames : spec.names;
@@ -130,7 +136,9 @@ function makeKind(definition: CustomResourceDefinition, version: CustomResourceD
     schema,
     storagePath: `${group}/${names.plural}`,
     storedAs:
-      storage && storage.name !== version.name ? storedAs(versions.find(`${group}/${storage.name}`) as Kind, `${group}/${version.name}`, schema) : undefined,
+      storage && storage.name !== version.name
+        ? storedAs(versions.find(`${group}/${storage.name}`) as Kind, `${group}/${version.name}`, schema)
+        : undefined,
     versions,
     defaults,
     readBack,
@@ -146,7 +154,9 @@ function makeKind(definition: CustomResourceDefinition, version: CustomResourceD
     allowUnconditionalUpdate: false,
     status: subresources?.status ? statusOf(rules, readBack) : undefined,
     scale: subresources?.scale && scaleOf(subresources.scale, spec),
-    selectable: Object.fromEntries((selectableFields ?? []).map(({ jsonPath: path }) => [path.replace(/^\./, ""), textAt(path)])),
+    selectable: Object.fromEntries(
+      (selectableFields ?? []).map(({ jsonPath: path }) => [path.replace(/^\./, ""), textAt(path)]),
+    ),
     printer: customPrinter(version.additionalPrinterColumns),
     deprecated: version.deprecated ? version.deprecationWarning || deprecation(definition, version.name) : undefined,
   };
@@ -159,7 +169,8 @@ const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresour
   resetFields: [["metadata"], ["spec"]],
   prepareForUpdate(object, old) {
     const { managedFields } = object.metadata;
-    for (const key of new Set([...Object.keys(object), ...Object.keys(old)])) if (key !== "status") define(object, key, old[key]);
+    for (const key of new Set([...Object.keys(object), ...Object.keys(old)]))
+      if (key !== "status") define(object, key, old[key]);
     object.metadata = { ...old.metadata, managedFields };
     // a removed status gets its defaults again, which upstream adds when it reads the object from storage
     if (object.status === undefined) readBack?.(object);
@@ -192,7 +203,10 @@ function scaleOf(
   return {
     replicasPath,
     replicasPaths: Object.fromEntries(
-      (versions ?? []).map(({ name, subresources }) => [`${group}/${name}`, subresources?.scale ? partsOf(subresources.scale.specReplicasPath) : null]),
+      (versions ?? []).map(({ name, subresources }) => [
+        `${group}/${name}`,
+        subresources?.scale ? partsOf(subresources.scale.specReplicasPath) : null,
+      ]),
     ),
     fault(object) {
       const found = [nestedNumber(object, specReplicasPath), nestedNumber(object, statusReplicasPath)];
@@ -239,7 +253,9 @@ function inVersion(object: KubeObject, apiVersion: string, structural: Structura
 /** Source: defaultDeprecationWarning. */
 function deprecation({ spec }: CustomResourceDefinition, version: string): string {
   const { group, names, versions } = spec;
-  const better = (versions ?? []).filter((each) => each.served && !each.deprecated && compareVersions(each.name, version) < 0).map(({ name }) => name);
+  const better = (versions ?? [])
+    .filter((each) => each.served && !each.deprecated && compareVersions(each.name, version) < 0)
+    .map(({ name }) => name);
   const [best] = better.sort(compareVersions);
   return `${group}/${version} ${names.kind} is deprecated${best ? `; use ${group}/${best} ${names.kind}` : ""}`;
 }

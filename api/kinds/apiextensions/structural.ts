@@ -2,8 +2,9 @@ import type { JSONSchemaProps } from "../schema/api/apiextensions.v1.js";
 import { compiled } from "../schema/schema.js";
 
 /**
- * A node of a custom kind's schema: the definition's properties, and the nodes below. Everything that works by schema (pruning, defaults, validation, apply,
- * CEL) walks these nodes, and keeps compiled forms with the node. Source: apiextensions-apiserver pkg/apiserver/schema/structural.go.
+ * A node of a custom kind's schema: the definition's properties, and the nodes below. Everything that works by schema
+ * (pruning, defaults, validation, apply, CEL) walks these nodes, and keeps compiled forms with the node. Source:
+ * apiextensions-apiserver pkg/apiserver/schema/structural.go.
  */
 export interface Structural {
   /** The node in the definition: type, default, value validations, extensions. */
@@ -22,7 +23,9 @@ export function structuralOf(props: JSONSchemaProps): Structural {
   const { properties, additionalProperties: additional, items } = props;
   return {
     props,
-    properties: properties ? new Map(Object.entries(properties).map(([name, each]) => [name, structuralOf(each)])) : NONE,
+    properties: properties
+      ? new Map(Object.entries(properties).map(([name, each]) => [name, structuralOf(each)]))
+      : NONE,
     additional: typeof additional === "object" ? structuralOf(additional) : additional === true,
     items: items && !Array.isArray(items) ? structuralOf(items) : undefined,
   };
@@ -32,7 +35,10 @@ export function structuralOf(props: JSONSchemaProps): Structural {
 export function someNode(isSuch: (node: Structural) => boolean): (schema: Structural) => boolean {
   const test = compiled((schema: Structural): boolean => {
     const { properties, additional, items } = schema;
-    return isSuch(schema) || [...properties.values(), additional, items].some((child) => typeof child === "object" && test(child));
+    return (
+      isSuch(schema) ||
+      [...properties.values(), additional, items].some((child) => typeof child === "object" && test(child))
+    );
   });
   return test;
 }

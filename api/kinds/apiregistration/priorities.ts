@@ -1,5 +1,6 @@
 /**
- * The priorities of the server's own groups and versions in discovery. Source: pkg/controlplane/apiserver/aggregator.go, cmd/kube-apiserver/app/aggregator.go.
+ * The priorities of the server's own groups and versions in discovery. Source:
+ * pkg/controlplane/apiserver/aggregator.go, cmd/kube-apiserver/app/aggregator.go.
  */
 
 /** The priority of a group among groups, and of a version within its group; higher comes first. */

@@ -4,9 +4,15 @@ import type { KubeObject } from "../object.js";
 import type { NonResourceAttributes, ResourceAttributes } from "../schema/api/authorization.v1.js";
 import { type LabelSelectorRequirement, validateLabelSelectorRequirement } from "../validation/metadata.js";
 
-export const validateSubjectAccessReview = (review: KubeObject): FieldError[] => [...validateSpec(review.spec ?? {}, true), ...emptyMetadata(review)];
+export const validateSubjectAccessReview = (review: KubeObject): FieldError[] => [
+  ...validateSpec(review.spec ?? {}, true),
+  ...emptyMetadata(review),
+];
 
-export const validateSelfSubjectAccessReview = (review: KubeObject): FieldError[] => [...validateSpec(review.spec ?? {}, false), ...emptyMetadata(review)];
+export const validateSelfSubjectAccessReview = (review: KubeObject): FieldError[] => [
+  ...validateSpec(review.spec ?? {}, false),
+  ...emptyMetadata(review),
+];
 
 export function validateLocalSubjectAccessReview(review: KubeObject): FieldError[] {
   const spec = review.spec ?? {};
@@ -14,7 +20,10 @@ export function validateLocalSubjectAccessReview(review: KubeObject): FieldError
   const namespace: string = spec.resourceAttributes?.namespace ?? "";
   if (spec.resourceAttributes && namespace !== (review.metadata.namespace ?? ""))
     out.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
-  if (spec.nonResourceAttributes) out.push(invalid("spec.nonResourceAttributes", shown(spec.nonResourceAttributes), "disallowed on this kind of request"));
+  if (spec.nonResourceAttributes)
+    out.push(
+      invalid("spec.nonResourceAttributes", shown(spec.nonResourceAttributes), "disallowed on this kind of request"),
+    );
   return out;
 }
 
@@ -28,13 +37,29 @@ interface AccessReviewSpec {
   readonly groups?: readonly string[];
 }
 
-function validateSpec({ resourceAttributes, nonResourceAttributes, user, groups }: AccessReviewSpec, ofOthers: boolean): FieldError[] {
+function validateSpec(
+  { resourceAttributes, nonResourceAttributes, user, groups }: AccessReviewSpec,
+  ofOthers: boolean,
+): FieldError[] {
   const out: FieldError[] = [];
   if (resourceAttributes && nonResourceAttributes)
-    out.push(invalid("spec.nonResourceAttributes", shown(nonResourceAttributes), "cannot be specified in combination with resourceAttributes"));
+    out.push(
+      invalid(
+        "spec.nonResourceAttributes",
+        shown(nonResourceAttributes),
+        "cannot be specified in combination with resourceAttributes",
+      ),
+    );
   if (!resourceAttributes && !nonResourceAttributes)
-    out.push(invalid("spec.resourceAttributes", null, "exactly one of nonResourceAttributes or resourceAttributes must be specified"));
-  if (ofOthers && !user && !groups?.length) out.push(invalid("spec.user", "", "at least one of user or group must be specified"));
+    out.push(
+      invalid(
+        "spec.resourceAttributes",
+        null,
+        "exactly one of nonResourceAttributes or resourceAttributes must be specified",
+      ),
+    );
+  if (ofOthers && !user && !groups?.length)
+    out.push(invalid("spec.user", "", "at least one of user or group must be specified"));
   return [...out, ...validateSelectors(resourceAttributes)];
 }
 
@@ -43,23 +68,41 @@ function validateSelectors({ fieldSelector, labelSelector }: ResourceAttributes 
   const out: FieldError[] = [];
   if (fieldSelector) {
     out.push(...oneOf(fieldSelector, `${path}.fieldSelector`));
-    for (const [i, r] of (fieldSelector.requirements ?? []).entries()) out.push(...validateFieldRequirement(r, `${path}.fieldSelector.requirements[${i}]`));
+    for (const [i, r] of (fieldSelector.requirements ?? []).entries())
+      out.push(...validateFieldRequirement(r, `${path}.fieldSelector.requirements[${i}]`));
   }
   if (labelSelector) {
     out.push(...oneOf(labelSelector, `${path}.labelSelector`));
     for (const [i, r] of ((labelSelector.requirements ?? []) as LabelSelectorRequirement[]).entries())
-      out.push(...validateLabelSelectorRequirement(r, { allowUnknownOperatorInRequirement: true }, `${path}.labelSelector.requirements[${i}]`));
+      out.push(
+        ...validateLabelSelectorRequirement(
+          r,
+          { allowUnknownOperatorInRequirement: true },
+          `${path}.labelSelector.requirements[${i}]`,
+        ),
+      );
   }
   return out;
 }
 
-function oneOf({ rawSelector = "", requirements }: { rawSelector?: string; requirements?: readonly unknown[] }, path: string): FieldError[] {
-  if (rawSelector && requirements?.length) return [invalid(`${path}.rawSelector`, rawSelector, "may not specified at the same time as requirements")];
-  return rawSelector || requirements?.length ? [] : [required(`${path}.requirements`, `when ${path} is specified, requirements or rawSelector is required`)];
+function oneOf(
+  { rawSelector = "", requirements }: { rawSelector?: string; requirements?: readonly unknown[] },
+  path: string,
+): FieldError[] {
+  if (rawSelector && requirements?.length)
+    return [invalid(`${path}.rawSelector`, rawSelector, "may not specified at the same time as requirements")];
+  return rawSelector || requirements?.length
+    ? []
+    : [required(`${path}.requirements`, `when ${path} is specified, requirements or rawSelector is required`)];
 }
 
-/** Unknown operators are valid: a newer client may use them, and a requirement that is not understood restricts nothing. */
-function validateFieldRequirement({ key, operator, values }: { key?: string; operator?: string; values?: readonly string[] }, path: string): FieldError[] {
+/**
+ * Unknown operators are valid: a newer client may use them, and a requirement that is not understood restricts nothing.
+ */
+function validateFieldRequirement(
+  { key, operator, values }: { key?: string; operator?: string; values?: readonly string[] },
+  path: string,
+): FieldError[] {
   const out = key ? [] : [required(`${path}.key`, "must be specified")];
   if ((operator === "In" || operator === "NotIn") && !values?.length)
     out.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
@@ -70,11 +113,25 @@ function validateFieldRequirement({ key, operator, values }: { key?: string; ope
 
 /** Metadata must be empty except for the field `but`; managedFields are ignored, but errors print them. */
 function emptyMetadata({ metadata }: KubeObject, but = ""): FieldError[] {
-  const stands = Object.entries(metadata).some(([name, value]) => name !== but && name !== "managedFields" && isSomething(value));
+  const stands = Object.entries(metadata).some(
+    ([name, value]) => name !== but && name !== "managedFields" && isSomething(value),
+  );
   // the namespace may have been set last, and Go prints the fields in their own order
   const { name, generateName, namespace, ...rest } = metadata;
-  return stands ? [invalid("metadata", { name, generateName, namespace, ...rest }, but ? `must be empty except for ${but}` : "must be empty")] : [];
+  return stands
+    ? [
+        invalid(
+          "metadata",
+          { name, generateName, namespace, ...rest },
+          but ? `must be empty except for ${but}` : "must be empty",
+        ),
+      ]
+    : [];
 }
 
 const isSomething = (value: unknown): boolean =>
-  value !== undefined && value !== null && value !== "" && value !== 0 && (typeof value !== "object" || Object.keys(value).length > 0);
+  value !== undefined &&
+  value !== null &&
+  value !== "" &&
+  value !== 0 &&
+  (typeof value !== "object" || Object.keys(value).length > 0);

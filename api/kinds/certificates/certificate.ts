@@ -1,6 +1,6 @@
 /** X.509 certificates: the parts that are needed to verify a client. Source: crypto/x509 parseCertificate. */
 import type { KeyObject, X509Certificate } from "node:crypto";
-import { DerError, DerReader, type DerElement, oidOf, TAG } from "./der.js";
+import { type DerElement, DerError, DerReader, oidOf, TAG } from "./der.js";
 import { readAlgorithm, readKey } from "./key.js";
 import type { SignedContent } from "./signature.js";
 import { type NameAttributes, readAttributes } from "./subject.js";
@@ -35,8 +35,17 @@ const KEY_ID = "2.5.29.14";
 const KEY_USAGE = "2.5.29.15";
 const CONSTRAINTS = "2.5.29.19";
 const PURPOSES = "2.5.29.37";
-/** Further extensions that Go understands: alternative names, name constraints, revocation, policies. None of them affects the user's name. */
-const UNDERSTOOD = new Set([KEY_ID, KEY_USAGE, CONSTRAINTS, PURPOSES, ...[17, 30, 31, 32, 33, 35, 36, 54].map((last) => `2.5.29.${last}`)]);
+/**
+ * Further extensions that Go understands: alternative names, name constraints, revocation, policies. None of them
+ * affects the user's name.
+ */
+const UNDERSTOOD = new Set([
+  KEY_ID,
+  KEY_USAGE,
+  CONSTRAINTS,
+  PURPOSES,
+  ...[17, 30, 31, 32, 33, 35, 36, 54].map((last) => `2.5.29.${last}`),
+]);
 /** The bit of KeyUsage that lets a key sign certificates. */
 const CERT_SIGN = 0x04;
 
@@ -48,10 +57,12 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
   const signature = outer.bits();
   const fields = tbs.rest();
   // the version has a tag of its own, and is absent in version 1
-  const version = fields[0]?.class === 2 ? (new DerReader((fields.shift() as DerElement).content).integer("int").at(-1) ?? 0) : 0;
+  const version =
+    fields[0]?.class === 2 ? (new DerReader((fields.shift() as DerElement).content).integer("int").at(-1) ?? 0) : 0;
   const [notBefore, notAfter] = [Date.parse(validFrom), Date.parse(validTo)];
   const [, , issuer, , subject, publicKey, ...others] = fields;
-  if (!issuer || !subject || !publicKey || Number.isNaN(notBefore + notAfter)) throw new DerError("x509: malformed certificate");
+  if (!issuer || !subject || !publicKey || Number.isNaN(notBefore + notAfter))
+    throw new DerError("x509: malformed certificate");
   const info = new DerReader(publicKey.content);
   const key = readKey(readAlgorithm(info), info.bits());
   readAttributes(issuer.full, "refuse");
@@ -98,10 +109,14 @@ function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerE
 }
 
 /** Sources: parseBasicConstraintsExtension, parseKeyUsageExtension, CheckSignatureFrom. */
-function constraintsOf(extensions: ReadonlyMap<string, DerExtension>, version: number): Pick<Certificate, "signs" | "isAuthority" | "maxPath"> {
+function constraintsOf(
+  extensions: ReadonlyMap<string, DerExtension>,
+  version: number,
+): Pick<Certificate, "signs" | "isAuthority" | "maxPath"> {
   const constraints = extensions.get(CONSTRAINTS)?.value.sequence("").reader;
   const isAuthority = constraints?.optionalBoolean() ?? false;
-  const maxPath = constraints && !constraints.atEnd ? constraints.integer("int").readUIntBE(0, 1) : Number.POSITIVE_INFINITY;
+  const maxPath =
+    constraints && !constraints.atEnd ? constraints.integer("int").readUIntBE(0, 1) : Number.POSITIVE_INFINITY;
   // the first bit is the highest bit of the first byte
   const usage = extensions.get(KEY_USAGE)?.value.expect(TAG.bitString, false, "BitString").content;
   const mayUseKey = !usage?.subarray(1).some((byte) => byte !== 0) || ((usage[1] ?? 0) & CERT_SIGN) !== 0;

@@ -1,4 +1,7 @@
-/** Verifies that a certificate authority issued a certificate. The errors are Go's. Source: crypto/x509 Certificate.Verify. */
+/**
+ * Verifies that a certificate authority issued a certificate. The errors are Go's. Source: crypto/x509
+ * Certificate.Verify.
+ */
 import type { Certificate } from "./certificate.js";
 import { verifySignature } from "./signature.js";
 
@@ -27,15 +30,24 @@ export function verifyChain({ certificate, others, authorities, purpose, now }: 
   const search = new ChainSearch(others, authorities, now);
   const is = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
   const chains = authorities.some(is) ? [[certificate]] : search.from([certificate]);
-  if (chains.length === 0) return { fault: search.exhausted ? SIGNATURE_LIMIT : `x509: certificate signed by unknown authority${search.hint}` };
-  const chain = chains.find((one) => one.every(({ purposes }) => purposes.length === 0 || purposes.includes(purpose) || purposes.includes(ANY_PURPOSE)));
+  if (chains.length === 0)
+    return {
+      fault: search.exhausted ? SIGNATURE_LIMIT : `x509: certificate signed by unknown authority${search.hint}`,
+    };
+  const chain = chains.find((one) =>
+    one.every(({ purposes }) => purposes.length === 0 || purposes.includes(purpose) || purposes.includes(ANY_PURPOSE)),
+  );
   return chain ? { chain } : { fault: "x509: certificate specifies an incompatible key usage" };
 }
 
 const SIGNATURE_LIMIT = "x509: signature check attempts limit reached while verifying certificate chain";
 
 /** The error of a certificate at the end of a chain, except for its signature. Source: isValid. */
-function validateChainCertificate({ unknown, notBefore, notAfter, maxPath }: Certificate, before: readonly Certificate[], now: number): string | undefined {
+function validateChainCertificate(
+  { unknown, notBefore, notAfter, maxPath }: Certificate,
+  before: readonly Certificate[],
+  now: number,
+): string | undefined {
   if (unknown.length > 0) return "x509: unhandled critical extension";
   const time = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
   const expired = "x509: certificate has expired or is not yet valid: current time";
@@ -67,7 +79,10 @@ class ChainSearch {
   from(chain: readonly Certificate[]): (readonly Certificate[])[] {
     const issuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#hasIssued(candidate, chain));
     const ends = issuers(this.authorities).map((authority) => [...chain, authority]);
-    return [...ends, ...issuers(this.others.filter((other) => other.isAuthority)).flatMap((other) => this.from([...chain, other]))];
+    return [
+      ...ends,
+      ...issuers(this.others.filter((other) => other.isAuthority)).flatMap((other) => this.from([...chain, other])),
+    ];
   }
 
   #hasIssued(candidate: Certificate, chain: readonly Certificate[]): boolean {
@@ -83,8 +98,11 @@ class ChainSearch {
 
 /** Source: CheckSignatureFrom. */
 function checkSignatureFrom(child: Certificate, { signs, key }: Certificate): string | undefined {
-  return signs ? verifySignature(child, key, "no sha1") : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
+  return signs
+    ? verifySignature(child, key, "no sha1")
+    : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
 }
 
 /** Two certificates of one authority with the same key do not extend a chain. Source: alreadyInChain. */
-const isSame = (a: Certificate, b: Certificate): boolean => a.subject.equals(b.subject) && a.key !== undefined && b.key !== undefined && a.key.equals(b.key);
+const isSame = (a: Certificate, b: Certificate): boolean =>
+  a.subject.equals(b.subject) && a.key !== undefined && b.key !== undefined && a.key.equals(b.key);

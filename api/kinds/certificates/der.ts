@@ -110,11 +110,15 @@ export class DerReader {
     return this.#take(found);
   }
 
-  /** The remaining elements, all with the same tag (or any, if none is given). Their headers are checked before the first is read. Source: parseSequenceOf. */
+  /**
+   * The remaining elements, all with the same tag (or any, if none is given). Their headers are checked before the
+   * first is read. Source: parseSequenceOf.
+   */
   rest(tag?: number): DerElement[] {
     for (let offset = this.#offset; offset < this.bytes.length; ) {
       const found = headerAt(this.bytes, offset);
-      if (tag !== undefined && (found.class !== 0 || !found.compound || found.tag !== tag)) throw structure("sequence tag mismatch");
+      if (tag !== undefined && (found.class !== 0 || !found.compound || found.tag !== tag))
+        throw structure("sequence tag mismatch");
       offset = found.at + found.length;
       if (offset > this.bytes.length) throw syntax("truncated sequence");
     }
@@ -172,7 +176,13 @@ export class DerReader {
     if (end > this.bytes.length) throw syntax("data truncated");
     const full = this.bytes.subarray(this.#offset, end);
     this.#offset = end;
-    return { class: header.class, tag: header.tag, compound: header.compound, content: this.bytes.subarray(header.at, end), full };
+    return {
+      class: header.class,
+      tag: header.tag,
+      compound: header.compound,
+      content: this.bytes.subarray(header.at, end),
+      full,
+    };
   }
 }
 
@@ -190,7 +200,8 @@ export function booleanOf(content: Buffer): boolean {
 function integerOf(content: Buffer): Buffer {
   if (content.length === 0) throw structure("empty integer");
   const [first, second] = [content[0], content[1]];
-  if (second !== undefined && ((first === 0 && second < 0x80) || (first === 0xff && second >= 0x80))) throw structure("integer not minimally-encoded");
+  if (second !== undefined && ((first === 0 && second < 0x80) || (first === 0xff && second >= 0x80)))
+    throw structure("integer not minimally-encoded");
   return content;
 }
 
@@ -205,7 +216,8 @@ export function bitsOf(content: Buffer): Buffer {
   const padding = content[0];
   if (padding === undefined) throw syntax("zero length BIT STRING");
   const last = content[content.length - 1] as number;
-  if (padding > 7 || (content.length === 1 && padding > 0) || (last & ((1 << padding) - 1)) !== 0) throw syntax("invalid padding bits in BIT STRING");
+  if (padding > 7 || (content.length === 1 && padding > 0) || (last & ((1 << padding) - 1)) !== 0)
+    throw syntax("invalid padding bits in BIT STRING");
   const bits = content.subarray(1);
   if (padding === 0) return bits;
   return Buffer.from(bits.map((byte, i) => (byte >> padding) | ((bits[i - 1] ?? 0) << (8 - padding))));

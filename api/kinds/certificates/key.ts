@@ -26,13 +26,17 @@ const CURVES: Readonly<Record<string, readonly [name: string, pointBytes: number
   "1.3.132.0.35": ["P521", 133],
 };
 
-/** Undefined for a key that cannot sign or has an unknown algorithm: no signature with it is accepted. Throws DerError. */
+/**
+ * Undefined for a key that cannot sign or has an unknown algorithm: no signature with it is accepted. Throws DerError.
+ */
 export function readKey({ oid: type, parameters }: AlgorithmIdentifier, bits: Buffer): KeyObject | undefined {
   if (type === RSA) return rsaKey(parameters, bits);
   if (type === EC) return ecKey(parameters, bits);
   if (type !== ED25519 && type !== X25519) return undefined;
-  if (parameters.length > 0) throw new DerError(`x509: ${type === ED25519 ? "Ed25519" : "X25519"} key encoded with illegal parameters`);
-  if (bits.length !== 32) throw new DerError(type === ED25519 ? "x509: wrong Ed25519 public key size" : "crypto/ecdh: invalid public key");
+  if (parameters.length > 0)
+    throw new DerError(`x509: ${type === ED25519 ? "Ed25519" : "X25519"} key encoded with illegal parameters`);
+  if (bits.length !== 32)
+    throw new DerError(type === ED25519 ? "x509: wrong Ed25519 public key size" : "crypto/ecdh: invalid public key");
   return type === ED25519 ? publicKey([oid(type)], bits, "x509: wrong Ed25519 public key size") : undefined;
 }
 

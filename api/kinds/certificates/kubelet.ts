@@ -1,4 +1,7 @@
-/** The rules of the kubelet signers for requests. Source: pkg/apis/certificates/helpers.go ValidateKubelet{Client,Serving}CSR. */
+/**
+ * The rules of the kubelet signers for requests. Source: pkg/apis/certificates/helpers.go
+ * ValidateKubelet{Client,Serving}CSR.
+ */
 import type { CertificateRequest } from "./request.js";
 
 const NODES = "system:nodes";
@@ -10,11 +13,14 @@ function validateUsages(usages: readonly string[], purpose: string): string | un
   const given = new Set(usages);
   const all = [purpose, ...WITH_RSA].sort();
   const without = all.filter((usage) => usage !== "key encipherment");
-  const fits = [all, without].some((wanted) => wanted.length === given.size && wanted.every((usage) => given.has(usage)));
+  const fits = [all, without].some(
+    (wanted) => wanted.length === given.size && wanted.every((usage) => given.has(usage)),
+  );
   return fits ? undefined : `usages did not match [${all.join(" ")}]`;
 }
 
-const isOfNodes = ({ subject: { organization } }: CertificateRequest): boolean => organization.length === 1 && organization[0] === NODES;
+const isOfNodes = ({ subject: { organization } }: CertificateRequest): boolean =>
+  organization.length === 1 && organization[0] === NODES;
 const NOT_OF_NODES = "subject organization is not system:nodes";
 const NO_NODE = "subject common name does not begin with system:node:";
 const unwelcome = (what: string): string => `${what} subjectAltNames are not allowed`;
@@ -37,5 +43,7 @@ export function validateKubeletServingCSR(request: CertificateRequest, usages: r
   if (dns.length === 0 && ip.length === 0) return "DNS or IP subjectAltName is required";
   if (email.length > 0) return unwelcome("Email");
   if (uri.length > 0) return unwelcome("URI");
-  return validateUsages(usages, "server auth") ?? (request.subject.commonName.startsWith(NODE_PREFIX) ? undefined : NO_NODE);
+  return (
+    validateUsages(usages, "server auth") ?? (request.subject.commonName.startsWith(NODE_PREFIX) ? undefined : NO_NODE)
+  );
 }

@@ -1,7 +1,7 @@
 /** Alternative names of a certificate. Sources: crypto/x509 parseCSRExtensions, parseSANExtension, marshalSANs. */
 import { quote } from "../../machinery/field.js";
 import { parseURL } from "../../machinery/url.js";
-import { DerError, DerReader, type DerElement, TAG } from "./der.js";
+import { type DerElement, DerError, DerReader, TAG } from "./der.js";
 import { context, sequence } from "./write.js";
 
 export interface AlternativeNames {
@@ -83,7 +83,8 @@ function ascii({ content }: DerElement, name: string): string {
 }
 
 function addressOf(bytes: Buffer): Buffer {
-  if (bytes.length !== 4 && bytes.length !== 16) throw new DerError(`x509: cannot parse IP address of length ${bytes.length}`);
+  if (bytes.length !== 4 && bytes.length !== 16)
+    throw new DerError(`x509: cannot parse IP address of length ${bytes.length}`);
   return bytes;
 }
 
@@ -103,8 +104,15 @@ const MAPPED = Buffer.from("00000000000000000000ffff", "hex");
 
 /** The extension's value; undefined without names. IPv4 addresses always have 4 bytes. */
 export function writeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | undefined {
-  const texts = (kind: "dns" | "email" | "uri", list: readonly string[]) => list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));
-  const short = (address: Buffer): Buffer => (address.length === 16 && address.subarray(0, 12).equals(MAPPED) ? address.subarray(12) : address);
-  const all = [...texts("dns", dns), ...texts("email", email), ...ip.map((address) => context(TAGS.ip, short(address))), ...texts("uri", uri)];
+  const texts = (kind: "dns" | "email" | "uri", list: readonly string[]) =>
+    list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));
+  const short = (address: Buffer): Buffer =>
+    address.length === 16 && address.subarray(0, 12).equals(MAPPED) ? address.subarray(12) : address;
+  const all = [
+    ...texts("dns", dns),
+    ...texts("email", email),
+    ...ip.map((address) => context(TAGS.ip, short(address))),
+    ...texts("uri", uri),
+  ];
   return all.length > 0 ? sequence(all) : undefined;
 }

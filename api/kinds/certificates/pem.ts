@@ -33,8 +33,8 @@ export function pemBlocks(data: string | undefined): PemBlock[] {
   for (let from = 0, search = 0; ; ) {
     const end = text.indexOf(END, search);
     if (end < 0) return out;
-    // the last BEGIN before the first END: earlier ones have no END of their own. Only new text is searched, because there may be many END lines without a
-    // BEGIN
+    // the last BEGIN before the first END: earlier ones have no END of their own. Only new text is searched, because
+    // there may be many END lines without a BEGIN
     const at = text.slice(from, end).lastIndexOf(BEGIN);
     const begin = from + at;
     search = end + END.length;
@@ -51,7 +51,11 @@ export function pemBlocks(data: string | undefined): PemBlock[] {
   }
 }
 
-function blockAt(text: string, afterBegin: number, end: number): { readonly block: PemBlock; readonly next: number } | undefined {
+function blockAt(
+  text: string,
+  afterBegin: number,
+  end: number,
+): { readonly block: PemBlock; readonly next: number } | undefined {
   const first = lineAt(text, afterBegin);
   if (!first.line.endsWith(DASHES)) return undefined;
   const type = first.line.slice(0, -DASHES.length);

@@ -1,5 +1,6 @@
 /**
- * PKCS#10 certificate requests. Only this file parses them, so the values that are checked are also those that are signed.
+ * PKCS#10 certificate requests. Only this file parses them, so the values that are checked are also those that are
+ * signed.
  * Source: Go's crypto/x509 ParseCertificateRequest.
  */
 import type { KeyObject } from "node:crypto";
@@ -8,7 +9,7 @@ import { readAlgorithm, readKey } from "./key.js";
 import { type AlternativeNames, readNames } from "./names.js";
 import { pemBlocks } from "./pem.js";
 import { type SignedContent, verifySignature } from "./signature.js";
-import { readSubject, type CertificateSubject } from "./subject.js";
+import { type CertificateSubject, readSubject } from "./subject.js";
 
 /** Why a request is refused, with Go's message. */
 export class RequestError extends Error {}
@@ -52,7 +53,14 @@ function parse(bytes: Buffer): CertificateRequest {
   if (!outer.atEnd) throw new DerError("asn1: syntax error: trailing data");
   // the order in which Go reports errors
   const key = readKey(keyAlgorithm, keyBits);
-  return { subject: readSubject(name), names: readNames(attributes), signed, signature, algorithm, ...(key ? { key } : {}) };
+  return {
+    subject: readSubject(name),
+    names: readNames(attributes),
+    signed,
+    signature,
+    algorithm,
+    ...(key ? { key } : {}),
+  };
 }
 
 /** Throws RequestError unless the request is signed with its own key. */

@@ -26,10 +26,12 @@ const SCHEMES: Readonly<Record<string, Scheme>> = {
 const ED25519 = "1.3.101.112";
 const PSS = "1.2.840.113549.1.1.10";
 /**
- * The accepted PSS parameters: a SHA-2 hash, MGF1 with the same hash, a salt of the hash's length. Source: getSignatureAlgorithmFromAI.
- * 2.16.840.1.101.3.4.2.{1,2,3} are the hashes, 1.2.840.113549.1.1.8 is MGF1; parameters of a hash are NULL or absent.
+ * The accepted PSS parameters: a SHA-2 hash, MGF1 with the same hash, a salt of the hash's length. Source:
+ * getSignatureAlgorithmFromAI. 2.16.840.1.101.3.4.2.{1,2,3} are the hashes, 1.2.840.113549.1.1.8 is MGF1; parameters of
+ * a hash are NULL or absent.
  */
-const PSS_PARAMETERS = /^30..a0..(30..0609608648016503040(20[123])(?:0500)?)a1..30..06092a864886f70d010108\1a2030201(20|30|40)$/;
+const PSS_PARAMETERS =
+  /^30..a0..(30..0609608648016503040(20[123])(?:0500)?)a1..30..06092a864886f70d010108\1a2030201(20|30|40)$/;
 const PSS_HASHES: Readonly<Record<string, string>> = { "201 20": "sha256", "202 30": "sha384", "203 40": "sha512" };
 
 function schemeOf({ oid, parameters }: AlgorithmIdentifier): Scheme | undefined {
@@ -46,14 +48,20 @@ const GO_KEYS: Readonly<Record<string, readonly [scheme: Scheme["key"], type: st
   ec: ["ECDSA", "*ecdsa.PublicKey"],
   ed25519: ["Ed25519", "ed25519.PublicKey"],
 };
-const SHA1_NAMES: Readonly<Partial<Record<Scheme["key"], string>>> = { RSA: "SHA1-RSA", ECDSA: "ECDSA-SHA1", DSA: "DSA-SHA1" };
+const SHA1_NAMES: Readonly<Partial<Record<Scheme["key"], string>>> = {
+  RSA: "SHA1-RSA",
+  ECDSA: "ECDSA-SHA1",
+  DSA: "DSA-SHA1",
+};
 const MIN_RSA_BITS = 1024;
 
 /** Why Go refuses to use an RSA key. Sources: crypto/rsa checkKeySize, checkPublicKey. */
 function validateRsaKey(key: KeyObject): string | undefined {
   const { modulusLength: bits = 0, publicExponent = 0n } = key.asymmetricKeyDetails ?? {};
-  if (bits < MIN_RSA_BITS) return `${bits}-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)`;
-  if (((Buffer.from(key.export({ format: "jwk" }).n ?? "", "base64url").at(-1) ?? 0) & 1) === 0) return "public modulus is even";
+  if (bits < MIN_RSA_BITS)
+    return `${bits}-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)`;
+  if (((Buffer.from(key.export({ format: "jwk" }).n ?? "", "base64url").at(-1) ?? 0) & 1) === 0)
+    return "public modulus is even";
   if (publicExponent < 2n) return "public exponent too small or negative";
   if (publicExponent % 2n === 0n) return "public exponent is even";
   return publicExponent > 0x7fffffffn ? "public exponent too large" : undefined;
@@ -66,17 +74,26 @@ export interface SignedContent {
 }
 
 /** Why the signature was not made with this key; undefined when it was. SHA-1 is accepted for requests only. */
-export function verifySignature({ algorithm, signed, signature }: SignedContent, key: KeyObject | undefined, sha1: "sha1" | "no sha1"): string | undefined {
+export function verifySignature(
+  { algorithm, signed, signature }: SignedContent,
+  key: KeyObject | undefined,
+  sha1: "sha1" | "no sha1",
+): string | undefined {
   const scheme = schemeOf(algorithm);
   if (!scheme) return UNSUPPORTED;
-  const insecure = scheme.insecure ?? (scheme.hash === "sha1" && sha1 === "no sha1" ? SHA1_NAMES[scheme.key] : undefined);
+  const insecure =
+    scheme.insecure ?? (scheme.hash === "sha1" && sha1 === "no sha1" ? SHA1_NAMES[scheme.key] : undefined);
   if (insecure) return `x509: cannot verify signature: insecure algorithm ${insecure}`;
   const [own, type] = GO_KEYS[key?.asymmetricKeyType ?? ""] ?? [];
   if (!key || !own) return UNSUPPORTED;
-  if (own !== scheme.key) return `x509: signature algorithm specifies an ${scheme.key} public key, but have public key of type ${type}`;
+  if (own !== scheme.key)
+    return `x509: signature algorithm specifies an ${scheme.key} public key, but have public key of type ${type}`;
   const fault = own === "RSA" ? validateRsaKey(key) : undefined;
   if (fault) return `crypto/rsa: ${fault}`;
-  const padding = algorithm.oid === PSS ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST } : {};
+  const padding =
+    algorithm.oid === PSS
+      ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
+      : {};
   if (verify(scheme.hash, signed, { key, ...padding }, signature)) return undefined;
   return own === "RSA" ? "crypto/rsa: verification error" : `x509: ${own} verification failure`;
 }

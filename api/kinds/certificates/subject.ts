@@ -1,4 +1,7 @@
-/** The subject of a certificate, as Go reads and writes it. Attributes that Go ignores are not written. Source: crypto/x509/pkix Name. */
+/**
+ * The subject of a certificate, as Go reads and writes it. Attributes that Go ignores are not written. Source:
+ * crypto/x509/pkix Name.
+ */
 import { DerError, DerReader, TAG } from "./der.js";
 import { decodeDerString } from "./value.js";
 import { element, oid, sequence, set } from "./write.js";
@@ -21,7 +24,8 @@ type Single = keyof typeof SINGLES;
 /** The organizations become the user's groups, the common name becomes the user's name. */
 export type CertificateSubject = Readonly<Record<SubjectList, readonly string[]>> & Readonly<Record<Single, string>>;
 
-const entries = <K extends string>(attributes: Readonly<Record<K, string>>): readonly (readonly [K, string])[] => Object.entries(attributes) as [K, string][];
+const entries = <K extends string>(attributes: Readonly<Record<K, string>>): readonly (readonly [K, string])[] =>
+  Object.entries(attributes) as [K, string][];
 
 /** The strings of a name, by attribute type. */
 export type NameAttributes = ReadonlyMap<string, readonly string[]>;
@@ -39,7 +43,10 @@ export function subjectOf(texts: NameAttributes): CertificateSubject {
   ]);
 }
 
-/** Certificates may have only strings as values, requests any type. Throws DerError. Sources: encoding/asn1 on RDNSequence, crypto/x509 parseName. */
+/**
+ * Certificates may have only strings as values, requests any type. Throws DerError. Sources: encoding/asn1 on
+ * RDNSequence, crypto/x509 parseName.
+ */
 export function readAttributes(name: Buffer, others: "skip" | "refuse"): NameAttributes {
   const texts = new Map<string, string[]>();
   for (const values of new DerReader(name).sequence("RDNSequence").reader.rest(TAG.set)) {
@@ -47,7 +54,8 @@ export function readAttributes(name: Buffer, others: "skip" | "refuse"): NameAtt
       const attribute = new DerReader(content);
       const type = attribute.oid();
       const text = decodeDerString(attribute.any());
-      if (text === undefined && others === "refuse") throw new DerError("x509: invalid RDNSequence: invalid attribute value: unsupported string type");
+      if (text === undefined && others === "refuse")
+        throw new DerError("x509: invalid RDNSequence: invalid attribute value: unsupported string type");
       if (text === undefined) continue;
       const list = texts.get(type);
       if (list) list.push(text);
@@ -58,7 +66,8 @@ export function readAttributes(name: Buffer, others: "skip" | "refuse"): NameAtt
 }
 
 /** Source: encoding/asn1 makeField: a PrintableString if all characters are allowed in one. */
-const textElement = (text: string): Buffer => element(/^[A-Za-z0-9 '()+,\-./:=?]*$/.test(text) ? TAG.printable : TAG.utf8, [Buffer.from(text, "utf8")]);
+const textElement = (text: string): Buffer =>
+  element(/^[A-Za-z0-9 '()+,\-./:=?]*$/.test(text) ? TAG.printable : TAG.utf8, [Buffer.from(text, "utf8")]);
 
 /** Source: ToRDNSequence. */
 export function writeSubject(subject: CertificateSubject): Buffer {
@@ -67,5 +76,7 @@ export function writeSubject(subject: CertificateSubject): Buffer {
     ...entries(SINGLES).map(([key, type]) => [type, subject[key] === "" ? [] : [subject[key]]] as const),
   ];
   const written = attributes.filter(([, values]) => values.length > 0);
-  return sequence(written.map(([type, values]) => set(values.map((value) => sequence([oid(type), textElement(value)])))));
+  return sequence(
+    written.map(([type, values]) => set(values.map((value) => sequence([oid(type), textElement(value)])))),
+  );
 }

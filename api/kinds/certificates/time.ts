@@ -58,7 +58,9 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
     : "";
   const again = `${text.slice(0, layout.length - ZONE.length - (fraction ? 10 : 0))}${kept}${/^.0000$/.test(zone) ? "Z" : zone}`;
   if (again !== text)
-    throw new DerError(`asn1: time did not serialize back to the original value and may be invalid: given ${quote(text)}, but serialized as ${quote(again)}`);
+    throw new DerError(
+      `asn1: time did not serialize back to the original value and may be invalid: given ${quote(text)}, but serialized as ${quote(again)}`,
+    );
 }
 
 export function checkUTCTime(text: string): void {
@@ -69,4 +71,5 @@ export function checkUTCTime(text: string): void {
   }
 }
 
-export const checkGeneralizedTime = (text: string): void => check(text, { year: "2006", seconds: true, fraction: true });
+export const checkGeneralizedTime = (text: string): void =>
+  check(text, { year: "2006", seconds: true, fraction: true });

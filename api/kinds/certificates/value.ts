@@ -1,5 +1,5 @@
 /** The value of an attribute of any type. Source: encoding/asn1 parseField on `any`. */
-import { bitsOf, booleanOf, DerError, type DerElement, int64Of, oidOf, syntax, TAG } from "./der.js";
+import { bitsOf, booleanOf, type DerElement, DerError, int64Of, oidOf, syntax, TAG } from "./der.js";
 import { checkGeneralizedTime, checkUTCTime } from "./time.js";
 
 const latin1 = (content: Buffer): string => content.toString("latin1");
@@ -20,7 +20,10 @@ function utf8(content: Buffer): string {
   return text;
 }
 
-/** Two bytes for each character: surrogates and noncharacters are refused, one zero at the end is dropped. Source: parseBMPString. */
+/**
+ * Two bytes for each character: surrogates and noncharacters are refused, one zero at the end is dropped. Source:
+ * parseBMPString.
+ */
 function bmp(content: Buffer): string {
   const bad = new DerError("invalid BMPString");
   if (content.length % 2 !== 0) throw bad;
@@ -49,7 +52,10 @@ const OTHERS: Readonly<Record<number, (content: Buffer) => unknown>> = {
   [TAG.generalizedTime]: (content) => checkGeneralizedTime(latin1(content)),
 };
 
-/** The string; undefined for other types, and for string types that Go does not know (UniversalString, VisibleString, GeneralString). */
+/**
+ * The string; undefined for other types, and for string types that Go does not know (UniversalString, VisibleString,
+ * GeneralString).
+ */
 export function decodeDerString({ class: cls, compound, tag, content }: DerElement): string | undefined {
   if (cls !== 0 || compound) return undefined;
   OTHERS[tag]?.(content);

@@ -20,10 +20,12 @@ function lengthBytes(length: number): number[] {
 export const sequence = (parts: readonly Uint8Array[]): Buffer => element(TAG.sequence | CONSTRUCTED, parts);
 
 /** DER sorts the parts of a set by their bytes. */
-export const set = (parts: readonly Uint8Array[]): Buffer => element(TAG.set | CONSTRUCTED, [...parts].sort(Buffer.compare));
+export const set = (parts: readonly Uint8Array[]): Buffer =>
+  element(TAG.set | CONSTRUCTED, [...parts].sort(Buffer.compare));
 
 /** An element with a context-specific tag; `compound`: it contains other elements. */
-export const context = (tag: number, content: Uint8Array, compound = false): Buffer => element(CONTEXT | (compound ? CONSTRUCTED : 0) | tag, [content]);
+export const context = (tag: number, content: Uint8Array, compound = false): Buffer =>
+  element(CONTEXT | (compound ? CONSTRUCTED : 0) | tag, [content]);
 
 export function oid(dotted: string): Buffer {
   const [root = 0, second = 0, ...rest] = dotted.split(".").map(Number);
@@ -44,7 +46,8 @@ export function unsigned(bytes: Uint8Array): Buffer {
 }
 
 /** A bit string, without the last `unused` bits. */
-export const bitString = (bytes: Uint8Array, unused = 0): Buffer => element(TAG.bitString, [Buffer.from([unused]), bytes]);
+export const bitString = (bytes: Uint8Array, unused = 0): Buffer =>
+  element(TAG.bitString, [Buffer.from([unused]), bytes]);
 
 export const NULL = element(TAG.null, []);
 export const TRUE = element(TAG.boolean, [Buffer.from([0xff])]);

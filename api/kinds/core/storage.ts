@@ -19,4 +19,5 @@ export const accessModesText = (modes: readonly string[] | undefined): string =>
     .join(",");
 
 /** The class of a volume or claim: the beta annotation takes precedence over the field. */
-export const storageClassOf = (object: KubeObject): string => object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? object.spec?.storageClassName ?? "";
+export const storageClassOf = (object: KubeObject): string =>
+  object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? object.spec?.storageClassName ?? "";

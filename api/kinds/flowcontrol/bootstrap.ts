@@ -1,6 +1,7 @@
 /**
- * The flow schemas and priority levels of every cluster. The specs of mandatory ones cannot change; the server updates the suggested ones unless a user sets
- * their annotation to "false". Source: apiserver pkg/apis/flowcontrol/bootstrap/default.go.
+ * The flow schemas and priority levels of every cluster. The specs of mandatory ones cannot change; the server updates
+ * the suggested ones unless a user sets their annotation to "false". Source: apiserver
+ * pkg/apis/flowcontrol/bootstrap/default.go.
  */
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec, Subject } from "../schema/api/flowcontrol.v1.js";
 
@@ -9,7 +10,10 @@ export const AUTOUPDATE = "apf.kubernetes.io/autoupdate-spec";
 
 const group = (name: string): Subject => ({ kind: "Group", group: { name } });
 const user = (name: string): Subject => ({ kind: "User", user: { name } });
-const serviceAccounts = (namespace: string): Subject => ({ kind: "ServiceAccount", serviceAccount: { namespace, name: "*" } });
+const serviceAccounts = (namespace: string): Subject => ({
+  kind: "ServiceAccount",
+  serviceAccount: { namespace, name: "*" },
+});
 const EVERYBODY = [group("system:unauthenticated"), group("system:authenticated")];
 const MANAGERS = [user("system:kube-controller-manager"), user("system:kube-scheduler")] as const;
 
@@ -22,10 +26,19 @@ const resources = (verbs: string[], apiGroup: string, names: string[], clusterSc
   namespaces: ["*"],
 });
 const everything = (...subjects: Subject[]): FlowSchemaRules => [
-  { subjects, resourceRules: [resources(["*"], "*", ["*"], true)], nonResourceRules: [{ verbs: ["*"], nonResourceURLs: ["*"] }] },
+  {
+    subjects,
+    resourceRules: [resources(["*"], "*", ["*"], true)],
+    nonResourceRules: [{ verbs: ["*"], nonResourceURLs: ["*"] }],
+  },
 ];
 
-function schema(priorityLevel: string, matchingPrecedence: number, method: "" | "ByUser" | "ByNamespace", rules: FlowSchemaRules): FlowSchemaSpec {
+function schema(
+  priorityLevel: string,
+  matchingPrecedence: number,
+  method: "" | "ByUser" | "ByNamespace",
+  rules: FlowSchemaRules,
+): FlowSchemaSpec {
   return {
     priorityLevelConfiguration: { name: priorityLevel },
     matchingPrecedence,
@@ -34,8 +47,14 @@ function schema(priorityLevel: string, matchingPrecedence: number, method: "" | 
   };
 }
 
-function limited(nominalConcurrencyShares: number, lendablePercent: number, queues?: number, handSize?: number): PriorityLevelConfigurationSpec {
-  const limitResponse = queues && handSize ? { type: "Queue", queuing: { queues, handSize, queueLengthLimit: 50 } } : { type: "Reject" };
+function limited(
+  nominalConcurrencyShares: number,
+  lendablePercent: number,
+  queues?: number,
+  handSize?: number,
+): PriorityLevelConfigurationSpec {
+  const limitResponse =
+    queues && handSize ? { type: "Queue", queuing: { queues, handSize, queueLengthLimit: 50 } } : { type: "Reject" };
   return { type: "Limited", limited: { nominalConcurrencyShares, limitResponse, lendablePercent } };
 }
 
@@ -63,16 +82,29 @@ export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
   "system-node-high": schema("node-high", 400, "ByUser", [
     {
       subjects: [group("system:nodes")],
-      resourceRules: [resources(["*"], "", ["nodes", "nodes/status"], true), resources(["*"], "coordination.k8s.io", ["leases"])],
+      resourceRules: [
+        resources(["*"], "", ["nodes", "nodes/status"], true),
+        resources(["*"], "coordination.k8s.io", ["leases"]),
+      ],
     },
   ]),
-  probes: schema("exempt", 2, "", [{ subjects: EVERYBODY, nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }] }]),
+  probes: schema("exempt", 2, "", [
+    { subjects: EVERYBODY, nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }] },
+  ]),
   "system-leader-election": schema("leader-election", 100, "ByUser", [
-    { subjects: [...MANAGERS, serviceAccounts("kube-system")], resourceRules: [resources(["get", "create", "update"], "coordination.k8s.io", ["leases"])] },
+    {
+      subjects: [...MANAGERS, serviceAccounts("kube-system")],
+      resourceRules: [resources(["get", "create", "update"], "coordination.k8s.io", ["leases"])],
+    },
   ]),
   "kube-controller-manager": schema("workload-high", 800, "ByNamespace", everything(MANAGERS[0])),
   "kube-scheduler": schema("workload-high", 800, "ByNamespace", everything(MANAGERS[1])),
-  "kube-system-service-accounts": schema("workload-high", 900, "ByNamespace", everything(serviceAccounts("kube-system"))),
+  "kube-system-service-accounts": schema(
+    "workload-high",
+    900,
+    "ByNamespace",
+    everything(serviceAccounts("kube-system")),
+  ),
   "service-accounts": schema("workload-low", 9000, "ByUser", everything(group("system:serviceaccounts"))),
   "global-default": schema("global-default", 9900, "ByUser", everything(...EVERYBODY)),
 };

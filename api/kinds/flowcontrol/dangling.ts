@@ -1,4 +1,7 @@
-/** The condition of a flow schema about its priority level. Source: apiserver pkg/util/flowcontrol/apf_controller.go presyncFlowSchemaStatus. */
+/**
+ * The condition of a flow schema about its priority level. Source: apiserver pkg/util/flowcontrol/apf_controller.go
+ * presyncFlowSchemaStatus.
+ */
 import { quote } from "../../machinery/field.js";
 import type { KubeObject } from "../object.js";
 import { formatTime } from "../time.js";

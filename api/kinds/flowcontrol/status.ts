@@ -1,6 +1,6 @@
 /**
- * The status of flow schemas and priority levels: metadata cannot change, and condition types must be unique. Source: pkg/registry/flowcontrol,
- * pkg/apis/flowcontrol/validation.
+ * The status of flow schemas and priority levels: metadata cannot change, and condition types must be unique. Source:
+ * pkg/registry/flowcontrol, pkg/apis/flowcontrol/validation.
  */
 import { duplicate, type FieldError, required } from "../../machinery/field.js";
 import type { KubeObject } from "../object.js";

@@ -1,11 +1,12 @@
 /**
- * The kinds of metrics.k8s.io, which metrics-server provides in other clusters. They are not in the registry: a cluster serves them only while their APIService
- * exists. Sources: kubernetes-sigs/metrics-server pkg/api/{pod,node,table}.go, k8s.io/metrics pkg/apis/metrics/v1beta1.
+ * The kinds of metrics.k8s.io, which metrics-server provides in other clusters. They are not in the registry: a cluster
+ * serves them only while their APIService exists. Sources: kubernetes-sigs/metrics-server pkg/api/{pod,node,table}.go,
+ * k8s.io/metrics pkg/apis/metrics/v1beta1.
  */
-import type { TableColumn, Kind } from "../kind.js";
+import type { Kind, TableColumn } from "../kind.js";
 import type { KubeObject } from "../object.js";
 import { printer } from "../printing.js";
-import { type ResourceList, type SomeList, addLists } from "../resource-list.js";
+import { addLists, type ResourceList, type SomeList } from "../resource-list.js";
 import { builtIn } from "../schema/schema.js";
 
 const COLUMNS: readonly TableColumn[] = [
@@ -15,7 +16,12 @@ const COLUMNS: readonly TableColumn[] = [
   { name: "Window", type: "string", format: "duration" },
 ];
 
-const metricsKind = (resource: string, kind: string, namespaced: boolean, usageOf: (object: KubeObject) => SomeList): Kind => ({
+const metricsKind = (
+  resource: string,
+  kind: string,
+  namespaced: boolean,
+  usageOf: (object: KubeObject) => SomeList,
+): Kind => ({
   group: "metrics.k8s.io",
   version: "v1beta1",
   kind,

@@ -3,11 +3,25 @@ import type { ObjectMeta } from "../object.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
 import { hostNamespaces, hostPathVolumes, hostPorts, probeHosts, windowsHostProcess } from "./checks/host.js";
 import { procMount, sysctls } from "./checks/kernel.js";
-import { appArmorProfile, requiredSeccompProfile, SELINUX_TYPES, seccompAnnotations, seccompProfile, seLinuxOptions } from "./checks/profiles.js";
+import {
+  appArmorProfile,
+  requiredSeccompProfile,
+  SELINUX_TYPES,
+  seccompAnnotations,
+  seccompProfile,
+  seLinuxOptions,
+} from "./checks/profiles.js";
 import { nonDefaultCapabilities, privileged, privilegeEscalation, unrestrictedCapabilities } from "./checks/rights.js";
 import { runAsNonRoot, runAsRoot } from "./checks/users.js";
 import { restrictedVolumes } from "./checks/volumes.js";
-import { type PodSecurityCheck, type PodViolation, isForWindows, isInUserNamespace, type PodSecuritySubject, subjectOf } from "./pod.js";
+import {
+  isForWindows,
+  isInUserNamespace,
+  type PodSecurityCheck,
+  type PodSecuritySubject,
+  type PodViolation,
+  subjectOf,
+} from "./pod.js";
 import { LATEST, type Standard } from "./standards.js";
 
 /** Checks by subject, in the order of their reports. Each has one form for every minor version that changed it. */
@@ -45,7 +59,11 @@ const RESTRICTED: PodSecurityChecks = {
 };
 
 /** The last version that changed a check. Later versions, `latest` included, are the same. */
-const NEWEST = Math.max(...[BASELINE, RESTRICTED].flatMap((checks) => Object.values(checks).flatMap((forms) => Object.keys(forms).map(Number))));
+const NEWEST = Math.max(
+  ...[BASELINE, RESTRICTED].flatMap((checks) =>
+    Object.values(checks).flatMap((forms) => Object.keys(forms).map(Number)),
+  ),
+);
 
 function checksIn(checks: PodSecurityChecks, version: number): Map<string, PodSecurityCheck> {
   const found = Object.entries(checks).flatMap(([subject, forms]): [string, PodSecurityCheck][] => {
@@ -63,7 +81,10 @@ function compose(level: Standard["level"], version: number): readonly PodSecurit
   const baseline = checksIn(BASELINE, version);
   if (level === "baseline") return [...baseline.values()];
   const restricted = checksIn(RESTRICTED, version);
-  return [...[...baseline].filter(([subject]) => !restricted.has(subject)).map(([, check]) => check), ...restricted.values()];
+  return [
+    ...[...baseline].filter(([subject]) => !restricted.has(subject)).map(([, check]) => check),
+    ...restricted.values(),
+  ];
 }
 
 const composed = new Map<string, readonly PodSecurityCheck[]>();
@@ -78,7 +99,11 @@ function checksOf({ level, version }: Standard): readonly PodSecurityCheck[] {
 }
 
 /** The findings of a standard on a pod or a pod template. */
-export function findingsOf(standard: Standard, metadata: Pick<ObjectMeta, "annotations">, spec: PodSpec): readonly PodViolation[] {
+export function findingsOf(
+  standard: Standard,
+  metadata: Pick<ObjectMeta, "annotations">,
+  spec: PodSpec,
+): readonly PodViolation[] {
   const checks = checksOf(standard);
   if (checks.length === 0) return [];
   const subject = subjectOf(metadata, spec);
@@ -89,4 +114,5 @@ export function findingsOf(standard: Standard, metadata: Pick<ObjectMeta, "annot
 export const reasonsOf = (findings: readonly PodViolation[]): string => findings.map(({ reason }) => reason).join(", ");
 
 /** `host namespaces (hostPID=true), privileged (container "a" must …)`. */
-export const detailsOf = (findings: readonly PodViolation[]): string => findings.map(({ reason, detail }) => `${reason} (${detail})`).join(", ");
+export const detailsOf = (findings: readonly PodViolation[]): string =>
+  findings.map(({ reason, detail }) => `${reason} (${detail})`).join(", ");

@@ -31,7 +31,9 @@ export type PodSecurityCheck = (subject: PodSecuritySubject) => PodViolation | u
 export function subjectOf(metadata: Pick<ObjectMeta, "annotations">, spec: PodSpec): PodSecuritySubject {
   const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])];
   const own = spec.securityContext ? [{ context: spec.securityContext }] : [];
-  const theirs = containers.flatMap(({ name, securityContext }) => (securityContext ? [{ container: name ?? "", context: securityContext }] : []));
+  const theirs = containers.flatMap(({ name, securityContext }) =>
+    securityContext ? [{ container: name ?? "", context: securityContext }] : [],
+  );
   return { spec, annotations: metadata.annotations ?? {}, containers, setters: [...own, ...theirs] };
 }
 
@@ -54,5 +56,8 @@ export const namesOf = (containers: readonly Container[]): string[] => container
 /** `pod and containers "a", "b"`. */
 export function whoOf(setters: readonly Setter[]): string {
   const names = setters.flatMap(({ container }) => container ?? []);
-  return [...(names.length < setters.length ? ["pod"] : []), ...(names.length > 0 ? [named("container", names)] : [])].join(" and ");
+  return [
+    ...(names.length < setters.length ? ["pod"] : []),
+    ...(names.length > 0 ? [named("container", names)] : []),
+  ].join(" and ");
 }

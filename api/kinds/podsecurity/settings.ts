@@ -1,13 +1,27 @@
-/** The cluster's settings for Pod Security. Sources: pod-security-admission admission/api/{types,helpers}.go and validation. */
+/**
+ * The cluster's settings for Pod Security. Sources: pod-security-admission admission/api/{types,helpers}.go and
+ * validation.
+ */
 import { duplicate, type FieldError, invalid } from "../../machinery/field.js";
-import { aggregate } from "../go-fmt.js";
 import { nameIsDNSLabel, nameIsDNSSubdomain } from "../../machinery/names.js";
-import { LATEST, type PodSecurityLevel, validateLevel, MODES, type PodSecurityMode, type ModeStandards, type Standard, validateVersion } from "./standards.js";
+import { aggregate } from "../go-fmt.js";
+import {
+  LATEST,
+  MODES,
+  type ModeStandards,
+  type PodSecurityLevel,
+  type PodSecurityMode,
+  type Standard,
+  validateLevel,
+  validateVersion,
+} from "./standards.js";
 
 /** The fields of PodSecurityConfiguration, pod-security.admission.config.k8s.io/v1. */
 export interface PodSecuritySettings {
   /** The levels and versions for namespaces without labels. Default: `privileged` and `latest`. */
-  readonly defaults?: { readonly [M in PodSecurityMode]?: PodSecurityLevel } & { readonly [M in `${PodSecurityMode}-version`]?: string };
+  readonly defaults?: { readonly [M in PodSecurityMode]?: PodSecurityLevel } & {
+    readonly [M in `${PodSecurityMode}-version`]?: string;
+  };
   /** Pods that are not checked. */
   readonly exemptions?: {
     /** Users who create pods. An exempt controller also exempts every user who can create its objects. */
@@ -27,16 +41,26 @@ const EXEMPTIONS = [
 const defaultErrors = (defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] =>
   MODES.flatMap((mode) => {
     const version = `${mode}-version` as const;
-    const faults = { [mode]: defaults[mode] && validateLevel(defaults[mode]), [version]: defaults[version] && validateVersion(defaults[version]) };
+    const faults = {
+      [mode]: defaults[mode] && validateLevel(defaults[mode]),
+      [version]: defaults[version] && validateVersion(defaults[version]),
+    };
     return Object.entries(faults).flatMap(([field, fault]) => (fault ? [`${field}: ${fault}`] : []));
   });
 
 /** Why these settings are invalid; undefined when they are valid. */
-export function validatePodSecuritySettings({ defaults = {}, exemptions = {} }: PodSecuritySettings): string | undefined {
+export function validatePodSecuritySettings({
+  defaults = {},
+  exemptions = {},
+}: PodSecuritySettings): string | undefined {
   const wrong = defaultErrors(defaults);
   if (wrong.length > 0) return `PodSecurity configuration error: ${aggregate(wrong)}`;
-  const errors = EXEMPTIONS.flatMap(({ field, fault }) => listErrors(exemptions[field] ?? [], `exemptions.${field}`, fault));
-  return errors.length > 0 ? `PodSecurity invalid: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}` : undefined;
+  const errors = EXEMPTIONS.flatMap(({ field, fault }) =>
+    listErrors(exemptions[field] ?? [], `exemptions.${field}`, fault),
+  );
+  return errors.length > 0
+    ? `PodSecurity invalid: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`
+    : undefined;
 }
 
 function listErrors(names: readonly string[], field: string, fault: (name: string) => string): FieldError[] {

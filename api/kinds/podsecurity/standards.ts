@@ -1,4 +1,7 @@
-/** Pod Security Standards, and the labels with which a namespace selects them. Source: pod-security-admission api/{constants,helpers}.go. */
+/**
+ * Pod Security Standards, and the labels with which a namespace selects them. Source: pod-security-admission
+ * api/{constants,helpers}.go.
+ */
 import { type FieldError, invalid } from "../../machinery/field.js";
 
 /** The least strict level comes first. */
@@ -29,14 +32,18 @@ export const ALL_PRIVILEGED: ModeStandards = { enforce: PRIVILEGED, audit: PRIVI
 export const nameOf = ({ level, version }: Standard): string => `${level}:${version}`;
 
 export const isStricter = (a: PodSecurityLevel, b: PodSecurityLevel): boolean => LEVELS.indexOf(a) > LEVELS.indexOf(b);
-export const isFullyPrivileged = (policy: ModeStandards): boolean => MODES.every((mode) => policy[mode].level === "privileged");
+export const isFullyPrivileged = (policy: ModeStandards): boolean =>
+  MODES.every((mode) => policy[mode].level === "privileged");
 
 /** Whether two policies have the same effect. The privileged level is the same in all versions. */
 export const isEquivalent = (a: ModeStandards, b: ModeStandards): boolean =>
-  MODES.every((mode) => (a[mode].level === "privileged" && b[mode].level === "privileged") || nameOf(a[mode]) === nameOf(b[mode]));
+  MODES.every(
+    (mode) => (a[mode].level === "privileged" && b[mode].level === "privileged") || nameOf(a[mode]) === nameOf(b[mode]),
+  );
 
 /** Why a level is invalid; undefined when it is valid. */
-export const validateLevel = (text: string): string | undefined => ((LEVELS as readonly string[]).includes(text) ? undefined : LEVEL_TEXT);
+export const validateLevel = (text: string): string | undefined =>
+  (LEVELS as readonly string[]).includes(text) ? undefined : LEVEL_TEXT;
 
 /** Why a version is invalid. Its number must fit into 64 bits. */
 export function validateVersion(text: string): string | undefined {
@@ -58,7 +65,10 @@ export const LABELS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf
 
 export interface NamespacePolicy {
   readonly policy: ModeStandards;
-  /** Errors in the labels. The policy applies all the same: with an error, enforce is as strict as possible, audit and warn do nothing. */
+  /**
+   * Errors in the labels. The policy applies all the same: with an error, enforce is as strict as possible, audit and
+   * warn do nothing.
+   */
   readonly errors: readonly FieldError[];
 }
 
@@ -67,7 +77,8 @@ type PolicyLabels = Readonly<Record<string, string>>;
 /** The policy in a namespace's labels; `defaults` applies where they are missing. */
 export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
   const errors: FieldError[] = [];
-  if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels)) return { policy: defaults, errors };
+  if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
+    return { policy: defaults, errors };
   const read = (label: string, fault: typeof validateLevel): string | undefined => {
     const value = labels[label];
     const wrong = value === undefined ? undefined : fault(value);
@@ -78,14 +89,19 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
   const standard = (mode: PodSecurityMode): Standard => {
     const level = read(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
     const version = read(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
-    return { level: (level || (mode === "enforce" ? "restricted" : "privileged")) as PodSecurityLevel, version: version || LATEST };
+    return {
+      level: (level || (mode === "enforce" ? "restricted" : "privileged")) as PodSecurityLevel,
+      version: version || LATEST,
+    };
   };
   const enforce = standard("enforce");
   const audit = standard("audit");
   const warn = standard("warn");
   const saysLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
-  // without a warn label, the enforced level also warns if it is stricter than the default: this helps users of pod templates
-  if (!saysLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level)) return { policy: { enforce, audit, warn }, errors };
+  // without a warn label, the enforced level also warns if it is stricter than the default: this helps users of pod
+  // templates
+  if (!saysLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level))
+    return { policy: { enforce, audit, warn }, errors };
   const version = LABELS.warn.version in labels ? warn.version : enforce.version;
   return { policy: { enforce, audit, warn: { level: enforce.level, version } }, errors };
 }

@@ -9,7 +9,10 @@ type RoleSelector = Parameters<typeof labelSelectorAsSelector>[0];
 const identity = (r: PolicyRule): string =>
   JSON.stringify([r.verbs ?? [], r.apiGroups ?? [], r.resources ?? [], r.resourceNames ?? [], r.nonResourceURLs ?? []]);
 
-/** The rules of all roles that the selectors of `role` match, without duplicates: selectors in their order, roles by name. `roles` is sorted by name. */
+/**
+ * The rules of all roles that the selectors of `role` match, without duplicates: selectors in their order, roles by
+ * name. `roles` is sorted by name.
+ */
 export function aggregatedRules(role: KubeObject, roles: readonly KubeObject[]): PolicyRule[] {
   const out = new Map<string, PolicyRule>();
   for (const text of (role.aggregationRule?.clusterRoleSelectors ?? []) as RoleSelector[]) {

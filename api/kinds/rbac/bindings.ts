@@ -1,8 +1,8 @@
 /**
- * The common parts of RoleBinding and ClusterRoleBinding. Sources: pkg/apis/rbac/v1/defaults.go, pkg/apis/rbac/validation, pkg/printers/internalversion
- * printRoleBinding.
+ * The common parts of RoleBinding and ClusterRoleBinding. Sources: pkg/apis/rbac/v1/defaults.go,
+ * pkg/apis/rbac/validation, pkg/printers/internalversion printRoleBinding.
  */
-import { type FieldError, invalid, required, notSupportedText } from "../../machinery/field.js";
+import { type FieldError, invalid, notSupportedText, required } from "../../machinery/field.js";
 import type { Printer } from "../kind.js";
 import type { KubeObject } from "../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
@@ -14,7 +14,8 @@ import { nameIsRbacName, RBAC_GROUP } from "./common.js";
 export function defaultBinding(object: KubeObject): void {
   object.roleRef ??= {};
   object.roleRef.apiGroup ||= RBAC_GROUP;
-  for (const subject of (object.subjects ?? []) as Subject[]) if (subject.kind === "User" || subject.kind === "Group") subject.apiGroup ||= RBAC_GROUP;
+  for (const subject of (object.subjects ?? []) as Subject[])
+    if (subject.kind === "User" || subject.kind === "Group") subject.apiGroup ||= RBAC_GROUP;
 }
 
 /** Validates roleRef and subjects; `roleKinds` are the kinds that roleRef may have. */
@@ -24,7 +25,8 @@ export function validateBinding(object: KubeObject, namespaced: boolean, roleKin
   if (apiGroup !== RBAC_GROUP) out.push(notSupportedText("roleRef.apiGroup", apiGroup, [RBAC_GROUP]));
   if (!roleKinds.includes(kind)) out.push(notSupportedText("roleRef.kind", kind, roleKinds));
   out.push(...validateGiven(name, nameIsRbacName, "roleRef.name"));
-  for (const [i, subject] of ((object.subjects ?? []) as Subject[]).entries()) out.push(...validateSubject(subject, namespaced, `subjects[${i}]`));
+  for (const [i, subject] of ((object.subjects ?? []) as Subject[]).entries())
+    out.push(...validateSubject(subject, namespaced, `subjects[${i}]`));
   return out;
 }
 
@@ -44,9 +46,15 @@ function validateSubject(subject: Subject, namespaced: boolean, path: string): F
 
 /** The role of a binding cannot change. The error shows the value of the internal type. */
 export function validateRoleRefUnchanged(object: KubeObject, old: KubeObject): FieldError[] {
-  const shown = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({ APIGroup: apiGroup, Kind: kind, Name: name });
+  const shown = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({
+    APIGroup: apiGroup,
+    Kind: kind,
+    Name: name,
+  });
   const now = shown(object.roleRef ?? {});
-  return JSON.stringify(now) === JSON.stringify(shown(old.roleRef ?? {})) ? [] : [invalid("roleRef", now, "cannot change roleRef")];
+  return JSON.stringify(now) === JSON.stringify(shown(old.roleRef ?? {}))
+    ? []
+    : [invalid("roleRef", now, "cannot change roleRef")];
 }
 
 /** Columns of `kubectl get`; `kind` as in the descriptions. */

@@ -1,10 +1,13 @@
-/** The common parts of the four kinds of rbac.authorization.k8s.io. Sources: pkg/apis/rbac/validation, pkg/registry/rbac/<kind>/strategy.go. */
+/**
+ * The common parts of the four kinds of rbac.authorization.k8s.io. Sources: pkg/apis/rbac/validation,
+ * pkg/registry/rbac/<kind>/strategy.go.
+ */
 import { type FieldError, invalid, required } from "../../machinery/field.js";
+import { nameIsPathSegment } from "../../machinery/names.js";
 import type { Kind } from "../kind.js";
 import type { KubeObject } from "../object.js";
 import type { PolicyRule } from "../schema/api/rbac.v1.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../validation/metadata.js";
-import { nameIsPathSegment } from "../../machinery/names.js";
 
 export const RBAC_GROUP = "rbac.authorization.k8s.io";
 
@@ -17,9 +20,16 @@ export const RBAC_KIND = {
   allowCreateOnUpdate: true,
 } as const satisfies Partial<Kind>;
 
-/** Updates get the validation of creates, then the checks for immutable fields; upstream validates the metadata here again. */
+/**
+ * Updates get the validation of creates, then the checks for immutable fields; upstream validates the metadata here
+ * again.
+ */
 export const validateAsUpdate =
-  (namespaced: boolean, validate: (object: KubeObject) => FieldError[], unchanged: (object: KubeObject, old: KubeObject) => FieldError[] = () => []) =>
+  (
+    namespaced: boolean,
+    validate: (object: KubeObject) => FieldError[],
+    unchanged: (object: KubeObject, old: KubeObject) => FieldError[] = () => [],
+  ) =>
   (object: KubeObject, old: KubeObject): FieldError[] => [
     ...validateKubeObjectMeta(object.metadata, namespaced, nameIsRbacName),
     ...validate(object),

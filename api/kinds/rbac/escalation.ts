@@ -1,9 +1,11 @@
 /**
- * Finds rights in some rules that other rules do not cover. Source: component-helpers auth/rbac/validation/policy_comparator.go. Upstream splits a rule into
- * one for each verb, group, resource and name, which needs too much memory for the longest rules; mockube skips groups of them that the same rules cover.
+ * Finds rights in some rules that other rules do not cover. Source: component-helpers
+ * auth/rbac/validation/policy_comparator.go. Upstream splits a rule into one for each verb, group, resource and name,
+ * which needs too much memory for the longest rules; mockube skips groups of them that the same rules cover.
  */
-import type { PolicyRule } from "../schema/api/rbac.v1.js";
+
 import { MAX_FINDINGS } from "../../machinery/field.js";
+import type { PolicyRule } from "../schema/api/rbac.v1.js";
 import { pathCovers } from "./rules.js";
 
 /** A set of rules as the bits of a number, the first rule as the lowest bit. */
@@ -34,7 +36,10 @@ function once<K, V>(make: (key: K) => V): (key: K) => V {
   };
 }
 
-/** The parts of `wanted`, each with one verb, group, resource and name, that no rule of `held` covers; only the first ones if there are too many to report. */
+/**
+ * The parts of `wanted`, each with one verb, group, resource and name, that no rule of `held` covers; only the first
+ * ones if there are too many to report.
+ */
 export function findUncoveredRules(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
   const verbs = inRules(
     held.map((rule) => rule.verbs),
@@ -57,7 +62,8 @@ export function findUncoveredRules(held: readonly PolicyRule[], wanted: readonly
     held.map((rule) => rule.resourceNames),
     nameless,
   );
-  const paths = (path: string): RuleBits => nameless & which(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
+  const paths = (path: string): RuleBits =>
+    nameless & which(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
 
   const out: PolicyRule[] = [];
   for (const rule of wanted) {
@@ -65,7 +71,8 @@ export function findUncoveredRules(held: readonly PolicyRule[], wanted: readonly
     const done = (rule.verbs ?? []).map((verb) => ({ verb, by: verbs(verb) }));
     const about = (rule.resources ?? []).map((resource) => ({ resource, by: resources(resource) }));
     const missingNames = once((by: RuleBits) => named.filter((one) => (one.by & by) === 0n));
-    const isMissing = (by: RuleBits): boolean => (named.length > 0 ? missingNames(by).length > 0 : (nameless & by) === 0n);
+    const isMissing = (by: RuleBits): boolean =>
+      named.length > 0 ? missingNames(by).length > 0 : (nameless & by) === 0n;
     const missingVerbs = once((by: RuleBits) => done.filter((one) => isMissing(one.by & by)));
     const missingResources = once((by: RuleBits) => about.filter((one) => missingVerbs(one.by & by).length > 0));
     for (const group of rule.apiGroups ?? []) {

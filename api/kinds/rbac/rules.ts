@@ -1,6 +1,6 @@
 /**
- * What a rule allows, and how errors print rules. Sources: pkg/apis/rbac/v1/evaluation_helpers.go, component-helpers auth/rbac/validation/policy_comparator.go,
- * pkg/registry/rbac/validation/policy_compact.go.
+ * What a rule allows, and how errors print rules. Sources: pkg/apis/rbac/v1/evaluation_helpers.go, component-helpers
+ * auth/rbac/validation/policy_comparator.go, pkg/registry/rbac/validation/policy_compact.go.
  */
 import { quote } from "../../machinery/field.js";
 import type { PolicyRule } from "../schema/api/rbac.v1.js";
@@ -14,13 +14,18 @@ export interface ResourceAccess {
   readonly name: string;
 }
 
-const allows = (list: readonly string[] | null | undefined, value: string): boolean => list?.some((x) => x === "*" || x === value) ?? false;
+const allows = (list: readonly string[] | null | undefined, value: string): boolean =>
+  list?.some((x) => x === "*" || x === value) ?? false;
 
 /** Whether the rule allows an access to a resource. */
-export function allowsResource(rule: PolicyRule, { verb, group, resource, subresource, name }: ResourceAccess): boolean {
+export function allowsResource(
+  rule: PolicyRule,
+  { verb, group, resource, subresource, name }: ResourceAccess,
+): boolean {
   if (!allows(rule.verbs, verb) || !allows(rule.apiGroups, group)) return false;
   const combined = subresource ? `${resource}/${subresource}` : resource;
-  if (!rule.resources?.some((r) => r === "*" || r === combined || (subresource !== "" && r === `*/${subresource}`))) return false;
+  if (!rule.resources?.some((r) => r === "*" || r === combined || (subresource !== "" && r === `*/${subresource}`)))
+    return false;
   return !rule.resourceNames?.length || rule.resourceNames.includes(name);
 }
 
@@ -73,4 +78,5 @@ export const quoteAll = (list: readonly string[]): string => `[${list.map(quote)
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
 /** The missing rights, one in each line, as the error about a privilege escalation prints them. */
-export const describeMissing = (missing: readonly PolicyRule[]): string => [...new Set(compact(missing).map(describe))].sort(byBytes).join("\n");
+export const describeMissing = (missing: readonly PolicyRule[]): string =>
+  [...new Set(compact(missing).map(describe))].sort(byBytes).join("\n");

@@ -23,12 +23,19 @@ export const OLDER_RELEASES = {
       "io.k8s.api.core.v1.EphemeralContainer": ["restartPolicyRules"],
       "io.k8s.api.core.v1.NodeStatus": ["declaredFeatures"],
       "io.k8s.api.core.v1.PodSpec": ["hostnameOverride", "schedulingGroup"],
-      "io.k8s.api.core.v1.PodStatus": ["extendedResourceClaimStatus", "allocatedResources", "resources", "nodeAllocatableResourceClaimStatuses"],
+      "io.k8s.api.core.v1.PodStatus": [
+        "extendedResourceClaimStatus",
+        "allocatedResources",
+        "resources",
+        "nodeAllocatableResourceClaimStatuses",
+      ],
       "io.k8s.api.core.v1.ResourceHealth": ["message"],
       "io.k8s.api.core.v1.VolumeMountStatus": ["volumeStatus"],
       "io.k8s.api.core.v1.VolumeProjection": ["podCertificate"],
       "io.k8s.api.storage.v1.CSIDriverSpec": ["serviceAccountTokenInSecrets", "preventPodSchedulingIfMissing"],
-      "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition": ["observedGeneration"],
+      "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition": [
+        "observedGeneration",
+      ],
       "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus": ["observedGeneration"],
       "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta": ["shardInfo"],
     },
@@ -133,7 +140,10 @@ export const OLDER_RELEASES = {
   "1.34": {
     gitVersion: "v1.34.3",
     goVersion: "go1.24.11",
-    missingResources: ["admissionregistration.k8s.io/v1/mutatingadmissionpolicies", "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings"],
+    missingResources: [
+      "admissionregistration.k8s.io/v1/mutatingadmissionpolicies",
+      "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings",
+    ],
     unknownFields: {
       "io.k8s.api.core.v1.NodeStatus": ["declaredFeatures"],
       "io.k8s.api.core.v1.PodCertificateProjection": ["userAnnotations"],
@@ -144,7 +154,9 @@ export const OLDER_RELEASES = {
       "io.k8s.api.resource.v1.Device": ["nodeAllocatableResourceMappings"],
       "io.k8s.api.resource.v1.DeviceAttribute": ["ints", "bools", "strings", "versions"],
       "io.k8s.api.storage.v1.CSIDriverSpec": ["serviceAccountTokenInSecrets", "preventPodSchedulingIfMissing"],
-      "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition": ["observedGeneration"],
+      "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition": [
+        "observedGeneration",
+      ],
       "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus": ["observedGeneration"],
       "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta": ["shardInfo"],
     },
@@ -175,14 +187,23 @@ export const OLDER_RELEASES = {
       "io.k8s.api.resource.v1.DeviceCapacity": ["requestPolicy"],
       "io.k8s.api.resource.v1.DeviceClassSpec": ["extendedResourceName"],
       "io.k8s.api.resource.v1.DeviceConstraint": ["distinctAttribute"],
-      "io.k8s.api.resource.v1.DeviceRequestAllocationResult": ["tolerations", "bindingConditions", "bindingFailureConditions", "shareID", "consumedCapacity"],
+      "io.k8s.api.resource.v1.DeviceRequestAllocationResult": [
+        "tolerations",
+        "bindingConditions",
+        "bindingFailureConditions",
+        "shareID",
+        "consumedCapacity",
+      ],
       "io.k8s.api.resource.v1.DeviceSubRequest": ["tolerations", "capacity"],
       "io.k8s.api.resource.v1.ExactDeviceRequest": ["tolerations", "capacity"],
       "io.k8s.api.resource.v1.ResourceSliceSpec": ["perDeviceNodeSelection", "sharedCounters"],
       "io.k8s.api.storage.v1.CSIDriverSpec": ["nodeAllocatableUpdatePeriodSeconds"],
       "io.k8s.api.storage.v1.VolumeError": ["errorCode"],
     },
-    missingWarnings: ["spec.externalIPs is deprecated and may no longer be implemented in some clusters", "spec.trafficDistribution: "],
+    missingWarnings: [
+      "spec.externalIPs is deprecated and may no longer be implemented in some clusters",
+      "spec.trafficDistribution: ",
+    ],
     disabledGates: [
       "AuthorizePodWebsocketUpgradeCreatePermission",
       "ClearingNominatedNodeNameAfterBinding",
@@ -238,7 +259,10 @@ export const OLDER_RELEASES = {
   "1.35": {
     gitVersion: "v1.35.4",
     goVersion: "go1.25.9",
-    missingResources: ["admissionregistration.k8s.io/v1/mutatingadmissionpolicies", "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings"],
+    missingResources: [
+      "admissionregistration.k8s.io/v1/mutatingadmissionpolicies",
+      "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings",
+    ],
     unknownFields: {
       "io.k8s.api.core.v1.PodSpec": ["schedulingGroup"],
       "io.k8s.api.core.v1.PodStatus": ["nodeAllocatableResourceClaimStatuses"],
@@ -269,7 +293,13 @@ export const OLDER_RELEASES = {
       "io.k8s.api.resource.v1.DeviceCapacity": ["requestPolicy"],
       "io.k8s.api.resource.v1.DeviceClassSpec": ["extendedResourceName"],
       "io.k8s.api.resource.v1.DeviceConstraint": ["distinctAttribute"],
-      "io.k8s.api.resource.v1.DeviceRequestAllocationResult": ["tolerations", "bindingConditions", "bindingFailureConditions", "shareID", "consumedCapacity"],
+      "io.k8s.api.resource.v1.DeviceRequestAllocationResult": [
+        "tolerations",
+        "bindingConditions",
+        "bindingFailureConditions",
+        "shareID",
+        "consumedCapacity",
+      ],
       "io.k8s.api.resource.v1.DeviceSubRequest": ["tolerations", "capacity"],
       "io.k8s.api.resource.v1.ExactDeviceRequest": ["tolerations", "capacity"],
       "io.k8s.api.resource.v1.ResourceSliceSpec": ["perDeviceNodeSelection", "sharedCounters"],

@@ -1,4 +1,7 @@
-/** Finds and removes the fields that a version of Kubernetes does not have. Objects are never edited, because they may share frozen parts. */
+/**
+ * Finds and removes the fields that a version of Kubernetes does not have. Objects are never edited, because they may
+ * share frozen parts.
+ */
 import { isObject } from "../go-fmt.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
 import { fieldsOf, type TypeRef } from "../schema/index.js";
@@ -27,7 +30,11 @@ function inStruct(search: FieldSearch, struct: string, value: unknown, path: Fie
     if (given === undefined || type === undefined) continue;
     const isRemoved = search.names[struct]?.includes(name) === true;
     if (isRemoved) search.removed.push([...path, name]);
-    const kept = isRemoved ? undefined : typeof given === "object" ? inValue(search, type, given, [...path, name]) : given;
+    const kept = isRemoved
+      ? undefined
+      : typeof given === "object"
+        ? inValue(search, type, given, [...path, name])
+        : given;
     if (kept === given) continue;
     changed ??= { ...value };
     if (isRemoved) delete changed[name];
@@ -54,14 +61,19 @@ export function withoutFields<T>(names: FieldNames, schema: KindSchema, value: T
 }
 
 /** `spec.containers[0].restartPolicyRules` */
-export const stepsText = (steps: FieldSteps): string => steps.map((step, at) => (typeof step === "number" ? `[${step}]` : at > 0 ? `.${step}` : step)).join("");
+export const stepsText = (steps: FieldSteps): string =>
+  steps.map((step, at) => (typeof step === "number" ? `[${step}]` : at > 0 ? `.${step}` : step)).join("");
 
 const CONTAINERS: FieldNames = { "io.k8s.api.core.v1.PodSpec": ["containers"] };
 
 /** The spec of a pod in an object, and where it is; undefined if the object has none. */
-export function podSpecIn(schema: KindSchema, object: unknown): { readonly spec: PodSpec; readonly steps: FieldSteps } | undefined {
+export function podSpecIn(
+  schema: KindSchema,
+  object: unknown,
+): { readonly spec: PodSpec; readonly steps: FieldSteps } | undefined {
   const steps = withoutFields(CONTAINERS, schema, object).removed[0]?.slice(0, -1);
   return steps && { spec: valueAt(object, steps) as PodSpec, steps };
 }
 
-export const valueAt = (object: unknown, steps: FieldSteps): unknown => steps.reduce((at, step) => (at as Record<string, unknown>)[step], object);
+export const valueAt = (object: unknown, steps: FieldSteps): unknown =>
+  steps.reduce((at, step) => (at as Record<string, unknown>)[step], object);

@@ -1,4 +1,7 @@
-/** The errors and warnings of older versions of Kubernetes, made of those of the newest one. Each rule names the feature gate that changed it. */
+/**
+ * The errors and warnings of older versions of Kubernetes, made of those of the newest one. Each rule names the feature
+ * gate that changed it.
+ */
 import { type FieldError, forbidden, invalid, notSupported } from "../../machinery/field.js";
 import { nameIsDNS1035Label } from "../../machinery/names.js";
 import { sameJson } from "../go-fmt.js";
@@ -29,17 +32,29 @@ function serviceNames({ release, kind, object, old }: JudgedWrite): FieldError[]
     ...oldNameErrors("spec.defaultBackend.service.name", defaultBackend?.service?.name),
     ...rules.flatMap(
       ({ http }, i) =>
-        http?.paths?.flatMap(({ backend }, j) => oldNameErrors(`spec.rules[${i}].http.paths[${j}].backend.service.name`, backend?.service?.name)) ?? [],
+        http?.paths?.flatMap(({ backend }, j) =>
+          oldNameErrors(`spec.rules[${i}].http.paths[${j}].backend.service.name`, backend?.service?.name),
+        ) ?? [],
     ),
   ];
 }
 
 function trafficDistribution({ release, kind, object }: JudgedWrite): FieldError[] {
-  const value = kind.kind === "Service" && lacks(release, "PreferSameTrafficDistribution") ? object.spec?.trafficDistribution : undefined;
-  return value === undefined || value === "PreferClose" ? [] : [notSupported("spec.trafficDistribution", value, ["PreferClose"])];
+  const value =
+    kind.kind === "Service" && lacks(release, "PreferSameTrafficDistribution")
+      ? object.spec?.trafficDistribution
+      : undefined;
+  return value === undefined || value === "PreferClose"
+    ? []
+    : [notSupported("spec.trafficDistribution", value, ["PreferClose"])];
 }
 
-function containerErrors(release: Release, { restartPolicy, restartPolicyRules = [] }: Container, path: string, isInit: boolean): FieldError[] {
+function containerErrors(
+  release: Release,
+  { restartPolicy, restartPolicyRules = [] }: Container,
+  path: string,
+  isInit: boolean,
+): FieldError[] {
   if (restartPolicy !== undefined && lacks(release, "ContainerRestartRules")) {
     if (!isInit) return [forbidden(`${path}.restartPolicy`, "may not be set for non-init containers")];
     if (restartPolicy !== "Always") return [notSupported(`${path}.restartPolicy`, restartPolicy, ["Always"])];
@@ -53,7 +68,9 @@ function containerErrors(release: Release, { restartPolicy, restartPolicyRules =
 function restartRules({ release, kind, object }: JudgedWrite): FieldError[] {
   const pod = podSpecIn(kind.schema, object);
   const inList = (list: "containers" | "initContainers"): FieldError[] =>
-    pod?.spec[list]?.flatMap((container, i) => containerErrors(release, container, stepsText([...pod.steps, list, i]), list === "initContainers")) ?? [];
+    pod?.spec[list]?.flatMap((container, i) =>
+      containerErrors(release, container, stepsText([...pod.steps, list, i]), list === "initContainers"),
+    ) ?? [];
   return [...inList("containers"), ...inList("initContainers")];
 }
 
@@ -61,9 +78,15 @@ function restartRules({ release, kind, object }: JudgedWrite): FieldError[] {
 function suspendedJob({ release, kind, object, old }: JudgedWrite): FieldError[] {
   if (kind.kind !== "Job" || !old || !lacks(release, "MutablePodResourcesForSuspendedJobs")) return [];
   const resourcesOf = ({ spec }: KubeObject): unknown =>
-    [spec?.template?.spec?.containers, spec?.template?.spec?.initContainers].map((list?: Container[]) => list?.map(({ resources }) => resources));
+    [spec?.template?.spec?.containers, spec?.template?.spec?.initContainers].map((list?: Container[]) =>
+      list?.map(({ resources }) => resources),
+    );
   if (sameJson(resourcesOf(object), resourcesOf(old))) return [];
-  return kind.validateUpdate?.(object, { ...old, spec: { ...old.spec, suspend: false } }).filter(({ field }) => field.startsWith("spec.template")) ?? [];
+  return (
+    kind
+      .validateUpdate?.(object, { ...old, spec: { ...old.spec, suspend: false } })
+      .filter(({ field }) => field.startsWith("spec.template")) ?? []
+  );
 }
 
 const RULES = [serviceNames, trafficDistribution, restartRules, suspendedJob];
@@ -73,13 +96,27 @@ const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an 
 const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
 
 /** The findings of validation in this version. */
-export function errorsIn(release: Release, kind: Kind, found: FieldError[], object: KubeObject, old?: KubeObject): FieldError[] {
+export function errorsIn(
+  release: Release,
+  kind: Kind,
+  found: FieldError[],
+  object: KubeObject,
+  old?: KubeObject,
+): FieldError[] {
   if (release === NEWEST || !kind.schema.builtIn) return found;
   const own = RULES.flatMap((rule) => rule({ release, kind, object, old }));
   const isLenient = lacks(release, "StrictIPCIDRValidation") && !STRICT_KINDS.includes(kind.kind);
-  const kept = found.filter(({ field, message }) => !(isLenient && STRICT_ADDRESS.test(message)) && !own.some((one) => one.field === field));
+  const kept = found.filter(
+    ({ field, message }) => !(isLenient && STRICT_ADDRESS.test(message)) && !own.some((one) => one.field === field),
+  );
   if (!lacks(release, "EnvFiles")) return [...own, ...kept];
-  return [...own, ...kept.map((error) => ({ ...error, message: error.message.replace(/, `secretKeyRef` or `fileKeyRef`$/, " or `secretKeyRef`") }))];
+  return [
+    ...own,
+    ...kept.map((error) => ({
+      ...error,
+      message: error.message.replace(/, `secretKeyRef` or `fileKeyRef`$/, " or `secretKeyRef`"),
+    })),
+  ];
 }
 
 const ODD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;

@@ -1,4 +1,7 @@
-/** The versions of Kubernetes that a cluster can be. Code never compares their numbers: it asks for a fact, such as a feature gate. */
+/**
+ * The versions of Kubernetes that a cluster can be. Code never compares their numbers: it asks for a fact, such as a
+ * feature gate.
+ */
 import { NEWEST_RELEASE, OLDER_RELEASES } from "./facts.js";
 import type { ReleaseFacts } from "./types.js";
 
@@ -17,11 +20,17 @@ export const NEWEST: Release = {
   disabledGates: [],
 };
 
-const RELEASES: readonly Release[] = [...Object.entries(OLDER_RELEASES).map(([version, facts]) => ({ version, ...facts }) as Release), NEWEST];
+const RELEASES: readonly Release[] = [
+  ...Object.entries(OLDER_RELEASES).map(([version, facts]) => ({ version, ...facts }) as Release),
+  NEWEST,
+];
 
 export const KUBERNETES_VERSIONS: readonly KubernetesVersion[] = RELEASES.map(({ version }) => version);
 
-/** Reads a version as kind and envtest take it: `1.33`, `v1.33.4` or `1.33.x`. The patch version does not count. Undefined: mockube has no such version. */
+/**
+ * Reads a version as kind and envtest take it: `1.33`, `v1.33.4` or `1.33.x`. The patch version does not count.
+ * Undefined: mockube has no such version.
+ */
 export function findRelease(text: string): Release | undefined {
   const [, wanted] = /^v?(\d+\.\d+)(?:\.(?:\d+|x))?$/.exec(text) ?? [];
   return RELEASES.find(({ version }) => version === wanted);
@@ -33,5 +42,7 @@ export const releaseOf = (text: string | undefined): Release => findRelease(text
 /** Whether a feature gate of the newest version is off in this one. */
 export const lacks = (release: Release, gate: string): boolean => release.disabledGates.includes(gate);
 
-export const serves = (release: Release, { group, version, resource }: Readonly<Record<"group" | "version" | "resource", string>>): boolean =>
-  !release.missingResources.includes(`${group}/${version}/${resource}`);
+export const serves = (
+  release: Release,
+  { group, version, resource }: Readonly<Record<"group" | "version" | "resource", string>>,
+): boolean => !release.missingResources.includes(`${group}/${version}/${resource}`);

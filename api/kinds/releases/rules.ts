@@ -8,7 +8,11 @@ import { type FieldSteps, podSpecIn, stepsText, withoutFields } from "./fields.j
 import { lacks, NEWEST, type Release } from "./index.js";
 
 /** A decoded object without the fields that the version does not know, and the findings of strict decoding for them. */
-export function knownIn<T>(release: Release, schema: KindSchema, object: T): { readonly object: T; readonly strictErrors: readonly string[] } {
+export function knownIn<T>(
+  release: Release,
+  schema: KindSchema,
+  object: T,
+): { readonly object: T; readonly strictErrors: readonly string[] } {
   if (release === NEWEST) return { object, strictErrors: [] };
   const { value, removed } = withoutFields(release.unknownFields, schema, object);
   return { object: value, strictErrors: removed.map((steps) => `unknown field ${quote(stepsText(steps))}`) };
@@ -16,7 +20,10 @@ export function knownIn<T>(release: Release, schema: KindSchema, object: T): { r
 
 type AnyContainer = Pick<PodSpec["containers"][number], "volumeMounts" | "restartPolicy">;
 
-const withContainers = (spec: PodSpec, change: <T extends AnyContainer>(container: T, isInit: boolean) => T): PodSpec => ({
+const withContainers = (
+  spec: PodSpec,
+  change: <T extends AnyContainer>(container: T, isInit: boolean) => T,
+): PodSpec => ({
   ...spec,
   containers: spec.containers?.map((container) => change(container, false)),
   initContainers: spec.initContainers?.map((container) => change(container, true)),
@@ -26,13 +33,19 @@ const withContainers = (spec: PodSpec, change: <T extends AnyContainer>(containe
 /** A disabled image volume goes as a whole, with its mounts. Source: pkg/api/pod/util.go dropImageVolumes. */
 function withoutImageVolumes(spec: PodSpec): PodSpec {
   const names = new Set(spec.volumes?.flatMap(({ name, image }) => (image ? [name] : [])));
-  const others = <T extends { readonly name: string }>(list: readonly T[] | undefined): T[] | undefined => list?.filter(({ name }) => !names.has(name));
-  return withContainers({ ...spec, volumes: others(spec.volumes) }, (container) => ({ ...container, volumeMounts: others(container.volumeMounts) }));
+  const others = <T extends { readonly name: string }>(list: readonly T[] | undefined): T[] | undefined =>
+    list?.filter(({ name }) => !names.has(name));
+  return withContainers({ ...spec, volumes: others(spec.volumes) }, (container) => ({
+    ...container,
+    volumeMounts: others(container.volumeMounts),
+  }));
 }
 
 /** Only sidecars keep a restart policy of their own. Source: dropContainerRestartRules. */
 const withoutRestartPolicies = (spec: PodSpec): PodSpec =>
-  withContainers(spec, (container, isInit) => (isInit && container.restartPolicy === "Always" ? container : { ...container, restartPolicy: undefined }));
+  withContainers(spec, (container, isInit) =>
+    isInit && container.restartPolicy === "Always" ? container : { ...container, restartPolicy: undefined },
+  );
 
 const CONTAINER = "io.k8s.api.core.v1.Container";
 
@@ -44,9 +57,14 @@ function withoutDependents(release: Release, spec: PodSpec): PodSpec {
 
 /** A copy with another value at a path. */
 const replacedAt = (value: unknown, [step, ...rest]: FieldSteps, by: unknown): unknown =>
-  step === undefined ? by : { ...(value as object), [step]: replacedAt((value as Record<string, unknown>)[step], rest, by) };
+  step === undefined
+    ? by
+    : { ...(value as object), [step]: replacedAt((value as Record<string, unknown>)[step], rest, by) };
 
-/** Drops the fields whose feature gates are off, and unknown ones that admission has added. Source: the strategies' dropDisabledFields. */
+/**
+ * Drops the fields whose feature gates are off, and unknown ones that admission has added. Source: the strategies'
+ * dropDisabledFields.
+ */
 export function dropDisabledFields(release: Release, { schema }: Kind, object: KubeObject): void {
   if (release === NEWEST) return;
   const known = knownIn(release, schema, object).object;

@@ -1,4 +1,7 @@
-/** The spec of ResourceClaim and ResourceClaimTemplate. Sources: pkg/apis/resource/v1 defaults.go, pkg/apis/resource/validation. */
+/**
+ * The spec of ResourceClaim and ResourceClaimTemplate. Sources: pkg/apis/resource/v1 defaults.go,
+ * pkg/apis/resource/validation.
+ */
 import { type FieldError, invalid, notSupported, required } from "../../machinery/field.js";
 import type {
   DeviceClaim,
@@ -41,9 +44,15 @@ export function defaultClaimSpec(spec: ResourceClaimSpec | undefined): void {
 export type RequestNames = ReadonlyMap<string, ReadonlySet<string>>;
 
 export const requestNamesOf = (claim: DeviceClaim | undefined): RequestNames =>
-  new Map((claim?.requests ?? []).map((request) => [request.name ?? "", new Set((request.firstAvailable ?? []).map((a) => a.name ?? ""))]));
+  new Map(
+    (claim?.requests ?? []).map((request) => [
+      request.name ?? "",
+      new Set((request.firstAvailable ?? []).map((a) => a.name ?? "")),
+    ]),
+  );
 
-const NO_REQUEST = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
+const NO_REQUEST =
+  "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
 /** The name of a request, or of a request and one of its alternatives. */
 export function validateRequestReference(name: string, path: string, names: RequestNames): FieldError[] {
@@ -57,12 +66,17 @@ export function validateRequestReference(name: string, path: string, names: Requ
 }
 
 /** The requests that a constraint, a configuration or an allocation names. */
-export const validateRequestReferences = (requests: readonly string[] | undefined, path: string, names: RequestNames): FieldError[] =>
+export const validateRequestReferences = (
+  requests: readonly string[] | undefined,
+  path: string,
+  names: RequestNames,
+): FieldError[] =>
   validateSet(requests, MAX_REQUESTS, (name, at) => validateRequestReference(name, at, names), itself, path);
 
 function validateAllocationMode(request: ExactDeviceRequest | DeviceSubRequest, path: string): FieldError[] {
   const { allocationMode: mode = "", count = 0 } = request;
-  if (mode === "All") return count === 0 ? [] : [invalid(`${path}.count`, count, "must not be specified when allocationMode is 'All'")];
+  if (mode === "All")
+    return count === 0 ? [] : [invalid(`${path}.count`, count, "must not be specified when allocationMode is 'All'")];
   if (mode === "ExactCount") return count > 0 ? [] : [invalid(`${path}.count`, count, "must be greater than zero")];
   return [notSupported(`${path}.allocationMode`, mode, ["All", "ExactCount"])];
 }
@@ -71,7 +85,9 @@ const validateExactRequest = (request: ExactDeviceRequest | DeviceSubRequest, pa
   ...validateDeviceClassName(request.deviceClassName, `${path}.deviceClassName`),
   ...validateSelectors(request.selectors, `${path}.selectors`),
   ...validateAllocationMode(request, path),
-  ...(request.tolerations ?? []).flatMap((toleration, i) => validateToleration(toleration, `${path}.tolerations[${i}]`)),
+  ...(request.tolerations ?? []).flatMap((toleration, i) =>
+    validateToleration(toleration, `${path}.tolerations[${i}]`),
+  ),
 ];
 
 const ONE_OF = "exactly one of `exactly` or `firstAvailable` is required";
@@ -79,28 +95,41 @@ const ONE_OF = "exactly one of `exactly` or `firstAvailable` is required";
 function validateRequest(request: DeviceRequest, path: string): FieldError[] {
   const out = validateLabelLike(request.name, `${path}.name`);
   const alternatives = request.firstAvailable ?? [];
-  if (alternatives.length > 0 && request.exactly) out.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
+  if (alternatives.length > 0 && request.exactly)
+    out.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
   else if (alternatives.length > 0) {
     const rule = (alternative: DeviceSubRequest, at: string): FieldError[] => [
       ...validateLabelLike(alternative.name, `${at}.name`),
       ...validateExactRequest(alternative, at),
     ];
     out.push(...validateSet(alternatives, MAX_ALTERNATIVES, rule, (a) => a.name ?? "", `${path}.firstAvailable`));
-  } else out.push(...(request.exactly ? validateExactRequest(request.exactly, `${path}.exactly`) : [required(path, ONE_OF)]));
+  } else
+    out.push(
+      ...(request.exactly ? validateExactRequest(request.exactly, `${path}.exactly`) : [required(path, ONE_OF)]),
+    );
   return out;
 }
 
 function validateConstraint(constraint: DeviceConstraint, path: string, names: RequestNames): FieldError[] {
   const out = validateRequestReferences(constraint.requests, `${path}.requests`, names);
   const { matchAttribute, distinctAttribute } = constraint;
-  if (typeof matchAttribute === "string") out.push(...validateFullyQualifiedName(matchAttribute, `${path}.matchAttribute`));
-  else if (typeof distinctAttribute === "string") out.push(...validateFullyQualifiedName(distinctAttribute, `${path}.distinctAttribute`));
+  if (typeof matchAttribute === "string")
+    out.push(...validateFullyQualifiedName(matchAttribute, `${path}.matchAttribute`));
+  else if (typeof distinctAttribute === "string")
+    out.push(...validateFullyQualifiedName(distinctAttribute, `${path}.distinctAttribute`));
   // The text has upstream's mistake.
-  else out.push(required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'));
+  else
+    out.push(
+      required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'),
+    );
   return out;
 }
 
-const validateClaimConfiguration = (config: DeviceClaimConfiguration, path: string, names: RequestNames): FieldError[] => [
+const validateClaimConfiguration = (
+  config: DeviceClaimConfiguration,
+  path: string,
+  names: RequestNames,
+): FieldError[] => [
   ...validateRequestReferences(config.requests, `${path}.requests`, names),
   ...validateConfiguration(config, path),
 ];
@@ -111,7 +140,17 @@ export function validateClaimSpec(spec: ResourceClaimSpec | undefined, path: str
   const names = requestNamesOf(claim);
   return [
     ...validateSet(claim.requests, MAX_REQUESTS, validateRequest, (request) => request.name ?? "", `${at}.requests`),
-    ...validateSlice(claim.constraints, MAX_CONSTRAINTS, (c, i) => validateConstraint(c, i, names), `${at}.constraints`),
-    ...validateSlice(claim.config, MAX_CONFIGURATIONS, (c, i) => validateClaimConfiguration(c, i, names), `${at}.config`),
+    ...validateSlice(
+      claim.constraints,
+      MAX_CONSTRAINTS,
+      (c, i) => validateConstraint(c, i, names),
+      `${at}.constraints`,
+    ),
+    ...validateSlice(
+      claim.config,
+      MAX_CONFIGURATIONS,
+      (c, i) => validateClaimConfiguration(c, i, names),
+      `${at}.config`,
+    ),
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * Lists and maps with a maximum length: items of a list that is too long are not validated, so their number costs nothing. Source:
- * pkg/apis/resource/validation.
+ * Lists and maps with a maximum length: items of a list that is too long are not validated, so their number costs
+ * nothing. Source: pkg/apis/resource/validation.
  */
 import { duplicate, type FieldError, type PrintedValue, tooMany } from "../../machinery/field.js";
 
@@ -8,7 +8,12 @@ import { duplicate, type FieldError, type PrintedValue, tooMany } from "../../ma
 type ItemRule<T> = (item: T, path: string) => FieldError[];
 
 /** A list of at most `max` items (no limit when negative). */
-export function validateSlice<T>(list: readonly T[] | null | undefined, max: number, rule: ItemRule<T>, path: string): FieldError[] {
+export function validateSlice<T>(
+  list: readonly T[] | null | undefined,
+  max: number,
+  rule: ItemRule<T>,
+  path: string,
+): FieldError[] {
   const items = list ?? [];
   if (max >= 0 && items.length > max) return [tooMany(path, items.length, max)];
   return items.flatMap((item, i) => rule(item, `${path}[${i}]`));
@@ -62,5 +67,8 @@ export function validateMap<T>(
 ): FieldError[] {
   const keys = Object.keys(map ?? {}).sort();
   if (max >= 0 && keys.length > max) return [tooMany(path, keys.length, max)];
-  return keys.flatMap((key) => [...keyRule(key, path), ...rule((map as Record<string, T>)[key] as T, `${path}[${shortened(key, longest)}]`)]);
+  return keys.flatMap((key) => [
+    ...keyRule(key, path),
+    ...rule((map as Record<string, T>)[key] as T, `${path}[${shortened(key, longest)}]`),
+  ]);
 }

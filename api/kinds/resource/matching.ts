@@ -1,10 +1,14 @@
-/** Whether a device fits the selectors of a class or a request. Source: k8s.io/dynamic-resource-allocation/cel/compile.go DeviceMatches. */
-import { parseQuantity } from "../../machinery/quantity.js";
+/**
+ * Whether a device fits the selectors of a class or a request. Source:
+ * k8s.io/dynamic-resource-allocation/cel/compile.go DeviceMatches.
+ */
+
 import { CelMap } from "../../cel/evaluate/maps.js";
 import { type CelProgram, programOf } from "../../cel/evaluate/program.js";
 import { type CelValue, typeName } from "../../cel/evaluate/values.js";
 import { QuantityValue } from "../../cel/library/quantity.js";
 import { parseSemver } from "../../cel/library/semver.js";
+import { parseQuantity } from "../../machinery/quantity.js";
 import type { Device, DeviceAttribute, DeviceSelector } from "../schema/api/resource.v1.js";
 import { compileSelector } from "./selector-environment.js";
 
@@ -25,7 +29,11 @@ export function splitQualifiedName(name: string, driver: string): readonly [doma
   return slash < 0 ? [driver, name] : [name.slice(0, slash), name.slice(slash + 1)];
 }
 
-function byDomain<T>(entries: Readonly<Record<string, T>> | undefined, driver: string, toValue: (entry: T) => CelValue): DomainMap {
+function byDomain<T>(
+  entries: Readonly<Record<string, T>> | undefined,
+  driver: string,
+  toValue: (entry: T) => CelValue,
+): DomainMap {
   const domains = new Map<string, CelMap>();
   for (const [name, entry] of Object.entries(entries ?? {})) {
     const [domain, id] = splitQualifiedName(name, driver);
@@ -73,7 +81,9 @@ export class SelectorPrograms {
       const result = program.run({ device });
       if ("error" in result) return { error: `selector #${i}: CEL runtime error: ${result.error}` };
       if (typeof result.value !== "boolean")
-        return { error: `selector #${i}: CEL runtime error: CEL result of type ${typeName(result.value)} could not be converted to bool` };
+        return {
+          error: `selector #${i}: CEL runtime error: CEL result of type ${typeName(result.value)} could not be converted to bool`,
+        };
       if (!result.value) return false;
     }
     return true;

@@ -1,8 +1,9 @@
 /** Names in resource.k8s.io. Source: pkg/apis/resource/validation. */
-import { validateCSIDriverName } from "../core/pod/volume-sources.js";
-import { type FieldError, invalid, required, tooLong, quote, typed } from "../../machinery/field.js";
-import { validateDNS1123Label, validateDNS1123Subdomain } from "../validation/core.js";
+
+import { type FieldError, invalid, quote, required, tooLong, typed } from "../../machinery/field.js";
 import { byteLength, isCIdentifier, isValidLabelValue, nameIsDNSSubdomain } from "../../machinery/names.js";
+import { validateCSIDriverName } from "../core/pod/volume-sources.js";
+import { validateDNS1123Label, validateDNS1123Subdomain } from "../validation/core.js";
 
 /** The maximum length of the identifier in an attribute's name; the full name may be longer. */
 const MAX_ID = 32;
@@ -19,14 +20,17 @@ export function validatePoolName(name: string | undefined, path: string): FieldE
 }
 
 /** Names of requests, devices, counters and counter sets. */
-export const validateLabelLike = (name: string | undefined, path: string): FieldError[] => validateDNS1123Label(name ?? "", path);
+export const validateLabelLike = (name: string | undefined, path: string): FieldError[] =>
+  validateDNS1123Label(name ?? "", path);
 
 export const validateDeviceClassName = (name: string | undefined, path: string): FieldError[] =>
   name ? validateDNS1123Subdomain(name, path) : [required(path)];
 
-export const validateNodeName = (name: string, path: string): FieldError[] => nameIsDNSSubdomain(name, false).map((text) => invalid(path, name, text));
+export const validateNodeName = (name: string, path: string): FieldError[] =>
+  nameIsDNSSubdomain(name, false).map((text) => invalid(path, name, text));
 
-export const validateLabelValue = (value: string, path: string): FieldError[] => isValidLabelValue(value).map((text) => invalid(path, value, text));
+export const validateLabelValue = (value: string, path: string): FieldError[] =>
+  isValidLabelValue(value).map((text) => invalid(path, value, text));
 
 function validateIdentifier(id: string, path: string): FieldError[] {
   const out = byteLength(id) > MAX_ID ? [tooLong(path, MAX_ID)] : [];
@@ -48,7 +52,8 @@ export function validateQualifiedName(name: string, path: string): FieldError[] 
 /** The same with a required domain. */
 export function validateFullyQualifiedName(name: string, path: string): FieldError[] {
   const out = validateQualifiedName(name, path);
-  if (!name.includes("/")) out.push(invalid(path, typed(name), "a fully qualified name must be a domain and a name separated by a slash"));
+  if (!name.includes("/"))
+    out.push(invalid(path, typed(name), "a fully qualified name must be a domain and a name separated by a slash"));
   return out;
 }
 
@@ -60,9 +65,13 @@ function uuidError(text: string): string {
     case 36:
       return fault(hex.test(text));
     case 45:
-      return text.slice(0, 9).toLowerCase() === "urn:uuid:" ? fault(hex.test(text.slice(9))) : `invalid urn prefix: ${quote(text.slice(0, 9))}`;
+      return text.slice(0, 9).toLowerCase() === "urn:uuid:"
+        ? fault(hex.test(text.slice(9)))
+        : `invalid urn prefix: ${quote(text.slice(0, 9))}`;
     case 38:
-      return text.startsWith("{") && text.endsWith("}") ? fault(hex.test(text.slice(1, -1))) : "invalid bracketed UUID format";
+      return text.startsWith("{") && text.endsWith("}")
+        ? fault(hex.test(text.slice(1, -1)))
+        : "invalid bracketed UUID format";
     case 32:
       return fault(/^[0-9a-fA-F]{32}$/.test(text));
     default:
@@ -70,7 +79,8 @@ function uuidError(text: string): string {
   }
 }
 
-const UUID_FORM = "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters";
+const UUID_FORM =
+  "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters";
 
 export function validateUID(uid: string, path: string): FieldError[] {
   const fault = uuidError(uid);

@@ -1,6 +1,6 @@
 /**
- * The CEL environment for device selectors. Source: k8s.io/dynamic-resource-allocation/cel/compile.go, with DRAConsumableCapacity and without
- * DRAListTypeAttributes.
+ * The CEL environment for device selectors. Source: k8s.io/dynamic-resource-allocation/cel/compile.go, with
+ * DRAConsumableCapacity and without DRAListTypeAttributes.
  */
 import { programOf } from "../../cel/evaluate/program.js";
 import { CelEnvironment, type CheckedExpression, typeText } from "../../cel/index.js";
@@ -26,14 +26,16 @@ const environmentOf = (): CelEnvironment => {
   return environment;
 };
 
-export const compileSelector = (expression: string): CheckedExpression | { readonly error: string } => environmentOf().compile(expression);
+export const compileSelector = (expression: string): CheckedExpression | { readonly error: string } =>
+  environmentOf().compile(expression);
 
 /** The error of an expression, "" when it is valid: its type must be bool or that of an attribute's value. */
 export function validateSelectorExpression(expression: string): string {
   const compiled = compileSelector(expression);
   if ("error" in compiled) return `compilation failed: ${compiled.error}`;
   const { type } = compiled;
-  if (type.kind !== "bool" && type.kind !== "any") return `must evaluate to bool or the unknown type, not ${typeText(type)}`;
+  if (type.kind !== "bool" && type.kind !== "any")
+    return `must evaluate to bool or the unknown type, not ${typeText(type)}`;
   const program = programOf(compiled);
   return "error" in program ? `program instantiation failed: ${program.error}` : "";
 }

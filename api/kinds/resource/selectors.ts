@@ -1,16 +1,22 @@
 /**
- * The common parts of classes, claims and allocation results: selectors, configuration, tolerations, binding conditions. Source: pkg/apis/resource/validation.
+ * The common parts of classes, claims and allocation results: selectors, configuration, tolerations, binding
+ * conditions. Source: pkg/apis/resource/validation.
  */
 import { isRawObject } from "../../machinery/exact.js";
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../machinery/field.js";
-import type { DeviceSelector, DeviceTaint, DeviceToleration, OpaqueDeviceConfiguration } from "../schema/api/resource.v1.js";
-import { validateLabelName } from "../validation/metadata.js";
+import { repeats } from "../../machinery/lists.js";
 import { byteLength } from "../../machinery/names.js";
+import type {
+  DeviceSelector,
+  DeviceTaint,
+  DeviceToleration,
+  OpaqueDeviceConfiguration,
+} from "../schema/api/resource.v1.js";
+import { validateOneOf } from "../validation/core.js";
+import { validateLabelName } from "../validation/metadata.js";
 import { validateSlice } from "./lists.js";
 import { validateDriverName, validateLabelValue } from "./names.js";
 import { validateSelectorExpression } from "./selector-environment.js";
-import { repeats } from "../../machinery/lists.js";
-import { validateOneOf } from "../validation/core.js";
 
 const MAX_SELECTORS = 32;
 const MAX_EXPRESSION = 10 * 1024;
@@ -40,10 +46,17 @@ export function validateRawObject(value: unknown, path: string, max: number): Fi
 }
 
 /** Validates `opaque` of a configuration. `stored`: it is unchanged, so its size is not limited. */
-export function validateConfiguration(config: { readonly opaque?: OpaqueDeviceConfiguration }, path: string, stored = false): FieldError[] {
+export function validateConfiguration(
+  config: { readonly opaque?: OpaqueDeviceConfiguration },
+  path: string,
+  stored = false,
+): FieldError[] {
   if (!config.opaque) return [required(`${path}.opaque`)];
   const { driver, parameters } = config.opaque;
-  return [...validateDriverName(driver, `${path}.opaque.driver`), ...validateRawObject(parameters, `${path}.opaque.parameters`, stored ? -1 : MAX_PARAMETERS)];
+  return [
+    ...validateDriverName(driver, `${path}.opaque.driver`),
+    ...validateRawObject(parameters, `${path}.opaque.parameters`, stored ? -1 : MAX_PARAMETERS),
+  ];
 }
 
 export function validateToleration(toleration: DeviceToleration, path: string): FieldError[] {
@@ -52,7 +65,8 @@ export function validateToleration(toleration: DeviceToleration, path: string): 
   if (operator === "Exists") {
     if (value) out.push(invalid(`${path}.value`, value, "must be empty for operator `Exists`"));
   } else if (operator === "Equal") out.push(...validateLabelValue(value, `${path}.value`));
-  else out.push(operator ? notSupported(`${path}.operator`, operator, ["Equal", "Exists"]) : required(`${path}.operator`));
+  else
+    out.push(operator ? notSupported(`${path}.operator`, operator, ["Equal", "Exists"]) : required(`${path}.operator`));
   if (effect && !EFFECTS.includes(effect)) out.push(notSupported(`${path}.effect`, effect, EFFECTS));
   return out;
 }
@@ -64,21 +78,33 @@ export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
   return out;
 }
 
-/** The conditions that a pod's binding waits for, and those that mean failure: both lists or neither, without duplicates. */
+/**
+ * The conditions that a pod's binding waits for, and those that mean failure: both lists or neither, without
+ * duplicates.
+ */
 export function validateBindingConditions(
-  { bindingConditions: wanted, bindingFailureConditions: failed }: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
+  {
+    bindingConditions: wanted,
+    bindingFailureConditions: failed,
+  }: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
   path: string,
 ): FieldError[] {
   const [at, failedAt] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
-  const out = [...validateSlice(wanted, MAX_CONDITIONS, validateLabelName, at), ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failedAt)];
+  const out = [
+    ...validateSlice(wanted, MAX_CONDITIONS, validateLabelName, at),
+    ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failedAt),
+  ];
   const [again, failedAgain, all] = [repeats(wanted ?? []), repeats(failed ?? []), new Set(wanted)];
   for (const [i, name] of (wanted ?? []).entries()) if (again[i]) out.push(duplicate(`${at}[${i}]`, name));
   for (const [i, name] of (failed ?? []).entries()) {
     if (failedAgain[i]) out.push(duplicate(`${failedAt}[${i}]`, name));
-    if (all.has(name)) out.push(invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"));
+    if (all.has(name))
+      out.push(invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"));
   }
   const [some, others] = [wanted?.length ?? 0, failed?.length ?? 0];
-  if (some === 0 && others > 0) out.push(invalid(at, wanted, "bindingConditions are required to use bindingFailureConditions"));
-  if (others === 0 && some > 0) out.push(invalid(failedAt, failed, "bindingFailureConditions are required to use bindingConditions"));
+  if (some === 0 && others > 0)
+    out.push(invalid(at, wanted, "bindingConditions are required to use bindingFailureConditions"));
+  if (others === 0 && some > 0)
+    out.push(invalid(failedAt, failed, "bindingFailureConditions are required to use bindingConditions"));
   return out;
 }

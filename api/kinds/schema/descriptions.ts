@@ -1,10 +1,16 @@
 import { readFileSync } from "node:fs";
 
-/** The API's descriptions of its definitions, fields and query parameters, which `scripts/facts/descriptions` prints from upstream's OpenAPI. */
+/**
+ * The API's descriptions of its definitions, fields and query parameters, which `scripts/facts/descriptions` prints
+ * from upstream's OpenAPI.
+ */
 export interface Descriptions {
   definition(name: string): string | undefined;
   field(name: string, field: string): string | undefined;
-  /** A query or path parameter, by its options type: `ListOptions`, `PodExecOptions`, or `request` for parameters without one. */
+  /**
+   * A query or path parameter, by its options type: `ListOptions`, `PodExecOptions`, or `request` for parameters
+   * without one.
+   */
   parameter(options: string, name: string): string | undefined;
 }
 

@@ -1,8 +1,15 @@
 import generated from "./facts.json" with { type: "json" };
 import { type BuiltInSchema, builtIn, type KindSchema } from "./schema.js";
-import type { SchemaFacts, FieldFact, StructFact, TypeRef } from "./types.js";
+import type { FieldFact, SchemaFacts, StructFact, TypeRef } from "./types.js";
 
-export type { SchemaFacts as Facts, FieldFact, GoScalar as Scalar, GoSpecial as Special, StructFact, TypeRef } from "./types.js";
+export type {
+  FieldFact,
+  GoScalar as Scalar,
+  GoSpecial as Special,
+  SchemaFacts as Facts,
+  StructFact,
+  TypeRef,
+} from "./types.js";
 
 let byKind: Map<string, string> | undefined;
 const fieldMaps = new Map<string, ReadonlyMap<string, FieldFact>>();
@@ -10,7 +17,10 @@ const fieldMaps = new Map<string, ReadonlyMap<string, FieldFact>>();
 /** The generated facts about all API types. */
 export const facts = (): SchemaFacts => generated as unknown as SchemaFacts;
 
-/** The struct with a definition name such as `io.k8s.api.core.v1.Pod`; undefined when there is none. Immutable, the same for every cluster. */
+/**
+ * The struct with a definition name such as `io.k8s.api.core.v1.Pod`; undefined when there is none. Immutable, the same
+ * for every cluster.
+ */
 export const structFact = (name: string): StructFact | undefined => facts().structs[name];
 
 /** The same for names that must exist: throws an error otherwise. */
@@ -36,7 +46,10 @@ export const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 /** The fact about one field, by struct and JSON name. */
 export const fieldFact = (struct: string, field: string): FieldFact | undefined => fieldsOf(struct).get(field);
 
-/** The definition name of a kind (lists are kinds too); undefined when the facts do not have it. The legacy group is `""`. */
+/**
+ * The definition name of a kind (lists are kinds too); undefined when the facts do not have it. The legacy group is
+ * `""`.
+ */
 export function gvkType(group: string, version: string, kind: string): string | undefined {
   if (!byKind) {
     byKind = new Map();
@@ -54,11 +67,12 @@ export function schemaOfKind(group: string, version: string, kind: string): Buil
 }
 
 /** Whether objects of this schema have a protobuf form. Custom objects have none. */
-export const hasProtobuf = (schema: KindSchema): boolean => schema.builtIn && structFact(schema.name)?.proto !== undefined;
+export const hasProtobuf = (schema: KindSchema): boolean =>
+  schema.builtIn && structFact(schema.name)?.proto !== undefined;
 
 /**
- * Whether upstream stores objects with this struct as JSON, which keeps empty lists, or never stores them (access reviews). All others are stored as protobuf,
- * where an empty list becomes a missing one.
+ * Whether upstream stores objects with this struct as JSON, which keeps empty lists, or never stores them (access
+ * reviews). All others are stored as protobuf, where an empty list becomes a missing one.
  */
 export const isStoredAsJson = (struct: string): boolean =>
   struct.startsWith("io.k8s.apiextensions-apiserver.") || struct.startsWith("io.k8s.api.authorization.");
@@ -66,9 +80,16 @@ export const isStoredAsJson = (struct: string): boolean =>
 /** The Go name in a definition name: `Pod`. */
 export const bareName = (name: string): string => name.slice(name.lastIndexOf(".") + 1);
 
-const SPECIAL_PACKAGE: Readonly<Record<string, string>> = { Quantity: "resource", IntOrString: "intstr", RawExtension: "runtime" };
+const SPECIAL_PACKAGE: Readonly<Record<string, string>> = {
+  Quantity: "resource",
+  IntOrString: "intstr",
+  RawExtension: "runtime",
+};
 
-/** The Go type as reflection prints it, for decoding errors: `int32`, `[]v1.Container`, `map[string]string`, `v1.ResourceList`. */
+/**
+ * The Go type as reflection prints it, for decoding errors: `int32`, `[]v1.Container`, `map[string]string`,
+ * `v1.ResourceList`.
+ */
 export function goType(ref: TypeRef): string {
   switch (ref.k) {
     case "scalar":

@@ -1,4 +1,7 @@
-/** The schema of a kind, as a value. Decoders and other forms compiled of it are made at the first use, and kept by it: those of built-in kinds for all clusters. */
+/**
+ * The schema of a kind, as a value. Decoders and other forms compiled of it are made at the first use, and kept by it:
+ * those of built-in kinds for all clusters.
+ */
 import type { Structural } from "../apiextensions/structural.js";
 
 /** The schema of a built-in kind: a struct of the facts. All clusters of the process share it. */
@@ -8,7 +11,10 @@ export interface BuiltInSchema {
   readonly name: string;
 }
 
-/** The schema of one version of a custom kind. A changed definition makes a new one, so the compiled forms of the old schema are freed with it. */
+/**
+ * The schema of one version of a custom kind. A changed definition makes a new one, so the compiled forms of the old
+ * schema are freed with it.
+ */
 export interface CustomSchema {
   readonly builtIn: false;
   /** The definition name in OpenAPI: `com.example.stable.v1.CronTab`. */
@@ -22,7 +28,10 @@ export type KindSchema = BuiltInSchema | CustomSchema;
 
 const known = new Map<string, BuiltInSchema>();
 
-/** The schema of a struct in the facts, the same at every call. It does not read the facts yet, so kinds that are not used cost nothing at the start. */
+/**
+ * The schema of a struct in the facts, the same at every call. It does not read the facts yet, so kinds that are not
+ * used cost nothing at the start.
+ */
 export function builtIn(name: string): BuiltInSchema {
   let schema = known.get(name);
   if (!schema) {

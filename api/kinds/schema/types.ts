@@ -1,6 +1,6 @@
 /**
- * The types of the facts about every served type, which `scripts/facts` prints from k8s.io/api and k8s.io/kubernetes/pkg/generated/openapi. The data is in
- * `facts.json`, the look-ups are in `index.ts`.
+ * The types of the facts about every served type, which `scripts/facts` prints from k8s.io/api and
+ * k8s.io/kubernetes/pkg/generated/openapi. The data is in `facts.json`, the look-ups are in `index.ts`.
  */
 
 /** Go's scalar types in the structs (`int` never occurs; `bytes` is `[]byte`, base64 in JSON). */
@@ -26,9 +26,10 @@ export type GoSpecial =
   | "JSONSchemaPropsOrStringArray";
 
 /**
- * The type of a field, a list item or a map value. Map keys are always strings. `go` is the Go type as reflection prints it (`v1.RestartPolicy`), only for
- * named types; `ptr` marks pointers as list items and map values (fields have `pointer`); `message` marks named slices that are protobuf messages of their own
- * (`metav1.Verbs`: the items are field 1 of a nested message).
+ * The type of a field, a list item or a map value. Map keys are always strings. `go` is the Go type as reflection
+ * prints it (`v1.RestartPolicy`), only for named types; `ptr` marks pointers as list items and map values (fields have
+ * `pointer`); `message` marks named slices that are protobuf messages of their own (`metav1.Verbs`: the items are field
+ * 1 of a nested message).
  */
 export type TypeRef =
   | { readonly k: "scalar"; readonly name: GoScalar; readonly go?: string; readonly ptr?: true }
@@ -51,7 +52,8 @@ export interface FieldFact {
   /** Protobuf field number; absent where the field is not in the protobuf form. */
   readonly proto?: number;
   /**
-   * Field numbers of the nested messages around the field, outermost first, when its embedded struct is a message of its own (`[2]` for `hostPath` of Volume).
+   * Field numbers of the nested messages around the field, outermost first, when its embedded struct is a message of
+   * its own (`[2]` for `hostPath` of Volume).
    */
   readonly inlineProto?: readonly number[];
   readonly required?: true;
@@ -71,8 +73,8 @@ export interface FieldFact {
   readonly embeddedResource?: true;
   readonly preserveUnknown?: true;
   /**
-   * The default in OpenAPI ("" of required strings included), which apply's keyed lists and OpenAPI itself use. The `{}` that OpenAPI gives every struct that
-   * is not a pointer is left out.
+   * The default in OpenAPI ("" of required strings included), which apply's keyed lists and OpenAPI itself use. The
+   * `{}` that OpenAPI gives every struct that is not a pointer is left out.
    */
   readonly default?: unknown;
   /** The embedded struct that the field comes from; its Go field name is the last segment. */

@@ -1,17 +1,30 @@
 /** Validation rules that several core kinds share. Source: pkg/apis/core/validation. */
 import { type FieldError, invalid, notSupported, required } from "../../machinery/field.js";
 import { parseIPSloppy } from "../../machinery/ip.js";
-import { isDNS1123Label, isDNS1123Subdomain, isQualifiedName, isValidPortName, isValidPortNum, nameIsPathSegment } from "../../machinery/names.js";
+import {
+  isDNS1123Label,
+  isDNS1123Subdomain,
+  isQualifiedName,
+  isValidPortName,
+  isValidPortNum,
+  nameIsPathSegment,
+} from "../../machinery/names.js";
 
 export const PROTOCOLS: readonly string[] = ["SCTP", "TCP", "UDP"];
 
-export const validateDNS1123Label = (value: string, path: string): FieldError[] => isDNS1123Label(value).map((text) => invalid(path, value, text));
-export const validateDNS1123Subdomain = (value: string, path: string): FieldError[] => isDNS1123Subdomain(value).map((text) => invalid(path, value, text));
-export const validateQualifiedName = (value: string, path: string): FieldError[] => isQualifiedName(value).map((text) => invalid(path, value, text));
+export const validateDNS1123Label = (value: string, path: string): FieldError[] =>
+  isDNS1123Label(value).map((text) => invalid(path, value, text));
+export const validateDNS1123Subdomain = (value: string, path: string): FieldError[] =>
+  isDNS1123Subdomain(value).map((text) => invalid(path, value, text));
+export const validateQualifiedName = (value: string, path: string): FieldError[] =>
+  isQualifiedName(value).map((text) => invalid(path, value, text));
 
 /** A required value that follows a rule. */
-export const validateGiven = <T extends string | number>(value: T | undefined, rule: (value: T) => string[], path: string): FieldError[] =>
-  value ? rule(value).map((text) => invalid(path, value, text)) : [required(path)];
+export const validateGiven = <T extends string | number>(
+  value: T | undefined,
+  rule: (value: T) => string[],
+  path: string,
+): FieldError[] => (value ? rule(value).map((text) => invalid(path, value, text)) : [required(path)]);
 
 export const validatePathSegment = (value: string | undefined, path: string): FieldError[] =>
   validateGiven(value, (text) => nameIsPathSegment(text, false), path);
@@ -22,7 +35,9 @@ export const validateOneOf = (value: string | undefined, supported: readonly str
 
 /** A port by number or by name. */
 export function validatePortNumOrName(port: number | string, path: string): FieldError[] {
-  return (typeof port === "number" ? isValidPortNum(port) : isValidPortName(port)).map((text) => invalid(path, port, text));
+  return (typeof port === "number" ? isValidPortNum(port) : isValidPortName(port)).map((text) =>
+    invalid(path, port, text),
+  );
 }
 
 /** Refuses addresses that cannot be an endpoint or an external IP. Source: ValidateEndpointIP. */
@@ -38,6 +53,7 @@ export function validateEndpointIP(value: string, path: string): FieldError[] {
   const linkLocal = ip.is4 ? first === 169 && second === 254 : first === 0xfe && (second & 0xc0) === 0x80;
   if (linkLocal) out.push(invalid(path, value, "may not be in the link-local range (169.254.0.0/16, fe80::/10)"));
   const multicast = ip.is4 ? first === 224 && second === 0 && third === 0 : first === 0xff && (second & 0x0f) === 0x02;
-  if (multicast) out.push(invalid(path, value, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)"));
+  if (multicast)
+    out.push(invalid(path, value, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)"));
   return out;
 }

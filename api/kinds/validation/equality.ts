@@ -1,6 +1,7 @@
 /**
- * Semantic equality of canonical JSON, as apiequality.Semantic.DeepEqual compares the Go values: the order of keys does not matter; missing, null and empty
- * lists are equal. An empty object differs from a missing one, because it may be a set pointer (`emptyDir: {}`).
+ * Semantic equality of canonical JSON, as apiequality.Semantic.DeepEqual compares the Go values: the order of keys does
+ * not matter; missing, null and empty lists are equal. An empty object differs from a missing one, because it may be a
+ * set pointer (`emptyDir: {}`).
  */
 export function semanticEqual(a: unknown, b: unknown): boolean {
   const x = isNothing(a) ? undefined : a;
@@ -8,7 +9,9 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
   if (x === y) return true;
   if (typeof x !== "object" || typeof y !== "object" || x === undefined || y === undefined) return false;
   if (Array.isArray(x) || Array.isArray(y)) {
-    return Array.isArray(x) && Array.isArray(y) && x.length === y.length && x.every((item, i) => semanticEqual(item, y[i]));
+    return (
+      Array.isArray(x) && Array.isArray(y) && x.length === y.length && x.every((item, i) => semanticEqual(item, y[i]))
+    );
   }
   const left = x as Record<string, unknown>;
   const right = y as Record<string, unknown>;
@@ -20,21 +23,37 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
 /** Equality as in reflect.DeepEqual, which a few strategies use: an empty list differs from a missing one. */
 export function reflectEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null || Array.isArray(a) !== Array.isArray(b)) return false;
+  if (
+    typeof a !== "object" ||
+    typeof b !== "object" ||
+    a === null ||
+    b === null ||
+    Array.isArray(a) !== Array.isArray(b)
+  )
+    return false;
   const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
-  return [...new Set([...Object.keys(left), ...Object.keys(right)])].every((key) => reflectEqual(left[key], right[key]));
+  return [...new Set([...Object.keys(left), ...Object.keys(right)])].every((key) =>
+    reflectEqual(left[key], right[key]),
+  );
 }
 
 const isNothing = (v: unknown): boolean => v === undefined || v === null || (Array.isArray(v) && v.length === 0);
 
 const isZero = (value: unknown): boolean =>
-  value === undefined || value === null || value === false || value === 0 || value === "" || (Array.isArray(value) && value.length === 0);
+  value === undefined ||
+  value === null ||
+  value === false ||
+  value === 0 ||
+  value === "" ||
+  (Array.isArray(value) && value.length === 0);
 
 /** Removes zero values of plain Go fields: pointers in these specs have defaults, so they are never absent. */
 function withoutZeros(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutZeros);
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => (isZero(item) ? [] : [[key, withoutZeros(item)]])));
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, item]) => (isZero(item) ? [] : [[key, withoutZeros(item)]])),
+  );
 }
 
 /** Compares the plain fields of a spec; templates, claims and selectors have their own comparison. */

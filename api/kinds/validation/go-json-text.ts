@@ -1,13 +1,25 @@
-/** The errors of encoding/json for invalid JSON, which errors about Secrets and annotations contain. Source: Go encoding/json scanner.go, decode.go. */
+/**
+ * The errors of encoding/json for invalid JSON, which errors about Secrets and annotations contain. Source: Go
+ * encoding/json scanner.go, decode.go.
+ */
 
 const quoteChar = (ch: string): string => (ch === "'" ? "'\\''" : ch === '"' ? "'\"'" : `'${ch}'`);
 
-/** The error, "" when the text is null or a JSON object (or a list, if `wanted` says so). `go` is the name of the expected type. */
-export function goJSONError(text: string, wanted: "object" | "array" = "object", go = "map[string]interface {}"): string {
+/**
+ * The error, "" when the text is null or a JSON object (or a list, if `wanted` says so). `go` is the name of the
+ * expected type.
+ */
+export function goJSONError(
+  text: string,
+  wanted: "object" | "array" = "object",
+  go = "map[string]interface {}",
+): string {
   let at = 0;
   const fail = (where: string): never => {
     const ch = [...text.slice(at)][0];
-    throw new SyntaxError(ch === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(ch)} ${where}`);
+    throw new SyntaxError(
+      ch === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(ch)} ${where}`,
+    );
   };
   const space = (): void => {
     while (at < text.length && " \t\r\n".includes(text[at] as string)) at++;
@@ -23,7 +35,9 @@ export function goJSONError(text: string, wanted: "object" | "array" = "object",
       const code = text[at];
       if (code === undefined || !'bfnrt\\/"u'.includes(code)) fail("in string escape code");
       at++;
-      if (code === "u") for (let i = 0; i < 4; i++, at++) if (!/[0-9a-fA-F]/.test(text[at] ?? "")) fail("in \\u hexadecimal character escape");
+      if (code === "u")
+        for (let i = 0; i < 4; i++, at++)
+          if (!/[0-9a-fA-F]/.test(text[at] ?? "")) fail("in \\u hexadecimal character escape");
     }
   };
   const digits = (where: string): void => {

@@ -3,7 +3,8 @@
 class JsonPathError extends Error {}
 
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
-const escaped = (char: string): string => `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")} '${char}'`;
+const escaped = (char: string): string =>
+  `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")} '${char}'`;
 
 /** Reads `text`, which begins inside an action, up to the closing brace; returns the rest. */
 function action(text: string): string {
@@ -40,12 +41,16 @@ function action(text: string): string {
       if (!/^[+-]?(?:\d+\.?\d*|\.\d+)$/.test(number)) throw new JsonPathError(`cannot parse number ${number}`);
       take(number.length);
     } else if (/^[\p{L}_]/u.test(rest)) field(0);
-    else throw new JsonPathError(`unrecognized character in action: ${escaped(String.fromCodePoint(rest.codePointAt(0) ?? 0))}`);
+    else
+      throw new JsonPathError(
+        `unrecognized character in action: ${escaped(String.fromCodePoint(rest.codePointAt(0) ?? 0))}`,
+      );
   }
 }
 
 function quoted(text: string, quote: string): string {
-  for (let i = 1; i < text.length && text[i] !== "\n"; i++) if (text[i] === quote && text[i - 1] !== "\\") return text.slice(i + 1);
+  for (let i = 1; i < text.length && text[i] !== "\n"; i++)
+    if (text[i] === quote && text[i - 1] !== "\\") return text.slice(i + 1);
   throw new JsonPathError("unterminated quoted string");
 }
 
@@ -56,7 +61,8 @@ function array(text: string): string {
   const parts = index.split(",");
   if (parts.length > 1) for (const part of parts) action(`[${part.replace(/^ +| +$/g, "")}]}`);
   else if (/^'([^']*)'$/.test(index)) action(`.${index.slice(1, -1)}}`);
-  else if (index !== "*" && !/^-?\d*(?::-?\d*)?(?::-?\d*)?$/.test(index)) throw new JsonPathError(`invalid array index ${index}`);
+  else if (index !== "*" && !/^-?\d*(?::-?\d*)?(?::-?\d*)?$/.test(index))
+    throw new JsonPathError(`invalid array index ${index}`);
   return text.slice(end + 1);
 }
 
@@ -82,7 +88,8 @@ function filter(text: string): string {
 /** The error in a template; undefined when it is valid. */
 export function jsonPathError(template: string): string | undefined {
   try {
-    for (let at = template.indexOf("{"), rest = template; at >= 0; at = rest.indexOf("{")) rest = action(rest.slice(at + 1));
+    for (let at = template.indexOf("{"), rest = template; at >= 0; at = rest.indexOf("{"))
+      rest = action(rest.slice(at + 1));
     return undefined;
   } catch (e) {
     if (e instanceof RangeError) return "filters are nested too deeply";

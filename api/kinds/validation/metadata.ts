@@ -1,20 +1,32 @@
-/** Validation of every object's metadata, and of all label selectors. Sources: apimachinery pkg/api/validation/objectmeta.go, pkg/apis/meta/v1/validation. */
-import { type FieldError, forbidden, invalid, notSupported, quote, required, tooLong, typed } from "../../machinery/field.js";
+/**
+ * Validation of every object's metadata, and of all label selectors. Sources: apimachinery
+ * pkg/api/validation/objectmeta.go, pkg/apis/meta/v1/validation.
+ */
+import {
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  quote,
+  required,
+  tooLong,
+  typed,
+} from "../../machinery/field.js";
 import type { Int64 } from "../../machinery/int64.js";
-import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "../object.js";
-import { fieldsOf, OBJECT_META } from "../schema/index.js";
-import { semanticEqual } from "./equality.js";
-import { validateQualifiedName, validateGiven } from "./core.js";
 import {
   byteLength,
   IS_NEGATIVE,
+  isDNS1123Label,
   isQualifiedName,
   isValidLabelValue,
   type NameRule,
   nameIsPathSegment,
   regexError,
-  isDNS1123Label,
 } from "../../machinery/names.js";
+import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "../object.js";
+import { fieldsOf, OBJECT_META } from "../schema/index.js";
+import { validateGiven, validateQualifiedName } from "./core.js";
+import { semanticEqual } from "./equality.js";
 
 export const FIELD_IS_IMMUTABLE = "field is immutable";
 const TOTAL_ANNOTATION_BYTES = 256 * 1024;
@@ -62,7 +74,10 @@ const shownReference = (ref: OwnerReference): OwnerReference => ({
   ...(ref.blockOwnerDeletion === undefined ? {} : { blockOwnerDeletion: ref.blockOwnerDeletion }),
 });
 
-/** Source: schema.FromAPIVersionAndKind: for an apiVersion with more than one slash, group, version and kind are all empty. */
+/**
+ * Source: schema.FromAPIVersionAndKind: for an apiVersion with more than one slash, group, version and kind are all
+ * empty.
+ */
 function splitOwner(ref: OwnerReference): { group: string; version: string; kind: string } {
   const parts = (ref.apiVersion ?? "").split("/");
   if (parts.length > 2) return { group: "", version: "", kind: ref.kind ?? "" };
@@ -118,7 +133,13 @@ export function validateFieldManager(manager: string, path: string): FieldError[
     const code = ch.codePointAt(0) as number;
     // Source: Go's unicode.IsPrint: letters, marks, numbers, punctuation, symbols and the ASCII space.
     if (ch !== " " && !/[\p{L}\p{M}\p{N}\p{P}\p{S}]/u.test(ch))
-      out.push(invalid(path, manager, `invalid character U+${code.toString(16).toUpperCase().padStart(4, "0")} (at position ${position})`));
+      out.push(
+        invalid(
+          path,
+          manager,
+          `invalid character U+${code.toString(16).toUpperCase().padStart(4, "0")} (at position ${position})`,
+        ),
+      );
     position += byteLength(ch);
   }
   return out;
@@ -128,8 +149,10 @@ function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefine
   return (entries ?? []).flatMap((entry, i) => {
     const at = `${path}[${i}]`;
     const out: FieldError[] = [];
-    if (entry.operation !== "Apply" && entry.operation !== "Update") out.push(invalid(`${at}.operation`, entry.operation ?? "", "must be `Apply` or `Update`"));
-    if (entry.fieldsType && entry.fieldsType !== "FieldsV1") out.push(invalid(`${at}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
+    if (entry.operation !== "Apply" && entry.operation !== "Update")
+      out.push(invalid(`${at}.operation`, entry.operation ?? "", "must be `Apply` or `Update`"));
+    if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
+      out.push(invalid(`${at}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
     out.push(...validateFieldManager(entry.manager ?? "", `${at}.manager`));
     if (byteLength(entry.subresource ?? "") > 256) out.push(tooLong(`${at}.subresource`, 256));
     return out;
@@ -138,20 +161,32 @@ function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefine
 
 function validateNames(meta: ObjectMeta, nameRule: NameRule, path: string): FieldError[] {
   const out: FieldError[] = [];
-  if (meta.generateName) for (const text of nameRule(meta.generateName, true)) out.push(invalid(`${path}.generateName`, meta.generateName, text));
+  if (meta.generateName)
+    for (const text of nameRule(meta.generateName, true))
+      out.push(invalid(`${path}.generateName`, meta.generateName, text));
   if (!meta.name) out.push(required(`${path}.name`, "name or generateName is required"));
   else for (const text of nameRule(meta.name, false)) out.push(invalid(`${path}.name`, meta.name, text));
   return out;
 }
 
-/** Validates names as path segments, for metadata that passed another name rule already. Source: rest.BeforeCreate, which validates metadata a second time. */
-export const validateNamesAgain = (meta: ObjectMeta, path = "metadata"): FieldError[] => validateNames(meta, nameIsPathSegment, path);
+/**
+ * Validates names as path segments, for metadata that passed another name rule already. Source: rest.BeforeCreate,
+ * which validates metadata a second time.
+ */
+export const validateNamesAgain = (meta: ObjectMeta, path = "metadata"): FieldError[] =>
+  validateNames(meta, nameIsPathSegment, path);
 
 /**
- * Validates an object's metadata on create, after name generation. `nameRule` validates name and generateName; `path` is usually "metadata".
+ * Validates an object's metadata on create, after name generation. `nameRule` validates name and generateName; `path`
+ * is usually "metadata".
  * Source: ValidateObjectMetaAccessor.
  */
-export function validateObjectMeta(meta: ObjectMeta, namespaced: boolean, nameRule: NameRule, path = "metadata"): FieldError[] {
+export function validateObjectMeta(
+  meta: ObjectMeta,
+  namespaced: boolean,
+  nameRule: NameRule,
+  path = "metadata",
+): FieldError[] {
   const out = validateNames(meta, nameRule, path);
   if (namespaced) {
     out.push(...validateGiven(meta.namespace, isDNS1123Label, `${path}.namespace`));
@@ -167,7 +202,10 @@ export function validateObjectMeta(meta: ObjectMeta, namespaced: boolean, nameRu
   ];
 }
 
-/** Validates metadata on update: immutable fields, and the form of changed ones. Source: ValidateObjectMetaAccessorUpdate. */
+/**
+ * Validates metadata on update: immutable fields, and the form of changed ones. Source:
+ * ValidateObjectMetaAccessorUpdate.
+ */
 export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
   const out: FieldError[] = [];
   if (old.deletionTimestamp) {
@@ -175,11 +213,17 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
     const extra = [...new Set(meta.finalizers ?? [])].filter((name) => !before.has(name)).sort();
     if (extra.length > 0) {
       const shown = `[]string{${extra.map(quote).join(", ")}}`;
-      out.push(forbidden(`${path}.finalizers`, `no new finalizers can be added if the object is being deleted, found new finalizers ${shown}`));
+      out.push(
+        forbidden(
+          `${path}.finalizers`,
+          `no new finalizers can be added if the object is being deleted, found new finalizers ${shown}`,
+        ),
+      );
     }
   }
   if (!meta.resourceVersion) out.push(invalid(`${path}.resourceVersion`, "", "must be specified for an update"));
-  if ((meta.generation ?? 0) < (old.generation ?? 0)) out.push(invalid(`${path}.generation`, meta.generation ?? 0, "must not be decremented"));
+  if ((meta.generation ?? 0) < (old.generation ?? 0))
+    out.push(invalid(`${path}.generation`, meta.generation ?? 0, "must not be decremented"));
   return [
     ...out,
     ...validateImmutableField(meta.name ?? "", old.name ?? "", `${path}.name`),
@@ -187,7 +231,11 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
     ...validateImmutableField(meta.uid ?? "", old.uid ?? "", `${path}.uid`),
     ...validateImmutableField(meta.creationTimestamp, old.creationTimestamp, `${path}.creationTimestamp`),
     ...validateImmutableField(meta.deletionTimestamp, old.deletionTimestamp, `${path}.deletionTimestamp`),
-    ...validateImmutableField(meta.deletionGracePeriodSeconds, old.deletionGracePeriodSeconds, `${path}.deletionGracePeriodSeconds`),
+    ...validateImmutableField(
+      meta.deletionGracePeriodSeconds,
+      old.deletionGracePeriodSeconds,
+      `${path}.deletionGracePeriodSeconds`,
+    ),
     ...validateLabels(meta.labels, `${path}.labels`),
     ...validateAnnotations(meta.annotations, `${path}.annotations`),
     ...validateOwnerReferences(meta.ownerReferences, `${path}.ownerReferences`),
@@ -208,10 +256,15 @@ const kubeFinalizers = (meta: ObjectMeta, path: string): FieldError[] =>
   (meta.finalizers ?? []).flatMap((name, i) => validateKubeFinalizerName(name, `${path}.finalizers[${i}]`));
 
 /**
- * Validates metadata on create as the strategies of built-in kinds do: validateObjectMeta and the finalizer names. (Custom resources, Lease and Event only have
- * the former.) Source: pkg/apis/core/validation ValidateObjectMeta.
+ * Validates metadata on create as the strategies of built-in kinds do: validateObjectMeta and the finalizer names.
+ * (Custom resources, Lease and Event only have the former.) Source: pkg/apis/core/validation ValidateObjectMeta.
  */
-export function validateKubeObjectMeta(meta: ObjectMeta, namespaced: boolean, nameRule: NameRule, path = "metadata"): FieldError[] {
+export function validateKubeObjectMeta(
+  meta: ObjectMeta,
+  namespaced: boolean,
+  nameRule: NameRule,
+  path = "metadata",
+): FieldError[] {
   return [...validateObjectMeta(meta, namespaced, nameRule, path), ...kubeFinalizers(meta, path)];
 }
 
@@ -221,16 +274,23 @@ export function validateKubeObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, 
 }
 
 /**
- * Runs on every update before the rules of its kind, and validates names as path segments. The kinds' strategies validate metadata again, so an error may be in
- * the causes several times; the message has no duplicates. Source: apiserver pkg/registry/rest validateCommonFields.
+ * Runs on every update before the rules of its kind, and validates names as path segments. The kinds' strategies
+ * validate metadata again, so an error may be in the causes several times; the message has no duplicates. Source:
+ * apiserver pkg/registry/rest validateCommonFields.
  */
 export function validateCommonFields(meta: ObjectMeta, old: ObjectMeta, namespaced: boolean): FieldError[] {
   return [...validateObjectMeta(meta, namespaced, nameIsPathSegment), ...validateObjectMetaUpdate(meta, old)];
 }
 
-/** Metadata of a claim template: only labels and annotations are allowed. Source: pkg/apis/core/validation ValidateTemplateObjectMeta. */
+/**
+ * Metadata of a claim template: only labels and annotations are allowed. Source: pkg/apis/core/validation
+ * ValidateTemplateObjectMeta.
+ */
 export function validateTemplateObjectMeta(meta: ObjectMeta | undefined, path: string): FieldError[] {
-  const out = [...validateAnnotations(meta?.annotations, `${path}.annotations`), ...validateLabels(meta?.labels, `${path}.labels`)];
+  const out = [
+    ...validateAnnotations(meta?.annotations, `${path}.annotations`),
+    ...validateLabels(meta?.labels, `${path}.labels`),
+  ];
   for (const field of fieldsOf(OBJECT_META).keys()) {
     if (field === "labels" || field === "annotations") continue;
     const value = meta?.[field as keyof ObjectMeta] ?? "";
@@ -247,7 +307,11 @@ export function validateImmutableField(value: unknown, old: unknown, path: strin
 }
 
 /** The same for a string that has a named type in Go. */
-export const validateImmutableType = (value: string | undefined, old: string | undefined, path: string): FieldError[] =>
+export const validateImmutableType = (
+  value: string | undefined,
+  old: string | undefined,
+  path: string,
+): FieldError[] =>
   value === old ? [] : [invalid(path, value === undefined ? undefined : typed(value), FIELD_IS_IMMUTABLE)];
 
 export function validateNonnegative(value: Int64, path: string): FieldError[] {
@@ -274,7 +338,11 @@ export interface LabelSelectorOptions {
   readonly allowUnknownOperatorInRequirement?: boolean;
 }
 
-export function validateLabelSelector(selector: LabelSelector | null | undefined, options: LabelSelectorOptions, path: string): FieldError[] {
+export function validateLabelSelector(
+  selector: LabelSelector | null | undefined,
+  options: LabelSelectorOptions,
+  path: string,
+): FieldError[] {
   if (!selector) return [];
   const expressions = selector.matchExpressions ?? [];
   return [
@@ -284,24 +352,32 @@ export function validateLabelSelector(selector: LabelSelector | null | undefined
 }
 
 /** One expression of a label selector. */
-export function validateLabelSelectorRequirement(requirement: LabelSelectorRequirement, options: LabelSelectorOptions, at: string): FieldError[] {
+export function validateLabelSelectorRequirement(
+  requirement: LabelSelectorRequirement,
+  options: LabelSelectorOptions,
+  at: string,
+): FieldError[] {
   const out: FieldError[] = [];
   const values = requirement.values ?? [];
   switch (requirement.operator) {
     case "In":
     case "NotIn":
-      if (values.length === 0) out.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+      if (values.length === 0)
+        out.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
       break;
     case "Exists":
     case "DoesNotExist":
-      if (values.length > 0) out.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+      if (values.length > 0)
+        out.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
       break;
     default:
-      if (!options.allowUnknownOperatorInRequirement) out.push(invalid(`${at}.operator`, typed(requirement.operator), "not a valid selector operator"));
+      if (!options.allowUnknownOperatorInRequirement)
+        out.push(invalid(`${at}.operator`, typed(requirement.operator), "not a valid selector operator"));
   }
   out.push(...validateLabelName(requirement.key ?? "", `${at}.key`));
   if (options.allowInvalidLabelValueInSelector) return out;
-  for (const [j, value] of values.entries()) for (const text of isValidLabelValue(value)) out.push(invalid(`${at}.values[${j}]`, value, text));
+  for (const [j, value] of values.entries())
+    for (const text of isValidLabelValue(value)) out.push(invalid(`${at}.values[${j}]`, value, text));
   return out;
 }
 
@@ -329,11 +405,14 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
     const at = `${path}[${i}]`;
     const out: FieldError[] = [];
     const type = c.type ?? "";
-    if (seen.has(type)) out.push({ type: "FieldValueDuplicate", field: `${at}.type`, message: `Duplicate value: ${quote(type)}` });
+    if (seen.has(type))
+      out.push({ type: "FieldValueDuplicate", field: `${at}.type`, message: `Duplicate value: ${quote(type)}` });
     seen.add(type);
     out.push(...validateLabelName(type, `${at}.type`));
-    if (!["True", "False", "Unknown"].includes(c.status ?? "")) out.push(notSupported(`${at}.status`, c.status ?? "", ["False", "True", "Unknown"]));
-    if ((c.observedGeneration ?? 0) < 0) out.push(invalid(`${at}.observedGeneration`, c.observedGeneration, "must be greater than or equal to zero"));
+    if (!["True", "False", "Unknown"].includes(c.status ?? ""))
+      out.push(notSupported(`${at}.status`, c.status ?? "", ["False", "True", "Unknown"]));
+    if ((c.observedGeneration ?? 0) < 0)
+      out.push(invalid(`${at}.observedGeneration`, c.observedGeneration, "must be greater than or equal to zero"));
     if (!c.lastTransitionTime) out.push(required(`${at}.lastTransitionTime`));
     const reason = c.reason ?? "";
     if (reason === "") out.push(required(`${at}.reason`));
@@ -341,7 +420,13 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
       const text =
         "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'";
       if (!CONDITION_REASON_RE.test(reason))
-        out.push(invalid(`${at}.reason`, reason, regexError(text, CONDITION_REASON, "my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB")));
+        out.push(
+          invalid(
+            `${at}.reason`,
+            reason,
+            regexError(text, CONDITION_REASON, "my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"),
+          ),
+        );
       if (byteLength(reason) > 1024) out.push(tooLong(`${at}.reason`, 1024));
     }
     if (byteLength(c.message ?? "") > 32768) out.push(tooLong(`${at}.message`, 32768));

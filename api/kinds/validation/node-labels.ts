@@ -14,7 +14,8 @@ const DEPRECATED: Readonly<Record<string, string>> = {
 };
 
 /** The warning for a label key; undefined when there is none. */
-export const deprecatedNodeLabel = (key: string): string | undefined => (Object.hasOwn(DEPRECATED, key) ? DEPRECATED[key] : undefined);
+export const deprecatedNodeLabel = (key: string): string | undefined =>
+  Object.hasOwn(DEPRECATED, key) ? DEPRECATED[key] : undefined;
 
 /** beta label → the label that replaced it. Source: pkg/apis/core/validation betaToGALabel. */
 export const BETA_TO_GA: Readonly<Record<string, string>> = {
@@ -29,13 +30,24 @@ interface NodeSelectorTerm {
   matchExpressions?: { key: string; values?: string[] }[];
 }
 
-/** Warnings about one node selector term; about label values only where validation accepts invalid ones. Source: GetWarningsForNodeSelectorTerm. */
-export const warningsForNodeSelectorTerm = (term: NodeSelectorTerm | undefined, path: string, checkValues = false): string[] =>
+/**
+ * Warnings about one node selector term; about label values only where validation accepts invalid ones. Source:
+ * GetWarningsForNodeSelectorTerm.
+ */
+export const warningsForNodeSelectorTerm = (
+  term: NodeSelectorTerm | undefined,
+  path: string,
+  checkValues = false,
+): string[] =>
   (term?.matchExpressions ?? []).flatMap(({ key, values = [] }, i) => {
     const at = `${path}.matchExpressions[${i}]`;
     const text = deprecatedNodeLabel(key);
     return [
       ...(text ? [`${at}.key: ${key} is ${text}`] : []),
-      ...(checkValues ? values.flatMap((value, j) => isValidLabelValue(value).map((fault) => `${at}.values[${j}]: ${value} is invalid, ${fault}`)) : []),
+      ...(checkValues
+        ? values.flatMap((value, j) =>
+            isValidLabelValue(value).map((fault) => `${at}.values[${j}]: ${value} is invalid, ${fault}`),
+          )
+        : []),
     ];
   });

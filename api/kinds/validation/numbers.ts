@@ -1,7 +1,7 @@
 import { type FieldError, invalid, quote, typed } from "../../machinery/field.js";
 import { type Int64, wholeNumber } from "../../machinery/int64.js";
-import { validateNonnegative } from "./metadata.js";
 import { isValidPercent } from "../../machinery/names.js";
+import { validateNonnegative } from "./metadata.js";
 
 const MAX = 2n ** 63n - 1n;
 
@@ -16,7 +16,9 @@ export function validateInt64(text: string): string | undefined {
 type IntOrString = number | string;
 
 export function validatePositiveIntOrPercent(value: IntOrString, path: string): FieldError[] {
-  return typeof value === "string" ? isValidPercent(value).map((text) => invalid(path, typed(value), text)) : validateNonnegative(value, path);
+  return typeof value === "string"
+    ? isValidPercent(value).map((text) => invalid(path, typed(value), text))
+    : validateNonnegative(value, path);
 }
 
 const percent = (value: IntOrString | undefined): number | undefined =>
@@ -30,5 +32,8 @@ export const validateAtMost100Percent = (value: IntOrString | undefined, path: s
   (percent(value) ?? 0) > 100 ? [invalid(path, value, "must not be greater than 100%")] : [];
 
 /** Status counters that may not be negative, in upstream's order. `path` is the status's. */
-export const validateCounters = (status: Readonly<Record<string, unknown>>, fields: readonly string[], path = "status"): FieldError[] =>
-  fields.flatMap((field) => validateNonnegative((status[field] ?? 0) as Int64, `${path}.${field}`));
+export const validateCounters = (
+  status: Readonly<Record<string, unknown>>,
+  fields: readonly string[],
+  path = "status",
+): FieldError[] => fields.flatMap((field) => validateNonnegative((status[field] ?? 0) as Int64, `${path}.${field}`));

@@ -1,10 +1,10 @@
 /** Validates the address of a webhook: a URL or a service. Source: apiserver pkg/util/webhook/validation.go. */
 import { type FieldError, invalid, required } from "../../machinery/field.js";
-import { isDNS1123Subdomain, isValidPortNum, isDNS1035Label } from "../../machinery/names.js";
-import type { WebhookClientConfig } from "../schema/api/admissionregistration.v1.js";
-import { parseURL } from "../../machinery/url.js";
 import { repeats } from "../../machinery/lists.js";
+import { isDNS1035Label, isDNS1123Subdomain, isValidPortNum } from "../../machinery/names.js";
+import { parseURL } from "../../machinery/url.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
+import type { WebhookClientConfig } from "../schema/api/admissionregistration.v1.js";
 
 const FORM = "; desired format: https://host[/path]";
 
@@ -12,7 +12,8 @@ function validateWebhookURL(path: string, text: string, forceHttps: boolean): Fi
   const url = parseURL(text);
   if ("error" in url) return [required(path, `url must be a valid URL: ${url.error}${FORM}`)];
   const out: FieldError[] = [];
-  if (forceHttps && url.scheme !== "https") out.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORM}`));
+  if (forceHttps && url.scheme !== "https")
+    out.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORM}`));
   if (url.host === "") out.push(invalid(path, url.host, `host must be specified${FORM}`));
   if (url.user !== undefined) out.push(invalid(path, url.user, "user information is not permitted in the URL"));
   if (url.fragment !== "") out.push(invalid(path, url.fragment, "fragments are not permitted in the URL"));
@@ -32,7 +33,13 @@ function validateServicePath(path: string, urlPath: string): FieldError[] {
   return out;
 }
 
-function validateWebhookService(at: string, namespace: string, name: string, path: string | null | undefined, port: number): FieldError[] {
+function validateWebhookService(
+  at: string,
+  namespace: string,
+  name: string,
+  path: string | null | undefined,
+  port: number,
+): FieldError[] {
   const out: FieldError[] = [];
   if (name === "") out.push(required(`${at}.name`));
   if (namespace === "") out.push(required(`${at}.namespace`));
@@ -41,21 +48,39 @@ function validateWebhookService(at: string, namespace: string, name: string, pat
   return path === undefined || path === null ? out : [...out, ...validateServicePath(`${at}.path`, path)];
 }
 
-/** The versions of reviews that a webhook reads. `known`: one of them must be known; `missing` is the detail where there are none. */
-export function validateReviewVersions(versions: readonly string[], known: boolean, path: string, missing = ""): FieldError[] {
+/**
+ * The versions of reviews that a webhook reads. `known`: one of them must be known; `missing` is the detail where there
+ * are none.
+ */
+export function validateReviewVersions(
+  versions: readonly string[],
+  known: boolean,
+  path: string,
+  missing = "",
+): FieldError[] {
   if (versions.length === 0) return [required(path, missing)];
   const again = repeats(versions);
   const out = versions.flatMap((version, i) =>
-    again[i] ? [invalid(`${path}[${i}]`, version, "duplicate version")] : isDNS1035Label(version).map((text) => invalid(`${path}[${i}]`, version, text)),
+    again[i]
+      ? [invalid(`${path}[${i}]`, version, "duplicate version")]
+      : isDNS1035Label(version).map((text) => invalid(`${path}[${i}]`, version, text)),
   );
-  if (known && !knownReviewVersion(versions)) out.push(invalid(path, versions, `must include at least one of ${REVIEW_VERSIONS.join(", ")}`));
+  if (known && !knownReviewVersion(versions))
+    out.push(invalid(path, versions, `must include at least one of ${REVIEW_VERSIONS.join(", ")}`));
   return out;
 }
 
 /** The address of a webhook: a URL or a service. */
 export function validateWebhookClient({ url, service }: WebhookClientConfig, path: string): FieldError[] {
-  if ((url === undefined || url === null) === !service) return [required(path, "exactly one of url or service is required")];
+  if ((url === undefined || url === null) === !service)
+    return [required(path, "exactly one of url or service is required")];
   if (!service) return validateWebhookURL(`${path}.url`, url as string, true);
   // Upstream passes name and namespace in the wrong order, so each error names the other field.
-  return validateWebhookService(`${path}.service`, service.name ?? "", service.namespace ?? "", service.path, service.port ?? 0);
+  return validateWebhookService(
+    `${path}.service`,
+    service.name ?? "",
+    service.namespace ?? "",
+    service.path,
+    service.port ?? 0,
+  );
 }

@@ -1,27 +1,33 @@
 import { statSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import path from "node:path";
-import { createEtcd } from "../../../storage/etcd/index.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
-import type { ControlPlane, EtcdPort } from "../../types.js";
-import { writeFileAtomic } from "../../state/atomic-write.js";
+import { createEtcd } from "../../../storage/etcd/index.js";
 import { serverNames, urlHost } from "../../identity/certificate-names.js";
+import { issueClientCertificate } from "../../identity/users.js";
 import { listenTcp } from "../../network/tcp-listener.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
-import { issueClientCertificate } from "../../identity/users.js";
+import { writeFileAtomic } from "../../state/atomic-write.js";
+import type { ControlPlane, EtcdPort } from "../../types.js";
 import { createValueCodec } from "./value-codec.js";
 
 /** The content of `env`, which a shell reads. The folder's name is quoted, because it may contain any character. */
 function etcdctlEnvFile(url: string, folder: string): string {
-  const values = { ENDPOINTS: url, CACERT: path.join(folder, "ca.crt"), CERT: path.join(folder, "client.crt"), KEY: path.join(folder, "client.key") };
+  const values = {
+    ENDPOINTS: url,
+    CACERT: path.join(folder, "ca.crt"),
+    CERT: path.join(folder, "client.crt"),
+    KEY: path.join(folder, "client.key"),
+  };
   return Object.entries(values)
     .map(([name, value]) => `export ETCDCTL_${name}='${value.replaceAll("'", "'\\''")}'\n`)
     .join("");
 }
 
 /**
- * Opens etcd's API. etcd has no RBAC, so every client that is let in may do everything. Therefore it has its own certificate authority, as in kubeadm, which is
- * made again at each start, and accepts only clients with a certificate from it.
+ * Opens etcd's API. etcd has no RBAC, so every client that is let in may do everything. Therefore it has its own
+ * certificate authority, as in kubeadm, which is made again at each start, and accepts only clients with a certificate
+ * from it.
  */
 export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
   const { config, store } = plane;
@@ -44,7 +50,12 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
   const listener = await listenTcp(config.host, port, (socket) => etcd.enter(socket));
   shutdown.add(() => listener.close());
   url = `https://${urlHost(config.host)}:${listener.port}`;
-  const files = { "ca.crt": ca.cert, "client.crt": client.cert, "client.key": client.key, env: etcdctlEnvFile(url, folder) };
+  const files = {
+    "ca.crt": ca.cert,
+    "client.crt": client.cert,
+    "client.key": client.key,
+    env: etcdctlEnvFile(url, folder),
+  };
   for (const [name, text] of Object.entries(files)) await writeFileAtomic(path.join(folder, name), text);
   return { port: listener.port, folder };
 }

@@ -7,7 +7,10 @@ import { readStoredKinds } from "../../copies/snapshots/disk.js";
 import { commitAll } from "../../copies/snapshots/objects.js";
 import { createValueCodec } from "./value-codec.js";
 
-/** Keys that each kube-apiserver writes for itself. Source: pkg/registry/core/service/allocator/storage, pkg/controlplane/reconcilers. */
+/**
+ * Keys that each kube-apiserver writes for itself. Source: pkg/registry/core/service/allocator/storage,
+ * pkg/controlplane/reconcilers.
+ */
 const APISERVER_INTERNAL_KEYS = /^(compact_rev_key$|\/registry\/(ranges|masterleases)\/)/;
 
 type SavedKeys = ReturnType<typeof readSnapshot>;
@@ -16,12 +19,20 @@ type SavedKeys = ReturnType<typeof readSnapshot>;
 function decodeAll(store: Store, saved: SavedKeys): Promise<(readonly [string, WriteDecision])[]> {
   const kinds = readStoredKinds(store);
   const contents = createValueCodec(() => kinds);
-  return Promise.all(saved.map(async ({ key, value }) => [key, { action: "put", encode: await contents.fromEtcdValue(key, value) }] as const));
+  return Promise.all(
+    saved.map(
+      async ({ key, value }) => [key, { action: "put", encode: await contents.fromEtcdValue(key, value) }] as const,
+    ),
+  );
 }
 
-/** Restores an etcd snapshot into an empty store, in one commit. Errors: the file cannot be read or is not a snapshot; the store is not empty. */
+/**
+ * Restores an etcd snapshot into an empty store, in one commit. Errors: the file cannot be read or is not a snapshot;
+ * the store is not empty.
+ */
 export async function restoreSnapshot(store: Store, file: string): Promise<void> {
-  if (store.count("") > 0) throw new Error("there is a cluster in the state folder already: a snapshot needs a new one (--state DIR)");
+  if (store.count("") > 0)
+    throw new Error("there is a cluster in the state folder already: a snapshot needs a new one (--state DIR)");
   const saved = readSnapshot(await readFile(file)).filter(({ key }) => !APISERVER_INTERNAL_KEYS.test(key));
   // custom objects can only be decoded with their definitions, so these go into a scratch store first
   const definitions = saved.filter(({ key }) => key.startsWith(storagePrefix(customResourceDefinition)));

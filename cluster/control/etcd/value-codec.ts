@@ -1,11 +1,15 @@
-/** The store as etcd's clients see it: objects in JSON, as kube-apiserver stores them with --storage-media-type=application/json. */
-import { type ValueCodec, invalidValue } from "../../../storage/etcd/index.js";
-import { expectKind, decodeBody } from "../../../server/codec/body.js";
+/**
+ * The store as etcd's clients see it: objects in JSON, as kube-apiserver stores them with
+ * --storage-media-type=application/json.
+ */
+
+import { type Kind, storageKey, storagePrefix, storedKind } from "../../../api/kinds/kind.js";
+import { decodeBody, expectKind } from "../../../server/codec/body.js";
 import { withSortedKeys } from "../../../server/codec/custom.js";
 import { stringify } from "../../../server/codec/encode.js";
 import { DecodeError } from "../../../server/codec/errors.js";
-import { readWrittenObject, canonicalize, encodeAt } from "../../../server/pipeline/objects.js";
-import { type Kind, storageKey, storagePrefix, storedKind } from "../../../api/kinds/kind.js";
+import { canonicalize, encodeAt, readWrittenObject } from "../../../server/pipeline/objects.js";
+import { invalidValue, type ValueCodec } from "../../../storage/etcd/index.js";
 import type { EncodedValue } from "../../../storage/store.js";
 
 /** The first bytes of values in protobuf. Source: apimachinery serializer/protobuf. */
@@ -17,7 +21,8 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
   /** Undefined if the key does not belong to an object. */
   const kindAt = (key: string): Kind | undefined => {
     const list = stored();
-    if (known?.list !== list) known = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
+    if (known?.list !== list)
+      known = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
     const parts = key.split("/");
     for (const length of [3, 4]) {
       const kind = known.byPrefix.get(`${parts.slice(0, length).join("/")}/`);
@@ -42,11 +47,11 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
     async fromEtcdValue(key, value) {
       const kind = kindAt(key);
       if (!kind) return () => ({ bytes: value });
-      const { object } = await decodeBody(value, expectKind(kind), { protobuf: value.subarray(0, PROTOBUF.length).equals(PROTOBUF) }).catch(
-        (error: unknown) => {
-          throw error instanceof DecodeError ? invalidValue(key, error.message) : error;
-        },
-      );
+      const { object } = await decodeBody(value, expectKind(kind), {
+        protobuf: value.subarray(0, PROTOBUF.length).equals(PROTOBUF),
+      }).catch((error: unknown) => {
+        throw error instanceof DecodeError ? invalidValue(key, error.message) : error;
+      });
       const { namespace = "", name = "" } = object.metadata ?? {};
       if (!name) throw invalidValue(key, "it has no metadata.name");
       const place = storageKey(kind, namespace, name);

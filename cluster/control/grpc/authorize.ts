@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import { Socket } from "node:net";
+import type { RequestAudit } from "../../../server/audit/index.js";
 import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
 import { ApiError, unauthorized } from "../../../server/errors.js";
-import type { RequestAudit } from "../../../server/audit/index.js";
 import type { UserInfo } from "../../../server/pipeline/types.js";
 import type { ControlPlane } from "../../types.js";
 
@@ -18,8 +18,8 @@ interface ControlRequest {
 }
 
 /**
- * Runs the call if the user may make the equivalent HTTP request, and writes it to the audit log. Throws 401, 403, and what `run` throws. Client certificates
- * are not accepted here, because the gRPC library handles TLS.
+ * Runs the call if the user may make the equivalent HTTP request, and writes it to the audit log. Throws 401, 403, and
+ * what `run` throws. Client certificates are not accepted here, because the gRPC library handles TLS.
  */
 export async function runAuthorized<T>(
   { server, externalAudit }: ControlPlane,
@@ -39,7 +39,11 @@ export async function runAuthorized<T>(
         getAttributes: (user) => ({ attributes: { user: user as UserInfo, verb, path }, version: "" }),
       });
   try {
-    const user = await authenticator.request({ headers, socket: new Socket(), note: (key, value) => recording?.annotate(key, value) });
+    const user = await authenticator.request({
+      headers,
+      socket: new Socket(),
+      note: (key, value) => recording?.annotate(key, value),
+    });
     if (!user) throw unauthorized();
     recording?.authenticated(user);
     const { allowed, reason } = services.authorizer.authorize({ user, verb, path });

@@ -23,5 +23,8 @@ const MAX_MESSAGE_LENGTH = 4000;
 export function toGrpcError(error: unknown): { readonly code: number; readonly details: string } {
   const { message } = error as Error;
   const code = error instanceof ApiError ? (CODES[error.reason] ?? CODES[error.code]) : undefined;
-  return { code: code ?? status.INTERNAL, details: message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message };
+  return {
+    code: code ?? status.INTERNAL,
+    details: message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message,
+  };
 }

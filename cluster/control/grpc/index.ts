@@ -6,12 +6,12 @@ import { create } from "@bufbuild/protobuf";
 import { SourceCodeInfoSchema } from "@bufbuild/protobuf/wkt";
 import { CONTROL_COMMENTS } from "../../../api/grpc/generated/control-comments.js";
 import { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
-import { type GrpcFields, inJson, type GrpcJson, type JsonMethod } from "../../../api/grpc/json.js";
+import { type GrpcFields, type GrpcJson, inJson, type JsonMethod } from "../../../api/grpc/json.js";
 import { takeGrpc } from "../../../api/grpc/server.js";
 import type { ControlPlane } from "../../types.js";
 import { runAuthorized } from "./authorize.js";
 import { toGrpcError } from "./errors.js";
-import { METHODS, type ControlMethod, toRequestMessage } from "./methods.js";
+import { type ControlMethod, METHODS, toRequestMessage } from "./methods.js";
 
 // so that reflection returns the comments of the .proto file, which document the API
 Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CONTROL_COMMENTS });
@@ -46,12 +46,19 @@ const createMethodHandler =
     if (route === "POST wait" && !query.has("within") && Number.isFinite(deadline))
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
     const asked = { route, query, headers: headers as IncomingHttpHeaders, address };
-    const found = await runAuthorized(plane, asked, () => plane.controlRoutes()[route](query, Buffer.from(String(fields[body] ?? ""))));
+    const found = await runAuthorized(plane, asked, () =>
+      plane.controlRoutes()[route](query, Buffer.from(String(fields[body] ?? ""))),
+    );
     return found instanceof Readable ? streamRequestMessages(addAbortSignal(gone, found)) : answer(found);
   };
 
 /** Handles the connections of clients. `serving`: whether the cluster is ready. */
-export function createControlGrpcServer(plane: ControlPlane, serving: () => boolean): { enter(socket: Socket): void; stop(): void } {
-  const methods = Object.fromEntries(Object.entries(METHODS).map(([name, method]) => [name, createMethodHandler(plane, method)]));
+export function createControlGrpcServer(
+  plane: ControlPlane,
+  serving: () => boolean,
+): { enter(socket: Socket): void; stop(): void } {
+  const methods = Object.fromEntries(
+    Object.entries(METHODS).map(([name, method]) => [name, createMethodHandler(plane, method)]),
+  );
   return takeGrpc({ services: [inJson(Control, methods, toGrpcError)], serving, tls: plane.config.tls });
 }

@@ -1,8 +1,8 @@
 /** The methods of `mockube.v1.Control`. Each calls an HTTP route; the entries here say where the names differ. */
 import type { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
 import type { GrpcJson } from "../../../api/grpc/json.js";
-import { parseDelay, FAULT_OPTION_TYPES } from "../../../server/faults/options.js";
 import type { AuditEvent } from "../../../server/audit/index.js";
+import { FAULT_OPTION_TYPES, parseDelay } from "../../../server/faults/options.js";
 
 export interface ControlMethod {
   readonly route: string;
@@ -31,7 +31,16 @@ function toFaultMessage({ options, ...rest }: FaultMessage): GrpcJson {
 }
 
 export function toRequestMessage(event: AuditEvent): GrpcJson {
-  const { verb, user, impersonatedUser, userAgent = "", objectRef, requestURI, responseStatus, requestReceivedTimestamp } = event;
+  const {
+    verb,
+    user,
+    impersonatedUser,
+    userAgent = "",
+    objectRef,
+    requestURI,
+    responseStatus,
+    requestReceivedTimestamp,
+  } = event;
   const { apiGroup, resource = "", subresource = "", namespace = "", name = "" } = objectRef ?? {};
   return {
     verb,
@@ -63,9 +72,15 @@ export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, C
   AdvanceClock: { route: "POST clock/advance" },
   SettleClock: { route: "POST clock/settle" },
   AddFault: { route: "POST faults" },
-  ListFaults: { route: "GET faults", answer: ({ faults }: { readonly faults: readonly FaultMessage[] }) => ({ faults: faults.map(toFaultMessage) }) },
+  ListFaults: {
+    route: "GET faults",
+    answer: ({ faults }: { readonly faults: readonly FaultMessage[] }) => ({ faults: faults.map(toFaultMessage) }),
+  },
   RemoveFault: { route: "DELETE faults" },
-  ListRequests: { route: "GET requests/recorded", answer: ({ items, dropped }) => ({ requests: items.map(toRequestMessage), dropped }) },
+  ListRequests: {
+    route: "GET requests/recorded",
+    answer: ({ items, dropped }) => ({ requests: items.map(toRequestMessage), dropped }),
+  },
   ClearRequests: { route: "POST requests/recorded" },
   WatchRequests: { route: "GET requests" },
   CreateUser: { route: "POST users", names: { groups: "group", lifetime: "for" } },

@@ -1,6 +1,9 @@
 import { badRequest } from "../../../server/errors.js";
 
-/** The forks of a cluster, which stop with it. Otherwise a failed test that does not stop its fork would keep the process alive. */
+/**
+ * The forks of a cluster, which stop with it. Otherwise a failed test that does not stop its fork would keep the
+ * process alive.
+ */
 export interface ChildForks {
   /** Whether the cluster has stopped or is stopping, and accepts no more forks. */
   readonly isClosed: boolean;

@@ -6,7 +6,10 @@ import { removeFolder, reserveTempPath } from "../../state/temporary/index.js";
 /** The folders that pods write to: logs, volumes and the disks of nodes. */
 export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];
 
-/** Copies the folders in one turn of the event loop. The simulated programs run in this process, so they write nothing meanwhile. */
+/**
+ * Copies the folders in one turn of the event loop. The simulated programs run in this process, so they write nothing
+ * meanwhile.
+ */
 export function copyPodData(from: string, to: string): void {
   const there = existsSync(from) ? readdirSync(from) : [];
   for (const part of POD_DATA_FOLDERS) if (there.includes(part)) copyTree(path.join(from, part), path.join(to, part));

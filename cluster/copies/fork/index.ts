@@ -1,26 +1,27 @@
 /**
- * An isolated copy of a running cluster. It shares all immutable data with its origin (`cluster/shared-config.ts`), and has a control plane of its own (`cluster/control-plane.ts`). It
- * listens at once, and its components start when a client writes, waits or looks into a pod, or after a second. They start as those of a cluster that is started again
+ * An isolated copy of a running cluster. It shares all immutable data with its origin (`cluster/shared-config.ts`), and
+ * has a control plane of its own (`cluster/control-plane.ts`). It listens at once, and its components start when a
+ * client writes, waits or looks into a pod, or after a second. They start as those of a cluster that is started again
  * (`cluster/components/start.ts`), and do not repeat what the origin's have said (`isResumed` in their context).
  */
 import type { Server } from "node:http";
-import { type ManualClock, manualClock, systemClock, isManual } from "../../../client/clock/clock.js";
+import { isManual, type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
 import type { Clock } from "../../../client/component/types.js";
 import { startCompaction } from "../../../storage/index.js";
 import { createForkAuditLog } from "../../audit/log.js";
-import { startComponentsAndDns } from "../../components/start.js";
+import { adminConnection, type Cluster, createClusterHandle } from "../../cluster.js";
 import { reconcileApiEndpoints } from "../../components/bootstrap.js";
-import { type Cluster, createClusterHandle, adminConnection } from "../../cluster.js";
+import { startComponentsAndDns } from "../../components/start.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
-import type { ForkLease } from "./types.js";
-import type { ControlPlane } from "../../types.js";
 import { createControlPlane } from "../../control-plane.js";
-import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
-import { removeFolder } from "../../state/temporary/index.js";
 import { createShutdownStack } from "../../shutdown-stack.js";
-import { openDnsPort, listenForFork } from "./listener.js";
-import { copyPodDataToTemp } from "./folder.js";
+import { removeFolder } from "../../state/temporary/index.js";
+import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
+import type { ControlPlane } from "../../types.js";
 import { clusterStoppedError } from "./child-forks.js";
+import { copyPodDataToTemp } from "./folder.js";
+import { listenForFork, openDnsPort } from "./listener.js";
+import type { ForkLease } from "./types.js";
 
 /** Each copy of a cluster has its own manual clock. Other clocks follow the machine's. */
 const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
@@ -28,7 +29,10 @@ function forkClock(clock: Clock): Clock {
   if (isStoppedClock(clock)) return manualClock(clock.now());
   return isSkipping(clock) ? skippingClock(clock.now()) : clock;
 }
-/** When a fork starts without a change: its time passes, so pods end and schedules are due. Most forks in tests have ended before. */
+/**
+ * When a fork starts without a change: its time passes, so pods end and schedules are due. Most forks in tests have
+ * ended before.
+ */
 const AUTO_START_MS = 1000;
 
 export const forkCluster = async (origin: ControlPlane): Promise<Cluster> => (await createFork(origin)).cluster;
@@ -89,7 +93,10 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     context.activity.begin();
     try {
       const { port } = await open;
-      const compaction = startCompaction(store, { clock, onError: (error) => log.error({ error: String(error) }, "compaction failed") });
+      const compaction = startCompaction(store, {
+        clock,
+        onError: (error) => log.error({ error: String(error) }, "compaction failed"),
+      });
       shutdown.add(() => compaction.stop());
       const { server, client } = plane;
       await Promise.all([server.start({ bootstrap: false }), reconcileApiEndpoints(client, { apiPort: port })]);
@@ -116,7 +123,10 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     if (stopping) throw clusterStoppedError();
     // if the origin has unfinished work, the fork has the same
     if (origin.context.activity.busy) void ensureStarted();
-    return { server, cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop, forkCluster }) };
+    return {
+      server,
+      cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop, forkCluster }),
+    };
   } catch (error) {
     await stop();
     throw error;

@@ -1,11 +1,11 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { routeForkRequests } from "../../control/fork-paths.js";
-import type { ControlPlane } from "../../types.js";
 import { httpServerOptions } from "../../http-server.js";
-import { isSkipping } from "../../time/skipping/clock.js";
 import { listenTcp } from "../../network/tcp-listener.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
+import { isSkipping } from "../../time/skipping/clock.js";
+import type { ControlPlane } from "../../types.js";
 
 interface ForkPort {
   readonly port: number;
@@ -14,8 +14,8 @@ interface ForkPort {
 }
 
 /**
- * Opens a port for a fork. The server behind it is made with the first connection, because most forks are used only from within the process. Error: the
- * operating system's.
+ * Opens a port for a fork. The server behind it is made with the first connection, because most forks are used only
+ * from within the process. Error: the operating system's.
  */
 export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
   const { config, clock, server, forkLease } = plane;
@@ -40,7 +40,10 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
   };
   const listener = await config.ports.take(() => listenTcp(config.host, 0, enter));
   port = listener.port;
-  plane.apiListener = { port, enter: async (connection) => config.tlsTerminator().acceptInProcess(connection, await getServer()) };
+  plane.apiListener = {
+    port,
+    enter: async (connection) => config.tlsTerminator().acceptInProcess(connection, await getServer()),
+  };
   shutdown.add(() => listener.close());
   shutdown.add(async () => (await attached)?.closeStreams());
   return { port, server: getServer };

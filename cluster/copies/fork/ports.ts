@@ -4,8 +4,8 @@ import type { ListeningPort } from "../../network/tcp-listener.js";
 const MAX_REMEMBERED_PORTS = 4000;
 
 /**
- * The ports that a cluster and its forks have had. No port is used twice: forks share certificate and token, so a client that a test has left running could
- * otherwise continue in another test's cluster.
+ * The ports that a cluster and its forks have had. No port is used twice: forks share certificate and token, so a
+ * client that a test has left running could otherwise continue in another test's cluster.
  */
 export class PortHistory {
   readonly #had = new Set<number>();

@@ -20,19 +20,26 @@ export interface ReadFailure {
 }
 
 /** The name of a resource in all its versions: `statefulsets.apps`, `pods`. */
-export const qualifiedResourceName = ({ name, apiVersion }: Pick<ResourceDescription, "name" | "apiVersion">): string => {
+export const qualifiedResourceName = ({
+  name,
+  apiVersion,
+}: Pick<ResourceDescription, "name" | "apiVersion">): string => {
   const group = groupOf(apiVersion);
   return group ? `${name}.${group}` : name;
 };
 
-const groupVersionPath = (apiVersion: string): string => (apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`);
+const groupVersionPath = (apiVersion: string): string =>
+  apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
 
 /** The path of a resource's objects in one namespace, or in all with "". */
 export const collectionPath = ({ apiVersion, name }: ResourceDescription, namespace = ""): string =>
   `${groupVersionPath(apiVersion)}${namespace && `/namespaces/${encodeURIComponent(namespace)}`}/${name}`;
 
 /** The resources of one group version; empty if the server does not have it. */
-export async function discoverResources(wire: Pick<JsonApiClient, "get">, apiVersion: string): Promise<ResourceDescription[]> {
+export async function discoverResources(
+  wire: Pick<JsonApiClient, "get">,
+  apiVersion: string,
+): Promise<ResourceDescription[]> {
   const { resources = [] } = await wire.get(groupVersionPath(apiVersion));
   return resources
     .filter(({ name }: ApiDocument) => !name.includes("/"))
@@ -43,10 +50,12 @@ export async function discoverResources(wire: Pick<JsonApiClient, "get">, apiVer
 }
 
 /**
- * All resources in the order of discovery, each in the version that the server prefers. Groups that cannot be read, for example because their API server is
- * down, are in `unread`.
+ * All resources in the order of discovery, each in the version that the server prefers. Groups that cannot be read, for
+ * example because their API server is down, are in `unread`.
  */
-export async function discoverPreferredResources(wire: JsonApiClient): Promise<{ readonly resources: readonly ResourceDescription[]; readonly unread: readonly ReadFailure[] }> {
+export async function discoverPreferredResources(
+  wire: JsonApiClient,
+): Promise<{ readonly resources: readonly ResourceDescription[]; readonly unread: readonly ReadFailure[] }> {
   const { groups } = await wire.get("/apis");
   const unread: ReadFailure[] = [];
   const found = await Promise.all(
@@ -74,16 +83,22 @@ const groupVersions = ({ preferredVersion, versions }: ApiDocument): string[] =>
 const PAGE_SIZE = 500;
 
 /** All objects of a resource, read page by page, with their apiVersion and kind. */
-export async function listAllObjects(wire: JsonApiClient, resource: ResourceDescription, namespace = ""): Promise<ApiDocument[]> {
+export async function listAllObjects(
+  wire: JsonApiClient,
+  resource: ResourceDescription,
+  namespace = "",
+): Promise<ApiDocument[]> {
   const path = collectionPath(resource, namespace);
   const found: ApiDocument[] = [];
   let next = "";
   do {
-    const page = await wire.get(`${path}?limit=${PAGE_SIZE}${next && `&continue=${encodeURIComponent(next)}`}`).catch((error) => {
-      // the continue token has expired, so all objects are read in one request, as in client-go's pager
-      if (next && error.code === 410) return undefined;
-      throw error;
-    });
+    const page = await wire
+      .get(`${path}?limit=${PAGE_SIZE}${next && `&continue=${encodeURIComponent(next)}`}`)
+      .catch((error) => {
+        // the continue token has expired, so all objects are read in one request, as in client-go's pager
+        if (next && error.code === 410) return undefined;
+        throw error;
+      });
     if (!page) return (await wire.get(path)).items.map((item: ApiDocument) => withTypeMeta(item, resource));
     found.push(...(page.items ?? []).map((item: ApiDocument) => withTypeMeta(item, resource)));
     next = page.metadata?.continue ?? "";
@@ -91,4 +106,8 @@ export async function listAllObjects(wire: JsonApiClient, resource: ResourceDesc
   return found;
 }
 
-const withTypeMeta = (item: ApiDocument, { apiVersion, kind }: ResourceDescription): ApiDocument => ({ ...item, apiVersion, kind });
+const withTypeMeta = (item: ApiDocument, { apiVersion, kind }: ResourceDescription): ApiDocument => ({
+  ...item,
+  apiVersion,
+  kind,
+});

@@ -1,7 +1,11 @@
-/** Splits the text of a file into YAML or JSON documents, and parses them. Source: apimachinery pkg/util/yaml YAMLReader, YAMLOrJSONDecoder. */
+/**
+ * Splits the text of a file into YAML or JSON documents, and parses them. Source: apimachinery pkg/util/yaml
+ * YAMLReader, YAMLOrJSONDecoder.
+ */
+
+import { LinesError } from "../../../api/kinds/text.js";
 import { type ExactJson, toPlainJson } from "../../../server/codec/json.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
-import { LinesError } from "../../../api/kinds/text.js";
 import { readTextFile } from "../../options/text-file.js";
 
 export interface SourceDocument {
@@ -10,12 +14,18 @@ export interface SourceDocument {
   readonly line: number;
 }
 
-/** Begins or ends a document, even inside a block scalar. kubectl drops the text between `...` and the next `---`; here it is another document. */
+/**
+ * Begins or ends a document, even inside a block scalar. kubectl drops the text between `...` and the next `---`; here
+ * it is another document.
+ */
 const MARKER = /^(?:---(?=[\s#]|$)|\.\.\.(?=\s|$))/;
 /** A blank line, a comment or a directive. */
 const NO_CONTENT = /^\s*(?:#|$)|^%/;
 
-/** Empty documents are omitted. As in kubectl, every line ends with a newline, including the last one of the file: block scalars keep it. */
+/**
+ * Empty documents are omitted. As in kubectl, every line ends with a newline, including the last one of the file: block
+ * scalars keep it.
+ */
 export function splitDocuments(text: string): SourceDocument[] {
   const documents: { lines: string[]; line: number }[] = [];
   let lines: string[] | undefined;
@@ -65,7 +75,10 @@ const describeTrailingText = (source: string, line: number): string =>
 const describeSecondDocument = (source: string, { line }: SourceDocument): string =>
   `${source}, line ${line}: a second document begins here, but this file may contain only one`;
 
-/** Throws an error with `source` and the line for invalid YAML, duplicate keys, and text that a YAML parser would ignore. */
+/**
+ * Throws an error with `source` and the line for invalid YAML, duplicate keys, and text that a YAML parser would
+ * ignore.
+ */
 export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
   const read = await yamlToJson(document.text).catch(() => undefined);
   if (!read || read.duplicates.length > 0) {
@@ -86,8 +99,9 @@ export async function readYamlFile(file: string): Promise<unknown> {
 }
 
 /**
- * The text of a file's first document, for a decoder that reports syntax errors itself. kube-apiserver accepts configuration files with more text after that
- * document, so the caller decides in `onIgnored` whether this is an error.
+ * The text of a file's first document, for a decoder that reports syntax errors itself. kube-apiserver accepts
+ * configuration files with more text after that document, so the caller decides in `onIgnored` whether this is an
+ * error.
  */
 export async function readYamlText(file: string, onIgnored: (message: string) => void): Promise<string> {
   const [document, second] = splitDocuments(await readTextFile(file));

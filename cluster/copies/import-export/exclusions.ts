@@ -1,7 +1,7 @@
-import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 import { groupOf } from "../../../api/kinds/kind.js";
 import { METRICS_API, METRICS_READER } from "../../../api/kinds/metrics/index.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 import { isBuiltIn } from "./groups.js";
 
 /** What is known of the other objects in the cluster. */
@@ -33,11 +33,15 @@ const SYSTEM_OBJECTS: Readonly<Record<string, (object: KubeObject) => boolean>> 
   "/ConfigMap": ({ metadata: { name, namespace }, data }) =>
     name === "kube-root-ca.crt" ||
     (namespace === "kube-system" &&
-      (["extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"].includes(name ?? "") ||
+      (["extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"].includes(
+        name ?? "",
+      ) ||
         (name === "coredns" && data?.Corefile === defaultCorefile(DEFAULT_COREFILE)))),
-  "/Service": ({ metadata: { name, namespace } }) => ["default/kubernetes", "kube-system/kube-dns"].includes(`${namespace}/${name}`),
+  "/Service": ({ metadata: { name, namespace } }) =>
+    ["default/kubernetes", "kube-system/kube-dns"].includes(`${namespace}/${name}`),
   "apiregistration.k8s.io/APIService": ({ metadata, spec }) =>
-    metadata.labels?.["kube-aggregator.kubernetes.io/automanaged"] !== undefined || (metadata.name === METRICS_API && !spec?.service),
+    metadata.labels?.["kube-aggregator.kubernetes.io/automanaged"] !== undefined ||
+    (metadata.name === METRICS_API && !spec?.service),
   "flowcontrol.apiserver.k8s.io/FlowSchema": isAutoUpdated,
   "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": isAutoUpdated,
   "networking.k8s.io/ServiceCIDR": ({ metadata }) => metadata.name === "kubernetes",
@@ -51,25 +55,40 @@ function isAutoUpdated({ metadata }: KubeObject): boolean {
 
 /** Default roles, which the server restores at each start. A user who changes one turns that off with an annotation. */
 const isBootstrapPolicy = ({ metadata: { labels, annotations } }: KubeObject): boolean =>
-  labels?.["kubernetes.io/bootstrapping"] === "rbac-defaults" && annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
+  labels?.["kubernetes.io/bootstrapping"] === "rbac-defaults" &&
+  annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
 
 /** Whether one of Kubernetes' controllers made the object from another one, and would make it again. */
-function isControllerGenerated({ apiVersion, kind, metadata }: KubeObject, { isThere, selects }: ClusterLookup): boolean {
+function isControllerGenerated(
+  { apiVersion, kind, metadata }: KubeObject,
+  { isThere, selects }: ClusterLookup,
+): boolean {
   const { name = "", namespace = "", labels = {}, ownerReferences = [] } = metadata;
   const group = groupOf(apiVersion);
   if (kind === "Endpoints" && group === "")
-    return labels["endpoints.kubernetes.io/managed-by"] !== undefined || `${namespace}/${name}` === "default/kubernetes" || selects(namespace, name);
+    return (
+      labels["endpoints.kubernetes.io/managed-by"] !== undefined ||
+      `${namespace}/${name}` === "default/kubernetes" ||
+      selects(namespace, name)
+    );
   if (kind === "EndpointSlice" && group === "discovery.k8s.io")
-    return /^endpointslice(mirroring)?-controller\.k8s\.io$/.test(labels["endpointslice.kubernetes.io/managed-by"] ?? "") || name === "kubernetes";
+    return (
+      /^endpointslice(mirroring)?-controller\.k8s\.io$/.test(labels["endpointslice.kubernetes.io/managed-by"] ?? "") ||
+      name === "kubernetes"
+    );
   // the claims of a StatefulSet contain data, so they are exported although they have an owner
   return ownerReferences.some(
     (owner) =>
-      owner.controller === true && isBuiltIn(owner.apiVersion) && isThere(owner.uid) && !(kind === "PersistentVolumeClaim" && owner.kind === "StatefulSet"),
+      owner.controller === true &&
+      isBuiltIn(owner.apiVersion) &&
+      isThere(owner.uid) &&
+      !(kind === "PersistentVolumeClaim" && owner.kind === "StatefulSet"),
   );
 }
 
 /** Whether all objects of a kind are such records, so that it need not be read. */
-export const isTransientKind = ({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): boolean => TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
+export const isTransientKind = ({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): boolean =>
+  TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
 
 /** Whether a new cluster would have the object anyway, or would make it from others. */
 export function isExcludedFromExport(object: KubeObject, surroundings: ClusterLookup): boolean {
@@ -86,9 +105,14 @@ export function isExcludedFromExport(object: KubeObject, surroundings: ClusterLo
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
-/** Whether a portable object contains only its name: the first namespaces, and the default service account of each namespace. */
+/**
+ * Whether a portable object contains only its name: the first namespaces, and the default service account of each
+ * namespace.
+ */
 export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: KubeObject): boolean {
   const { name = "", namespace: _, ...more } = metadata;
-  const isUsual = apiVersion === "v1" && ((kind === "Namespace" && SYSTEM_NAMESPACES.includes(name)) || (kind === "ServiceAccount" && name === "default"));
+  const isUsual =
+    apiVersion === "v1" &&
+    ((kind === "Namespace" && SYSTEM_NAMESPACES.includes(name)) || (kind === "ServiceAccount" && name === "default"));
   return isUsual && Object.keys(more).length === 0 && Object.keys(content).length === 0;
 }

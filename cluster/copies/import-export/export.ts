@@ -1,13 +1,19 @@
-import { exactText } from "../../../api/machinery/exact.js";
 import { groupOf } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { exactText } from "../../../api/machinery/exact.js";
 import { jsonToYaml } from "../../../server/codec/yaml.js";
-import { type FolderSyncResult, syncExportFolder } from "./folder.js";
-import { isEmptyDefaultObject, isExcludedFromExport, isTransientKind, type ClusterLookup } from "./exclusions.js";
-import { exportFilePath } from "./file-path.js";
-import { toPortable } from "./portable.js";
-import { discoverPreferredResources, qualifiedResourceName, listAllObjects, type ResourceDescription, type ReadFailure } from "./discovery.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
+import {
+  discoverPreferredResources,
+  listAllObjects,
+  qualifiedResourceName,
+  type ReadFailure,
+  type ResourceDescription,
+} from "./discovery.js";
+import { type ClusterLookup, isEmptyDefaultObject, isExcludedFromExport, isTransientKind } from "./exclusions.js";
+import { exportFilePath } from "./file-path.js";
+import { type FolderSyncResult, syncExportFolder } from "./folder.js";
+import { toPortable } from "./portable.js";
 
 export interface ExportOptions {
   /** Also exports the objects that every cluster has, and those that controllers make from others. */
@@ -23,8 +29,15 @@ export interface ExportResult extends FolderSyncResult {
   readonly unread: readonly ReadFailure[];
 }
 
-/** Writes the objects of a cluster into a folder, one file for each. Only reads from the cluster. The same objects always give the same bytes. */
-export async function exportTo(folder: string, wire: JsonApiClient, options: ExportOptions = {}): Promise<ExportResult> {
+/**
+ * Writes the objects of a cluster into a folder, one file for each. Only reads from the cluster. The same objects
+ * always give the same bytes.
+ */
+export async function exportTo(
+  folder: string,
+  wire: JsonApiClient,
+  options: ExportOptions = {},
+): Promise<ExportResult> {
   const { resources, unread } = await discoverPreferredResources(wire);
   const wanted = resources.filter((resource) => shouldExport(resource, options));
   const missing = [...unread];
@@ -32,7 +45,10 @@ export async function exportTo(folder: string, wire: JsonApiClient, options: Exp
     wanted.map(async (resource): Promise<[ResourceDescription, KubeObject[]]> => {
       const lists = resource.namespaced && options.namespaces ? options.namespaces : [""];
       try {
-        return [resource, (await Promise.all(lists.map((namespace) => listAllObjects(wire, resource, namespace)))).flat()];
+        return [
+          resource,
+          (await Promise.all(lists.map((namespace) => listAllObjects(wire, resource, namespace)))).flat(),
+        ];
       } catch (error) {
         // the server does not answer at all, so further requests are useless
         if (!(error instanceof ApiResponseError)) throw error;
@@ -48,29 +64,47 @@ export async function exportTo(folder: string, wire: JsonApiClient, options: Exp
       // objects that are being deleted are left out
       if (object.metadata.deletionTimestamp || (!options.all && isExcludedFromExport(object, surroundings))) continue;
       const clean = toPortable(object, surroundings.isThere);
-      if (options.all || !isEmptyDefaultObject(clean)) files.set(exportFilePath(resource, clean), jsonToYaml(exactText(clean)));
+      if (options.all || !isEmptyDefaultObject(clean))
+        files.set(exportFilePath(resource, clean), jsonToYaml(exactText(clean)));
     }
   }
   const stays = (place: string): boolean => missing.some(({ what }) => fileBelongsTo(what, place));
-  return { ...(await syncExportFolder(folder, files, { stays, isSecret: (place) => fileBelongsTo("secrets", place) })), unread: missing };
+  return {
+    ...(await syncExportFolder(folder, files, { stays, isSecret: (place) => fileBelongsTo("secrets", place) })),
+    unread: missing,
+  };
 }
 
-/** Whether a file belongs to a resource that could not be read, or to a group version that could not: its object may still exist. */
+/**
+ * Whether a file belongs to a resource that could not be read, or to a group version that could not: its object may
+ * still exist.
+ */
 function fileBelongsTo(what: string, place: string): boolean {
   const resource = place.split("/")[1];
   return resource === what || (what.includes("/") && resource.endsWith(`.${groupOf(what)}`));
 }
 
-/** Leaves out resources that cannot be listed, such as reviews, and those that clients cannot create, such as metrics. Events have two names; one is enough. */
-function shouldExport({ apiVersion, kind, name, namespaced, verbs }: ResourceDescription, { all = false, secrets = true, namespaces }: ExportOptions): boolean {
+/**
+ * Leaves out resources that cannot be listed, such as reviews, and those that clients cannot create, such as metrics.
+ * Events have two names; one is enough.
+ */
+function shouldExport(
+  { apiVersion, kind, name, namespaced, verbs }: ResourceDescription,
+  { all = false, secrets = true, namespaces }: ExportOptions,
+): boolean {
   if (!all && isTransientKind({ apiVersion, kind })) return false;
   if (!verbs.includes("list") || !verbs.includes("create") || apiVersion.startsWith("events.k8s.io/")) return false;
-  return (secrets || apiVersion !== "v1" || name !== "secrets") && (namespaced || namespaces === undefined || kind === "CustomResourceDefinition");
+  return (
+    (secrets || apiVersion !== "v1" || name !== "secrets") &&
+    (namespaced || namespaces === undefined || kind === "CustomResourceDefinition")
+  );
 }
 
 function createClusterLookup(objects: readonly KubeObject[]): ClusterLookup {
   const uids = new Set(objects.map(({ metadata }) => metadata.uid));
-  const selecting = objects.filter(({ apiVersion, kind, spec }) => apiVersion === "v1" && kind === "Service" && spec?.selector);
+  const selecting = objects.filter(
+    ({ apiVersion, kind, spec }) => apiVersion === "v1" && kind === "Service" && spec?.selector,
+  );
   const services = new Set(selecting.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
   return { isThere: (uid) => uids.has(uid), selects: (namespace, service) => services.has(`${namespace}/${service}`) };
 }

@@ -8,22 +8,38 @@ const CLUSTER_SCOPED_FOLDER = "_cluster";
 /** The longest name in bytes: most file systems allow 255, and `.yaml` needs five. */
 const MAX_NAME_BYTES = 240;
 
-/** The path of an object's file, with slashes: `default/statefulsets.apps/web.yaml`, `_cluster/nodes/node-0.yaml`. It is unique on every file system. */
-export const exportFilePath = (resource: Pick<ResourceDescription, "name" | "apiVersion">, { metadata }: KubeObject): string =>
-  [metadata.namespace ? escapePathSegment(metadata.namespace) : CLUSTER_SCOPED_FOLDER, qualifiedResourceName(resource), `${escapePathSegment(metadata.name ?? "")}.yaml`].join("/");
+/**
+ * The path of an object's file, with slashes: `default/statefulsets.apps/web.yaml`, `_cluster/nodes/node-0.yaml`. It is
+ * unique on every file system.
+ */
+export const exportFilePath = (
+  resource: Pick<ResourceDescription, "name" | "apiVersion">,
+  { metadata }: KubeObject,
+): string =>
+  [
+    metadata.namespace ? escapePathSegment(metadata.namespace) : CLUSTER_SCOPED_FOLDER,
+    qualifiedResourceName(resource),
+    `${escapePathSegment(metadata.name ?? "")}.yaml`,
+  ].join("/");
 
 /** Names that Windows reserves for devices. */
 const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)(?=$|\.)/i;
 
 /**
- * A name as part of a path. Characters that a file system may refuse are escaped as in URLs: `system%3anode`. A number behind a tilde marks capital letters,
- * because some file systems ignore case: `Admin~1`. Names that are too long end in a hash.
+ * A name as part of a path. Characters that a file system may refuse are escaped as in URLs: `system%3anode`. A number
+ * behind a tilde marks capital letters, because some file systems ignore case: `Admin~1`. Names that are too long end
+ * in a hash.
  */
 export function escapePathSegment(name: string): string {
-  const plain = name.replace(/[^A-Za-z0-9._-]|^\./gu, escaped).replace(DEVICE, (device) => escaped(device[0]) + device.slice(1));
+  const plain = name
+    .replace(/[^A-Za-z0-9._-]|^\./gu, escaped)
+    .replace(DEVICE, (device) => escaped(device[0]) + device.slice(1));
   const capitals = [...plain].reduce((bits, c, i) => (/[A-Z]/.test(c) ? bits | (1n << BigInt(i)) : bits), 0n);
   const full = capitals ? `${plain}~${capitals.toString(16)}` : plain;
-  return full.length <= MAX_NAME_BYTES ? full : `${plain.slice(0, MAX_NAME_BYTES - 40)}~~${createHash("sha256").update(name).digest("hex").slice(0, 32)}`;
+  return full.length <= MAX_NAME_BYTES
+    ? full
+    : `${plain.slice(0, MAX_NAME_BYTES - 40)}~~${createHash("sha256").update(name).digest("hex").slice(0, 32)}`;
 }
 
-const escaped = (text: string): string => [...Buffer.from(text)].map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");
+const escaped = (text: string): string =>
+  [...Buffer.from(text)].map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");

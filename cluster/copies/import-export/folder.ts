@@ -5,7 +5,8 @@ import path from "node:path";
 /** The file that lists the exported files with their hashes. A later export removes only these. */
 export const EXPORT_INDEX_FILE = ".mockube-export";
 
-const INDEX_HEADER = "# What mockube has written here. It removes these files when their objects are gone, and leaves all others alone.\n";
+const INDEX_HEADER =
+  "# What mockube has written here. It removes these files when their objects are gone, and leaves all others alone.\n";
 
 export interface FolderSyncResult {
   /** The number of files after the export. */
@@ -27,10 +28,14 @@ const none = (): boolean => false;
 const PRIVATE_MODE = 0o600;
 
 /**
- * Makes a folder contain these files (by their paths, with slashes). Files of others and those that must stay are kept, and unchanged files are not written.
- * Throws before the first write if a file of others is in the way.
+ * Makes a folder contain these files (by their paths, with slashes). Files of others and those that must stay are kept,
+ * and unchanged files are not written. Throws before the first write if a file of others is in the way.
  */
-export async function syncExportFolder(folder: string, files: ReadonlyMap<string, string>, { stays = none, isSecret = none }: FolderRules = {}): Promise<FolderSyncResult> {
+export async function syncExportFolder(
+  folder: string,
+  files: ReadonlyMap<string, string>,
+  { stays = none, isSecret = none }: FolderRules = {},
+): Promise<FolderSyncResult> {
   const ledger = await readExportIndex(folder);
   const changes: [place: string, text: string][] = [];
   const ours = new Map<string, string>();
@@ -38,7 +43,9 @@ export async function syncExportFolder(folder: string, files: ReadonlyMap<string
     const there = await readIfExists(folder, place);
     if (there !== undefined && !ledger.has(place)) {
       if (there !== text)
-        throw new Error(`${path.join(folder, place)} is there already, and was not written by an export: move it away, or export into another folder`);
+        throw new Error(
+          `${path.join(folder, place)} is there already, and was not written by an export: move it away, or export into another folder`,
+        );
       continue;
     }
     ours.set(place, contentHash(text));
@@ -47,9 +54,11 @@ export async function syncExportFolder(folder: string, files: ReadonlyMap<string
   await mkdir(folder, { recursive: true });
   // listed before they are written, so that the next export recognizes its files after an interruption
   if (changes.length > 0) await writeExportIndex(folder, new Map([...ledger, ...ours]));
-  for (const [place, text] of changes) await replace(path.join(folder, place), text, isSecret(place) ? PRIVATE_MODE : undefined);
+  for (const [place, text] of changes)
+    await replace(path.join(folder, place), text, isSecret(place) ? PRIVATE_MODE : undefined);
   // earlier versions made these files readable for all; a file of another user keeps its mode
-  for (const place of ours.keys()) if (isSecret(place)) await chmod(path.join(folder, place), PRIVATE_MODE).catch(() => {});
+  for (const place of ours.keys())
+    if (isSecret(place)) await chmod(path.join(folder, place), PRIVATE_MODE).catch(() => {});
   const kept: string[] = [];
   let removed = 0;
   for (const [place, hash] of ledger) {
@@ -70,12 +79,14 @@ export async function syncExportFolder(folder: string, files: ReadonlyMap<string
 }
 
 /** Ignores line endings, because Git may have changed them. */
-const contentHash = (text: string): string => createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex").slice(0, 16);
+const contentHash = (text: string): string =>
+  createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex").slice(0, 16);
 
 const ignoreMissingFile = (error: NodeJS.ErrnoException): undefined => {
   if (error.code !== "ENOENT") throw error;
 };
-const readIfExists = (folder: string, place: string): Promise<string | undefined> => readFile(path.join(folder, place), "utf8").catch(ignoreMissingFile);
+const readIfExists = (folder: string, place: string): Promise<string | undefined> =>
+  readFile(path.join(folder, place), "utf8").catch(ignoreMissingFile);
 
 async function readExportIndex(folder: string): Promise<ReadonlyMap<string, string>> {
   const lines = ((await readIfExists(folder, EXPORT_INDEX_FILE)) ?? "").split(/\r?\n/);
@@ -84,12 +95,14 @@ async function readExportIndex(folder: string): Promise<ReadonlyMap<string, stri
   return new Map(entries.filter(([, , place]) => isSafeRelativePath(place)).map(([, hash, place]) => [place, hash]));
 }
 
-const isSafeRelativePath = (place: string): boolean => !path.isAbsolute(place) && !place.split(/[\\/]/).some((part) => part === ".." || part === "" || part === ".");
+const isSafeRelativePath = (place: string): boolean =>
+  !path.isAbsolute(place) && !place.split(/[\\/]/).some((part) => part === ".." || part === "" || part === ".");
 
 async function writeExportIndex(folder: string, entries: ReadonlyMap<string, string>): Promise<void> {
   const lines = [...entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([place, hash]) => `${hash}  ${place}\n`);
   const text = INDEX_HEADER + lines.join("");
-  if ((await readIfExists(folder, EXPORT_INDEX_FILE)) !== text) await replace(path.join(folder, EXPORT_INDEX_FILE), text);
+  if ((await readIfExists(folder, EXPORT_INDEX_FILE)) !== text)
+    await replace(path.join(folder, EXPORT_INDEX_FILE), text);
 }
 
 /** Replaces a file so that a reader sees either the old or the new content. */

@@ -1,8 +1,14 @@
 import { groupOf } from "../../../api/kinds/kind.js";
 import { SCHEME_VERSIONS } from "../../../server/http/openapi/scheme.js";
 
-/** The API groups of Kubernetes itself. Some other groups also end in `.k8s.io`, but come as definitions, such as `snapshot.storage.k8s.io`. */
+/**
+ * The API groups of Kubernetes itself. Some other groups also end in `.k8s.io`, but come as definitions, such as
+ * `snapshot.storage.k8s.io`.
+ */
 const BUILT_IN: ReadonlySet<string> = new Set(SCHEME_VERSIONS.map(([group]) => group));
 
-/** Whether an apiVersion belongs to Kubernetes' own kinds, on which its controllers act. Custom kinds may have the same names. */
+/**
+ * Whether an apiVersion belongs to Kubernetes' own kinds, on which its controllers act. Custom kinds may have the same
+ * names.
+ */
 export const isBuiltIn = (apiVersion?: string): boolean => BUILT_IN.has(groupOf(apiVersion));

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { groupOf } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { objectIdentity, sortByInstallOrder, isCrd } from "./order.js";
+import { ApiResponseError, type JsonApiClient } from "./api-client.js";
+import { collectionPath, discoverResources, type ResourceDescription } from "./discovery.js";
+import { isCrd, objectIdentity, sortByInstallOrder } from "./order.js";
 import { isJobFinished, isSystemFinalizer, portableStatus, toPortable } from "./portable.js";
 import type { ManifestObject } from "./read.js";
-import { collectionPath, type ResourceDescription, discoverResources } from "./discovery.js";
-import { ApiResponseError, type JsonApiClient } from "./api-client.js";
 
 export interface ImportOptions {
   /** The namespace for objects that name none; default `default`. */
@@ -31,24 +31,43 @@ const RETRY_DELAY_MS = 20;
 const SERVICE_ACCOUNT_TIMEOUT_MS = 1_000;
 
 /**
- * Imports objects into a running cluster, in an order in which they can be created. Existing objects are changed to match the files; fields that the files do
- * not name stay. Misspelt fields are errors.
+ * Imports objects into a running cluster, in an order in which they can be created. Existing objects are changed to
+ * match the files; fields that the files do not name stay. Misspelt fields are errors.
  */
-export async function importInto(wire: JsonApiClient, found: readonly ManifestObject[], { namespace = "default" }: ImportOptions = {}): Promise<ImportResult> {
+export async function importInto(
+  wire: JsonApiClient,
+  found: readonly ManifestObject[],
+  { namespace = "default" }: ImportOptions = {},
+): Promise<ImportResult> {
   const uids = new Set(found.map(({ object }) => object.metadata.uid).filter(Boolean));
   // an object that `kubectl get -o yaml` saved still has fields of its old cluster
-  const items = found.map((item) => ({ ...item, object: item.object.metadata.uid ? toPortable(item.object, (uid) => uids.has(uid)) : item.object }));
-  const into = new Importer(wire, namespace, new Set(items.filter(({ object }) => isCrd(object)).map(({ object }) => object.spec?.group)));
+  const items = found.map((item) => ({
+    ...item,
+    object: item.object.metadata.uid ? toPortable(item.object, (uid) => uids.has(uid)) : item.object,
+  }));
+  const into = new Importer(
+    wire,
+    namespace,
+    new Set(items.filter(({ object }) => isCrd(object)).map(({ object }) => object.spec?.group)),
+  );
   const refused: string[] = [];
   for (const { object, source } of sortByInstallOrder(items)) {
     try {
       await into.importObject(object);
     } catch (error) {
       if (!(error instanceof ApiResponseError)) throw error;
-      refused.push(`${source}: ${object.kind} ${object.metadata.name ?? object.metadata.generateName}: ${error.message}`);
+      refused.push(
+        `${source}: ${object.kind} ${object.metadata.name ?? object.metadata.generateName}: ${error.message}`,
+      );
     }
   }
-  return { created: into.created, changed: into.changed, unchanged: into.unchanged, namespaces: into.namespaces, refused };
+  return {
+    created: into.created,
+    changed: into.changed,
+    unchanged: into.unchanged,
+    namespaces: into.namespaces,
+    refused,
+  };
 }
 
 class Importer {
@@ -73,14 +92,21 @@ class Importer {
     const namespace = resource.namespaced ? (given.metadata.namespace ?? this.namespace) : "";
     if (namespace) await this.#ensureNamespace(namespace);
     const ownerReferences = await this.#owners(given, namespace);
-    const object: KubeObject = { ...given, metadata: { ...given.metadata, ...(ownerReferences && { ownerReferences }) } };
+    const object: KubeObject = {
+      ...given,
+      metadata: { ...given.metadata, ...(ownerReferences && { ownerReferences }) },
+    };
     // a Node is created with its status; other kinds may need a separate request for it
     const isApart = resource.hasStatus && resource.name !== "nodes";
     const status = isApart ? portableStatus(given) : undefined;
     if (isApart) delete object.status;
     // a finished Job must not start again before its status is set
     const isHeld = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec.suspend !== true;
-    const made = await this.#write(resource, namespace, isHeld ? { ...object, spec: { ...object.spec, suspend: true } } : object);
+    const made = await this.#write(
+      resource,
+      namespace,
+      isHeld ? { ...object, spec: { ...object.spec, suspend: true } } : object,
+    );
     this.#uids.set(objectIdentity(object, namespace), made.metadata.uid ?? "");
     if (resource.name === "namespaces") this.#known.add(made.metadata.name ?? "");
     const at = `${collectionPath(resource, namespace)}/${encodeURIComponent(made.metadata.name ?? "")}`;
@@ -98,14 +124,19 @@ class Importer {
         return made;
       } catch (error) {
         if (!(error instanceof ApiResponseError)) throw error;
-        // an existing Service holds its ports, so that the server refuses another one for its ports before it checks the name
-        const there = object.metadata.name && [409, 422].includes(error.code) ? await this.#get(resource, namespace, object.metadata.name) : undefined;
+        // an existing Service holds its ports, so that the server refuses another one for its ports before it checks
+        // the name
+        const there =
+          object.metadata.name && [409, 422].includes(error.code)
+            ? await this.#get(resource, namespace, object.metadata.name)
+            : undefined;
         if (there) return this.#change(`${path}/${encodeURIComponent(object.metadata.name ?? "")}`, there, object);
         // the service account of a new namespace, and the resource of a new definition, appear a moment later
         const lacksAccount = error.code === 403 && /serviceaccount "default" not found/.test(error.message);
         const isEarly = lacksAccount || (error.code === 404 && this.defined.has(groupOf(resource.apiVersion)));
         if (!isEarly || performance.now() > deadline) throw error;
-        if (lacksAccount && performance.now() > deadline - READY_TIMEOUT_MS + SERVICE_ACCOUNT_TIMEOUT_MS) await this.#makeAccount(namespace);
+        if (lacksAccount && performance.now() > deadline - READY_TIMEOUT_MS + SERVICE_ACCOUNT_TIMEOUT_MS)
+          await this.#makeAccount(namespace);
         await sleep(RETRY_DELAY_MS);
       }
     }
@@ -114,7 +145,9 @@ class Importer {
   /** Makes the service account if no controller does. */
   async #makeAccount(namespace: string): Promise<void> {
     const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default", namespace } };
-    await this.wire.send("POST", `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts?${QUERY}`, account).catch(ignoreAlreadyExists);
+    await this.wire
+      .send("POST", `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts?${QUERY}`, account)
+      .catch(ignoreAlreadyExists);
   }
 
   async #change(at: string, there: KubeObject, given: KubeObject): Promise<KubeObject> {
@@ -131,13 +164,16 @@ class Importer {
   }
 
   #get(resource: ResourceDescription, namespace: string, name: string): Promise<KubeObject | undefined> {
-    return this.wire.get(`${collectionPath(resource, resource.namespaced ? namespace : "")}/${encodeURIComponent(name)}`).catch(ignoreNotFound);
+    return this.wire
+      .get(`${collectionPath(resource, resource.namespaced ? namespace : "")}/${encodeURIComponent(name)}`)
+      .catch(ignoreNotFound);
   }
 
   async #resourceOf({ apiVersion = "", kind }: KubeObject): Promise<ResourceDescription> {
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
-      const resources = this.#versions.get(apiVersion) ?? (await discoverResources(this.wire, apiVersion).catch(ignoreNotFound)) ?? [];
+      const resources =
+        this.#versions.get(apiVersion) ?? (await discoverResources(this.wire, apiVersion).catch(ignoreNotFound)) ?? [];
       const found = resources.find((resource) => resource.kind === kind);
       if (found) {
         this.#versions.set(apiVersion, resources);
@@ -145,19 +181,27 @@ class Importer {
       }
       this.#versions.delete(apiVersion);
       if (!this.defined.has(groupOf(apiVersion)) || performance.now() > deadline)
-        throw new ApiResponseError(404, `no matches for kind "${kind}" in version "${apiVersion}": the cluster does not know it, and no file defines it`);
+        throw new ApiResponseError(
+          404,
+          `no matches for kind "${kind}" in version "${apiVersion}": the cluster does not know it, and no file defines it`,
+        );
       await sleep(RETRY_DELAY_MS);
     }
   }
 
   async #ensureNamespace(name: string): Promise<void> {
     if (this.#known.has(name)) return;
-    const made = await this.wire.send("POST", `/api/v1/namespaces?${QUERY}`, { apiVersion: "v1", kind: "Namespace", metadata: { name } }).catch(ignoreAlreadyExists);
+    const made = await this.wire
+      .send("POST", `/api/v1/namespaces?${QUERY}`, { apiVersion: "v1", kind: "Namespace", metadata: { name } })
+      .catch(ignoreAlreadyExists);
     if (made) this.namespaces.push(name);
     this.#known.add(name);
   }
 
-  /** Owners with their uids in this cluster. Owners that do not exist here are left out, because the garbage collector would delete the object. */
+  /**
+   * Owners with their uids in this cluster. Owners that do not exist here are left out, because the garbage collector
+   * would delete the object.
+   */
   async #owners({ metadata }: KubeObject, namespace: string): Promise<KubeObject["metadata"]["ownerReferences"]> {
     if (!metadata.ownerReferences) return undefined;
     const found = await Promise.all(
@@ -169,11 +213,16 @@ class Importer {
     return found.flat();
   }
 
-  async #uidOf(owner: { apiVersion: string; kind: string; name: string }, namespace: string): Promise<string | undefined> {
+  async #uidOf(
+    owner: { apiVersion: string; kind: string; name: string },
+    namespace: string,
+  ): Promise<string | undefined> {
     const as = { ...owner, metadata: { name: owner.name } };
     const known = this.#uids.get(objectIdentity(as, namespace)) ?? this.#uids.get(objectIdentity(as, ""));
     if (known) return known;
-    const resource = (await discoverResources(this.wire, owner.apiVersion).catch(ignoreNotFound))?.find(({ kind }) => kind === owner.kind);
+    const resource = (await discoverResources(this.wire, owner.apiVersion).catch(ignoreNotFound))?.find(
+      ({ kind }) => kind === owner.kind,
+    );
     const there = resource && (await this.#get(resource, namespace, owner.name));
     return there?.metadata.uid;
   }
@@ -195,11 +244,16 @@ function withFinalizersOf({ metadata: { finalizers: old = [] } }: KubeObject, ob
   const { finalizers } = object.metadata;
   if (!finalizers) return object;
   const kept = old.filter((name) => finalizers.includes(name) || isSystemFinalizer(name));
-  return { ...object, metadata: { ...object.metadata, finalizers: [...kept, ...finalizers.filter((name) => !old.includes(name))] } };
+  return {
+    ...object,
+    metadata: { ...object.metadata, finalizers: [...kept, ...finalizers.filter((name) => !old.includes(name))] },
+  };
 }
 
 function isSubset(part: unknown, whole: unknown): boolean {
-  if (typeof part !== "object" || part === null || typeof whole !== "object" || whole === null) return part === whole || part === undefined;
-  if (Array.isArray(part)) return Array.isArray(whole) && part.length === whole.length && part.every((item, i) => isSubset(item, whole[i]));
+  if (typeof part !== "object" || part === null || typeof whole !== "object" || whole === null)
+    return part === whole || part === undefined;
+  if (Array.isArray(part))
+    return Array.isArray(whole) && part.length === whole.length && part.every((item, i) => isSubset(item, whole[i]));
   return Object.entries(part).every(([key, item]) => isSubset(item, (whole as Record<string, unknown>)[key]));
 }

@@ -1,10 +1,10 @@
-import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 import { groupOf } from "../../../api/kinds/kind.js";
+import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 import { isBuiltIn } from "./groups.js";
 
 /**
- * Kinds that others need, in about the order in which Helm installs them (pkg/release/util/kind_sorter.go). Quotas, policies and webhooks come last, after
- * custom objects, so that they do not check the objects before them.
+ * Kinds that others need, in about the order in which Helm installs them (pkg/release/util/kind_sorter.go). Quotas,
+ * policies and webhooks come last, after custom objects, so that they do not check the objects before them.
  */
 const FIRST = [
   "CustomResourceDefinition",
@@ -41,19 +41,30 @@ const LAST = [
   "MutatingWebhookConfiguration",
   "ValidatingWebhookConfiguration",
 ];
-const WORKLOADS = ["DaemonSet", "Pod", "ReplicationController", "ReplicaSet", "Deployment", "HorizontalPodAutoscaler", "StatefulSet", "Job", "CronJob"];
+const WORKLOADS = [
+  "DaemonSet",
+  "Pod",
+  "ReplicationController",
+  "ReplicaSet",
+  "Deployment",
+  "HorizontalPodAutoscaler",
+  "StatefulSet",
+  "Job",
+  "CronJob",
+];
 
 const RANKS = new Map([...FIRST, ...WORKLOADS, "", ...LAST].map((kind, rank) => [kind, rank]));
 const OTHERS = RANKS.get("") as number;
 
-const installRank = ({ apiVersion, kind = "" }: KubeObject): number => (isBuiltIn(apiVersion) ? (RANKS.get(kind) ?? OTHERS) : OTHERS);
+const installRank = ({ apiVersion, kind = "" }: KubeObject): number =>
+  isBuiltIn(apiVersion) ? (RANKS.get(kind) ?? OTHERS) : OTHERS;
 
 export const isCrd = ({ apiVersion, kind }: KubeObject): boolean =>
   kind === "CustomResourceDefinition" && groupOf(apiVersion) === "apiextensions.k8s.io";
 
 /**
- * Sorts objects into an order in which they can be created: definitions, namespaces, kinds that others refer to, then the rest, and owners before their
- * dependents. Otherwise the order stays.
+ * Sorts objects into an order in which they can be created: definitions, namespaces, kinds that others refer to, then
+ * the rest, and owners before their dependents. Otherwise the order stays.
  */
 export function sortByInstallOrder<T extends { readonly object: KubeObject }>(found: readonly T[]): T[] {
   const sorted = found.toSorted((a, b) => installRank(a.object) - installRank(b.object));
@@ -64,7 +75,8 @@ export function sortByInstallOrder<T extends { readonly object: KubeObject }>(fo
     const met = new Set<T>();
     // owners can have owners themselves
     for (let next = waiting.at(-1); next; next = waiting.at(-1)) {
-      const owners: readonly OwnerReference[] = placed.has(next) || met.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);
+      const owners: readonly OwnerReference[] =
+        placed.has(next) || met.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);
       met.add(next);
       const missing = owners
         .map((owner) => findOwner(places, owner, next.object))

@@ -1,12 +1,12 @@
-import { cloneJson } from "../../../api/machinery/exact.js";
+import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
 import { groupOf } from "../../../api/kinds/kind.js";
 import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
-import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import { cloneJson } from "../../../api/machinery/exact.js";
 import { isBuiltIn } from "./groups.js";
 
 /**
- * An object without the fields that belong to its cluster: another cluster would set them itself, or refuse them. `isThere` says by uid which objects are in
- * the same cluster. The status stays if no component would write it again.
+ * An object without the fields that belong to its cluster: another cluster would set them itself, or refuse them.
+ * `isThere` says by uid which objects are in the same cluster. The status stays if no component would write it again.
  */
 export function toPortable(given: KubeObject, isThere: (uid: string) => boolean): KubeObject {
   const object = cloneJson(given);
@@ -32,8 +32,10 @@ const CLAIM = "/PersistentVolumeClaim";
 /** Owners are identified by name, because they get another uid. */
 const withoutUid = ({ uid: _, ...owner }: OwnerReference): OwnerReference => owner as OwnerReference;
 
-const isEmpty = (value: unknown): boolean => value === undefined || (typeof value === "object" && value !== null && Object.keys(value).length === 0);
-const omitEmpty = <T extends object>(value: T): T => Object.fromEntries(Object.entries(value).filter(([, item]) => !isEmpty(item))) as T;
+const isEmpty = (value: unknown): boolean =>
+  value === undefined || (typeof value === "object" && value !== null && Object.keys(value).length === 0);
+const omitEmpty = <T extends object>(value: T): T =>
+  Object.fromEntries(Object.entries(value).filter(([, item]) => !isEmpty(item))) as T;
 const without = (map: Readonly<Record<string, string>>, keys: readonly string[]): Record<string, string> =>
   Object.fromEntries(Object.entries(map).filter(([key]) => !keys.includes(key)));
 
@@ -66,7 +68,8 @@ const FINALIZERS: ReadonlySet<string> = new Set([
   "service.kubernetes.io/load-balancer-cleanup",
 ]);
 /** Whether the cluster itself adds this finalizer to objects. */
-export const isSystemFinalizer = (name: string): boolean => FINALIZERS.has(name) || name.startsWith("external-attacher/");
+export const isSystemFinalizer = (name: string): boolean =>
+  FINALIZERS.has(name) || name.startsWith("external-attacher/");
 
 const JOB_LABELS = ["batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"];
 const LABELS: Readonly<Record<string, readonly string[]>> = {
@@ -88,16 +91,19 @@ const SANITIZERS: Readonly<Record<string, (object: KubeObject, isThere: (uid: st
     else delete spec.taints;
   },
   "/PersistentVolume": ({ spec }, isThere) => {
-    // the claim gets a new uid and finds its volume by name. The uid of a deleted claim stays, so that no other claim takes the volume
+    // the claim gets a new uid and finds its volume by name. The uid of a deleted claim stays, so that no other claim
+    // takes the volume
     const claim = spec.claimRef;
-    if (claim && isThere(claim.uid)) spec.claimRef = { apiVersion: claim.apiVersion, kind: claim.kind, namespace: claim.namespace, name: claim.name };
+    if (claim && isThere(claim.uid))
+      spec.claimRef = { apiVersion: claim.apiVersion, kind: claim.kind, namespace: claim.namespace, name: claim.name };
     else if (claim) delete claim.resourceVersion;
   },
   "/Pod": ({ spec }) => {
     delete spec.nodeName;
     const isToken = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
     filterList(spec, "volumes", (volume) => !isToken(volume));
-    for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) filterList(container, "volumeMounts", (mount) => !isToken(mount));
+    for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])])
+      filterList(container, "volumeMounts", (mount) => !isToken(mount));
     delete spec.ephemeralContainers;
   },
   "/Secret": (object) => {
@@ -119,7 +125,8 @@ const SANITIZERS: Readonly<Record<string, (object: KubeObject, isThere: (uid: st
     if (spec.manualSelector) return;
     delete spec.selector;
     const { metadata } = spec.template;
-    if (metadata?.labels) spec.template.metadata = omitEmpty({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
+    if (metadata?.labels)
+      spec.template.metadata = omitEmpty({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
   },
 };
 
@@ -130,8 +137,8 @@ function filterList(object: KubeObject["spec"], list: string, wanted: (item: { n
 }
 
 /**
- * The status that must be exported. The status of a custom object belongs to its operator, which may not run in the other cluster. For other kinds, it is the
- * status that no controller of mockube's would write again.
+ * The status that must be exported. The status of a custom object belongs to its operator, which may not run in the
+ * other cluster. For other kinds, it is the status that no controller of mockube's would write again.
  */
 export function portableStatus({ apiVersion, kind, status }: KubeObject): KubeObject["status"] | undefined {
   if (!status || !isBuiltIn(apiVersion)) return status;
@@ -150,4 +157,6 @@ export function portableStatus({ apiVersion, kind, status }: KubeObject): KubeOb
 
 /** Whether a Job has finished, so that it must not run again. */
 export const isJobFinished = (status: KubeObject["status"]): boolean =>
-  (status?.conditions ?? []).some((c: { type: string; status: string }) => ["Complete", "Failed"].includes(c.type) && c.status === "True");
+  (status?.conditions ?? []).some(
+    (c: { type: string; status: string }) => ["Complete", "Failed"].includes(c.type) && c.status === "True",
+  );

@@ -12,7 +12,10 @@ export interface ManifestObject {
   readonly source: string;
 }
 
-/** The objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin with a dot are ignored. */
+/**
+ * The objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin with a
+ * dot are ignored.
+ */
 export async function readPath(place: string): Promise<ManifestObject[]> {
   const files = await listManifestFiles(place, new Set());
   const found: ManifestObject[][] = [];
@@ -43,18 +46,23 @@ const kustomization = (place: string): string =>
 
 /** Files from which other programs generate manifests, and the advice for each. */
 const GENERATOR_FILES: Readonly<Record<string, (place: string) => string>> = {
-  "Chart.yaml": (place) => `a Helm chart, not the objects that Helm makes of it; write them to a file: helm template ${place} > all.yaml`,
+  "Chart.yaml": (place) =>
+    `a Helm chart, not the objects that Helm makes of it; write them to a file: helm template ${place} > all.yaml`,
   "kustomization.yaml": kustomization,
   "kustomization.yml": kustomization,
   Kustomization: kustomization,
 };
 
 /**
- * The objects in the text of a file: YAML or JSON, in UTF-8 or UTF-16, with or without a byte order mark, with any line endings, as several documents or as
- * lists. Each must have an apiVersion, a kind and metadata. Errors say where the mistake is.
+ * The objects in the text of a file: YAML or JSON, in UTF-8 or UTF-16, with or without a byte order mark, with any line
+ * endings, as several documents or as lists. Each must have an apiVersion, a kind and metadata. Errors say where the
+ * mistake is.
  */
 export async function readObjects(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
-  const text = (typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source)).replace(/\r\n?/g, "\n");
+  const text = (typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source)).replace(
+    /\r\n?/g,
+    "\n",
+  );
   const documents = splitDocuments(text);
   const found: ManifestObject[] = [];
   for (const document of documents) {
@@ -62,11 +70,13 @@ export async function readObjects(content: string | Uint8Array, source: string):
     const value = await parseManifest(document, source);
     if (value !== null) for (const object of extractObjects(value, at)) found.push({ object, source: at });
   }
-  if (found.some(({ object }) => isTemplate(object))) throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE}`);
+  if (found.some(({ object }) => isTemplate(object)))
+    throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE}`);
   return found;
 }
 
-const TEMPLATE = "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
+const TEMPLATE =
+  "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
 
 const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
   parseDocument(document, source).catch((error: Error) => {
@@ -76,14 +86,19 @@ const parseManifest = (document: SourceDocument, source: string): Promise<unknow
   });
 
 type ManifestFields = Readonly<Record<string, unknown>>;
-const isFields = (value: unknown): value is ManifestFields => typeof value === "object" && value !== null && !Array.isArray(value);
+const isFields = (value: unknown): value is ManifestFields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 function extractObjects(value: unknown, source: string): KubeObject[] {
   if (Array.isArray(value)) return value.flatMap((item) => extractObjects(item, source));
   if (!isFields(value)) throw new Error(`${source}: this is no object of Kubernetes`);
   const { apiVersion, kind, items, metadata } = value;
-  const missing = [typeof apiVersion === "string" && apiVersion ? "" : "apiVersion", typeof kind === "string" && kind ? "" : "kind"].filter(Boolean);
-  if (missing.length > 0) throw new Error(`${source}: this is no object of Kubernetes: it has no ${missing.join(" and no ")}`);
+  const missing = [
+    typeof apiVersion === "string" && apiVersion ? "" : "apiVersion",
+    typeof kind === "string" && kind ? "" : "kind",
+  ].filter(Boolean);
+  if (missing.length > 0)
+    throw new Error(`${source}: this is no object of Kubernetes: it has no ${missing.join(" and no ")}`);
   if (Array.isArray(items) && String(kind).endsWith("List")) {
     // the items of a list such as ConfigMapList may lack apiVersion and kind
     const of = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };

@@ -2,10 +2,10 @@ import { stat } from "node:fs/promises";
 import path from "node:path";
 import { LinesError } from "../../../api/kinds/text.js";
 import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
+import { createJsonApiClient } from "./api-client.js";
 import { EXPORT_INDEX_FILE } from "./folder.js";
 import { importInto } from "./import.js";
 import { type ManifestObject, readPath } from "./read.js";
-import { createJsonApiClient } from "./api-client.js";
 
 /** The imported objects that a cluster starts with. */
 interface StartObjects {
@@ -22,7 +22,9 @@ export async function readStartObjects(place: string | undefined): Promise<Start
     () => true,
     () => false,
   );
-  const names = new Set(found.flatMap(({ object }) => [`${object.kind}/${object.metadata.name}`, ...(isExport ? [`${object.kind}/`] : [])]));
+  const names = new Set(
+    found.flatMap(({ object }) => [`${object.kind}/${object.metadata.name}`, ...(isExport ? [`${object.kind}/`] : [])]),
+  );
   return { found, isOverridden: (kind, name) => names.has(`${kind}/${name}`) || names.has(`${kind}/`) };
 }
 

@@ -2,7 +2,8 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { isBuiltIn } from "./groups.js";
 
 /** Template expressions that only Helm uses. Other programs use the same braces in alerts, workflows and messages. */
-const HELM = /\{\{-?\s*(?:\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|include\s+"|(?:if|with|range|end|else)\b)/;
+const HELM =
+  /\{\{-?\s*(?:\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|include\s+"|(?:if|with|range|end|else)\b)/;
 
 /** The number of the first line with `{{`, counted from 1; a line that only Helm could mean is preferred. */
 export function templateLine(text: string): number | undefined {
@@ -13,8 +14,9 @@ export function templateLine(text: string): number | undefined {
 }
 
 /**
- * Whether an object is an unrendered template although it is valid YAML. Names never contain braces. Other fields are checked only for Helm's own expressions,
- * and only in built-in kinds: custom objects, annotations and the data of ConfigMaps and Secrets may contain templates for other programs.
+ * Whether an object is an unrendered template although it is valid YAML. Names never contain braces. Other fields are
+ * checked only for Helm's own expressions, and only in built-in kinds: custom objects, annotations and the data of
+ * ConfigMaps and Secrets may contain templates for other programs.
  */
 export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: KubeObject): boolean {
   const { annotations, ...names } = metadata ?? {};
@@ -25,5 +27,9 @@ export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...co
 
 function containsMatch(value: unknown, pattern: RegExp): boolean {
   if (typeof value === "string") return pattern.test(value);
-  return typeof value === "object" && value !== null && Object.entries(value).some(([key, item]) => pattern.test(key) || containsMatch(item, pattern));
+  return (
+    typeof value === "object" &&
+    value !== null &&
+    Object.entries(value).some(([key, item]) => pattern.test(key) || containsMatch(item, pattern))
+  );
 }

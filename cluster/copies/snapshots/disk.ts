@@ -5,17 +5,18 @@ import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { serveDefinitions } from "../../../server/definitions.js";
 import { bareError } from "../../../server/errors.js";
 import { openStore, type Store } from "../../../storage/index.js";
-import type { ControlPlane } from "../../types.js";
 import { syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
+import type { ControlPlane } from "../../types.js";
 import { copyPodData } from "../fork/folder.js";
-import type { SnapshotSummary, SnapshotRepository, SnapshotsFolder } from "./types.js";
+import type { SnapshotRepository, SnapshotSummary, SnapshotsFolder } from "./types.js";
 
 /** The prefix of incomplete folders, which no snapshot's name can have. */
 const PARTIAL = ".partial-";
 
 /**
- * Snapshots in the state folder. Each has its own folder with `store.db`, the pods' files and `snapshot.json`. The folder gets its final name when it is
- * complete, and loses it before it is deleted, so there is never an incomplete snapshot. Earlier versions of mockube ignore these folders.
+ * Snapshots in the state folder. Each has its own folder with `store.db`, the pods' files and `snapshot.json`. The
+ * folder gets its final name when it is complete, and loses it before it is deleted, so there is never an incomplete
+ * snapshot. Earlier versions of mockube ignore these folders.
  */
 export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
   const at = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
@@ -26,10 +27,12 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     });
   /** Undefined for a folder that is not a snapshot. */
   const read = async (name: string): Promise<SnapshotSummary | undefined> => {
-    const text = await readFile(path.join(at({ name }), "snapshot.json"), "utf8").catch((error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
-      throw error;
-    });
+    const text = await readFile(path.join(at({ name }), "snapshot.json"), "utf8").catch(
+      (error: NodeJS.ErrnoException) => {
+        if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
+        throw error;
+      },
+    );
     return text === undefined ? undefined : { ...JSON.parse(text), name };
   };
   const partial = (): string => {
@@ -38,7 +41,13 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
   };
   // removes what a killed process has left
   const tidied = names()
-    .then((there) => Promise.all(there.filter((name) => name.startsWith(PARTIAL)).map((name) => rm(path.join(folder, name), { recursive: true }))))
+    .then((there) =>
+      Promise.all(
+        there
+          .filter((name) => name.startsWith(PARTIAL))
+          .map((name) => rm(path.join(folder, name), { recursive: true })),
+      ),
+    )
     .catch((error) => plane.config.log.warn({ error: String(error) }, "what is left of a snapshot cannot be removed"));
 
   return {
@@ -68,9 +77,16 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       const file = openStore({ file: path.join(at(summary), "store.db") });
       try {
         // a missing or truncated file opens as an empty store, and restoring that would delete every object
-        if (file.count("") === 0) throw bareError(`the snapshot in ${at(summary)} is damaged: its store.db is missing or empty`);
+        if (file.count("") === 0)
+          throw bareError(`the snapshot in ${at(summary)} is damaged: its store.db is missing or empty`);
         const kept = file.fork();
-        return { revision: summary.revision, store: kept, folder: at(summary), kinds: readStoredKinds(kept), end: () => kept.close() };
+        return {
+          revision: summary.revision,
+          store: kept,
+          folder: at(summary),
+          kinds: readStoredKinds(kept),
+          end: () => kept.close(),
+        };
       } finally {
         await file.close();
       }

@@ -1,12 +1,12 @@
 /** Snapshots with names, which can be restored later. */
 import { isDNS1123Label } from "../../../api/machinery/names.js";
+import { createLimiter } from "../../../client/limiter.js";
 import { alreadyExists, badRequest, notFound } from "../../../server/errors.js";
 import type { ControlPlane } from "../../types.js";
-import type { SnapshotSummary } from "./types.js";
-import { createLimiter } from "../../../client/limiter.js";
 import { createDiskSnapshots } from "./disk.js";
 import { createMemorySnapshots } from "./memory.js";
 import { restore } from "./restore.js";
+import type { SnapshotSummary } from "./types.js";
 
 /** Errors: ApiErrors. */
 export interface Snapshots {
@@ -21,16 +21,19 @@ const SNAPSHOTS = { group: "mockube.dev", resource: "snapshots" };
 
 /** The snapshots of a cluster with a state folder stay after it has stopped. */
 export function createSnapshots(plane: ControlPlane): Snapshots {
-  const repository = plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
+  const repository =
+    plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
   const inTurn = createLimiter();
-  const find = async (name: string): Promise<SnapshotSummary | undefined> => (await repository.list()).find((one) => one.name === name);
+  const find = async (name: string): Promise<SnapshotSummary | undefined> =>
+    (await repository.list()).find((one) => one.name === name);
   const found = async (name: string): Promise<SnapshotSummary> => {
     const summary = await find(name);
     if (!summary) throw notFound(SNAPSHOTS, name);
     return summary;
   };
   return {
-    list: () => inTurn(async () => [...(await repository.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created))),
+    list: () =>
+      inTurn(async () => [...(await repository.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created))),
     save: (name) =>
       inTurn(async () => {
         const [fault] = isDNS1123Label(name);

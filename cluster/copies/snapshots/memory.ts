@@ -1,6 +1,6 @@
 import type { ControlPlane } from "../../types.js";
-import type { SnapshotContent, SnapshotSummary, SnapshotRepository } from "./types.js";
 import { takeSnapshot } from "./take.js";
+import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./types.js";
 
 /** Snapshots that live as long as their cluster, and share its data. */
 export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {

@@ -16,9 +16,16 @@ interface SnapshotEntry {
 
 /** All objects by their keys. */
 const entriesByKey = ({ store, kinds }: StoredObjects): Map<string, SnapshotEntry> =>
-  new Map(kinds.flatMap((kind) => store.list(storagePrefix(kind)).entries.map((entry) => [entry.key, { entry, kind }] as const)));
+  new Map(
+    kinds.flatMap((kind) =>
+      store.list(storagePrefix(kind)).entries.map((entry) => [entry.key, { entry, kind }] as const),
+    ),
+  );
 
-/** Encodes the object with its new revision. A custom object gets a copy of its schema, so that the current definition decides how it is read. */
+/**
+ * Encodes the object with its new revision. A custom object gets a copy of its schema, so that the current definition
+ * decides how it is read.
+ */
 const reencode =
   ({ entry, kind }: SnapshotEntry) =>
   (revision: number): EncodedValue =>
@@ -39,8 +46,13 @@ export function diffObjects(current: StoredObjects, wanted: StoredObjects): Map<
   return changes;
 }
 
-/** Commits all changes or none. Each must change its key: the store drops all of them if the last one changes nothing. */
-export async function commitAll(store: Store, changes: Iterable<readonly [key: string, decision: WriteDecision]>): Promise<void> {
+/**
+ * Commits all changes or none. Each must change its key: the store drops all of them if the last one changes nothing.
+ */
+export async function commitAll(
+  store: Store,
+  changes: Iterable<readonly [key: string, decision: WriteDecision]>,
+): Promise<void> {
   const others = [...changes];
   const last = others.pop();
   if (!last) return;

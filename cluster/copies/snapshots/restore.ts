@@ -1,17 +1,19 @@
 import { bareError } from "../../../server/errors.js";
-import type { ControlPlane } from "../../types.js";
 import { startComponents } from "../../components/start.js";
-import { clusterStoppedError } from "../fork/child-forks.js";
-import type { Snapshot, SnapshotContent } from "./types.js";
 import { createDeferred } from "../../deferred.js";
+import type { ControlPlane } from "../../types.js";
+import { clusterStoppedError } from "../fork/child-forks.js";
 import { diffObjects } from "./objects.js";
 import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./staging.js";
+import type { Snapshot, SnapshotContent } from "./types.js";
 
 /**
- * Restores a snapshot's objects and files, or changes nothing. Revisions go on, and watchers receive the changes as usual, so that clients need not list again.
- * With etcd, `etcdutl snapshot restore --bump-revision` does this. Controllers and kubelets start again, as after a restart.
+ * Restores a snapshot's objects and files, or changes nothing. Revisions go on, and watchers receive the changes as
+ * usual, so that clients need not list again. With etcd, `etcdutl snapshot restore --bump-revision` does this.
+ * Controllers and kubelets start again, as after a restart.
  */
-export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> => plane.restoreLock(() => restoreNow(plane, snapshot as SnapshotContent));
+export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> =>
+  plane.restoreLock(() => restoreNow(plane, snapshot as SnapshotContent));
 
 async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promise<void> {
   if (!snapshot?.store) throw new TypeError("restore takes what snapshot() of the same cluster gave");
@@ -22,11 +24,19 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
   try {
     await replaceState(plane, snapshot, stageFiles(folder, snapshot.folder));
   } catch (error) {
-    throw plane.halted ?? Object.assign(bareError(`the snapshot was not restored, and nothing has changed: ${(error as Error).message}`), { cause: error });
+    throw (
+      plane.halted ??
+      Object.assign(bareError(`the snapshot was not restored, and nothing has changed: ${(error as Error).message}`), {
+        cause: error,
+      })
+    );
   } finally {
-    // In a halted cluster, the staging folder may have the only copy of some files. The folder of a stopped one may belong to the next process.
+    // In a halted cluster, the staging folder may have the only copy of some files. The folder of a stopped one may
+    // belong to the next process.
     if (!plane.halted && !childForks.isClosed)
-      await removeStaging(folder, store).catch((error) => config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"));
+      await removeStaging(folder, store).catch((error) =>
+        config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"),
+      );
   }
   await context.activity.idle();
 }
@@ -41,7 +51,8 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
     if (childForks.isClosed) throw clusterStoppedError();
     files.swap();
     await store.write(files.commitKey, (_current, draft) => {
-      for (const [key, decision] of diffObjects({ store: draft, kinds: server.services.kinds.stored }, snapshot)) draft.alsoWrite(key, () => decision);
+      for (const [key, decision] of diffObjects({ store: draft, kinds: server.services.kinds.stored }, snapshot))
+        draft.alsoWrite(key, () => decision);
       return { action: "put", encode: () => ({ bytes: "" }) };
     });
   } finally {
@@ -51,14 +62,19 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
   }
 }
 
-/** Starts the controllers and the kubelets on files that match the objects. If that is impossible, the cluster is halted. */
+/**
+ * Starts the controllers and the kubelets on files that match the objects. If that is impossible, the cluster is
+ * halted.
+ */
 function resume(plane: ControlPlane): void {
   try {
     rollBackFiles(plane.folder, plane.store);
     plane.pods?.forgetDisks();
     if (!plane.childForks.isClosed) startComponents(plane);
   } catch (error) {
-    plane.halted = bareError(`the controllers are stopped after a failed restore, until the cluster is restarted: ${(error as Error).message}`);
+    plane.halted = bareError(
+      `the controllers are stopped after a failed restore, until the cluster is restarted: ${(error as Error).message}`,
+    );
     throw plane.halted;
   }
 }

@@ -1,13 +1,14 @@
 /**
- * Replaces the files of pods together with a commit of the store, so that an error or a crash leaves either both old or both new.
+ * Replaces the files of pods together with a commit of the store, so that an error or a crash leaves either both old or
+ * both new.
  *
  * 1. The new files are copied to `.restore-ID/new`. Nothing has changed yet.
  * 2. Renames move the current folders to `.restore-ID/old`, and the new ones into their place.
  * 3. The objects are committed together with the key `/mockube/restores/ID`. This is the commit point.
  * 4. `.restore-ID` is removed, and then the key.
  *
- * So the files in a staging folder without its key belong back in their place, and those in a staging folder with its key are garbage. Everything that needs
- * space or permissions happens before the commit.
+ * So the files in a staging folder without its key belong back in their place, and those in a staging folder with its
+ * key are garbage. Everything that needs space or permissions happens before the commit.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
@@ -22,7 +23,9 @@ const KEY_PREFIX = "/mockube/restores/";
 const stagingFolder = (folder: string, id: string): string => path.join(folder, FOLDER_PREFIX + id);
 export const isStagingFolder = (name: string): boolean => name.startsWith(FOLDER_PREFIX);
 const stagingIds = (folder: string): string[] =>
-  (existsSync(folder) ? readdirSync(folder) : []).filter(isStagingFolder).map((name) => name.slice(FOLDER_PREFIX.length));
+  (existsSync(folder) ? readdirSync(folder) : [])
+    .filter(isStagingFolder)
+    .map((name) => name.slice(FOLDER_PREFIX.length));
 
 export interface StagedFiles {
   /** The key that must be committed with the objects. */
@@ -81,5 +84,6 @@ export async function removeStaging(folder: string, store: Store): Promise<void>
     const remove = (): Promise<void> => rm(staging, { recursive: true, force: true });
     await remove().catch(() => makeWritable(staging).then(remove));
   }
-  for (const { key } of store.list(KEY_PREFIX).entries) await store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "" }) }));
+  for (const { key } of store.list(KEY_PREFIX).entries)
+    await store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "" }) }));
 }

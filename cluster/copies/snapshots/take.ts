@@ -1,6 +1,7 @@
 /** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
-import type { ControlPlane } from "../../types.js";
+
 import { removeFolder } from "../../state/temporary/index.js";
+import type { ControlPlane } from "../../types.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 

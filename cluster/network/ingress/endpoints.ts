@@ -1,10 +1,13 @@
-/** Finds the endpoints of a backend: ingress controllers connect to these directly, not to the address of the Service. */
-import type { Informers } from "../../../client/client.js";
+/**
+ * Finds the endpoints of a backend: ingress controllers connect to these directly, not to the address of the Service.
+ */
+
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.js";
-import type { ServiceBackend } from "./table.js";
 import { ENDPOINT_SLICES, SERVICES } from "../../../client/api.js";
+import type { Informers } from "../../../client/client.js";
+import type { ServiceBackend } from "./table.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 const BY_SERVICE = "ingress/service";

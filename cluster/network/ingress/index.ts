@@ -3,16 +3,16 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { routeUpgrades } from "../../../server/http/upgrade.js";
-import type { ControlPlane } from "../../types.js";
-import type { ShutdownStack } from "../../shutdown-stack.js";
-import { createEndpointResolver } from "./endpoints.js";
-import { createGateway } from "./proxy.js";
-import { matchHost } from "./match.js";
-import { watchIngresses, ensureIngressClass, startIngressStatusUpdater } from "./status.js";
-import { type IngressHost, buildRoutingTable } from "./table.js";
 import { SECRETS } from "../../../client/api.js";
-import type { IngressSettings, IngressPorts } from "./types.js";
+import { routeUpgrades } from "../../../server/http/upgrade.js";
+import type { ShutdownStack } from "../../shutdown-stack.js";
+import type { ControlPlane } from "../../types.js";
+import { createEndpointResolver } from "./endpoints.js";
+import { matchHost } from "./match.js";
+import { createGateway } from "./proxy.js";
+import { ensureIngressClass, startIngressStatusUpdater, watchIngresses } from "./status.js";
+import { buildRoutingTable, type IngressHost } from "./table.js";
+import type { IngressPorts, IngressSettings } from "./types.js";
 
 /** Only for clients on this machine, even if the API server listens on other addresses. */
 const HOST = "127.0.0.1";
@@ -27,7 +27,11 @@ const listen = (server: Server, port: number): Promise<number> =>
   });
 
 /** Error: the operating system's. */
-export async function openIngress(plane: ControlPlane, { port, tlsPort }: IngressSettings, shutdown: ShutdownStack): Promise<IngressPorts> {
+export async function openIngress(
+  plane: ControlPlane,
+  { port, tlsPort }: IngressSettings,
+  shutdown: ShutdownStack,
+): Promise<IngressPorts> {
   const { informers, pods, client, context, config } = plane;
   await ensureIngressClass(client);
   const known = watchIngresses(informers);
@@ -38,7 +42,8 @@ export async function openIngress(plane: ControlPlane, { port, tlsPort }: Ingres
       sites = undefined;
     }),
   );
-  const table = (): ReadonlyMap<string, IngressHost> => (sites ??= buildRoutingTable(known.ingresses.list().filter(known.isOurs)));
+  const table = (): ReadonlyMap<string, IngressHost> =>
+    (sites ??= buildRoutingTable(known.ingresses.list().filter(known.isOurs)));
   let securePort: number | undefined;
   const gateway = createGateway({
     sites: table,
@@ -47,7 +52,8 @@ export async function openIngress(plane: ControlPlane, { port, tlsPort }: Ingres
     securePort: () => securePort,
   });
   const open = async (make: (serve: RequestListener) => Server, at: number, isSecure: boolean): Promise<number> => {
-    const serve: RequestListener = (request, response) => void gateway(request, response, isSecure).catch(() => response.destroy());
+    const serve: RequestListener = (request, response) =>
+      void gateway(request, response, isSecure).catch(() => response.destroy());
     const server = make(serve);
     server.requestTimeout = 0;
     routeUpgrades(server, serve);

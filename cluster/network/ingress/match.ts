@@ -1,6 +1,6 @@
 /** Finds the rule for a request. Pure. */
 import { goRegExp, RegExpError } from "../../../api/regexp/index.js";
-import { ANY_HOST, type ServiceBackend, type IngressPath, type IngressHost, toWildcard } from "./table.js";
+import { ANY_HOST, type IngressHost, type IngressPath, type ServiceBackend, toWildcard } from "./table.js";
 
 /** The rules of a host: its own, those of a wildcard for its first label, or those without a host. */
 export function matchHost(sites: ReadonlyMap<string, IngressHost>, host: string): IngressHost | undefined {
@@ -34,7 +34,8 @@ function matchPattern(pattern: string, path: string): readonly string[] | undefi
 function matchPath({ matches, path: wanted }: IngressPath, path: string): readonly string[] | undefined {
   const isMatch = {
     exact: () => path === wanted,
-    elements: () => path === wanted || path.startsWith(wanted.endsWith("/") ? wanted : `${wanted}/`) || `${path}/` === wanted,
+    elements: () =>
+      path === wanted || path.startsWith(wanted.endsWith("/") ? wanted : `${wanted}/`) || `${path}/` === wanted,
     text: () => path.startsWith(wanted),
     pattern: () => false,
   };
@@ -55,7 +56,13 @@ export function matchRoute(site: IngressHost | undefined, path: string): Ingress
     const groups = matchPath(location, path);
     if (!groups) continue;
     const { backend, target, largestBody } = location;
-    return backend && { backend, largestBody, target: target?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? "") };
+    return (
+      backend && {
+        backend,
+        largestBody,
+        target: target?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? ""),
+      }
+    );
   }
   return site?.fallback;
 }

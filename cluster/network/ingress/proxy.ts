@@ -1,17 +1,17 @@
 /** Answers as ingress-nginx does. Source: its rootfs/etc/nginx/template/nginx.tmpl. */
 import { randomBytes } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Duplex } from "node:stream";
 import path from "node:path";
+import type { Duplex } from "node:stream";
 import { escapePath } from "../../../api/machinery/url.js";
 import { pageOf } from "../../../containers/images/nginx/texts.js";
+import { getUpgradeConnection, type UpgradeConnection } from "../../../server/http/upgrade.js";
 import { sendProxyRequest } from "../../../server/proxy/exchange.js";
 import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../server/proxy/headers.js";
-import { type UpgradeConnection, getUpgradeConnection } from "../../../server/http/upgrade.js";
 import { pipeConnections } from "../../../server/proxy/upgrade.js";
 import type { BackendAddress } from "./endpoints.js";
-import { matchHost, type IngressRoute, matchRoute } from "./match.js";
-import { DEFAULT_MAX_BODY_BYTES, type ServiceBackend, type IngressHost } from "./table.js";
+import { type IngressRoute, matchHost, matchRoute } from "./match.js";
+import { DEFAULT_MAX_BODY_BYTES, type IngressHost, type ServiceBackend } from "./table.js";
 
 interface GatewayOptions {
   sites(): ReadonlyMap<string, IngressHost>;
@@ -48,10 +48,17 @@ function sendErrorPage(response: ServerResponse, status: number, headers: Readon
 /** How long a client may go on sending a body that is refused. Source: nginx's `lingering_time`. */
 const LINGERING_MS = 30_000;
 
-/** Answers at once, and closes the connection when the client has stopped to send: else the client might not see the answer. */
+/**
+ * Answers at once, and closes the connection when the client has stopped to send: else the client might not see the
+ * answer.
+ */
 function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse): void {
   const page = pageOf(413, "nginx");
-  response.writeHead(413, { "Content-Type": "text/html", "Content-Length": Buffer.byteLength(page), Connection: "close" });
+  response.writeHead(413, {
+    "Content-Type": "text/html",
+    "Content-Length": Buffer.byteLength(page),
+    Connection: "close",
+  });
   if (request.readableEnded) return void response.end(page);
   response.write(page);
   const timer = setTimeout(() => request.destroy(), LINGERING_MS).unref();
@@ -59,7 +66,12 @@ function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse)
   request.once("end", () => response.end()).resume();
 }
 
-function upstreamHeaders({ rawHeaders, headers, socket }: IncomingMessage, isSecure: boolean, port: number, isUpgrade: boolean): ProxyHeaders {
+function upstreamHeaders(
+  { rawHeaders, headers, socket }: IncomingMessage,
+  isSecure: boolean,
+  port: number,
+  isUpgrade: boolean,
+): ProxyHeaders {
   const own = parseRawHeaders(rawHeaders);
   const protocol = own.get("Upgrade");
   removeHopByHop(own);
@@ -84,7 +96,11 @@ function upstreamHeaders({ rawHeaders, headers, socket }: IncomingMessage, isSec
 }
 
 /** Connects to the first endpoint that accepts. Each request begins with another endpoint. */
-async function dialUpstream(places: readonly BackendAddress[], turn: number, connect: GatewayOptions["connect"]): Promise<Duplex | undefined> {
+async function dialUpstream(
+  places: readonly BackendAddress[],
+  turn: number,
+  connect: GatewayOptions["connect"],
+): Promise<Duplex | undefined> {
   for (let i = 0; i < places.length; i++) {
     const { address, port } = places[(turn + i) % places.length] as BackendAddress;
     const connection = await connect(address, port).catch(() => undefined);
@@ -95,7 +111,13 @@ async function dialUpstream(places: readonly BackendAddress[], turn: number, con
 
 export function createGateway({ sites, endpoints, connect, securePort }: GatewayOptions) {
   let turn = 0;
-  const proxyRequest = async (request: IncomingMessage, response: ServerResponse, isSecure: boolean, query: string, route: IngressRoute): Promise<void> => {
+  const proxyRequest = async (
+    request: IncomingMessage,
+    response: ServerResponse,
+    isSecure: boolean,
+    query: string,
+    route: IngressRoute,
+  ): Promise<void> => {
     const upgrade = getUpgradeConnection(request);
     const places = endpoints(route.backend);
     if (places.length === 0) return sendErrorPage(response, 503);
@@ -137,18 +159,29 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     if (!wanted) return sendErrorPage(response, 400);
     const site = matchHost(sites(), wanted.host);
     const route = matchRoute(site, wanted.path);
-    if (Number(request.headers["content-length"] ?? 0) > (route?.largestBody ?? DEFAULT_MAX_BODY_BYTES)) return sendPayloadTooLarge(request, response);
+    if (Number(request.headers["content-length"] ?? 0) > (route?.largestBody ?? DEFAULT_MAX_BODY_BYTES))
+      return sendPayloadTooLarge(request, response);
     const port = securePort();
     if (site?.isRedirected && !isSecure && port !== undefined)
-      return sendErrorPage(response, 308, { Location: `https://${wanted.host}${port === 443 ? "" : `:${port}`}${request.url}` });
+      return sendErrorPage(response, 308, {
+        Location: `https://${wanted.host}${port === 443 ? "" : `:${port}`}${request.url}`,
+      });
     return route ? proxyRequest(request, response, isSecure, wanted.query, route) : sendErrorPage(response, 404);
   };
 }
 
-function completeUpgrade(response: ServerResponse, { socket, head }: UpgradeConnection, connection: Duplex, first: Buffer, headers: ProxyHeaders): void {
+function completeUpgrade(
+  response: ServerResponse,
+  { socket, head }: UpgradeConnection,
+  connection: Duplex,
+  first: Buffer,
+  headers: ProxyHeaders,
+): void {
   const lines = [...headers].flatMap(([name, values]) => values.map((value) => `${name}: ${value}\r\n`));
   response.detachSocket(socket);
-  socket.write(Buffer.concat([Buffer.from(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1"), first]));
+  socket.write(
+    Buffer.concat([Buffer.from(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1"), first]),
+  );
   socket.on("close", () => connection.destroy());
   pipeConnections(socket, head, connection);
 }

@@ -1,11 +1,12 @@
 /** Decides by class which Ingresses are served, and sets the address in their status. */
-import type { Client, Informers, ResourceRef } from "../../../client/client.js";
-import { type WithObjectMeta, keyOf, splitKey } from "../../../client/api.js";
-import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
-import type { ControllerContext } from "../../../client/component/types.js";
+
 import { isDefaultIngressClass } from "../../../api/kinds/networking/ingressclass/index.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { Ingress, IngressClass } from "../../../api/kinds/schema/api/networking.v1.js";
+import { keyOf, splitKey, type WithObjectMeta } from "../../../client/api.js";
+import type { Client, Informers, ResourceRef } from "../../../client/client.js";
+import type { ControllerContext } from "../../../client/component/types.js";
+import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
 
 const ref = (resource: string): ResourceRef => ({ group: "networking.k8s.io", version: "v1", resource });
 const INGRESSES = ref("ingresses");
@@ -51,7 +52,10 @@ export function watchIngresses(informers: Informers) {
 }
 
 /** Writes the address into the status of the Ingresses. */
-export function startIngressStatusUpdater(ctx: ControllerContext, { ingresses, isOurs }: ReturnType<typeof watchIngresses>): () => void {
+export function startIngressStatusUpdater(
+  ctx: ControllerContext,
+  { ingresses, isOurs }: ReturnType<typeof watchIngresses>,
+): () => void {
   const client = ctx.client.resource<WithObjectMeta<Ingress>>(INGRESSES);
   const queue = createWorkQueue(ctx, {
     name: "ingress",
@@ -59,7 +63,10 @@ export function startIngressStatusUpdater(ctx: ControllerContext, { ingresses, i
       const { namespace, name } = splitKey(key);
       const ingress = ingresses.get(namespace, name);
       if (!ingress || !isOurs(ingress) || ingress.status?.loadBalancer?.ingress?.length) return;
-      const change = (now: WithObjectMeta<Ingress>): WithObjectMeta<Ingress> => ({ ...now, status: { ...now.status, loadBalancer: { ingress: [ADDRESS] } } });
+      const change = (now: WithObjectMeta<Ingress>): WithObjectMeta<Ingress> => ({
+        ...now,
+        status: { ...now.status, loadBalancer: { ingress: [ADDRESS] } },
+      });
       await client.modify(namespace, name, change, { subresource: "status" });
     },
   });

@@ -1,6 +1,10 @@
-/** Combines the rules of all Ingresses by host. Pure. Source: ingress-nginx internal/ingress/controller getBackendServers, template buildLocation. */
-import type { Ingress, IngressBackend, IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
+/**
+ * Combines the rules of all Ingresses by host. Pure. Source: ingress-nginx internal/ingress/controller
+ * getBackendServers, template buildLocation.
+ */
+
 import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Ingress, IngressBackend, IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
 import type { WithObjectMeta } from "../../../client/api.js";
 
 export interface ServiceBackend extends IngressServiceBackend {
@@ -9,7 +13,10 @@ export interface ServiceBackend extends IngressServiceBackend {
 
 export interface IngressPath {
   readonly path: string;
-  /** text: the path begins with this text. elements: it begins with these path elements. pattern: its beginning matches a regular expression. */
+  /**
+   * text: the path begins with this text. elements: it begins with these path elements. pattern: its beginning matches
+   * a regular expression.
+   */
   readonly matches: "exact" | "elements" | "text" | "pattern";
   /** Undefined if the backend is not a Service. */
   readonly backend: ServiceBackend | undefined;
@@ -35,10 +42,13 @@ export const ANY_HOST = "";
 const ANNOTATION = "nginx.ingress.kubernetes.io/";
 const MATCHES = { Exact: "exact", Prefix: "elements", ImplementationSpecific: "text" } as const;
 
-const toServiceBackend = ({ metadata }: WithObjectMeta<Ingress>, { service }: IngressBackend): ServiceBackend | undefined =>
-  service && { ...service, namespace: metadata.namespace ?? "" };
+const toServiceBackend = (
+  { metadata }: WithObjectMeta<Ingress>,
+  { service }: IngressBackend,
+): ServiceBackend | undefined => service && { ...service, namespace: metadata.namespace ?? "" };
 
-const creationSortKey = ({ metadata }: KubeObject): string => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
+const creationSortKey = ({ metadata }: KubeObject): string =>
+  `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
 
 /** `*.example.com` for `a.example.com`. */
 export const toWildcard = (host: string): string => host.replace(/^[^.]+/, "*");
@@ -63,11 +73,17 @@ interface FoundPath extends Omit<IngressPath, "matches"> {
 function sortLocations(found: readonly FoundPath[]): IngressPath[] {
   if (!found.some(({ isPattern }) => isPattern)) {
     const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;
-    return found.map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCHES[type] })).sort((a, b) => rank(b) - rank(a));
+    return found
+      .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCHES[type] }))
+      .sort((a, b) => rank(b) - rank(a));
   }
-  // One pattern turns all paths of the host into patterns. Source: template.go enforceRegexModifier, location.go updateServerLocations.
+  // One pattern turns all paths of the host into patterns. Source: template.go enforceRegexModifier, location.go
+  // updateServerLocations.
   const isBeside = ({ path, type, isPattern }: FoundPath): boolean =>
-    type === "Prefix" && !isPattern && !path.endsWith("/") && found.some((one) => one.type === "Exact" && one.path === path);
+    type === "Prefix" &&
+    !isPattern &&
+    !path.endsWith("/") &&
+    found.some((one) => one.type === "Exact" && one.path === path);
   return found
     .toSorted((a, b) => b.path.length - a.path.length || (a.path < b.path ? 1 : a.path > b.path ? -1 : 0))
     .map((one) => {
@@ -102,7 +118,9 @@ export function buildRoutingTable(ingresses: readonly WithObjectMeta<Ingress>[])
     for (const { host = ANY_HOST, http } of rules) {
       const site = getOrAddHost(host);
       if (fallback) site.fallback ??= fallback;
-      const secure = tls.find(({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)));
+      const secure = tls.find(
+        ({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)),
+      );
       if (secure?.secretName) site.secret ??= `${ingress.metadata.namespace}/${secure.secretName}`;
       if (secure) site.isRedirected ||= annotation("ssl-redirect") !== "false";
       for (const { path = "/", pathType, backend } of http?.paths ?? []) {
@@ -110,7 +128,14 @@ export function buildRoutingTable(ingresses: readonly WithObjectMeta<Ingress>[])
         if (site.found.some((one) => one.path === path && one.type === type)) continue;
         const isRewritten = (target || path) !== path;
         const isPattern = isRewritten || annotation("use-regex") === "true";
-        site.found.push({ path, type, isPattern, backend: toServiceBackend(ingress, backend), ...(isRewritten && { target }), largestBody });
+        site.found.push({
+          path,
+          type,
+          isPattern,
+          backend: toServiceBackend(ingress, backend),
+          ...(isRewritten && { target }),
+          largestBody,
+        });
       }
     }
   }

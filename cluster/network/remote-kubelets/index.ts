@@ -1,19 +1,21 @@
 /**
- * Kubelets outside of this process, for an API server whose cluster has none of its own: it asks them for logs and streams at the places that their Node objects
- * say, as kube-apiserver does. Sources: pkg/kubelet/client/kubelet_client.go, pkg/registry/core/pod/strategy.go.
+ * Kubelets outside of this process, for an API server whose cluster has none of its own: it asks them for logs and
+ * streams at the places that their Node objects say, as kube-apiserver does. Sources:
+ * pkg/kubelet/client/kubelet_client.go, pkg/registry/core/pod/strategy.go.
  */
+
+import { once } from "node:events";
 import { request } from "node:http";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSafely, type TLSSocket } from "node:tls";
-import { once } from "node:events";
-import type { Informers } from "../../../client/client.js";
-import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
-import type { KubeletPlace } from "../../../kubelet/node/status.js";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
+import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
+import type { Informers } from "../../../client/client.js";
+import type { KubeletPlace } from "../../../kubelet/node/status.js";
 import type { KeyAndCert } from "../../../server/auth/ca.js";
 import type { ContainerReference, LogStream, StreamingRuntime } from "../../../server/streams/pods.js";
-import { portForwardOverWebSocket, execOverWebSocket } from "./streams.js";
+import { execOverWebSocket, portForwardOverWebSocket } from "./streams.js";
 
 const DIAL_TIMEOUT_MS = 30_000;
 
@@ -30,7 +32,16 @@ const unreachable = (): Error => Object.assign(new Error("connect: no route to h
 /** The parameters of `pods/log` as a kubelet takes them. */
 function logQuery(options: PodLogOptions): string {
   const query = new URLSearchParams();
-  for (const name of ["follow", "limitBytes", "previous", "sinceSeconds", "sinceTime", "stream", "tailLines", "timestamps"] as const) {
+  for (const name of [
+    "follow",
+    "limitBytes",
+    "previous",
+    "sinceSeconds",
+    "sinceTime",
+    "stream",
+    "tailLines",
+    "timestamps",
+  ] as const) {
     const value = options[name];
     if (value !== undefined && value !== null) query.set(name, String(value));
   }
@@ -56,7 +67,8 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
     );
     return place ? dial(place) : Promise.reject(unreachable());
   };
-  const containerPath = (root: string, { namespace, pod, container }: ContainerReference): string => `/${root}/${namespace}/${pod}/${container}`;
+  const containerPath = (root: string, { namespace, pod, container }: ContainerReference): string =>
+    `/${root}/${namespace}/${pod}/${container}`;
   const execOrAttach: StreamingRuntime["exec"] = async (target, command, streams, terminal) => {
     const { stdin, stdout, stderr } = streams;
     const query = new URLSearchParams({
@@ -73,7 +85,10 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
   return {
     async logs(target, options): Promise<LogStream> {
       const connection = await dialPodKubelet(target.namespace, target.pod);
-      const asked = request({ createConnection: () => connection as never, path: containerPath("containerLogs", target) + logQuery(options) });
+      const asked = request({
+        createConnection: () => connection as never,
+        path: containerPath("containerLogs", target) + logQuery(options),
+      });
       asked.end();
       const [response] = await once(asked, "response");
       const end = (): void => void connection.destroy();
@@ -86,7 +101,10 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
     exec: execOrAttach,
     attach: (target, streams) => execOrAttach(target, [], streams, undefined),
     async forward({ namespace, pod }, port) {
-      return portForwardOverWebSocket(await dialPodKubelet(namespace, pod), `/portForward/${namespace}/${pod}?port=${port}`);
+      return portForwardOverWebSocket(
+        await dialPodKubelet(namespace, pod),
+        `/portForward/${namespace}/${pod}?port=${port}`,
+      );
     },
     async connect(address, port) {
       const nodes = informers().informer<Node>(NODES).list();

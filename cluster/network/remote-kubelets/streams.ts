@@ -1,8 +1,11 @@
-/** Commands and ports of pods over the WebSocket of a kubelet. Sources: client-go tools/remotecommand websocket.go, cri-streaming portforward websocket.go. */
+/**
+ * Commands and ports of pods over the WebSocket of a kubelet. Sources: client-go tools/remotecommand websocket.go,
+ * cri-streaming portforward websocket.go.
+ */
 import { once } from "node:events";
+import type { IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
 import { finished } from "node:stream/promises";
-import type { IncomingMessage } from "node:http";
 import { WebSocket } from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
 import { Channels } from "../../../server/streams/channels.js";
@@ -36,7 +39,10 @@ function parseExitCode(text: string): number {
 
 /** A WebSocket to a kubelet. Rejects with the text of its refusal. `connection`: made for this request. */
 async function openSocket(connection: Duplex, path: string, protocols: readonly string[]): Promise<WebSocket> {
-  const socket = new WebSocket(`ws://kubelet${path}`, [...protocols], { createConnection: () => connection as never, perMessageDeflate: false });
+  const socket = new WebSocket(`ws://kubelet${path}`, [...protocols], {
+    createConnection: () => connection as never,
+    perMessageDeflate: false,
+  });
   return new Promise((resolve, reject) => {
     socket.once("open", () => resolve(socket));
     socket.once("error", reject);
@@ -50,7 +56,12 @@ async function openSocket(connection: Duplex, path: string, protocols: readonly 
 }
 
 /** `path`: with the query that says which streams there are. */
-export async function execOverWebSocket(connection: Duplex, path: string, streams: CommandStreams, terminal?: TerminalSize): Promise<ContainerSession> {
+export async function execOverWebSocket(
+  connection: Duplex,
+  path: string,
+  streams: CommandStreams,
+  terminal?: TerminalSize,
+): Promise<ContainerSession> {
   const socket = await openSocket(connection, path, PROTOCOLS);
   const channels = new Channels(socket, CHANNELS, socket.protocol, systemClock);
   let status = "";
@@ -66,7 +77,8 @@ export async function execOverWebSocket(connection: Duplex, path: string, stream
     streams.stdin.pipe(channels.writer(STDIN), { end: false });
     streams.stdin.once("end", () => socket.protocol === PROTOCOLS[0] && socket.send(Buffer.of(CLOSE, STDIN)));
   }
-  const resize = ({ columns, rows }: TerminalSize): void => channels.send(RESIZE, Buffer.from(JSON.stringify({ Width: columns, Height: rows })));
+  const resize = ({ columns, rows }: TerminalSize): void =>
+    channels.send(RESIZE, Buffer.from(JSON.stringify({ Width: columns, Height: rows })));
   if (terminal) resize(terminal);
   return {
     exited: once(socket, "close")

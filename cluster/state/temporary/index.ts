@@ -3,8 +3,8 @@ import { mkdtempSync, rmdirSync, rmSync } from "node:fs";
 import { lstat, readdir, rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { setProcessTempFolder, getProcessTempFolder } from "./process-folder.js";
 import { isOrphaned, processPrefix } from "./owner.js";
+import { getProcessTempFolder, setProcessTempFolder } from "./process-folder.js";
 
 const REMOVAL = { recursive: true, force: true, maxRetries: 3 } as const;
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
@@ -26,8 +26,8 @@ function removeAll(): void {
 }
 
 /**
- * Removes the folders, then lets the signal end the process as it would without a listener. If the program has its own listener, that decides how the process
- * ends.
+ * Removes the folders, then lets the signal end the process as it would without a listener. If the program has its own
+ * listener, that decides how the process ends.
  */
 const onSignal = Object.assign(
   (signal: NodeJS.Signals): void => {
@@ -69,7 +69,10 @@ export function processTempFolder(): string {
   return folder;
 }
 
-/** The parent folder of all places. It stays while there are other folders, because making and removing it takes longer than the rest of a fork's start. */
+/**
+ * The parent folder of all places. It stays while there are other folders, because making and removing it takes longer
+ * than the rest of a fork's start.
+ */
 let shared: string | undefined;
 const places = new Set<string>();
 let count = 0;
@@ -96,7 +99,8 @@ export async function removeFolder(folder: string): Promise<void> {
   }
   keepFolder(folder);
   places.delete(folder);
-  if (!shared || places.size > 0 || [...folders].some((other) => other !== shared && other !== getProcessTempFolder())) return;
+  if (!shared || places.size > 0 || [...folders].some((other) => other !== shared && other !== getProcessTempFolder()))
+    return;
   const last = shared;
   shared = undefined;
   await removeFolder(last);

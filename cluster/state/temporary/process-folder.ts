@@ -7,7 +7,10 @@ import { realProcess } from "../../identity/process.js";
 const FOLDER_KEY = Symbol.for("mockube.lasting");
 const known = realProcess as { [FOLDER_KEY]?: string };
 
-/** This function belongs to the process itself: one from this module would keep everything in memory that Jest has loaded for a test file. */
+/**
+ * This function belongs to the process itself: one from this module would keep everything in memory that Jest has
+ * loaded for a test file.
+ */
 const removeAtEnd: (remove: typeof rmSync, folder: string) => void = runInThisContext(
   '(remove, folder) => void process.once("exit", () => remove(folder, { recursive: true, force: true }))',
 );
@@ -19,7 +22,9 @@ export function setProcessTempFolder(folder: string): void {
   removeAtEnd(rmSync, folder);
 }
 
-/** For a worker thread, which may be ended without notice. If it writes to the folder later, the folder is made again. */
+/**
+ * For a worker thread, which may be ended without notice. If it writes to the folder later, the folder is made again.
+ */
 export function removeProcessTempFolder(): void {
   if (known[FOLDER_KEY] !== undefined) rmSync(known[FOLDER_KEY], { recursive: true, force: true });
 }

@@ -4,8 +4,8 @@ import type { Socket } from "node:net";
 /** The clients outside the control plane, as the skipping clock sees them. */
 export interface ClientTracker {
   /**
-   * A request waits for its answer, or a client is connected to a container. A request whose answer has begun does not count, because a watch may stay open for
-   * ever.
+   * A request waits for its answer, or a client is connected to a container. A request whose answer has begun does not
+   * count, because a watch may stay open for ever.
    */
   readonly hasPendingRequests: boolean;
   /** Clients are connected, and may react to changes. */
@@ -22,12 +22,15 @@ export interface ClientTracker {
 const STREAMING_PATH = /\/(exec|attach|portforward)\b/;
 /** Requests that wait for the cluster's time to pass. */
 const WAIT_PATH = /^\/mockube\/wait\b/;
-/** Requests that programs repeat all the time, such as leader election and health checks. They do not show that a client waits. */
+/**
+ * Requests that programs repeat all the time, such as leader election and health checks. They do not show that a client
+ * waits.
+ */
 const BACKGROUND_PATH = /^\/(apis\/coordination\.k8s\.io\/|healthz|livez|readyz|metrics|mockube\/)/;
 
 /**
- * A client that deletes a pod by name waits until it is gone. kubectl sends two more requests before it watches, and would wait for ever if a pod with the same
- * name appeared in between.
+ * A client that deletes a pod by name waits until it is gone. kubectl sends two more requests before it watches, and
+ * would wait for ever if a pod with the same name appeared in between.
  */
 const NAMED_POD = /\/pods\/[^/?]+(\?|$)/;
 const WATCH = /[?&]watch=(1|true)\b/;

@@ -1,7 +1,7 @@
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import { steadyClock } from "../../../client/clock/steady-clock.js";
 import type { Timer } from "../../../client/component/types.js";
-import { createClientTracker, type ClientTracker } from "./client-tracker.js";
+import { type ClientTracker, createClientTracker } from "./client-tracker.js";
 
 /** A clock that follows the machine's, and can leap ahead of it. */
 export interface SkippingClock extends ManualClock {

@@ -18,13 +18,25 @@ export interface SkipState {
 export const REACTION_MS = 20;
 /** After this time without a request, time skips more and more slowly. */
 const SLOWDOWN_AFTER_MS = 1000;
-/** The length of each pause then, as a share of the time since the last request: this slows down endless processes such as a crashing container. */
+/**
+ * The length of each pause then, as a share of the time since the last request: this slows down endless processes such
+ * as a crashing container.
+ */
 const SLOWDOWN_RATIO = 1 / 8;
 /** The number of leaps without a pause if no client is connected. */
 const FREE_LEAPS = 100;
 
 /** How long to wait before time may skip, in milliseconds; 0: now. */
-export function delayBeforeSkip({ now, dueIn, isAsked, isWatched, lastAsked, lastChange, lastLeap, leaps }: SkipState): number {
+export function delayBeforeSkip({
+  now,
+  dueIn,
+  isAsked,
+  isWatched,
+  lastAsked,
+  lastChange,
+  lastLeap,
+  leaps,
+}: SkipState): number {
   if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
   // the timer is due at once anyway
   if (dueIn <= 1) return 2;

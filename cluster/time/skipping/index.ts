@@ -3,7 +3,7 @@ import type { ActivityTracker } from "../../../client/component/types.js";
 import type { Store } from "../../../storage/index.js";
 import { watchRelevantChanges } from "../changes.js";
 import type { SkippingClock } from "./clock.js";
-import { type SkipState, delayBeforeSkip } from "./delay.js";
+import { delayBeforeSkip, type SkipState } from "./delay.js";
 
 interface SkippingOptions {
   readonly clock: SkippingClock;
@@ -15,7 +15,10 @@ interface SkippingOptions {
   onError(error: unknown): void;
 }
 
-/** How long in real time the work of a due timer may take before the next timer runs: a webhook may be slow, and other timers wait. */
+/**
+ * How long in real time the work of a due timer may take before the next timer runs: a webhook may be slow, and other
+ * timers wait.
+ */
 const TIMER_WORK_TIMEOUT_MS = 100;
 
 /** Moves the clock to the next timer that matters, whenever the cluster is idle. */
@@ -44,7 +47,10 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
     });
   const rest = async (): Promise<void> => {
     let limit: NodeJS.Timeout | undefined;
-    await Promise.race([activity.idle(), new Promise((resolve) => (limit = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS)))]);
+    await Promise.race([
+      activity.idle(),
+      new Promise((resolve) => (limit = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS))),
+    ]);
     clearTimeout(limit);
   };
   const moment = (): SkipState => ({

@@ -3,8 +3,12 @@ import { isSkipping } from "./clock.js";
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
-/** The same client or object. With a skipping clock, each call counts as a sign that a client waits, so that time does not slow down. */
-export const trackCalls = <T extends object>(clock: Clock, client: T): T => (isSkipping(clock) ? reportCalls(client, clock.clientTracker.noteRequest) : client);
+/**
+ * The same client or object. With a skipping clock, each call counts as a sign that a client waits, so that time does
+ * not slow down.
+ */
+export const trackCalls = <T extends object>(clock: Clock, client: T): T =>
+  isSkipping(clock) ? reportCalls(client, clock.clientTracker.noteRequest) : client;
 
 /** An object that reports its calls, and those of the clients that it returns: `client.as(…)`, `client.resource(…)`. */
 function reportCalls<T extends object>(inner: T, onCall: () => void): T {

@@ -1,10 +1,13 @@
-/** Clients of the API server that use the token of their pod's service account. Source: test/images/agnhost/inclusterclient and openidmetadata. */
+/**
+ * Clients of the API server that use the token of their pod's service account. Source:
+ * test/images/agnhost/inclusterclient and openidmetadata.
+ */
 import { createHash, createPublicKey, type JsonWebKey, verify } from "node:crypto";
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { log } from "../go/log.js";
-import { type WebPage, textAt } from "../web/client.js";
+import { textAt, type WebPage } from "../web/client.js";
 import type { AgnhostCommand } from "./servers.js";
 
 const FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -19,7 +22,11 @@ function ask(process: Process, url: string, token = read(process, `${FOLDER}/tok
 
 /** The same with the API server's address from the pod's environment. */
 export function askApi(process: Process, path: string, token?: string): Promise<WebPage> {
-  return ask(process, `https://${process.env.get("KUBERNETES_SERVICE_HOST")}:${process.env.get("KUBERNETES_SERVICE_PORT")}${path}`, token);
+  return ask(
+    process,
+    `https://${process.env.get("KUBERNETES_SERVICE_HOST")}:${process.env.get("KUBERNETES_SERVICE_PORT")}${path}`,
+    token,
+  );
 }
 
 export const inClusterClient: AgnhostCommand = async (process, words) => {
@@ -59,15 +66,19 @@ async function validate(process: Process, token: string, audience: string): Prom
   const { status, text } = await ask(process, `${iss}/.well-known/openid-configuration`);
   if (status !== 200) throw new Error(`${status}: ${text}`);
   const { issuer, jwks_uri: keysAt } = JSON.parse(text) as { issuer: string; jwks_uri: string };
-  if (issuer !== iss) throw new Error(`oidc: issuer did not match the issuer returned by provider, expected "${iss}" got "${issuer}"`);
+  if (issuer !== iss)
+    throw new Error(`oidc: issuer did not match the issuer returned by provider, expected "${iss}" got "${issuer}"`);
   await log(process, `OK: Constructed OIDC provider for issuer ${iss}`);
   const { keys } = JSON.parse((await ask(process, keysAt)).text) as { keys: (JsonWebKey & { kid: string })[] };
   const jwk = keys.find((key) => key.kid === kid);
   const key = jwk && { key: createPublicKey({ key: jwk, format: "jwk" }), dsaEncoding: "ieee-p1363" as const };
   const isSigned =
-    key !== undefined && ["RS256", "ES256"].includes(alg) && verify("sha256", Buffer.from(`${head}.${body}`), key, Buffer.from(signature ?? "", "base64url"));
+    key !== undefined &&
+    ["RS256", "ES256"].includes(alg) &&
+    verify("sha256", Buffer.from(`${head}.${body}`), key, Buffer.from(signature ?? "", "base64url"));
   if (!isSigned) throw new Error("failed to verify signature: failed to verify id token signature");
-  if (![aud].flat().includes(audience)) throw new Error(`oidc: expected audience "${audience}" got ${JSON.stringify([aud].flat())}`);
+  if (![aud].flat().includes(audience))
+    throw new Error(`oidc: expected audience "${audience}" got ${JSON.stringify([aud].flat())}`);
   if (exp * 1000 < process.now()) throw new Error("oidc: token is expired");
   await log(process, "OK: Validated signature on JWT");
   await log(process, "OK: Got valid claims from token!");

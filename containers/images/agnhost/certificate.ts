@@ -1,4 +1,7 @@
-/** `/localhost.crt` and `/localhost.key`. They are made when a container reads one of them, so the repository needs no private key. */
+/**
+ * `/localhost.crt` and `/localhost.key`. They are made when a container reads one of them, so the repository needs no
+ * private key.
+ */
 import { type FileEntry, file } from "../../files/layer.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import { selfSigned } from "./self-signed.js";
@@ -13,4 +16,7 @@ const made = (part: "cert" | "key"): FileEntry => ({
   },
 });
 
-export const LOCALHOST: Readonly<Record<string, FileEntry>> = { "localhost.crt": made("cert"), "localhost.key": made("key") };
+export const LOCALHOST: Readonly<Record<string, FileEntry>> = {
+  "localhost.crt": made("cert"),
+  "localhost.key": made("key"),
+};

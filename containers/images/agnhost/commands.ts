@@ -34,12 +34,24 @@ const LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 const upTo = (number: number): number => Math.floor(Math.random() * number);
 
 export const logsGenerator: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { "log-lines-total": 0, "run-duration": "0s" }, { t: "log-lines-total", d: "run-duration" });
+  const { flags } = readFlags(
+    words,
+    { "log-lines-total": 0, "run-duration": "0s" },
+    { t: "log-lines-total", d: "run-duration" },
+  );
   const total = flags["log-lines-total"];
   const duration = readDuration(flags["run-duration"]);
-  if (duration === undefined) throw new FlagError(`invalid argument "${flags["run-duration"]}" for "-d, --run-duration" flag: time: invalid duration`);
+  if (duration === undefined)
+    throw new FlagError(
+      `invalid argument "${flags["run-duration"]}" for "-d, --run-duration" flag: time: invalid duration`,
+    );
   if (total <= 0 || duration <= 0) {
-    await log(process, total <= 0 ? `Invalid total number of lines: ${total}` : `Invalid duration: ${flags["run-duration"]}`, "F", "logs_generator.go:65");
+    await log(
+      process,
+      total <= 0 ? `Invalid total number of lines: ${total}` : `Invalid duration: ${flags["run-duration"]}`,
+      "F",
+      "logs_generator.go:65",
+    );
     return 255;
   }
   const since = process.now();
@@ -71,7 +83,12 @@ export const dnsServerList = resolverLine("nameserver");
 export const etcHosts: AgnhostCommand = (process) => finish(process.stdout, `${read(process, "/etc/hosts")}\n`);
 
 export const connect: AgnhostCommand = async (process, words) => {
-  const { flags, rest } = readFlags(words, { timeout: "0s", protocol: "tcp", "udp-data": "hostname", "sctp-data": "hostname" });
+  const { flags, rest } = readFlags(words, {
+    timeout: "0s",
+    protocol: "tcp",
+    "udp-data": "hostname",
+    "sctp-data": "hostname",
+  });
   const say = (text: string): Promise<number> => finish(process.stderr, `${text}\n`, 1);
   if (rest.length !== 1) return say(`Error: accepts 1 arg(s), received ${rest.length}`);
   const [target] = rest;
@@ -82,7 +99,10 @@ export const connect: AgnhostCommand = async (process, words) => {
   const limit = readDuration(flags.timeout) || undefined;
   if (!["tcp", "udp", ""].includes(flags.protocol)) return say("TIMEOUT");
   try {
-    if (flags.protocol === "udp") return (await exchangeByUdp(process, address, Number(port), `${flags["udp-data"]}\n`, limit)) ? 0 : await say("REFUSED");
+    if (flags.protocol === "udp")
+      return (await exchangeByUdp(process, address, Number(port), `${flags["udp-data"]}\n`, limit))
+        ? 0
+        : await say("REFUSED");
     (await withTimeout(process, limit, dial(process, address, Number(port)))).destroy();
     return 0;
   } catch (error) {

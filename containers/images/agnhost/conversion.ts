@@ -1,12 +1,16 @@
-/** The conversion webhook of Kubernetes' own tests, for CronTabs of stable.example.com. Source: test/images/agnhost/crd-conversion-webhook. */
-import { quote } from "../../../api/machinery/field.js";
+/**
+ * The conversion webhook of Kubernetes' own tests, for CronTabs of stable.example.com. Source:
+ * test/images/agnhost/crd-conversion-webhook.
+ */
+
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { quote } from "../../../api/machinery/field.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
-import { failed, notFound, createTextResponse } from "../go/web.js";
-import { type WebHandler, CUT, type WebResponse } from "../web/http.js";
+import { createTextResponse, failed, notFound } from "../go/web.js";
+import { CUT, type WebHandler, type WebResponse } from "../web/http.js";
 import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "./identity.js";
 import { readReview } from "./reviews.js";
 import type { AgnhostCommand } from "./servers.js";
@@ -23,7 +27,8 @@ type Custom = KubeObject & { readonly hostPort?: string; readonly host?: string;
 /** `hostPort` of v1 is `host` and `port` of v2. Error: Failure. */
 function converted(object: Custom, to: string): Custom {
   const { apiVersion: from = "", hostPort, host, port, ...rest } = object;
-  if (to === from) throw new AgnhostConversionError(`conversion from a version to itself should not call the webhook: ${to}`);
+  if (to === from)
+    throw new AgnhostConversionError(`conversion from a version to itself should not call the webhook: ${to}`);
   if (from !== V1 && from !== V2) throw new AgnhostConversionError(`unexpected conversion version ${quote(from)}`);
   if (to !== V1 && to !== V2) throw new AgnhostConversionError(`unexpected conversion version ${quote(to)}`);
   if (from === V1) {
@@ -32,7 +37,9 @@ function converted(object: Custom, to: string): Custom {
     if (parts.length !== 2) throw new AgnhostConversionError(`invalid hostPort value \`${hostPort}\``);
     return { ...rest, apiVersion: to, host: parts[0] as string, port: parts[1] as string };
   }
-  return host === undefined && port === undefined ? { ...object, apiVersion: to } : { ...rest, apiVersion: to, hostPort: `${host ?? ""}:${port ?? ""}` };
+  return host === undefined && port === undefined
+    ? { ...object, apiVersion: to }
+    : { ...rest, apiVersion: to, hostPort: `${host ?? ""}:${port ?? ""}` };
 }
 
 interface ConversionReview {
@@ -62,7 +69,9 @@ function answered({ kind, apiVersion, request }: ConversionReview): WebResponse 
 async function convert(process: Process, type: string, body: string): Promise<WebResponse> {
   const undecoded = (why: string): string => `failed to deserialize body (${body}) with error ${why}`;
   const review =
-    type === "application/json" ? readReview<ConversionReview>(body, "ConversionReview", REVIEWS, undecoded) : `invalid Content-Type header \`${type}\``;
+    type === "application/json"
+      ? readReview<ConversionReview>(body, "ConversionReview", REVIEWS, undecoded)
+      : `invalid Content-Type header \`${type}\``;
   if (typeof review !== "string") return answered(review);
   await log(process, review, "E", "framework.go:139");
   return failed(review, 400);

@@ -31,14 +31,26 @@ export const portForwardTester: AgnhostCommand = async (process) => {
         connection.on("close", resolve);
       });
       await process.until(received);
-      if (data.length < expected.length) return await say(`Expected to read ${expected.length} bytes from client, but got ${data.length} instead. err=EOF`, 2);
-      if (!data.startsWith(expected)) return await say(`Expect to read ${quote(expected)}, but got ${quote(data.slice(0, expected.length))}. err=<nil>`, 3);
+      if (data.length < expected.length)
+        return await say(
+          `Expected to read ${expected.length} bytes from client, but got ${data.length} instead. err=EOF`,
+          2,
+        );
+      if (!data.startsWith(expected))
+        return await say(
+          `Expect to read ${quote(expected)}, but got ${quote(data.slice(0, expected.length))}. err=<nil>`,
+          3,
+        );
       await say("Received expected client data");
     }
     const numbers: number[] = [];
     for (const name of ["CHUNKS", "CHUNK_SIZE", "CHUNK_INTERVAL"]) {
       const text = process.env.get(name) ?? "";
-      if (!/^-?\d+$/.test(text)) return await say(`Error parsing ${name} ${quote(text)}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`, 1);
+      if (!/^-?\d+$/.test(text))
+        return await say(
+          `Error parsing ${name} ${quote(text)}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`,
+          1,
+        );
       numbers.push(Number(text));
     }
     const [chunks, size, interval] = numbers;

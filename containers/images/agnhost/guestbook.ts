@@ -4,7 +4,7 @@ import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
-import { failed, notFound, createTextResponse } from "../go/web.js";
+import { createTextResponse, failed, notFound } from "../go/web.js";
 import { textFrom } from "../web/client.js";
 import type { WebHandler } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
@@ -40,7 +40,11 @@ export const guestbook: AgnhostCommand = async (process, words) => {
   };
 
   const answer: WebHandler = async ({ path, query }, child) => {
-    const [cmd, key, value] = [(query.get("cmd") ?? "").toLowerCase(), query.get("key") ?? "", query.get("value") ?? ""];
+    const [cmd, key, value] = [
+      (query.get("cmd") ?? "").toLowerCase(),
+      query.get("key") ?? "",
+      query.get("value") ?? "",
+    ];
     if (path === "/register") {
       const host = query.get("host") ?? "";
       await log(child, `GET /register?host=${host}`);
@@ -64,7 +68,13 @@ export const guestbook: AgnhostCommand = async (process, words) => {
     if (cmd !== "get" && cmd !== "set") return failed(`unsupported cmd: '${cmd}'`, 400);
     if (cmd === "set" && key === "") return failed("cannot set with empty key.", 400);
     try {
-      return createTextResponse(await ask(child, cmd === "get" ? "agnhost-replica" : "agnhost-primary", `/${cmd}?${new URLSearchParams({ key, value })}`));
+      return createTextResponse(
+        await ask(
+          child,
+          cmd === "get" ? "agnhost-replica" : "agnhost-primary",
+          `/${cmd}?${new URLSearchParams({ key, value })}`,
+        ),
+      );
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       return failed(`encountered error: ${error}`, 417);

@@ -4,18 +4,26 @@ import { formatDuration } from "../../../api/kinds/time.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { log } from "../go/log.js";
-import { notFound, createTextResponse } from "../go/web.js";
+import { createTextResponse, notFound } from "../go/web.js";
 import { acceptConnections } from "../listener.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
-const FLAGS = { port: 5000, "http-port": 8080, "delay-unhealthy-sec": -1, service: "", "tls-cert-file": "", "tls-private-key-file": "" };
+const FLAGS = {
+  port: 5000,
+  "http-port": 8080,
+  "delay-unhealthy-sec": -1,
+  service: "",
+  "tls-cert-file": "",
+  "tls-private-key-file": "",
+};
 const [SERVING, NOT_SERVING] = [1, 2];
 const [OK, NOT_FOUND, UNIMPLEMENTED] = [0, 5, 12];
 const PREFIX = 5;
 
 /** The only field of a HealthCheckRequest, after the five-byte prefix of each message. */
-const serviceIn = (message: Buffer): string => (message[PREFIX] === 0x0a ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "");
+const serviceIn = (message: Buffer): string =>
+  message[PREFIX] === 0x0a ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "";
 
 function answer(stream: ServerHttp2Stream, code: number, text: string, status?: number): void {
   const trailers = { "grpc-status": String(code), ...(text ? { "grpc-message": text } : {}) };
@@ -60,7 +68,8 @@ export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
     return await serve(process, [
       [
         flags["http-port"],
-        ({ path }, child) => (path === "/make-not-serving" ? mark(true)(child) : path === "/make-serving" ? mark(false)(child) : notFound()),
+        ({ path }, child) =>
+          path === "/make-not-serving" ? mark(true)(child) : path === "/make-serving" ? mark(false)(child) : notFound(),
       ],
     ]);
   } finally {

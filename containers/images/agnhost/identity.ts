@@ -1,6 +1,6 @@
 /** The TLS certificates of agnhost's servers. Source: Go's crypto/tls LoadX509KeyPair. */
 import { ProcessEnded, SystemError } from "../../errors.js";
-import { type TlsIdentity, securing } from "../../kernel/secure.js";
+import { securing, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { log } from "../go/log.js";
 
@@ -12,8 +12,14 @@ export const LOG_FLAGS = { v: 0, vmodule: "", "log-flush-frequency": "5s", "logg
 /** The exit code of klog's fatal errors. */
 export const FATAL = 255;
 
-/** Reads certificate and key. Undefined: that failed, and was logged. `from`: the source file in upstream's log line. */
-export async function identityOf(process: Process, flags: Readonly<typeof TLS_FLAGS>, from: string): Promise<TlsIdentity | undefined> {
+/**
+ * Reads certificate and key. Undefined: that failed, and was logged. `from`: the source file in upstream's log line.
+ */
+export async function identityOf(
+  process: Process,
+  flags: Readonly<typeof TLS_FLAGS>,
+  from: string,
+): Promise<TlsIdentity | undefined> {
   const read = (path: string): Uint8Array => {
     try {
       return process.files.read(path);
@@ -25,13 +31,19 @@ export async function identityOf(process: Process, flags: Readonly<typeof TLS_FL
   try {
     const identity = { cert: read(flags["tls-cert-file"]), key: read(flags["tls-private-key-file"]) };
     for (const [what, text] of Object.entries({ certificate: identity.cert, key: identity.key }))
-      if (!Buffer.from(text).includes("-----BEGIN ")) throw new Error(`tls: failed to find any PEM data in ${what} input`);
+      if (!Buffer.from(text).includes("-----BEGIN "))
+        throw new Error(`tls: failed to find any PEM data in ${what} input`);
     securing(identity, () => {});
     return identity;
   } catch (error) {
     if (error instanceof ProcessEnded) throw error;
     const { message } = error as Error;
-    await log(process, message.includes("key values mismatch") ? "tls: private key does not match public key" : message, "F", from);
+    await log(
+      process,
+      message.includes("key values mismatch") ? "tls: private key does not match public key" : message,
+      "F",
+      from,
+    );
     return undefined;
   }
 }

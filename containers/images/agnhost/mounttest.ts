@@ -23,10 +23,17 @@ const INITIAL = "mount-tester new file\n";
 const PAUSE = 2000;
 
 /** The numbers of file systems in statfs; unknown ones have ext4's. */
-const MAGIC: Readonly<Record<string, string>> = { tmpfs: "tmpfs", overlay: "2035054128", xfs: "1481003842", nfs: "26985", ext4: "61267" };
+const MAGIC: Readonly<Record<string, string>> = {
+  tmpfs: "tmpfs",
+  overlay: "2035054128",
+  xfs: "1481003842",
+  nfs: "26985",
+  ext4: "61267",
+};
 
 /** An error of Go's os package: `open /x: no such file or directory`. */
-const because = (call: string, path: string, error: SystemError): string => `${call} ${path}: ${error.message.toLowerCase()}`;
+const because = (call: string, path: string, error: SystemError): string =>
+  `${call} ${path}: ${error.message.toLowerCase()}`;
 
 function fsType({ files }: Process, path: string): string {
   const real = `${files.real(path)}/`;

@@ -1,7 +1,8 @@
 /** Source: test/images/agnhost/netexec. */
-import { quote } from "../../../api/machinery/field.js";
+
 import { goPlain } from "../../../api/kinds/go-fmt.js";
 import { formatDuration } from "../../../api/kinds/time.js";
+import { quote } from "../../../api/machinery/field.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Process } from "../../program.js";
@@ -10,9 +11,9 @@ import { NameError, Unreachable } from "../../shell/system/connection.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf, readDuration } from "../go/format.js";
 import { log } from "../go/log.js";
-import { failed, notFound, redirected, createTextResponse } from "../go/web.js";
+import { createTextResponse, failed, notFound, redirected } from "../go/web.js";
 import { textFrom } from "../web/client.js";
-import type { WebHandler, WebResponse, WebRequest } from "../web/http.js";
+import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
 import { identityOf, TLS_FLAGS } from "./identity.js";
 import { serve } from "./serving.js";
 import { askByUdp, serveUdp, UdpError } from "./udp.js";
@@ -46,8 +47,12 @@ function nowText(process: Process, since: number): string {
 async function shell(process: Process, command: string): Promise<{ output?: string; error?: string }> {
   const { reader, writer } = pipe();
   reader.hold();
-  const read = (): Promise<Uint8Array | undefined> => process.until(new Promise((resolve) => reader.source?.take(resolve)));
-  const child = process.run({ args: ["/bin/sh", "-c", command], descriptors: new Map([...process.descriptors, [1, writer], [2, writer]]) });
+  const read = (): Promise<Uint8Array | undefined> =>
+    process.until(new Promise((resolve) => reader.source?.take(resolve)));
+  const child = process.run({
+    args: ["/bin/sh", "-c", command],
+    descriptors: new Map([...process.descriptors, [1, writer], [2, writer]]),
+  });
   const output = (await allOf(process, { read, unread() {} })).toString();
   reader.release();
   const code = await process.until(child.exited);
@@ -55,29 +60,39 @@ async function shell(process: Process, command: string): Promise<{ output?: stri
 }
 
 async function dial(process: Process, request: WebRequest): Promise<WebResponse> {
-  const [host, port, path, protocol, tries] = ["host", "port", "request", "protocol", "tries"].map((name) => request.query.get(name) ?? "");
+  const [host, port, path, protocol, tries] = ["host", "port", "request", "protocol", "tries"].map(
+    (name) => request.query.get(name) ?? "",
+  );
   await log(process, `GET /dial?host=${host}&protocol=${protocol}&port=${port}&request=${path}&tries=${tries}`);
   const count = tries === "" ? 1 : readInt(tries);
-  if (count === undefined) return failed(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
+  if (count === undefined)
+    return failed(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
   if (path === "") return failed("request parameter not specified. <nil>", 400);
   if (!["", "http", "udp"].includes(protocol.toLowerCase())) return failed(`unsupported protocol. ${protocol}`, 400);
   const [errors, responses]: [string[], string[]] = [[], []];
   for (let i = 0; i < Math.min(count, 1000); i++)
     try {
       const isUdp = protocol.toLowerCase() === "udp";
-      responses.push(await (isUdp ? askByUdp(process, host, Number(port), path) : textFrom(process, host, Number(port), `/${path}`)));
+      responses.push(
+        await (isUdp ? askByUdp(process, host, Number(port), path) : textFrom(process, host, Number(port), `/${path}`)),
+      );
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      if (error instanceof NameError) return failed(`host and/or port param are invalid. lookup ${host}: no such host`, 400);
+      if (error instanceof NameError)
+        return failed(`host and/or port param are invalid. lookup ${host}: no such host`, 400);
       if (error instanceof UdpError) {
         errors.push(error.message);
         continue;
       }
       const text =
-        error instanceof SystemError || error instanceof Unreachable ? `dial tcp ${host}:${port}: connect: ${error.message.toLowerCase()}` : String(error);
+        error instanceof SystemError || error instanceof Unreachable
+          ? `dial tcp ${host}:${port}: connect: ${error.message.toLowerCase()}`
+          : String(error);
       errors.push(`Get "http://${host}:${port}/${path}": ${text}`);
     }
-  return createTextResponse(jsonOf({ ...(responses.at(-1) ? { responses } : {}), ...(errors.length > 0 ? { errors } : {}) }));
+  return createTextResponse(
+    jsonOf({ ...(responses.at(-1) ? { responses } : {}), ...(errors.length > 0 ? { errors } : {}) }),
+  );
 }
 
 /** The file in a multipart form. */
@@ -117,30 +132,48 @@ export async function netexec(process: Process, words: readonly string[]): Promi
     "/hostName": quiet("GET /hostName", hostname),
     "/healthz": quiet("GET /healthz", () => createTextResponse("", isReady ? 200 : 412)),
     "/readyz": quiet("GET /readyz", () =>
-      isStopping ? createTextResponse("shutting down", 503) : isReady ? createTextResponse("ok") : createTextResponse("", 412),
+      isStopping
+        ? createTextResponse("shutting down", 503)
+        : isReady
+          ? createTextResponse("ok")
+          : createTextResponse("", 412),
     ),
     "/dial": dial,
     async "/echo"(child, request) {
       const [msg, code] = [formValue(request, "msg"), formValue(request, "code")];
       await log(child, `GET /echo?msg=${msg}&code=${code}`);
       const status = code === "" ? 200 : readInt(code);
-      return status === undefined ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`) : createTextResponse(msg, status);
+      return status === undefined
+        ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
+        : createTextResponse(msg, status);
     },
     async "/header"(child, request) {
       const key = formValue(request, "key");
       await log(child, key ? `GET /header?key=${key}` : "GET /header");
       if (key) return createTextResponse(String(request.headers[key.toLowerCase()] ?? ""));
-      const named = Object.entries(request.headers).map(([name, value]) => [name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()), [value].flat()]);
+      const named = Object.entries(request.headers).map(([name, value]) => [
+        name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
+        [value].flat(),
+      ]);
       return createTextResponse(jsonOf(Object.fromEntries(named)));
     },
     async "/exit"(child, request) {
-      const [code, timeout, wait] = [formValue(request, "code"), formValue(request, "timeout"), formValue(request, "wait")];
+      const [code, timeout, wait] = [
+        formValue(request, "code"),
+        formValue(request, "timeout"),
+        formValue(request, "wait"),
+      ];
       await log(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
       const [ms, number] = [wait === "" ? 0 : readDuration(wait), code === "" ? 0 : readInt(code)];
       const allowed = timeout === "" ? 0 : readDuration(timeout);
-      if (allowed === undefined) return createTextResponse(`argument 'timeout' must be a valid golang duration or empty, got ${quote(timeout)}\n`);
-      if (ms === undefined) return createTextResponse(`argument 'wait' must be a valid golang duration or empty, got ${quote(wait)}\n`);
-      if (number === undefined) return createTextResponse(`argument 'code' must be an integer [0-127] or empty, got ${quote(code)}\n`);
+      if (allowed === undefined)
+        return createTextResponse(
+          `argument 'timeout' must be a valid golang duration or empty, got ${quote(timeout)}\n`,
+        );
+      if (ms === undefined)
+        return createTextResponse(`argument 'wait' must be a valid golang duration or empty, got ${quote(wait)}\n`);
+      if (number === undefined)
+        return createTextResponse(`argument 'code' must be an integer [0-127] or empty, got ${quote(code)}\n`);
       await log(
         child,
         `Will begin shutdown in ${formatDuration(ms)}, allowing ${formatDuration(allowed)} for connections to close, then will exit with ${number}`,
@@ -158,7 +191,9 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       const [location, code] = [formValue(request, "location"), formValue(request, "code")];
       await log(child, `${request.method} /redirect?msg=${location}&code=${code}`);
       const status = code === "" ? 302 : readInt(code);
-      return status === undefined ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`) : redirected(location, status);
+      return status === undefined
+        ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
+        : redirected(location, status);
     },
     async "/shell"(child, request) {
       const command = formValue(request, "shellCommand") || formValue(request, "cmd");
@@ -186,7 +221,9 @@ export async function netexec(process: Process, words: readonly string[]): Promi
   const answer: WebHandler = (request, child) => {
     if (override === "") return route(child, request);
     const [path = "", query = ""] = override.split(/\?(.*)/s, 2);
-    return path.startsWith("/") ? route(child, { ...request, method: "GET", target: override, path, query: new URLSearchParams(query) }) : notFound();
+    return path.startsWith("/")
+      ? route(child, { ...request, method: "GET", target: override, path, query: new URLSearchParams(query) })
+      : notFound();
   };
 
   const identity = flags["tls-cert-file"] === "" ? undefined : await identityOf(process, flags, "log.go:245");

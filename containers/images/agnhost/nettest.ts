@@ -1,4 +1,6 @@
-/** A server that writes to its peers, and counts which of them have written to it. Source: test/images/agnhost/nettest. */
+/**
+ * A server that writes to its peers, and counts which of them have written to it. Source: test/images/agnhost/nettest.
+ */
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
@@ -26,13 +28,23 @@ interface NettestState {
 }
 
 interface Endpoints {
-  readonly subsets?: readonly { readonly addresses?: readonly { readonly ip: string }[]; readonly ports?: readonly { readonly port: number }[] }[];
+  readonly subsets?: readonly {
+    readonly addresses?: readonly { readonly ip: string }[];
+    readonly ports?: readonly { readonly port: number }[];
+  }[];
 }
 
-const count = (counts: Record<string, number> | null, name: string): Record<string, number> => ({ ...counts, [name]: (counts?.[name] ?? 0) + 1 });
+const count = (counts: Record<string, number> | null, name: string): Record<string, number> => ({
+  ...counts,
+  [name]: (counts?.[name] ?? 0) + 1,
+});
 const sizeOf = (counts: object | null): number => Object.keys(counts ?? {}).length;
 
-async function contactOthers(process: Process, state: NettestState, { peers, service, namespace }: typeof FLAGS): Promise<void> {
+async function contactOthers(
+  process: Process,
+  state: NettestState,
+  { peers, service, namespace }: typeof FLAGS,
+): Promise<void> {
   const note = (text: string): void => {
     state.Log = [...(state.Log ?? []), text].slice(-MOST_LINES);
   };
@@ -41,7 +53,9 @@ async function contactOthers(process: Process, state: NettestState, { peers, ser
       const { status, text } = await askApi(process, `/api/v1/namespaces/${namespace}/endpoints/${service}`);
       if (status !== 200) throw new Error((JSON.parse(text) as { message: string }).message);
       const { subsets = [] } = JSON.parse(text) as Endpoints;
-      return subsets.flatMap(({ addresses = [], ports = [] }) => addresses.flatMap(({ ip }) => ports.map(({ port }) => `http://${ip}:${port}`)));
+      return subsets.flatMap(({ addresses = [], ports = [] }) =>
+        addresses.flatMap(({ ip }) => ports.map(({ port }) => `http://${ip}:${port}`)),
+      );
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       note(`Unable to read the endpoints for ${namespace}/${service}: ${(error as Error).message}.`);
@@ -51,7 +65,9 @@ async function contactOthers(process: Process, state: NettestState, { peers, ser
   const contact = async (peer: string): Promise<void> => {
     note(`Attempting to contact ${peer}`);
     try {
-      const { text } = await textAt(process, new URL(`${peer}/write`), { body: Buffer.from(jsonOf({ Dest: peer, Source: state.Hostname })) });
+      const { text } = await textAt(process, new URL(`${peer}/write`), {
+        body: Buffer.from(jsonOf({ Dest: peer, Source: state.Hostname })),
+      });
       state.Sent = count(state.Sent, (JSON.parse(text) as { Hostname: string }).Hostname);
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
@@ -74,7 +90,14 @@ async function contactOthers(process: Process, state: NettestState, { peers, ser
 
 export const nettest: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, FLAGS);
-  const state: NettestState = { Hostname: process.machine.hostname, Sent: null, Received: null, Errors: null, Log: null, StillContactingPeers: true };
+  const state: NettestState = {
+    Hostname: process.machine.hostname,
+    Sent: null,
+    Received: null,
+    Errors: null,
+    Log: null,
+    StillContactingPeers: true,
+  };
   const fail = (text: string): void => {
     state.Errors = [...(state.Errors ?? []), text];
   };

@@ -1,8 +1,8 @@
 import { kindText } from "../../../api/kinds/reviews.js";
 
 /**
- * Reads what the API server sends to a webhook: an object of this kind, in one of these versions. Returns the reason when there is none; `undecoded` words it for
- * a text that is no object.
+ * Reads what the API server sends to a webhook: an object of this kind, in one of these versions. Returns the reason
+ * when there is none; `undecoded` words it for a text that is no object.
  */
 export function readReview<T extends { readonly kind?: string; readonly apiVersion?: string }>(
   text: string,
@@ -17,7 +17,8 @@ export function readReview<T extends { readonly kind?: string; readonly apiVersi
     return undecoded(`couldn't get version/kind; json parse error: ${(error as Error).message}`);
   }
   const { kind = "", apiVersion = "" } = value ?? {};
-  for (const [name, given] of Object.entries({ Kind: kind, apiVersion })) if (given === "") return undecoded(`Object '${name}' is missing in '${text}'`);
+  for (const [name, given] of Object.entries({ Kind: kind, apiVersion }))
+    if (given === "") return undecoded(`Object '${name}' is missing in '${text}'`);
   if (kind === wanted && versions.includes(apiVersion)) return value as T;
   return `Unsupported group version kind: ${kindText(apiVersion, kind)}`;
 }

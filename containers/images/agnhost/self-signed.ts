@@ -14,7 +14,10 @@ const text = (tag: number, value: string): Buffer => element(tag, [Buffer.from(v
 export function selfSigned(): TlsIdentity {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const name = sequence([set([sequence([oid(ORGANIZATION), text(12, "Acme Co")])])]);
-  const names = sequence([...["localhost", "example.com"].map((name) => context(DNS_NAME, Buffer.from(name))), context(ADDRESS, Buffer.from([127, 0, 0, 1]))]);
+  const names = sequence([
+    ...["localhost", "example.com"].map((name) => context(DNS_NAME, Buffer.from(name))),
+    context(ADDRESS, Buffer.from([127, 0, 0, 1])),
+  ]);
   const tbs = sequence([
     context(0, unsigned(Buffer.from([2])), true),
     unsigned(Buffer.from([1])),

@@ -5,7 +5,7 @@ import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
-import { failed, notFound, redirected, createTextResponse } from "../go/web.js";
+import { createTextResponse, failed, notFound, redirected } from "../go/web.js";
 import { stop } from "../signals.js";
 import type { WebHandler, WebResponse } from "../web/http.js";
 import { typeOf } from "../web/types.js";
@@ -25,14 +25,16 @@ export const liveness: AgnhostCommand = (process) => {
       ({ path, query }) => {
         const age = process.now() - since;
         if (path === "/started") return createTextResponse(formatDuration(age));
-        if (path === "/healthz") return age > HEALTHY ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
+        if (path === "/healthz")
+          return age > HEALTHY ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
         return path === "/redirect" ? redirected(query.get("loc") ?? "", 302) : notFound();
       },
     ],
   ]);
 };
 
-export const fakeGitServer: AgnhostCommand = (process) => serve(process, [[8000, () => createTextResponse("I am a fake git server")]]);
+export const fakeGitServer: AgnhostCommand = (process) =>
+  serve(process, [[8000, () => createTextResponse("I am a fake git server")]]);
 
 /** http.FileServer */
 function fileReply({ files }: Process, path: string): WebResponse {
@@ -40,12 +42,21 @@ function fileReply({ files }: Process, path: string): WebResponse {
   if (kind === undefined) return notFound();
   if (!files.may(path, "read")) return failed("403 Forbidden", 403);
   if (path.endsWith("/index.html")) return { status: 301, headers: { Location: "./" } };
-  if (kind === "file") return { headers: { "Content-Type": typeOf(path) ?? "text/plain; charset=utf-8", "Accept-Ranges": "bytes" }, body: files.read(path) };
+  if (kind === "file")
+    return {
+      headers: { "Content-Type": typeOf(path) ?? "text/plain; charset=utf-8", "Accept-Ranges": "bytes" },
+      body: files.read(path),
+    };
   if (!path.endsWith("/")) return { status: 301, headers: { Location: `${path.slice(path.lastIndexOf("/") + 1)}/` } };
-  if (files.kind(`${path}index.html`) === "file") return { headers: { "Content-Type": "text/html; charset=utf-8" }, body: files.read(`${path}index.html`) };
+  if (files.kind(`${path}index.html`) === "file")
+    return { headers: { "Content-Type": "text/html; charset=utf-8" }, body: files.read(`${path}index.html`) };
   const names = files.names(path).map((name) => (files.lstat(path + name).kind === "directory" ? `${name}/` : name));
-  const links = names.map((name) => `<a href="${encodeURI(name)}">${name.replace(/&/g, "&amp;").replace(/</g, "&lt;")}</a>\n`).join("");
-  return createTextResponse(`<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${links}</pre>\n`);
+  const links = names
+    .map((name) => `<a href="${encodeURI(name)}">${name.replace(/&/g, "&amp;").replace(/</g, "&lt;")}</a>\n`)
+    .join("");
+  return createTextResponse(
+    `<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${links}</pre>\n`,
+  );
 }
 
 const OPEN = {
@@ -109,7 +120,8 @@ export const porter: AgnhostCommand = async (process, words) => {
   const { env, files } = process;
   const [cert, key] = [env.get("CERT_FILE"), env.get("KEY_FILE")];
   let identity: TlsIdentity | undefined;
-  const known = (): TlsIdentity => (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());
+  const known = (): TlsIdentity =>
+    (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());
   const sites = [...env].flatMap(([name, value]): (readonly [number, WebHandler, TlsIdentity?])[] => {
     const [, isSecure, port] = PORT.exec(name) ?? [];
     const answer: WebHandler = ({ method }) =>
@@ -122,7 +134,10 @@ export const porter: AgnhostCommand = async (process, words) => {
     const [, port] = UDP_PORT.exec(name) ?? [];
     if (port === undefined) continue;
     // the ports close with the container, as this is its main program
-    const own = process.machine.network.bind(Number(port), (_, from) => void own.send(Buffer.from(value), from.address, from.port));
+    const own = process.machine.network.bind(
+      Number(port),
+      (_, from) => void own.send(Buffer.from(value), from.address, from.port),
+    );
     await log(process, `Started UDP server on port ${port}`);
   }
   return serve(process, sites);

@@ -4,7 +4,7 @@ import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { log } from "../go/log.js";
 import { stop } from "../signals.js";
-import { type WebHandler, serveHttp } from "../web/http.js";
+import { serveHttp, type WebHandler } from "../web/http.js";
 
 /** The exit code of Go's runtime after a signal that the program does not handle. */
 const UNASKED = 2;

@@ -6,7 +6,12 @@ import { call } from "../../shell/system/datagrams.js";
 import { addressesOf } from "../../shell/system/dns/resolver.js";
 import { log } from "../go/log.js";
 
-function answerTo(text: string, from: string, hostname: string, port: number): readonly [answer: string | undefined, note: string] {
+function answerTo(
+  text: string,
+  from: string,
+  hostname: string,
+  port: number,
+): readonly [answer: string | undefined, note: string] {
   if (text === "hostname") return [hostname, "Sending udp hostName response"];
   if (text.startsWith("echo ")) return [text.slice(5), `Echoing ${text.slice(5)} to UDP client ${from}`];
   if (text === "clientip") return [from, `Sending clientip back to UDP client ${from}`];
@@ -34,7 +39,13 @@ export class UdpError extends Error {}
 const LIMIT_MS = 5000;
 
 /** The answer to a message; undefined when no program listens there. Errors: Late, SystemError. */
-export async function exchangeByUdp(process: Process, address: string, port: number, text: string, limit: number | undefined): Promise<Uint8Array | undefined> {
+export async function exchangeByUdp(
+  process: Process,
+  address: string,
+  port: number,
+  text: string,
+  limit: number | undefined,
+): Promise<Uint8Array | undefined> {
   const stream = call(process, address, port);
   const { input, output } = connected(process, stream, address);
   try {
@@ -50,7 +61,9 @@ export async function askByUdp(process: Process, host: string, port: number, tex
   const [address] = await addressesOf(process, host);
   if (address === undefined) throw new NameError(host);
   const failed = (why: string): UdpError =>
-    new UdpError(`reading from udp connection failed. err:'read udp ${process.machine.network.address}->${address}:${port}: ${why}'`);
+    new UdpError(
+      `reading from udp connection failed. err:'read udp ${process.machine.network.address}->${address}:${port}: ${why}'`,
+    );
   try {
     const answer = await exchangeByUdp(process, address, port, text, LIMIT_MS);
     if (answer) return Buffer.from(answer).toString();

@@ -3,7 +3,9 @@
 export class FlagError extends Error {}
 
 export type Defaults = Readonly<Record<string, string | number | boolean>>;
-type GoFlags<T extends Defaults> = { readonly [K in keyof T]: T[K] extends boolean ? boolean : T[K] extends number ? number : string };
+type GoFlags<T extends Defaults> = {
+  readonly [K in keyof T]: T[K] extends boolean ? boolean : T[K] extends number ? number : string;
+};
 
 /** Go's strconv.ParseBool; undefined for other texts. */
 const readBoolean = (text: string): boolean | undefined =>
@@ -32,14 +34,25 @@ export function readFlags<T extends Defaults>(
     const [name = "", attached] = isLong
       ? word.slice(2).split(/=(.*)/s, 2)
       : [short[word[1]] ?? "", word.length > 2 ? word.slice(2).replace(/^=/, "") : undefined];
-    if (!Object.hasOwn(defaults, name)) throw new FlagError(isLong ? `unknown flag: --${name}` : `unknown shorthand flag: '${word[1]}' in ${word}`);
+    if (!Object.hasOwn(defaults, name))
+      throw new FlagError(isLong ? `unknown flag: --${name}` : `unknown shorthand flag: '${word[1]}' in ${word}`);
     const kind = typeof defaults[name];
     const text = attached ?? (kind === "boolean" ? "true" : left.shift());
-    if (text === undefined) throw new FlagError(`flag needs an argument: ${isLong ? `--${name}` : `'${word[1]}' in ${word}`}`);
-    const value = kind === "boolean" ? readBoolean(text) : kind === "number" ? (/^-?\d+$/.test(text) ? Number(text) : undefined) : text;
+    if (text === undefined)
+      throw new FlagError(`flag needs an argument: ${isLong ? `--${name}` : `'${word[1]}' in ${word}`}`);
+    const value =
+      kind === "boolean"
+        ? readBoolean(text)
+        : kind === "number"
+          ? /^-?\d+$/.test(text)
+            ? Number(text)
+            : undefined
+          : text;
     if (value === undefined) {
       const parser = kind === "boolean" ? "strconv.ParseBool" : "strconv.ParseInt";
-      throw new FlagError(`invalid argument "${text}" for "--${name}" flag: ${parser}: parsing "${text}": invalid syntax`);
+      throw new FlagError(
+        `invalid argument "${text}" for "--${name}" flag: ${parser}: parsing "${text}": invalid syntax`,
+      );
     }
     flags[name] = value;
   }

@@ -1,7 +1,17 @@
 import type { Process } from "../../program.js";
 
-/** Writes a line as klog does. `from`: the place in the sources; `log.go:245` when a program's standard log goes through klog. */
-export function log(process: Process, text: string, level: "I" | "W" | "E" | "F" = "I", from = "log.go:245"): Promise<void> {
+/**
+ * Writes a line as klog does. `from`: the place in the sources; `log.go:245` when a program's standard log goes through
+ * klog.
+ */
+export function log(
+  process: Process,
+  text: string,
+  level: "I" | "W" | "E" | "F" = "I",
+  from = "log.go:245",
+): Promise<void> {
   const at = new Date(process.now()).toISOString();
-  return process.stderr.write(`${level}${at.slice(5, 7)}${at.slice(8, 10)} ${at.slice(11, 23)}000       1 ${from}] ${text.replace(/\n$/, "")}\n`);
+  return process.stderr.write(
+    `${level}${at.slice(5, 7)}${at.slice(8, 10)} ${at.slice(11, 23)}000       1 ${from}] ${text.replace(/\n$/, "")}\n`,
+  );
 }

@@ -5,11 +5,16 @@ const TEXT = "text/plain; charset=utf-8";
 
 /** Source: http.DetectContentType, for the content of mockube's programs. */
 function sniffed(body: string): string {
-  if (/^\s*<(?:!doctype html|html|head|body|h1|div|p|a|br|table|script|style|title|!--)[\s>]/i.test(body)) return "text/html; charset=utf-8";
+  if (/^\s*<(?:!doctype html|html|head|body|h1|div|p|a|br|table|script|style|title|!--)[\s>]/i.test(body))
+    return "text/html; charset=utf-8";
   return /^\s*<\?xml/.test(body) ? "text/xml; charset=utf-8" : TEXT;
 }
 
-export const createTextResponse = (body: string, status = 200, headers: Readonly<Record<string, string>> = {}): WebResponse => ({
+export const createTextResponse = (
+  body: string,
+  status = 200,
+  headers: Readonly<Record<string, string>> = {},
+): WebResponse => ({
   status,
   headers: body === "" ? headers : { "Content-Type": sniffed(body), ...headers },
   body,

@@ -1,6 +1,6 @@
 /** Reads the parts of `httpd.conf` that mockube supports: ports, folders and TLS. */
 import type { ProcessFiles } from "../../files/files.js";
-import { contextOf, type TlsIdentity, TlsError } from "../../kernel/secure.js";
+import { contextOf, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 
 /** The text that httpd prints before it ends. */
 export class HttpdConfigError extends Error {}
@@ -43,7 +43,10 @@ const absolute = (path: string): string => (path.startsWith("/") ? path : `${ROO
 function load(files: ProcessFiles, { line, value }: HttpdDirective, name: string): Uint8Array {
   const path = absolute(value);
   const text = files.kind(path) === "file" ? files.read(path) : new Uint8Array();
-  if (text.length === 0) throw new HttpdConfigError(`AH00526: Syntax error on line ${line} of ${FILE}:\n${name}: file '${path}' does not exist or is empty\n`);
+  if (text.length === 0)
+    throw new HttpdConfigError(
+      `AH00526: Syntax error on line ${line} of ${FILE}:\n${name}: file '${path}' does not exist or is empty\n`,
+    );
   return text;
 }
 
@@ -53,11 +56,15 @@ export function listenersOf(files: ProcessFiles): readonly Listener[] {
   const ports = new Set(all.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
   return [...(ports.size > 0 ? ports : [DEFAULT_PORT])].map((port): Listener => {
     const find = (name: string): HttpdDirective | undefined =>
-      all.find((one) => one.name === name && one.host === port) ?? all.find((one) => one.name === name && one.host === undefined);
+      all.find((one) => one.name === name && one.host === port) ??
+      all.find((one) => one.name === name && one.host === undefined);
     const root = absolute(find("documentroot")?.value ?? "htdocs");
     const cert = find("sslcertificatefile");
     if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };
-    const identity = { cert: load(files, cert, "SSLCertificateFile"), key: load(files, find("sslcertificatekeyfile") ?? cert, "SSLCertificateKeyFile") };
+    const identity = {
+      cert: load(files, cert, "SSLCertificateFile"),
+      key: load(files, find("sslcertificatekeyfile") ?? cert, "SSLCertificateKeyFile"),
+    };
     try {
       contextOf(identity);
     } catch (error) {

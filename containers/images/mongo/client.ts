@@ -1,4 +1,7 @@
-/** How mockube's server and clients of MongoDB talk: a line of JSON for each command, and for each answer. Programs with a real driver are not understood. */
+/**
+ * How mockube's server and clients of MongoDB talk: a line of JSON for each command, and for each answer. Programs with
+ * a real driver are not understood.
+ */
 import type { Process } from "../../program.js";
 import { takeLine } from "../../shell/streams.js";
 import { type ClientConnection, connect, Unreachable } from "../../shell/system/connection.js";
@@ -34,4 +37,5 @@ export class MongoClient {
   }
 }
 
-export const reasonOf = (error: Error): string => (error instanceof Unreachable ? error.message : "Host not found (authoritative)");
+export const reasonOf = (error: Error): string =>
+  error instanceof Unreachable ? error.message : "Host not found (authoritative)";

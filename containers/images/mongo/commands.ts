@@ -14,7 +14,8 @@ export interface MongoCall {
 }
 export type MongoHandler = (call: MongoCall) => MongoDocument | Promise<MongoDocument>;
 
-const documentsOf = (value: MongoValue): readonly MongoDocument[] => (Array.isArray(value) ? value.filter(isDocument) : []);
+const documentsOf = (value: MongoValue): readonly MongoDocument[] =>
+  Array.isArray(value) ? value.filter(isDocument) : [];
 const documentOf = (value: MongoValue): MongoDocument => (isDocument(value) ? value : {});
 const nameOf = ({ db, target }: MongoCall): string => `${db}.${String(target)}`;
 
@@ -55,7 +56,9 @@ function update(call: MongoCall): MongoDocument {
     n += found.length;
     nModified += changes.length;
     if (found.length === 0 && upsert) {
-      const base = Object.fromEntries(Object.entries(documentOf(q)).filter(([name, value]) => !name.startsWith("$") && !isDocument(value)));
+      const base = Object.fromEntries(
+        Object.entries(documentOf(q)).filter(([name, value]) => !name.startsWith("$") && !isDocument(value)),
+      );
       const { _id = objectId(server.process.now()), ...rest } = updated(base, documentOf(u));
       changes.push({ collection, key: keyOf({ _id }), document: { _id, ...rest } });
       upserted.push({ index, _id });
@@ -77,7 +80,9 @@ function remove(call: MongoCall): MongoDocument {
 }
 
 const namesIn = ({ server, db }: MongoCall): readonly string[] =>
-  [...server.store.collections.keys()].filter((name) => name.startsWith(`${db}.`)).map((name) => name.slice(db.length + 1));
+  [...server.store.collections.keys()]
+    .filter((name) => name.startsWith(`${db}.`))
+    .map((name) => name.slice(db.length + 1));
 
 const dropped = (collection: string): Omit<MongoChange, "id"> => ({ collection });
 
@@ -87,18 +92,34 @@ export const READS: Readonly<Record<string, MongoHandler>> = {
   find(call) {
     const { filter, sort, skip = 0, limit = 0 } = call.command;
     const found = sorted(find(call, filter), documentOf(sort));
-    return { cursor: { firstBatch: found.slice(Number(skip), Number(limit) ? Number(skip) + Number(limit) : undefined), id: 0, ns: nameOf(call) }, ok: 1 };
+    return {
+      cursor: {
+        firstBatch: found.slice(Number(skip), Number(limit) ? Number(skip) + Number(limit) : undefined),
+        id: 0,
+        ns: nameOf(call),
+      },
+      ok: 1,
+    };
   },
-  listCollections: (call) => ({ cursor: { firstBatch: namesIn(call).map((name) => ({ name, type: "collection" })), id: 0 }, ok: 1 }),
+  listCollections: (call) => ({
+    cursor: { firstBatch: namesIn(call).map((name) => ({ name, type: "collection" })), id: 0 },
+    ok: 1,
+  }),
   listDatabases({ server }) {
-    const names = new Set(["admin", "config", "local", ...[...server.store.collections.keys()].map((name) => name.split(".")[0])]);
+    const names = new Set([
+      "admin",
+      "config",
+      "local",
+      ...[...server.store.collections.keys()].map((name) => name.split(".")[0]),
+    ]);
     return { databases: [...names].sort().map((name) => ({ name, empty: false })), ok: 1 };
   },
 };
 
 export const WRITES: Readonly<Record<string, MongoHandler>> = {
   create(call) {
-    if (call.server.store.collections.has(nameOf(call))) throw new MongoError("BadValue", `Collection ${nameOf(call)} already exists.`);
+    if (call.server.store.collections.has(nameOf(call)))
+      throw new MongoError("BadValue", `Collection ${nameOf(call)} already exists.`);
     return { ok: 1 };
   },
   delete: remove,

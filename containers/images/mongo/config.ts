@@ -22,7 +22,8 @@ export interface MongoSetConfig extends MongoDocument {
   readonly settings: MongoDocument & { readonly electionTimeoutMillis: number };
 }
 
-const missing = (name: string): MongoError => new MongoError("FailedToParse", `BSON field '${name}' is missing but a required field`);
+const missing = (name: string): MongoError =>
+  new MongoError("FailedToParse", `BSON field '${name}' is missing but a required field`);
 
 export const splitHost = (host: string): [name: string, port: number] => {
   const [, name = host, port] = /^(.*):(\d+)$/.exec(host) ?? [];
@@ -32,16 +33,35 @@ export const splitHost = (host: string): [name: string, port: number] => {
 function readMember(value: unknown): MongoMember {
   if (!isDocument(value) || typeof value._id !== "number") throw missing("MemberConfig._id");
   if (typeof value.host !== "string" || value.host === "") throw missing("MemberConfig.host");
-  const { _id, host, arbiterOnly = false, buildIndexes = true, hidden = false, priority, tags = {}, secondaryDelaySecs = long(0), votes = 1 } = value;
+  const {
+    _id,
+    host,
+    arbiterOnly = false,
+    buildIndexes = true,
+    hidden = false,
+    priority,
+    tags = {},
+    secondaryDelaySecs = long(0),
+    votes = 1,
+  } = value;
   const known = { _id, host: splitHost(host).join(":"), arbiterOnly: arbiterOnly === true, buildIndexes, hidden };
-  return { ...known, priority: arbiterOnly === true ? 0 : Number(priority ?? 1), tags, secondaryDelaySecs, votes: Number(votes) };
+  return {
+    ...known,
+    priority: arbiterOnly === true ? 0 : Number(priority ?? 1),
+    tags,
+    secondaryDelaySecs,
+    votes: Number(votes),
+  };
 }
 
 /** Completes what a client has sent. Error: MongoError. */
 export function readConfig(value: unknown, set: string, now: number): MongoSetConfig {
   if (!isDocument(value) || typeof value._id !== "string") throw missing("ReplSetConfig._id");
   if (value._id !== set)
-    throw new MongoError("InvalidReplicaSetConfig", `Attempting to initiate a replica set with name ${value._id}, but command line reports ${set}; rejecting`);
+    throw new MongoError(
+      "InvalidReplicaSetConfig",
+      `Attempting to initiate a replica set with name ${value._id}, but command line reports ${set}; rejecting`,
+    );
   if (!Array.isArray(value.members)) throw missing("ReplSetConfig.members");
   const members = value.members.map(readMember);
   for (const [i, { _id, host }] of members.entries())
@@ -55,7 +75,13 @@ export function readConfig(value: unknown, set: string, now: number): MongoSetCo
       throw new MongoError("InvalidReplicaSetConfig", why);
     }
   const { version = 1, settings } = value;
-  const defaults = { chainingAllowed: true, heartbeatIntervalMillis: 2000, heartbeatTimeoutSecs: 10, electionTimeoutMillis: 10_000, catchUpTimeoutMillis: -1 };
+  const defaults = {
+    chainingAllowed: true,
+    heartbeatIntervalMillis: 2000,
+    heartbeatTimeoutSecs: 10,
+    electionTimeoutMillis: 10_000,
+    catchUpTimeoutMillis: -1,
+  };
   const own = isDocument(settings) ? settings : {};
   return {
     _id: set,
@@ -64,6 +90,11 @@ export function readConfig(value: unknown, set: string, now: number): MongoSetCo
     members,
     protocolVersion: long(1),
     writeConcernMajorityJournalDefault: true,
-    settings: { ...defaults, replicaSetId: objectId(now), ...own, electionTimeoutMillis: Number(own.electionTimeoutMillis ?? defaults.electionTimeoutMillis) },
+    settings: {
+      ...defaults,
+      replicaSetId: objectId(now),
+      ...own,
+      electionTimeoutMillis: Number(own.electionTimeoutMillis ?? defaults.electionTimeoutMillis),
+    },
   };
 }

@@ -18,7 +18,8 @@ const ordered =
     });
 const equal = (found: readonly MongoValue[], wanted: MongoValue): boolean =>
   (wanted === null && found.length === 0) || found.some((one) => isSame(one, wanted));
-const isIn = (found: readonly MongoValue[], wanted: MongoValue): boolean => Array.isArray(wanted) && wanted.some((one: MongoValue) => equal(found, one));
+const isIn = (found: readonly MongoValue[], wanted: MongoValue): boolean =>
+  Array.isArray(wanted) && wanted.some((one: MongoValue) => equal(found, one));
 
 const TESTS: Readonly<Record<string, (found: readonly MongoValue[], wanted: MongoValue) => boolean>> = {
   $eq: equal,
@@ -37,25 +38,35 @@ export function matches(document: MongoDocument, filter: MongoDocument): boolean
   return Object.entries(filter).every(([name, wanted]) => {
     if (name === "$and" || name === "$or") {
       const parts = (Array.isArray(wanted) ? wanted : []).filter(isDocument);
-      return name === "$and" ? parts.every((part) => matches(document, part)) : parts.some((part) => matches(document, part));
+      return name === "$and"
+        ? parts.every((part) => matches(document, part))
+        : parts.some((part) => matches(document, part));
     }
     if (name.startsWith("$")) throw new MongoError("BadValue", `mockube does not simulate the operator ${name}`);
     const found = valuesAt(document, name.split("."));
-    if (!isDocument(wanted) || specialType(wanted) || !Object.keys(wanted).some((key) => key.startsWith("$"))) return equal(found, wanted);
+    if (!isDocument(wanted) || specialType(wanted) || !Object.keys(wanted).some((key) => key.startsWith("$")))
+      return equal(found, wanted);
     return Object.entries(wanted).every(([operator, value]) => {
-      if (!Object.hasOwn(TESTS, operator)) throw new MongoError("BadValue", `mockube does not simulate the operator ${operator}`);
+      if (!Object.hasOwn(TESTS, operator))
+        throw new MongoError("BadValue", `mockube does not simulate the operator ${operator}`);
       return TESTS[operator](found, value);
     });
   });
 }
 
 /** The document with another value at a path. `undefined` removes it. */
-function withValue(document: MongoDocument, [name, ...rest]: readonly string[], change: (old: MongoValue) => MongoValue): MongoDocument {
+function withValue(
+  document: MongoDocument,
+  [name, ...rest]: readonly string[],
+  change: (old: MongoValue) => MongoValue,
+): MongoDocument {
   const old = Object.hasOwn(document, name) ? document[name] : undefined;
   const value = rest.length === 0 ? change(old) : withValue(isDocument(old) ? old : {}, rest, change);
   const others = Object.entries(document);
   const isNew = !Object.hasOwn(document, name);
-  const all: readonly [string, MongoValue][] = isNew ? [...others, [name, value]] : others.map(([key, one]) => [key, key === name ? value : one]);
+  const all: readonly [string, MongoValue][] = isNew
+    ? [...others, [name, value]]
+    : others.map(([key, one]) => [key, key === name ? value : one]);
   return Object.fromEntries(all.filter(([, one]) => one !== undefined));
 }
 
@@ -71,7 +82,8 @@ export function updated(document: MongoDocument, change: MongoDocument): MongoDo
   if (!Object.keys(change).some((key) => key.startsWith("$"))) return { _id: document._id, ...change };
   let result = document;
   for (const [operator, fields] of Object.entries(change)) {
-    if (!Object.hasOwn(CHANGES, operator)) throw new MongoError("FailedToParse", `mockube does not simulate the operator ${operator}`);
+    if (!Object.hasOwn(CHANGES, operator))
+      throw new MongoError("FailedToParse", `mockube does not simulate the operator ${operator}`);
     for (const [path, value] of Object.entries(isDocument(fields) ? fields : {}))
       result = withValue(result, path.split("."), (old) => CHANGES[operator](old, value));
   }
@@ -80,7 +92,10 @@ export function updated(document: MongoDocument, change: MongoDocument): MongoDo
 
 /** By `{ name: 1, age: -1 }`. */
 export function sorted(documents: readonly MongoDocument[], order: MongoDocument): readonly MongoDocument[] {
-  const keys = Object.entries(order).map(([name, direction]) => ({ path: name.split("."), direction: Number(direction) }));
+  const keys = Object.entries(order).map(([name, direction]) => ({
+    path: name.split("."),
+    direction: Number(direction),
+  }));
   return [...documents].sort((a, b) => {
     for (const { path, direction } of keys) {
       const found = compare(valuesAt(a, path)[0], valuesAt(b, path)[0]);

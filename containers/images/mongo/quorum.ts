@@ -17,7 +17,10 @@ async function ask(process: Process, host: string, set: string): Promise<QuorumA
     const client = await MongoClient.connect(process, ...splitHost(host));
     try {
       const { id, set: theirs } = await client.ask("admin", { replSetTest: 1 });
-      const problem = theirs === set ? {} : { problem: `Our set name of ${set} does not match the remote host's set name of ${String(theirs ?? "")}` };
+      const problem =
+        theirs === set
+          ? {}
+          : { problem: `Our set name of ${set} does not match the remote host's set name of ${String(theirs ?? "")}` };
       return { host, id: String(id), ...problem };
     } finally {
       client.close();
@@ -28,8 +31,16 @@ async function ask(process: Process, host: string, set: string): Promise<QuorumA
   }
 }
 
-/** Returns the name of the server with this id. Error: MongoError. `isFirst`: all members must answer, and not only most of them. */
-export async function checkQuorum(parent: Process, config: MongoSetConfig, id: string, isFirst: boolean): Promise<string> {
+/**
+ * Returns the name of the server with this id. Error: MongoError. `isFirst`: all members must answer, and not only most
+ * of them.
+ */
+export async function checkQuorum(
+  parent: Process,
+  config: MongoSetConfig,
+  id: string,
+  isFirst: boolean,
+): Promise<string> {
   let answers: readonly QuorumAnswer[] = [];
   // in a process of its own, as the server itself only waits for its clients
   const child = parent.run({
@@ -44,12 +55,18 @@ export async function checkQuorum(parent: Process, config: MongoSetConfig, id: s
   const me = answers.find((answer) => answer.id === id);
   if (!me) {
     const where = `{version: ${config.version}, term: ${config.term}} for replica set ${config._id}`;
-    throw new MongoError("InvalidReplicaSetConfig", `No host described in new configuration with ${where} maps to this node`);
+    throw new MongoError(
+      "InvalidReplicaSetConfig",
+      `No host described in new configuration with ${where} maps to this node`,
+    );
   }
   const ill = answers.filter(({ problem }) => problem);
   const list = ill.map(({ host, problem }) => `${host} failed with ${problem}`).join(", ");
   if (isFirst && ill.length > 0)
-    throw new MongoError("NodeNotFound", `${command} quorum check failed because not all proposed set members responded affirmatively: ${list}`);
+    throw new MongoError(
+      "NodeNotFound",
+      `${command} quorum check failed because not all proposed set members responded affirmatively: ${list}`,
+    );
   if (2 * ill.length >= answers.length)
     throw new MongoError(
       "NodeNotFound",

@@ -1,6 +1,6 @@
 /**
- * What a member of a replica set knows of all members, and what follows from it: which one is the primary. Members tell each other their news when it has
- * changed. Source: topology_coordinator.cpp.
+ * What a member of a replica set knows of all members, and what follows from it: which one is the primary. Members tell
+ * each other their news when it has changed. Source: topology_coordinator.cpp.
  */
 import type { MongoMember, MongoSetConfig } from "./config.js";
 
@@ -81,7 +81,8 @@ export class ReplicaSetView {
     this.host = host;
     const role = !this.me ? "REMOVED" : this.me.arbiterOnly ? "ARBITER" : "SECONDARY";
     if (this.role !== "PRIMARY" || role !== "SECONDARY") this.become(role);
-    for (const name of this.linked.keys()) if (!this.members.some((member) => member.host === name)) this.linked.delete(name);
+    for (const name of this.linked.keys())
+      if (!this.members.some((member) => member.host === name)) this.linked.delete(name);
   }
 
   private become(role: MongoRole): void {
@@ -118,7 +119,9 @@ export class ReplicaSetView {
   judge(now: number, position: number): void {
     const { me } = this;
     if (!me) return;
-    const there = this.members.filter(({ votes, host }) => votes > 0 && (host === me.host || this.linked.has(host))).length;
+    const there = this.members.filter(
+      ({ votes, host }) => votes > 0 && (host === me.host || this.linked.has(host)),
+    ).length;
     if (this.role === "PRIMARY") this.keep(now, there >= this.majority);
     this.support(me, position);
     if (this.role === "SECONDARY") this.stand(me, now, there >= this.majority);
@@ -134,7 +137,14 @@ export class ReplicaSetView {
   private support({ votes, host }: MongoMember, position: number): void {
     for (const { news } of this.linked.values()) {
       const { candidacy = 0 } = news;
-      if (votes === 0 || candidacy < this.term || candidacy <= (this.vote?.term ?? 0) || news.position < position || news.host === host) continue;
+      if (
+        votes === 0 ||
+        candidacy < this.term ||
+        candidacy <= (this.vote?.term ?? 0) ||
+        news.position < position ||
+        news.host === host
+      )
+        continue;
       this.vote = { term: candidacy, host: news.host };
     }
   }
@@ -149,7 +159,9 @@ export class ReplicaSetView {
     }
     const { candidacy } = this;
     const isOurs = (vote: MongoMemberNews["vote"]): boolean => vote?.host === me.host && vote.term === candidacy.term;
-    const votes = this.members.filter(({ host, votes: count }) => count > 0 && isOurs(host === me.host ? this.vote : this.linked.get(host)?.news.vote));
+    const votes = this.members.filter(
+      ({ host, votes: count }) => count > 0 && isOurs(host === me.host ? this.vote : this.linked.get(host)?.news.vote),
+    );
     if (votes.length >= this.majority) {
       this.become("PRIMARY");
       this.electedAt = now;

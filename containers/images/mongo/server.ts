@@ -41,7 +41,8 @@ export interface MongoSettings {
   log(text: string): void;
 }
 
-const isMessage = (value: unknown): value is MemberMessage => isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
+const isMessage = (value: unknown): value is MemberMessage =>
+  isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
 
 export class MongoServer implements PeerTalk {
   /** Tells servers apart that have several names. */
@@ -103,7 +104,8 @@ export class MongoServer implements PeerTalk {
     const all = changes.map((change) => ({ id: randomBytes(6).toString("hex"), ...change }));
     this.store.add(all);
     this.writtenAt = this.process.now();
-    for (const to of this.view.linked.keys()) this.links.send(to, { host: this.view.host, to, from, changes: all } satisfies MemberMessage);
+    for (const to of this.view.linked.keys())
+      this.links.send(to, { host: this.view.host, to, from, changes: all } satisfies MemberMessage);
   }
 
   /** A client's command. */
@@ -130,11 +132,14 @@ export class MongoServer implements PeerTalk {
     const call: MongoCall = { server: this, db, target, command };
     if (Object.hasOwn(SET_COMMANDS, name)) return SET_COMMANDS[name](call);
     if (Object.hasOwn(READS, name)) {
-      if (this.set !== undefined && !this.view.config) throw new MongoError("NotPrimaryOrSecondary", "node is not in primary or recovering state");
+      if (this.set !== undefined && !this.view.config)
+        throw new MongoError("NotPrimaryOrSecondary", "node is not in primary or recovering state");
       return READS[name](call);
     }
-    if (!Object.hasOwn(WRITES, name)) throw new MongoError("CommandNotFound", `mockube does not simulate the command '${name}'`);
-    if (this.set !== undefined && this.view.role !== "PRIMARY") throw new MongoError("NotWritablePrimary", "not primary");
+    if (!Object.hasOwn(WRITES, name))
+      throw new MongoError("CommandNotFound", `mockube does not simulate the command '${name}'`);
+    if (this.set !== undefined && this.view.role !== "PRIMARY")
+      throw new MongoError("NotWritablePrimary", "not primary");
     return WRITES[name](call);
   }
 
@@ -173,7 +178,8 @@ export class MongoServer implements PeerTalk {
     const { view, links, process, store } = this;
     if (this.isOver || !view.config) return;
     view.judge(process.now(), store.length);
-    for (const { host } of view.members) if (view.me && host !== view.host && !view.linked.has(host)) links.call(...splitHost(host), host);
+    for (const { host } of view.members)
+      if (view.me && host !== view.host && !view.linked.has(host)) links.call(...splitHost(host), host);
     const news = JSON.stringify({ ...view.tell(0) });
     if (news !== this.told) {
       this.told = news;

@@ -26,10 +26,23 @@ function hello(word: "isWritablePrimary" | "ismaster"): MongoHandler {
       ok: 1,
     };
     if (set === undefined) return { [word]: true, ...facts };
-    if (!config) return { [word]: false, secondary: false, info: "Does not have a valid replica set config", isreplicaset: true, ...facts };
+    if (!config)
+      return {
+        [word]: false,
+        secondary: false,
+        info: "Does not have a valid replica set config",
+        isreplicaset: true,
+        ...facts,
+      };
     const { primary } = view;
     const hosts = config.members.filter(({ arbiterOnly }) => !arbiterOnly).map((member) => member.host);
-    const place = { hosts, setName: set, setVersion: config.version, [word]: role === "PRIMARY", secondary: role === "SECONDARY" };
+    const place = {
+      hosts,
+      setName: set,
+      setVersion: config.version,
+      [word]: role === "PRIMARY",
+      secondary: role === "SECONDARY",
+    };
     return { ...place, ...(primary === undefined ? {} : { primary }), me: host, ...facts };
   };
 }
@@ -63,7 +76,9 @@ function status({ server }: MongoCall): MongoDocument {
       syncSourceHost: role === "SECONDARY" ? primary : "",
       syncSourceId: role === "SECONDARY" ? (config.members.find((member) => member.host === primary)?._id ?? -1) : -1,
       infoMessage: "",
-      ...(isMe && role === "PRIMARY" ? { electionTime: timestamp(view.electedAt), electionDate: date(view.electedAt) } : {}),
+      ...(isMe && role === "PRIMARY"
+        ? { electionTime: timestamp(view.electedAt), electionDate: date(view.electedAt) }
+        : {}),
       configVersion: isUp ? config.version : -1,
       configTerm: isUp ? config.term : -1,
       ...(isMe ? { self: true } : {}),
@@ -91,14 +106,17 @@ function status({ server }: MongoCall): MongoDocument {
 
 async function initiate({ server, target }: MongoCall): Promise<MongoDocument> {
   const { set, view, process } = server;
-  if (set === undefined) throw new MongoError("NoReplicationEnabled", "This node was not started with replication enabled.");
+  if (set === undefined)
+    throw new MongoError("NoReplicationEnabled", "This node was not started with replication enabled.");
   if (view.config) throw new MongoError("AlreadyInitialized", "already initialized");
   const isDefault = !isDocument(target) || Object.keys(target).length === 0;
   const me = `${process.machine.hostname}:${server.port}`;
   const config = readConfig(isDefault ? { _id: set, members: [{ _id: 0, host: me }] } : target, set, process.now());
   const host = await checkQuorum(process, config, server.id, true);
   server.configure({ ...config, version: 1, term: 1 }, host);
-  return isDefault ? { info2: "no configuration specified. Using a default configuration for the set", me, ok: 1 } : { ok: 1 };
+  return isDefault
+    ? { info2: "no configuration specified. Using a default configuration for the set", me, ok: 1 }
+    : { ok: 1 };
 }
 
 async function reconfigure({ server, target, command }: MongoCall): Promise<MongoDocument> {

@@ -1,4 +1,6 @@
-/** The data of a server: a log of changes, from which the collections follow. It lies in a file of the server's folder. */
+/**
+ * The data of a server: a log of changes, from which the collections follow. It lies in a file of the server's folder.
+ */
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import { MongoError } from "./errors.js";
 import type { MongoDocument } from "./values.js";
@@ -66,13 +68,17 @@ export class MongoStore {
   add(changes: readonly MongoChange[]): void {
     const lines = changes.map((change) => `${JSON.stringify(change)}\n`);
     const size = lines.reduce((sum, { length }) => sum + length, 0);
-    if (this.size + size > ROOM) throw new MongoError("BadValue", `mockube keeps at most ${ROOM / 1024 / 1024} MB of changes in a MongoDB`);
+    if (this.size + size > ROOM)
+      throw new MongoError("BadValue", `mockube keeps at most ${ROOM / 1024 / 1024} MB of changes in a MongoDB`);
     this.handle ??= this.files.open(this.path, { write: true, append: true, create: true, mode: 0o600 });
     this.handle.write(Buffer.from(lines.join("")));
     for (const [i, change] of changes.entries()) this.apply(change, lines[i].length);
   }
 
-  /** What another member misses whose log has `length` changes and ends with `last`. `from` is 0 when the two logs differ. */
+  /**
+   * What another member misses whose log has `length` changes and ends with `last`. `from` is 0 when the two logs
+   * differ.
+   */
   since(length: number, last: string): { readonly from: number; readonly changes: readonly MongoChange[] } {
     const from = length > 0 && this.log[length - 1]?.id === last ? length : 0;
     return { from, changes: this.log.slice(from) };

@@ -1,4 +1,7 @@
-/** Values of documents as JSON: `{ $oid }`, `{ $date }` and `{ $numberLong }` stand for types that JSON does not have, as in MongoDB's Extended JSON. */
+/**
+ * Values of documents as JSON: `{ $oid }`, `{ $date }` and `{ $numberLong }` stand for types that JSON does not have,
+ * as in MongoDB's Extended JSON.
+ */
 import { randomBytes } from "node:crypto";
 
 export type MongoValue = string | number | boolean | null | undefined | readonly MongoValue[] | MongoDocument;
@@ -6,7 +9,8 @@ export interface MongoDocument {
   readonly [name: string]: MongoValue;
 }
 
-export const isDocument = (value: unknown): value is MongoDocument => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isDocument = (value: unknown): value is MongoDocument =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The name of the type when it is one that JSON does not have. */
 export const specialType = (value: MongoValue): string | undefined => {
@@ -24,9 +28,11 @@ export const objectId = (now: number): MongoDocument => ({
 });
 
 /** The inner text or number, by which values of one type are compared. */
-const keyOf = (value: MongoValue): MongoValue => (specialType(value) ? Object.values(value as MongoDocument)[0] : value);
+const keyOf = (value: MongoValue): MongoValue =>
+  specialType(value) ? Object.values(value as MongoDocument)[0] : value;
 
-export const isSame = (a: MongoValue, b: MongoValue): boolean => JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
+export const isSame = (a: MongoValue, b: MongoValue): boolean =>
+  JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
 
 /** Negative when `a` comes before `b`. Values of different types are not ordered: undefined. */
 export function compare(a: MongoValue, b: MongoValue): number | undefined {

@@ -14,12 +14,18 @@ const packet = (body: Uint8Array, number: number): Uint8Array =>
 /** Variables from the settings of the folder, such as `server-id=102`. */
 export function variablesOf({ files, machine }: Process): MysqlVariables {
   const folder = "/etc/mysql/conf.d";
-  const texts = files.kind(folder) === "directory" ? files.names(folder).map((name) => Buffer.from(files.read(`${folder}/${name}`)).toString()) : [];
+  const texts =
+    files.kind(folder) === "directory"
+      ? files.names(folder).map((name) => Buffer.from(files.read(`${folder}/${name}`)).toString())
+      : [];
   const [, id = "1"] = /^\s*server[-_]id\s*=\s*(\d+)/m.exec(texts.join("\n")) ?? [];
   return { hostname: machine.hostname, server_id: id };
 }
 
-/** Sends an error packet instead of a greeting, and clients print its text. mockube's client reads on. Source: MySQL's client/server protocol. */
+/**
+ * Sends an error packet instead of a greeting, and clients print its text. mockube's client reads on. Source: MySQL's
+ * client/server protocol.
+ */
 export function refuse(title: string, connection: Duplex, variables: MysqlVariables): void {
   const text = Buffer.from(`this ${title} is simulated by mockube: it holds no data`);
   const error = Buffer.concat([Buffer.of(0xff, TOO_MANY_CONNECTIONS & 0xff, TOO_MANY_CONNECTIONS >> 8), text]);
@@ -48,7 +54,13 @@ export async function variablesFrom(process: Process, connection: Duplex): Promi
 }
 
 /** The row for a `SELECT` of known values, as `mysql` prints it. Undefined: it asks for data. */
-export function printed(statement: string, version: string, now: number, variables: MysqlVariables, isTable: boolean): string | undefined {
+export function printed(
+  statement: string,
+  version: string,
+  now: number,
+  variables: MysqlVariables,
+  isTable: boolean,
+): string | undefined {
   const [, list = ""] = /^\s*select\s+(.+?)\s*;?\s*$/is.exec(statement) ?? [];
   const results = list.split(/,(?![^']*'(?:[^']*'[^']*')*[^']*$)/).map((one): SqlCell | undefined => {
     const what = one.trim();
@@ -58,11 +70,14 @@ export function printed(statement: string, version: string, now: number, variabl
   });
   const known = results.filter((result) => result !== undefined);
   if (known.length < results.length) return undefined;
-  if (!isTable) return `${known.map(({ column }) => column).join("\t")}\n${known.map(({ value }) => value).join("\t")}\n`;
+  if (!isTable)
+    return `${known.map(({ column }) => column).join("\t")}\n${known.map(({ value }) => value).join("\t")}\n`;
   const widths = known.map(({ column, value }) => Math.max(column.length, value.length));
   const line = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+\n`;
   const cells = (texts: readonly string[]): string => `|${texts.join("|")}|\n`;
   const head = cells(known.map(({ column }, i) => ` ${column.padEnd(widths[i])} `));
-  const row = cells(known.map(({ value, isNumber }, i) => ` ${isNumber ? value.padStart(widths[i]) : value.padEnd(widths[i])} `));
+  const row = cells(
+    known.map(({ value, isNumber }, i) => ` ${isNumber ? value.padStart(widths[i]) : value.padEnd(widths[i])} `),
+  );
   return line + head + line + row + line;
 }

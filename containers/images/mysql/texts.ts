@@ -1,4 +1,7 @@
-/** The fixed log texts of MySQL, MariaDB and the entry points of their images. Source: logs of mysql:5.7 to 9 and mariadb:10 to 12. */
+/**
+ * The fixed log texts of MySQL, MariaDB and the entry points of their images. Source: logs of mysql:5.7 to 9 and
+ * mariadb:10 to 12.
+ */
 
 /** One start or end of a server. */
 interface MysqlRun {
@@ -38,7 +41,9 @@ const takenTexts = (port: number): readonly [string, string, string] => [
 const OLD: Voice = {
   packageOf: (version) => `${version}-1.el7`,
   initialized: ({ ms }) =>
-    lines([`${stamp(ms)} 1 [Warning] root@localhost is created with an empty password ! Please consider switching off the --initialize-insecure option.`]),
+    lines([
+      `${stamp(ms)} 1 [Warning] root@localhost is created with an empty password ! Please consider switching off the --initialize-insecure option.`,
+    ]),
   started({ version, ms, pid, port }) {
     const say = (text: string): string => `${stamp(ms)} 0 [Note] ${text}`;
     const first = [
@@ -46,7 +51,10 @@ const OLD: Voice = {
       "InnoDB: Completed initialization of buffer pool",
       "mysqld: ready for connections.",
     ];
-    return lines([...first.map(say), `Version: '${version}'  socket: '/var${SOCKET}'  port: ${port}  MySQL Community Server (GPL)`]);
+    return lines([
+      ...first.map(say),
+      `Version: '${version}'  socket: '/var${SOCKET}'  port: ${port}  MySQL Community Server (GPL)`,
+    ]);
   },
   stopped: ({ ms }) => lines([`${stamp(ms)} 0 [Note] mysqld: Shutdown complete`]),
   portTaken: ({ ms, port }) => lines(takenTexts(port).map((text) => `${stamp(ms)} 0 [ERROR] ${text}`)),
@@ -64,7 +72,12 @@ const NEW: Voice = {
     const isVerbose = !isBefore(version, 8, 4);
     return lines([
       ...(isVerbose ? [say(0, "015017", "Server", "MySQL Server Initialization - start.")] : []),
-      say(0, "013169", "Server", `/usr/sbin/mysqld (mysqld ${version}) initializing of server in progress as process ${pid}`),
+      say(
+        0,
+        "013169",
+        "Server",
+        `/usr/sbin/mysqld (mysqld ${version}) initializing of server in progress as process ${pid}`,
+      ),
       say(1, "013576", "InnoDB", "InnoDB initialization has started."),
       say(1, "013577", "InnoDB", "InnoDB initialization has ended."),
       say(
@@ -87,7 +100,12 @@ const NEW: Voice = {
       say(1, "013576", "InnoDB", "InnoDB initialization has started."),
       say(1, "013577", "InnoDB", "InnoDB initialization has ended."),
       say(0, "010068", "Server", "CA certificate ca.pem is self signed.", "Warning"),
-      say(0, "013602", "Server", "Channel mysql_main configured to support TLS. Encrypted connections are now supported for this channel."),
+      say(
+        0,
+        "013602",
+        "Server",
+        "Channel mysql_main configured to support TLS. Encrypted connections are now supported for this channel.",
+      ),
       say(0, "011810", "Server", pidFile, "Warning"),
       say(
         0,
@@ -108,11 +126,19 @@ const NEW: Voice = {
     const who = port === 0 ? "Received SHUTDOWN from user root" : "Received SHUTDOWN from user <via user signal>";
     return lines([
       say(port === 0 ? 10 : 0, "013172", "Server", `${who}. Shutting down mysqld (Version: ${version}).`),
-      say(0, "010910", "Server", `/usr/sbin/mysqld: Shutdown complete (mysqld ${version})  MySQL Community Server - GPL.`),
+      say(
+        0,
+        "010910",
+        "Server",
+        `/usr/sbin/mysqld: Shutdown complete (mysqld ${version})  MySQL Community Server - GPL.`,
+      ),
       ...(isBefore(version, 8, 4) ? [] : [say(0, "015016", "Server", "MySQL Server - end.")]),
     ]);
   },
-  portTaken: ({ ms, port }) => lines(takenTexts(port).map((text, i) => sayingAt(ms)(0, ["010262", "010257", "010119"][i], "Server", text, "ERROR"))),
+  portTaken: ({ ms, port }) =>
+    lines(
+      takenTexts(port).map((text, i) => sayingAt(ms)(0, ["010262", "010257", "010119"][i], "Server", text, "ERROR")),
+    ),
 };
 
 export const mysqlVoice = (version: string): Voice => (isBefore(version, 8, 0) ? OLD : NEW);
@@ -140,7 +166,10 @@ export const MARIADB_VOICE: Voice = {
       ...(port === 0 ? [] : ["Server socket created on IP: '0.0.0.0'.", "Server socket created on IP: '::'."]),
       "mariadbd: ready for connections.",
     ];
-    return lines([...noted(ms, texts), `Version: '${version}-${MARIADB_BUILD}'  socket: '${SOCKET}'  port: ${port}  mariadb.org binary distribution`]);
+    return lines([
+      ...noted(ms, texts),
+      `Version: '${version}-${MARIADB_BUILD}'  socket: '${SOCKET}'  port: ${port}  mariadb.org binary distribution`,
+    ]);
   },
   stopped: ({ ms }) =>
     lines(
@@ -153,6 +182,8 @@ export const MARIADB_VOICE: Voice = {
     ),
   portTaken({ ms, port }) {
     const first = "Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use";
-    return lines(noted(ms, [first, `Do you already have another server running on port: ${port} ?`, "Aborting"], "ERROR"));
+    return lines(
+      noted(ms, [first, `Do you already have another server running on port: ${port} ?`, "Aborting"], "ERROR"),
+    );
   },
 };

@@ -1,9 +1,9 @@
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import type { WebResponse, WebRequest } from "../web/http.js";
+import type { WebRequest, WebResponse } from "../web/http.js";
 import { typeOf } from "../web/types.js";
 import type { NginxDirective } from "./config.js";
-import { type NginxLocation, locationFor, type NginxSite, settingOf } from "./sites.js";
+import { locationFor, type NginxLocation, type NginxSite, settingOf } from "./sites.js";
 import { pageOf } from "./texts.js";
 
 export interface NginxRequest {
@@ -32,7 +32,8 @@ export interface Located extends NginxResponse {
   readonly isPassed?: true;
 }
 
-const hostOf = ({ request, process }: NginxRequest): string => (request.headers.host ?? process.machine.network.address).replace(/:\d+$/, "");
+const hostOf = ({ request, process }: NginxRequest): string =>
+  (request.headers.host ?? process.machine.network.address).replace(/:\d+$/, "");
 
 /** nginx's own variables. Each is calculated on use, as most answers need none. */
 const VARIABLES: Readonly<Record<string, (asked: NginxRequest) => string>> = {
@@ -97,11 +98,17 @@ const ETAG_UNIT = 1000;
 function fileReply(process: Process, path: string, type: string): NginxResponse {
   const { modified, size } = process.files.stat(path);
   const tag = `"${Math.floor(modified / ETAG_UNIT).toString(16)}-${size.toString(16)}"`;
-  const headers = { "Content-Type": typeOf(path) ?? type, "Last-Modified": new Date(modified).toUTCString(), ETag: tag, "Accept-Ranges": "bytes" };
+  const headers = {
+    "Content-Type": typeOf(path) ?? type,
+    "Last-Modified": new Date(modified).toUTCString(),
+    ETag: tag,
+    "Accept-Ranges": "bytes",
+  };
   return { status: 200, headers, body: process.files.read(path) };
 }
 
-const reason = (error: SystemError): string => `(${error.code === "ENOENT" ? 2 : error.code === "ENOTDIR" ? 20 : 13}: ${error.message})`;
+const reason = (error: SystemError): string =>
+  `(${error.code === "ENOENT" ? 2 : error.code === "ENOTDIR" ? 20 : 13}: ${error.message})`;
 
 /** The file or the folder's index for a path, or the error. */
 function served(asked: NginxRequest, location: NginxLocation | undefined, uri: string, type: string): NginxResponse {
@@ -115,7 +122,9 @@ function served(asked: NginxRequest, location: NginxLocation | undefined, uri: s
     if (files.kind(path) !== "directory") return fileReply(process, path, type);
     if (!uri.endsWith("/")) return { status: 301, headers: { Location: `${uri}/` } };
     const names = settingOf(site, location, "index")[0]?.args ?? ["index.html"];
-    const index = names.map((name) => (name.startsWith("/") ? base + name : path + name)).find((one) => files.kind(one) === "file");
+    const index = names
+      .map((name) => (name.startsWith("/") ? base + name : path + name))
+      .find((one) => files.kind(one) === "file");
     if (index) return fileReply(process, index, type);
     if (settingOf(site, location, "autoindex")[0]?.args[0] === "on") return listing(process, path, uri);
     return { status: 403, fault: `directory index of "${path}" is forbidden` };
@@ -129,17 +138,30 @@ function listing({ files }: Process, path: string, uri: string): NginxResponse {
   const names = files.names(path).map((name) => (files.kind(path + name) === "directory" ? `${name}/` : name));
   const links = ["../", ...names].map((name) => `<a href="${encodeURI(name)}">${name}</a>\r\n`).join("");
   const head = `<html>\r\n<head><title>Index of ${uri}</title></head>\r\n<body>\r\n<h1>Index of ${uri}</h1><hr><pre>`;
-  return { status: 200, headers: { "Content-Type": "text/html" }, body: `${head}${links}</pre><hr></body>\r\n</html>\r\n` };
+  return {
+    status: 200,
+    headers: { "Content-Type": "text/html" },
+    body: `${head}${links}</pre><hr></body>\r\n</html>\r\n`,
+  };
 }
 
-function tried(asked: NginxRequest, location: NginxLocation | undefined, { args }: NginxDirective, type: string): NginxResponse {
+function tried(
+  asked: NginxRequest,
+  location: NginxLocation | undefined,
+  { args }: NginxDirective,
+  type: string,
+): NginxResponse {
   const [root] = settingOf(asked.site, location, "root");
   const base = root?.args[0] ?? "/etc/nginx/html";
   const candidates = args.slice(0, -1).map((arg) => expand(arg, asked));
-  const found = candidates.find((uri) => asked.process.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"));
+  const found = candidates.find(
+    (uri) => asked.process.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"),
+  );
   const last = expand(args.at(-1) ?? "=404", asked);
   if (found !== undefined) return served(asked, location, found, type);
-  return last.startsWith("=") ? { status: Number(last.slice(1)) } : served(asked, location, last.replace(/\?.*/s, ""), type);
+  return last.startsWith("=")
+    ? { status: Number(last.slice(1)) }
+    : served(asked, location, last.replace(/\?.*/s, ""), type);
 }
 
 /** nginx's internal status for a request without TLS on a TLS port. The client sees 400. */
@@ -150,7 +172,8 @@ export function answerFromLocation(asked: NginxRequest): Located {
   if (asked.isSecure && !request.isSecure) return { status: PLAIN };
   const location = locationFor(site, request.path);
   const type = settingOf(site, location, "default_type")[0]?.args[0] ?? "text/plain";
-  const own = site.around.at(-1)?.find(({ name }) => name === "return") ?? location?.inside.find(({ name }) => name === "return");
+  const own =
+    site.around.at(-1)?.find(({ name }) => name === "return") ?? location?.inside.find(({ name }) => name === "return");
   if (own) return { ...returned(asked, own, type), location };
   const pass = location?.inside.find(({ name }) => name === "proxy_pass");
   if (pass) return { status: 502, location, pass };
@@ -159,11 +182,21 @@ export function answerFromLocation(asked: NginxRequest): Located {
   return { ...(tries ? tried(asked, location, tries, type) : served(asked, location, request.path, type)), location };
 }
 
-/** The answer of `error_page 404 /missing.html`, or `error_page 497 https://$host$request_uri`. Source: ngx_http_send_error_page. */
-function errorPage(asked: NginxRequest, location: NginxLocation | undefined, status: number): NginxResponse | undefined {
-  const page = settingOf(asked.site, location, "error_page").find(({ args }) => args.slice(0, -1).includes(String(status)));
+/**
+ * The answer of `error_page 404 /missing.html`, or `error_page 497 https://$host$request_uri`. Source:
+ * ngx_http_send_error_page.
+ */
+function errorPage(
+  asked: NginxRequest,
+  location: NginxLocation | undefined,
+  status: number,
+): NginxResponse | undefined {
+  const page = settingOf(asked.site, location, "error_page").find(({ args }) =>
+    args.slice(0, -1).includes(String(status)),
+  );
   const to = page?.args.at(-1) ?? "";
-  if (/^https?:/.test(to)) return { status: page?.args.some((arg) => arg === "=301") ? 301 : 302, headers: { Location: expand(to, asked) } };
+  if (/^https?:/.test(to))
+    return { status: page?.args.some((arg) => arg === "=301") ? 301 : 302, headers: { Location: expand(to, asked) } };
   const own = page && served(asked, locationFor(asked.site, to), to, "text/html");
   return own?.status === 200 && own.body !== undefined ? { status, body: own.body } : undefined;
 }
@@ -173,8 +206,19 @@ export function answerOf(asked: NginxRequest, { location, isPassed, ...found }: 
   const { site, server } = asked;
   const answered = { ...found, ...(isPassed ? {} : errorPage(asked, location, found.status)) };
   const { status } = answered;
-  const added = settingOf(site, location, "add_header").map(({ args: [name = "", value = ""] }) => [name, expand(value, asked)] as const);
-  const headers: Record<string, string | string[]> = { "Content-Type": "text/html", ...answered.headers, ...(status < 400 ? Object.fromEntries(added) : {}) };
+  const added = settingOf(site, location, "add_header").map(
+    ({ args: [name = "", value = ""] }) => [name, expand(value, asked)] as const,
+  );
+  const headers: Record<string, string | string[]> = {
+    "Content-Type": "text/html",
+    ...answered.headers,
+    ...(status < 400 ? Object.fromEntries(added) : {}),
+  };
   if (typeof headers.Location === "string") headers.Location = absolute(asked, location, headers.Location);
-  return { ...answered, status: status === PLAIN ? 400 : status, headers, body: answered.body ?? pageOf(status, server) };
+  return {
+    ...answered,
+    status: status === PLAIN ? 400 : status,
+    headers,
+    body: answered.body ?? pageOf(status, server),
+  };
 }

@@ -1,4 +1,7 @@
-/** Finds what nginx refuses in its configuration: unknown directives, and those in the wrong place or with wrong arguments. */
+/**
+ * Finds what nginx refuses in its configuration: unknown directives, and those in the wrong place or with wrong
+ * arguments.
+ */
 import { NginxConfigError, type NginxDirective } from "./config.js";
 import { DIRECTIVES } from "./directives.js";
 
@@ -11,7 +14,8 @@ interface DirectiveRule {
 const rules = new Map<string, DirectiveRule[]>();
 for (const [blocks, forms] of Object.entries(DIRECTIVES))
   for (const [form, names] of Object.entries(forms))
-    for (const name of names.split(" ")) rules.set(name, [...(rules.get(name) ?? []), { blocks: new Set(blocks.split(" ")), form }]);
+    for (const name of names.split(" "))
+      rules.set(name, [...(rules.get(name) ?? []), { blocks: new Set(blocks.split(" ")), form }]);
 
 /** Blocks with lines that are no directives, or are not listed. */
 const FREE = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
@@ -25,9 +29,16 @@ function validateDirective({ name, args, block }: NginxDirective, around: string
   const form = rule.form.replace("{", "");
   if (form === rule.form && block) return `directive "${name}" is not terminated by ";"`;
   if (form !== rule.form && !block) return `directive "${name}" has no opening "{"`;
-  const fits = form === "flag" ? args.length === 1 : form.endsWith("+") ? args.length >= Number.parseInt(form, 10) : form.includes(String(args.length));
+  const fits =
+    form === "flag"
+      ? args.length === 1
+      : form.endsWith("+")
+        ? args.length >= Number.parseInt(form, 10)
+        : form.includes(String(args.length));
   if (!fits) return `invalid number of arguments in "${name}" directive`;
-  return form !== "flag" || /^(?:on|off)$/i.test(args[0]) ? undefined : `invalid value "${args[0]}" in "${name}" directive, it must be "on" or "off"`;
+  return form !== "flag" || /^(?:on|off)$/i.test(args[0])
+    ? undefined
+    : `invalid value "${args[0]}" in "${name}" directive, it must be "on" or "off"`;
 }
 
 /** Error: ConfigError. */

@@ -20,7 +20,10 @@ interface NginxToken {
 }
 
 const CHARACTER = /\$\{\w+\}|\\[\s\S]|[^\s{};\\]/.source;
-const TOKEN = new RegExp(`\\s+|#[^\\n]*|"((?:[^"\\\\]|\\\\[\\s\\S])*)"|'((?:[^'\\\\]|\\\\[\\s\\S])*)'|([{};])|((?:${CHARACTER})+)`, "gy");
+const TOKEN = new RegExp(
+  `\\s+|#[^\\n]*|"((?:[^"\\\\]|\\\\[\\s\\S])*)"|'((?:[^'\\\\]|\\\\[\\s\\S])*)'|([{};])|((?:${CHARACTER})+)`,
+  "gy",
+);
 
 function* tokensOf(text: string): Generator<NginxToken> {
   let line = 1;
@@ -45,7 +48,13 @@ function matching(files: ProcessFiles, pattern: string): readonly string[] {
   if (files.kind(folder) !== "directory") return [];
   return files
     .names(folder)
-    .filter((name) => !name.startsWith(".") && name.startsWith(before) && name.endsWith(after) && name.length >= before.length + after.length)
+    .filter(
+      (name) =>
+        !name.startsWith(".") &&
+        name.startsWith(before) &&
+        name.endsWith(after) &&
+        name.length >= before.length + after.length,
+    )
     .map((name) => `${folder}/${name}`);
 }
 
@@ -68,7 +77,9 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       const token = tokens[next++];
       if (!token) {
         if (words.length > 0 || level > 0)
-          throw new NginxConfigError(`unexpected end of file, expecting ${words.length > 0 ? '";" or "}"' : '"}"'} in ${path}:${last}`);
+          throw new NginxConfigError(
+            `unexpected end of file, expecting ${words.length > 0 ? '";" or "}"' : '"}"'} in ${path}:${last}`,
+          );
         return found;
       }
       const sign = token.isQuoted || !/^[{};]$/.test(token.text) ? undefined : token.text;

@@ -1,11 +1,12 @@
 /**
- * nginx's directives: where they can stand, and with how many arguments. Source: the tables ngx_command_t in github.com/nginx/nginx, version 1.31, and those
- * that older versions have besides. What is in `mail` and `stream` is not listed.
+ * nginx's directives: where they can stand, and with how many arguments. Source: the tables ngx_command_t in
+ * github.com/nginx/nginx, version 1.31, and those that older versions have besides. What is in `mail` and `stream` is
+ * not listed.
  */
 
 /**
- * The first key has the blocks; `if-in-location` is an `if` there. The second one has the possible numbers of arguments: `12` is one or two, `1+` at least one,
- * `flag` stands for `on` or `off`, and `{` for a block.
+ * The first key has the blocks; `if-in-location` is an `if` there. The second one has the possible numbers of
+ * arguments: `12` is one or two, `1+` at least one, `flag` stands for `on` or `off`, and `{` for a block.
  */
 export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   main: {
@@ -64,7 +65,8 @@ proxy_cookie_path proxy_redirect scgi_bind tunnel_bind uwsgi_bind`,
     "123": `\
 dav_access fastcgi_store_access grpc_ssl_certificate_cache limit_req proxy_ssl_certificate_cache proxy_store_access scgi_store_access userid_flags \
 uwsgi_ssl_certificate_cache uwsgi_store_access`,
-    "1234": "client_body_temp_path fastcgi_temp_path open_log_file_cache proxy_cookie_flags proxy_temp_path scgi_temp_path uwsgi_temp_path",
+    "1234":
+      "client_body_temp_path fastcgi_temp_path open_log_file_cache proxy_cookie_flags proxy_temp_path scgi_temp_path uwsgi_temp_path",
     "2": `\
 auth_request_set fastcgi_buffers grpc_set_header grpc_ssl_conf_command gunzip_buffers gzip_buffers limit_conn output_buffers proxy_buffers proxy_set_header \
 proxy_ssl_conf_command scgi_buffers sub_filter uwsgi_buffers uwsgi_ssl_conf_command`,

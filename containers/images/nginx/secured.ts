@@ -1,9 +1,12 @@
-/** The TLS certificates of servers. Sources: ngx_http_ssl_module.c ngx_http_ssl_merge_srv_conf, ngx_http_ssl_init; ngx_event_openssl.c ngx_ssl_certificate. */
+/**
+ * The TLS certificates of servers. Sources: ngx_http_ssl_module.c ngx_http_ssl_merge_srv_conf, ngx_http_ssl_init;
+ * ngx_event_openssl.c ngx_ssl_certificate.
+ */
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
-import { contextOf, type TlsIdentity, TlsError } from "../../kernel/secure.js";
+import { contextOf, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 import { NginxConfigError } from "./config.js";
-import { defaultSite, namedSite, type NginxSite, settingOf } from "./sites.js";
+import { defaultSite, type NginxSite, namedSite, settingOf } from "./sites.js";
 
 /** OpenSSL 3's error for a file that cannot be opened, by the code of the system. */
 const NOT_OPENED: Readonly<Record<string, readonly [number: string, fault: string]>> = {
@@ -40,7 +43,9 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     const [number, fault] = NOT_OPENED[error.code] ?? (NOT_OPENED.EACCES as readonly [string, string]);
-    throw new NginxConfigError(`${what}BIO_new_file() failed (SSL: error:${number}:system library::${error.message}:calling fopen(${path}, r) ${fault})`);
+    throw new NginxConfigError(
+      `${what}BIO_new_file() failed (SSL: error:${number}:system library::${error.message}:calling fopen(${path}, r) ${fault})`,
+    );
   }
   check({ [part]: text }, `${what}${READING[part]}()`);
   return text;
@@ -51,8 +56,11 @@ const full = (path: string): string => (path.startsWith("/") ? path : `/etc/ngin
 
 /** The first certificate of a server. All of them are checked. */
 function identityOf(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
-  const [certs, keys] = ["ssl_certificate", "ssl_certificate_key"].map((name) => settingOf(site, undefined, name).map(({ args }) => full(args[0] ?? "")));
-  if (keys.length < certs.length) throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certs.at(-1)}"`);
+  const [certs, keys] = ["ssl_certificate", "ssl_certificate_key"].map((name) =>
+    settingOf(site, undefined, name).map(({ args }) => full(args[0] ?? "")),
+  );
+  if (keys.length < certs.length)
+    throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certs.at(-1)}"`);
   const identities = certs.map((path, i): TlsIdentity => {
     const identity = { cert: load(files, "cert", path), key: load(files, "key", keys[i]) };
     check(identity, `SSL_CTX_use_PrivateKey("${keys[i]}")`);
@@ -69,7 +77,8 @@ export function identitiesOf(files: ProcessFiles, sites: readonly NginxSite[]): 
     [...ports].map((port) => {
       const site = defaultSite(sites, port) as NginxSite;
       const own = known.get(site);
-      if (!own) throw new NginxConfigError(`no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.at}`);
+      if (!own)
+        throw new NginxConfigError(`no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.at}`);
       const named = (name: string): TlsIdentity | undefined => known.get(namedSite(sites, port, name) ?? site);
       return [port, { ...own, named }];
     }),

@@ -44,7 +44,9 @@ function locationOf({ args, block = [], at }: NginxDirective): NginxLocation {
 
 function siteOf(around: readonly (readonly NginxDirective[])[], { block = [], at }: NginxDirective): NginxSite {
   const listens = block.filter(({ name }) => name === "listen");
-  const portsOf = (some: readonly NginxDirective[]): readonly number[] => [...new Set(some.flatMap(({ args }) => portOf(args[0] ?? "") ?? []))];
+  const portsOf = (some: readonly NginxDirective[]): readonly number[] => [
+    ...new Set(some.flatMap(({ args }) => portOf(args[0] ?? "") ?? [])),
+  ];
   return {
     at,
     ports: listens.length === 0 ? [DEFAULT_PORT] : portsOf(listens),
@@ -59,20 +61,32 @@ function siteOf(around: readonly (readonly NginxDirective[])[], { block = [], at
 export function sitesOf(config: readonly NginxDirective[]): readonly NginxSite[] {
   return config
     .filter(({ name }) => name === "http")
-    .flatMap(({ block = [] }) => block.filter(({ name }) => name === "server").map((server) => siteOf([config, block], server)));
+    .flatMap(({ block = [] }) =>
+      block.filter(({ name }) => name === "server").map((server) => siteOf([config, block], server)),
+    );
 }
 
 /** The addresses of a port as nginx prints them: `0.0.0.0:80`, `[::]:80`. */
 export function addressesOf(sites: readonly NginxSite[], port: number): readonly string[] {
-  const listens = sites.flatMap(({ around }) => around.at(-1) ?? []).filter(({ name, args }) => name === "listen" && portOf(args[0] ?? "") === port);
-  const hosts = listens.map(({ args: [address = ""] }) => (/^\d+$/.test(address) ? "*" : address.replace(/:\d+$/, "")).replace("*", "0.0.0.0"));
+  const listens = sites
+    .flatMap(({ around }) => around.at(-1) ?? [])
+    .filter(({ name, args }) => name === "listen" && portOf(args[0] ?? "") === port);
+  const hosts = listens.map(({ args: [address = ""] }) =>
+    (/^\d+$/.test(address) ? "*" : address.replace(/:\d+$/, "")).replace("*", "0.0.0.0"),
+  );
   return [...new Set(hosts.length > 0 ? hosts : ["0.0.0.0"])].map((host) => `${host}:${port}`);
 }
 
 const isNamed = (site: NginxSite, host: string): boolean =>
-  site.names.some((name) => name === host || (name.startsWith("*.") && host.endsWith(name.slice(1))) || (name.startsWith(".") && `.${host}`.endsWith(name)));
+  site.names.some(
+    (name) =>
+      name === host ||
+      (name.startsWith("*.") && host.endsWith(name.slice(1))) ||
+      (name.startsWith(".") && `.${host}`.endsWith(name)),
+  );
 
-const at = (sites: readonly NginxSite[], port: number): readonly NginxSite[] => sites.filter(({ ports }) => ports.includes(port));
+const at = (sites: readonly NginxSite[], port: number): readonly NginxSite[] =>
+  sites.filter(({ ports }) => ports.includes(port));
 
 export const namedSite = (sites: readonly NginxSite[], port: number, host: string): NginxSite | undefined =>
   at(sites, port).find((site) => isNamed(site, host));
@@ -86,7 +100,11 @@ export const siteFor = (sites: readonly NginxSite[], port: number, host: string)
   namedSite(sites, port, host) ?? defaultSite(sites, port);
 
 /** The directive that applies in a location: the innermost one. */
-export function settingOf({ around }: NginxSite, location: NginxLocation | undefined, name: string): readonly NginxDirective[] {
+export function settingOf(
+  { around }: NginxSite,
+  location: NginxLocation | undefined,
+  name: string,
+): readonly NginxDirective[] {
   for (const place of [location?.inside ?? [], ...around.toReversed()]) {
     const found = place.filter((directive) => directive.name === name);
     if (found.length > 0) return found;
@@ -94,12 +112,18 @@ export function settingOf({ around }: NginxSite, location: NginxLocation | undef
   return [];
 }
 
-/** Finds an exact location, else the longest prefix, unless a regular expression matches. Source: ngx_http_core_find_location. */
+/**
+ * Finds an exact location, else the longest prefix, unless a regular expression matches. Source:
+ * ngx_http_core_find_location.
+ */
 export function locationFor({ locations }: NginxSite, path: string): NginxLocation | undefined {
   const exact = locations.find((one) => one.kind === "exact" && one.path === path);
   if (exact) return exact;
   const prefixes = locations.filter((one) => one.kind === "prefix" && path.startsWith(one.path));
-  const longest = prefixes.reduce<NginxLocation | undefined>((best, one) => (best && best.path.length >= one.path.length ? best : one), undefined);
+  const longest = prefixes.reduce<NginxLocation | undefined>(
+    (best, one) => (best && best.path.length >= one.path.length ? best : one),
+    undefined,
+  );
   if (longest?.isFinal) return longest;
   return locations.find((one) => one.regex?.test(path)) ?? longest;
 }

@@ -40,7 +40,8 @@ export function makeTemporaryFolders({ files }: Process, config: readonly NginxD
   }
 }
 
-export const pidFile = (config: readonly NginxDirective[]): string => config.find(({ name }) => name === "pid")?.args[0] ?? "/run/nginx.pid";
+export const pidFile = (config: readonly NginxDirective[]): string =>
+  config.find(({ name }) => name === "pid")?.args[0] ?? "/run/nginx.pid";
 
 /** Error: ConfigError. */
 export function writePid({ files, pid }: Process, config: readonly NginxDirective[]): void {
@@ -57,7 +58,10 @@ export class AddressesTaken extends Error {
 const TRIES = 5;
 const PAUSE_MS = 500;
 
-/** Opens the ports, and tries again for a while where they are in use. Error: ConfigError. Source: ngx_connection.c ngx_open_listening_sockets. */
+/**
+ * Opens the ports, and tries again for a while where they are in use. Error: ConfigError. Source: ngx_connection.c
+ * ngx_open_listening_sockets.
+ */
 export async function openPorts(process: Process, open: () => () => void, isAlpine: boolean): Promise<() => void> {
   for (let i = 0; i < TRIES; i++)
     try {

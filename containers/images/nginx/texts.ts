@@ -30,16 +30,27 @@ export function pageOf(status: number, server: string): string {
   const seen = reason ? 400 : status;
   const title = TITLES[seen];
   if (title === undefined) return "";
-  const lines = ["<html>", `<head><title>${seen} ${reason ?? title}</title></head>`, "<body>", `<center><h1>${seen} ${title}</h1></center>`];
+  const lines = [
+    "<html>",
+    `<head><title>${seen} ${reason ?? title}</title></head>`,
+    "<body>",
+    `<center><h1>${seen} ${title}</h1></center>`,
+  ];
   if (reason) lines.push(`<center>${reason}</center>`);
   return [...lines, `<hr><center>${server}</center>`, "</body>", "</html>", ""].join("\r\n");
 }
 
 /** `2026/01/02 03:04:05` */
-export const logTime = (ms: number): string => new Date(ms).toISOString().slice(0, 19).replaceAll("-", "/").replace("T", " ");
+export const logTime = (ms: number): string =>
+  new Date(ms).toISOString().slice(0, 19).replaceAll("-", "/").replace("T", " ");
 
 /** The beginning of a line in an access log: `10.244.1.3 - - [02/Jan/2026:03:04:05 +0000] "GET / HTTP/1.1" 200 12`. */
-export function accessLine({ client, method, target, version }: WebRequest, now: number, status: number, size: number): string {
+export function accessLine(
+  { client, method, target, version }: WebRequest,
+  now: number,
+  status: number,
+  size: number,
+): string {
   const at = new Date(now).toUTCString();
   return `${client} - - [${at.slice(5, 16).replaceAll(" ", "/")}:${at.slice(17, 25)} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
 }

@@ -1,14 +1,17 @@
-/** Passes requests on to other servers: `proxy_pass` and `upstream`. Sources: ngx_http_proxy_module.c, ngx_http_upstream.c, ngx_http_upstream_round_robin.c. */
+/**
+ * Passes requests on to other servers: `proxy_pass` and `upstream`. Sources: ngx_http_proxy_module.c,
+ * ngx_http_upstream.c, ngx_http_upstream_round_robin.c.
+ */
 import { ProcessEnded, SystemError } from "../../errors.js";
+import type { NetworkAddress } from "../../kernel/wires.js";
 import type { Process } from "../../program.js";
 import { Late, NameError, Unreachable, withTimeout } from "../../shell/system/connection.js";
 import { addressesOf, isAddress } from "../../shell/system/dns/resolver.js";
 import { ask, type HttpResponse } from "../../shell/system/http.js";
-import { type NginxRequest, expand, type Located } from "./answer.js";
+import { bodyOf } from "../web/client.js";
+import { expand, type Located, type NginxRequest } from "./answer.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
 import { type NginxLocation, settingOf } from "./sites.js";
-import { bodyOf } from "../web/client.js";
-import type { NetworkAddress } from "../../kernel/wires.js";
 
 /** Servers that are used in turn. */
 interface UpstreamGroup {
@@ -38,12 +41,18 @@ function placesOf(host: string, scheme: string): { readonly name: string; readon
   return { name, port: Number(port ?? (scheme === "https" ? 443 : 80)) };
 }
 
-const all = (config: readonly NginxDirective[]): readonly NginxDirective[] => config.flatMap((one) => [one, ...all(one.block ?? [])]);
+const all = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
+  config.flatMap((one) => [one, ...all(one.block ?? [])]);
 
 /** Error: ConfigError where a name has no address. */
 export async function upstreamsOf(process: Process, config: readonly NginxDirective[]): Promise<Upstreams> {
   const groups = new Map<string, UpstreamGroup>();
-  const places = async (host: string, scheme: string, shown: string, at: string): Promise<readonly NetworkAddress[]> => {
+  const places = async (
+    host: string,
+    scheme: string,
+    shown: string,
+    at: string,
+  ): Promise<readonly NetworkAddress[]> => {
     const { name, port } = placesOf(host, scheme);
     const addresses = await addressesOf(process, name);
     if (addresses.length === 0) throw new NginxConfigError(`host not found in upstream "${shown}" in ${at}`);
@@ -51,7 +60,10 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
   };
   const directives = all(config);
   for (const { args, block = [] } of directives.filter(({ name }) => name === "upstream")) {
-    const servers = block.filter(({ name, args: [host = "", ...more] }) => name === "server" && !host.startsWith("unix:") && !more.includes("down"));
+    const servers = block.filter(
+      ({ name, args: [host = "", ...more] }) =>
+        name === "server" && !host.startsWith("unix:") && !more.includes("down"),
+    );
     const found: NetworkAddress[] = [];
     for (const {
       args: [host = ""],
@@ -60,42 +72,80 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
       found.push(...(await places(host, "http", host, at)));
     groups.set(args[0] ?? "", { places: found, turn: 0 });
   }
-  for (const { args, at } of directives.filter(({ name, args: [url = ""] }) => name === "proxy_pass" && !url.includes("$") && !url.includes("://unix:"))) {
+  for (const { args, at } of directives.filter(
+    ({ name, args: [url = ""] }) => name === "proxy_pass" && !url.includes("$") && !url.includes("://unix:"),
+  )) {
     const target = targetOf(args[0] ?? "");
     if (!target) throw new NginxConfigError(`invalid URL prefix in ${at}`);
     const { host, scheme } = target;
-    if (!groups.has(host)) groups.set(host, { places: await places(host, scheme, placesOf(host, scheme).name, at), turn: 0 });
+    if (!groups.has(host))
+      groups.set(host, { places: await places(host, scheme, placesOf(host, scheme).name, at), turn: 0 });
   }
   return groups;
 }
 
 /** A name with variables is resolved for each request, without the search list. */
-async function found({ site, process }: NginxRequest, location: NginxLocation | undefined, { host, scheme }: ProxyPass): Promise<UpstreamGroup | string> {
+async function found(
+  { site, process }: NginxRequest,
+  location: NginxLocation | undefined,
+  { host, scheme }: ProxyPass,
+): Promise<UpstreamGroup | string> {
   const { name, port } = placesOf(host, scheme);
   if (isAddress(name)) return { places: [{ address: name, port }], turn: 0 };
   if (settingOf(site, location, "resolver").length === 0) return `no resolver defined to resolve ${name}`;
   const addresses = await addressesOf(process, `${name}.`);
-  return addresses.length > 0 ? { places: addresses.map((address) => ({ address, port })), turn: 0 } : `${name} could not be resolved (3: Host not found)`;
+  return addresses.length > 0
+    ? { places: addresses.map((address) => ({ address, port })), turn: 0 }
+    : `${name} could not be resolved (3: Host not found)`;
 }
 
 /** Headers that belong to the connection, or that nginx sets itself. */
-const OWN = new Set(["host", "connection", "keep-alive", "transfer-encoding", "te", "expect", "upgrade", "content-length"]);
+const OWN = new Set([
+  "host",
+  "connection",
+  "keep-alive",
+  "transfer-encoding",
+  "te",
+  "expect",
+  "upgrade",
+  "content-length",
+]);
 /** Headers that are not passed on to the client. */
-const HIDDEN = new Set(["date", "server", "x-pad", "connection", "keep-alive", "transfer-encoding", "content-length", "upgrade"]);
+const HIDDEN = new Set([
+  "date",
+  "server",
+  "x-pad",
+  "connection",
+  "keep-alive",
+  "transfer-encoding",
+  "content-length",
+  "upgrade",
+]);
 
-function headersFor(asked: NginxRequest, location: NginxLocation | undefined, host: string): readonly (readonly [string, string])[] {
+function headersFor(
+  asked: NginxRequest,
+  location: NginxLocation | undefined,
+  host: string,
+): readonly (readonly [string, string])[] {
   const { request, site } = asked;
   const more = {
     proxy_host: host,
     proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.client].filter(Boolean).join(", "),
   };
-  const told = settingOf(site, location, "proxy_set_header").map(({ args: [name = "", value = ""] }) => [name, expand(value, asked, more)] as const);
+  const told = settingOf(site, location, "proxy_set_header").map(
+    ({ args: [name = "", value = ""] }) => [name, expand(value, asked, more)] as const,
+  );
   const names = new Set(told.map(([name]) => name.toLowerCase()));
   const usual = Object.entries({ Host: host, Connection: "close" }).filter(([name]) => !names.has(name.toLowerCase()));
   const size = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
   const given = request.fields.filter(([name]) => !OWN.has(name.toLowerCase()) && !names.has(name.toLowerCase()));
   // without the Upgrade header, the protocol stays HTTP
-  return [...usual, ...told.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"), ...size, ...given];
+  return [
+    ...usual,
+    ...told.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"),
+    ...size,
+    ...given,
+  ];
 }
 
 const PATIENCE_MS = 60_000;
@@ -106,13 +156,21 @@ function classifyUpstreamError(error: unknown): Pick<Located, "status" | "fault"
     return { status: 504, fault: "upstream timed out (110: Connection timed out) while connecting to upstream" };
   if (error instanceof Unreachable || error instanceof NameError) {
     const number = (cause as SystemError).code === "ECONNREFUSED" ? 111 : 113;
-    return { status: 502, fault: `connect() failed (${number}: ${(cause as Error).message}) while connecting to upstream` };
+    return {
+      status: 502,
+      fault: `connect() failed (${number}: ${(cause as Error).message}) while connecting to upstream`,
+    };
   }
   return { status: 502, fault: "upstream prematurely closed connection while reading response header from upstream" };
 }
 
 /** The other server's answer, as the client gets it. */
-export async function proxyRequest(asked: NginxRequest, { args }: NginxDirective, location: NginxLocation | undefined, upstreams: Upstreams): Promise<Located> {
+export async function proxyRequest(
+  asked: NginxRequest,
+  { args }: NginxDirective,
+  location: NginxLocation | undefined,
+  upstreams: Upstreams,
+): Promise<Located> {
   const { request, process, site } = asked;
   const [written = ""] = args;
   const isFixed = !written.includes("$");
@@ -131,7 +189,14 @@ export async function proxyRequest(asked: NginxRequest, { args }: NginxDirective
     const { address, port } = group.places[group.turn++ % group.places.length] as NetworkAddress;
     const url = new URL(`${target.scheme}://${address.includes(":") ? `[${address}]` : address}:${port}${uri}`);
     try {
-      const asking = ask(process, { method: request.method, url, version, headers, body: request.body, trust: { isOpen: true } });
+      const asking = ask(process, {
+        method: request.method,
+        url,
+        version,
+        headers,
+        body: request.body,
+        trust: { isOpen: true },
+      });
       const reply = await withTimeout(process, PATIENCE_MS, asking);
       return answered(asked, location, target, reply, await bodyOf(reply));
     } catch (error) {
@@ -142,7 +207,13 @@ export async function proxyRequest(asked: NginxRequest, { args }: NginxDirective
   return failure ?? { status: 502, location, fault: "no live upstreams while connecting to upstream" };
 }
 
-function answered({ request, site }: NginxRequest, location: NginxLocation | undefined, target: ProxyPass, reply: HttpResponse, body: Buffer): Located {
+function answered(
+  { request, site }: NginxRequest,
+  location: NginxLocation | undefined,
+  target: ProxyPass,
+  reply: HttpResponse,
+  body: Buffer,
+): Located {
   const headers: Record<string, string | string[]> = {};
   // redirects of the other server are translated to this location
   const there = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;
@@ -151,7 +222,8 @@ function answered({ request, site }: NginxRequest, location: NginxLocation | und
     const known = name.toLowerCase();
     if (HIDDEN.has(known) || known.startsWith("x-accel-")) continue;
     const own = known === "content-type" ? "Content-Type" : known === "location" ? "Location" : name;
-    const told = own === "Location" && isRewritten && value.startsWith(there) ? location.path + value.slice(there.length) : value;
+    const told =
+      own === "Location" && isRewritten && value.startsWith(there) ? location.path + value.slice(there.length) : value;
     const before = headers[own];
     headers[own] = before === undefined ? told : [before, told].flat();
   }

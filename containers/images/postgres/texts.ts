@@ -1,4 +1,7 @@
-/** The fixed texts of PostgreSQL and of its image's entry point. Source: logs of postgres:13 to 18, github.com/docker-library/postgres. */
+/**
+ * The fixed texts of PostgreSQL and of its image's entry point. Source: logs of postgres:13 to 18,
+ * github.com/docker-library/postgres.
+ */
 
 export interface PostgresBuild {
   readonly version: string;

@@ -1,5 +1,8 @@
-/** The append-only file, with every change. Since Redis 7 it is a folder with a base file and a file of later changes. Source: aof.c. */
-import type { ProcessFiles, Handle } from "../../files/files.js";
+/**
+ * The append-only file, with every change. Since Redis 7 it is a folder with a base file and a file of later changes.
+ * Source: aof.c.
+ */
+import type { Handle, ProcessFiles } from "../../files/files.js";
 
 /** A longer file is written again. Source: auto-aof-rewrite-min-size. */
 const LONGEST = 64 * 1024 * 1024;
@@ -54,11 +57,19 @@ export class AppendOnlyFile {
   }
 
   open(): void {
-    this.handle = this.files.open(this.place.folder ? this.more : this.at(""), { write: true, append: true, create: true, mode: 0o644 });
+    this.handle = this.files.open(this.place.folder ? this.more : this.at(""), {
+      write: true,
+      append: true,
+      create: true,
+      mode: 0o644,
+    });
     this.size = this.handle.stat().size;
   }
 
-  /** Starts again with these data: in a file of their own, or before Redis 7 at the beginning of the file. Returns the names of new files. */
+  /**
+   * Starts again with these data: in a file of their own, or before Redis 7 at the beginning of the file. Returns the
+   * names of new files.
+   */
   begin(data: string): readonly string[] {
     const { files, place } = this;
     const bytes = Buffer.from(data, "latin1");
@@ -74,7 +85,10 @@ export class AppendOnlyFile {
     files.write(this.base, bytes);
     this.open();
     const [base, more] = [this.base, this.more].map((path) => path.slice(path.lastIndexOf("/") + 1));
-    files.write(this.at(".manifest"), `file ${base} seq ${this.number} type b\nfile ${more} seq ${this.number} type i\n`);
+    files.write(
+      this.at(".manifest"),
+      `file ${base} seq ${this.number} type b\nfile ${more} seq ${this.number} type i\n`,
+    );
     for (const path of old) if (files.kind(path)) files.remove(path);
     return [base, more];
   }

@@ -27,12 +27,18 @@ export const run: Program = async (process) => {
     ...option("--appendonly", env.get("REDIS_AOF_ENABLED") ?? "yes"),
     ...option("--requirepass", env.get("REDIS_PASSWORD")),
     ...option("--masterauth", env.get("REDIS_MASTER_PASSWORD")),
-    ...(isReplica ? option("--replicaof", env.get("REDIS_MASTER_HOST"), env.get("REDIS_MASTER_PORT_NUMBER") ?? "6379") : []),
+    ...(isReplica
+      ? option("--replicaof", env.get("REDIS_MASTER_HOST"), env.get("REDIS_MASTER_PORT_NUMBER") ?? "6379")
+      : []),
   ]);
 };
 
 const open = { mode: 0o775, uid: 1001, gid: 0 };
 export const folders = folder({
-  opt: folder({ bitnami: folder({ redis: folder({ etc: folder({}, open), "mounted-etc": folder({}, open), tmp: folder({}, open) }) }) }),
+  opt: folder({
+    bitnami: folder({
+      redis: folder({ etc: folder({}, open), "mounted-etc": folder({}, open), tmp: folder({}, open) }),
+    }),
+  }),
   bitnami: folder({ redis: folder({ data: folder({}, open) }) }),
 });

@@ -14,7 +14,9 @@ const bytes = (text: string): string => Buffer.from(text).toString("latin1");
 
 /** Whether the answer is a text with several lines, and not a value. */
 const isReport = ([name = "", word = ""]: readonly string[]): boolean =>
-  /^info$/i.test(name) || (/^cluster$/i.test(name) && /^(?:info|nodes)$/i.test(word)) || (/^client$/i.test(name) && /^(?:list|info)$/i.test(word));
+  /^info$/i.test(name) ||
+  (/^cluster$/i.test(name) && /^(?:info|nodes)$/i.test(word)) ||
+  (/^client$/i.test(name) && /^(?:list|info)$/i.test(word));
 
 class RedisConsole {
   private isTyped = false;
@@ -27,7 +29,8 @@ class RedisConsole {
   ) {}
 
   private async show(words: readonly string[], reply: RedisReply): Promise<void> {
-    const text = isReport(words) && typeof reply === "string" ? reply : this.isRaw ? `${raw(reply)}\n` : formatted(reply);
+    const text =
+      isReport(words) && typeof reply === "string" ? reply : this.isRaw ? `${raw(reply)}\n` : formatted(reply);
     await this.process.stdout.write(Buffer.from(text, "latin1"));
   }
 
@@ -37,7 +40,8 @@ class RedisConsole {
       const reply = await client.ask(words);
       const moved = options.isFollowing && (await client.follow(reply));
       if (!moved) return reply;
-      if (this.isTyped) await process.stdout.write(`-> Redirected to slot [${moved.slot}] located at ${client.host}:${client.port}\n`);
+      if (this.isTyped)
+        await process.stdout.write(`-> Redirected to slot [${moved.slot}] located at ${client.host}:${client.port}\n`);
     }
   }
 
@@ -75,7 +79,9 @@ class RedisConsole {
 
   private get prompt(): string {
     const { host, port, db, isInTransaction, isConnected } = this.client;
-    return isConnected ? `${host}:${port}${db > 0 ? `[${db}]` : ""}${isInTransaction ? "(TX)" : ""}> ` : "not connected> ";
+    return isConnected
+      ? `${host}:${port}${db > 0 ? `[${db}]` : ""}${isInTransaction ? "(TX)" : ""}> `
+      : "not connected> ";
   }
 
   async typed(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
@@ -110,7 +116,10 @@ export const redisCli =
       return finish(process.stderr, `${(error as Error).message}\n`, 1);
     }
     if (options.asks)
-      return finish(process.stdout, `redis-cli ${version}\n${options.asks === "help" ? "\nUsage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]\n" : ""}`);
+      return finish(
+        process.stdout,
+        `redis-cli ${version}\n${options.asks === "help" ? "\nUsage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]\n" : ""}`,
+      );
     if (options.password !== undefined && !options.isSilent) await process.stderr.write(WARNING);
     if (options.cluster) return manage(process, options, options.cluster);
     const client = new RedisClient(process, options);

@@ -2,7 +2,7 @@ import type { Process } from "../../program.js";
 import { type ClientConnection, connect, NameError, Unreachable } from "../../shell/system/connection.js";
 import { isGnu } from "../../shell/users.js";
 import type { RedisOptions } from "./options.js";
-import { encode, RedisReader, RedisError, type RedisReply } from "./protocol.js";
+import { encode, RedisError, RedisReader, type RedisReply } from "./protocol.js";
 
 /** The server does not answer. */
 export class RedisConnectionError extends Error {}
@@ -57,7 +57,8 @@ export class RedisClient {
 
   /** Where a node of a Redis Cluster sends the client with its answer; undefined for all other answers. */
   async follow(reply: RedisReply): Promise<{ readonly slot: string } | undefined> {
-    const [, word, slot, host, port] = (reply instanceof RedisError && /^(MOVED|ASK) (\d+) (.*):(\d+)$/.exec(reply.message)) || [];
+    const [, word, slot, host, port] =
+      (reply instanceof RedisError && /^(MOVED|ASK) (\d+) (.*):(\d+)$/.exec(reply.message)) || [];
     if (word === undefined) return undefined;
     this.close();
     [this.host, this.port] = [host || this.host, Number(port)];

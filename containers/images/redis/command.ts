@@ -10,7 +10,10 @@ export interface RedisCall {
   readonly db: RedisKeyspace;
   readonly server: RedisServer;
   readonly session: RedisSession;
-  /** The command for replicas and the append-only file, when it differs: with times and random choices replaced by their results. */
+  /**
+   * The command for replicas and the append-only file, when it differs: with times and random choices replaced by their
+   * results.
+   */
   instead?: readonly string[];
 }
 
@@ -49,7 +52,14 @@ export function commandsOf(groups: readonly CommandGroup[]): ReadonlyMap<string,
         const [name, ...words] = usage.split(" ");
         const isOpen = words.at(-1) === "...";
         const least = words.length - Number(isOpen);
-        all.set(name, { name, least, most: isOpen ? Number.POSITIVE_INFINITY : least, kind, hasKey: KEY.test(words[0] ?? ""), run });
+        all.set(name, {
+          name,
+          least,
+          most: isOpen ? Number.POSITIVE_INFINITY : least,
+          kind,
+          hasKey: KEY.test(words[0] ?? ""),
+          run,
+        });
       }
   return all;
 }
@@ -63,12 +73,17 @@ export function whole(text: string, otherwise = "ERR value is not an integer or 
 }
 
 export function float(text: string, otherwise = "ERR value is not a valid float"): number {
-  const number = /^[+-]?inf(?:inity)?$/i.test(text) ? (text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY) : Number(text);
+  const number = /^[+-]?inf(?:inity)?$/i.test(text)
+    ? text.startsWith("-")
+      ? Number.NEGATIVE_INFINITY
+      : Number.POSITIVE_INFINITY
+    : Number(text);
   if (text.trim() !== "" && !Number.isNaN(number)) return number;
   throw new RedisError(otherwise);
 }
 
-export const shownFloat = (number: number): string => (Number.isFinite(number) ? String(number) : number > 0 ? "inf" : "-inf");
+export const shownFloat = (number: number): string =>
+  Number.isFinite(number) ? String(number) : number > 0 ? "inf" : "-inf";
 
 /** Start and end for `slice`. Negative numbers count from the end. */
 export function span(length: number, first: string, last: string): [from: number, to: number] {
@@ -79,8 +94,14 @@ export function span(length: number, first: string, last: string): [from: number
   return [Math.max(0, from), Math.max(0, to + 1)];
 }
 
-/** The options after a command's fixed arguments: `known` has the number of values of each. Error: a syntax error for an unknown option. */
-export function optionsOf(words: readonly string[], known: Readonly<Record<string, number>>): ReadonlyMap<string, readonly string[]> {
+/**
+ * The options after a command's fixed arguments: `known` has the number of values of each. Error: a syntax error for an
+ * unknown option.
+ */
+export function optionsOf(
+  words: readonly string[],
+  known: Readonly<Record<string, number>>,
+): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, readonly string[]>();
   for (let i = 0; i < words.length; i++) {
     const name = words[i].toUpperCase();
@@ -92,7 +113,9 @@ export function optionsOf(words: readonly string[], known: Readonly<Record<strin
   return found;
 }
 
-/** `SCAN` and similar commands: the names that are meant. The first answer has all of them, which the protocol allows. */
+/**
+ * `SCAN` and similar commands: the names that are meant. The first answer has all of them, which the protocol allows.
+ */
 export function scanned(cursor: string, words: readonly string[]): (name: string) => boolean {
   whole(cursor, "ERR invalid cursor");
   return wildcard(optionsOf(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");

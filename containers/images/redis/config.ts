@@ -1,6 +1,7 @@
 /** The settings of a Redis server: defaults, then a file, then arguments. Source: config.c. */
-import { wildcard } from "../../shell/wildcard.js";
+
 import type { ProcessFiles } from "../../files/files.js";
+import { wildcard } from "../../shell/wildcard.js";
 
 const DEFAULTS: Readonly<Record<string, string>> = {
   appenddirname: "appendonlydir",
@@ -41,7 +42,16 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   "tcp-keepalive": "300",
   timeout: "0",
 };
-const UNITS: Readonly<Record<string, number>> = { "": 1, b: 1, k: 1000, kb: 1024, m: 1e6, mb: 1024 ** 2, g: 1e9, gb: 1024 ** 3 };
+const UNITS: Readonly<Record<string, number>> = {
+  "": 1,
+  b: 1,
+  k: 1000,
+  kb: 1024,
+  m: 1e6,
+  mb: 1024 ** 2,
+  g: 1e9,
+  gb: 1024 ** 3,
+};
 const SIZES = new Set(["maxmemory", "repl-backlog-size"]);
 /** Settings whose lines add up. */
 const ADDED = new Set(["save"]);

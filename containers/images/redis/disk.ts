@@ -3,8 +3,8 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { AppendOnlyFile } from "./aof.js";
 import { logOf } from "./log.js";
-import { RedisReader, RedisError } from "./protocol.js";
-import { read, RdbError, write } from "./rdb.js";
+import { RedisError, RedisReader } from "./protocol.js";
+import { RdbError, read, write } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 
 const COPIED = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
@@ -86,7 +86,12 @@ export class RedisDisk {
       }
     } catch (error) {
       if (!(error instanceof RdbError || error instanceof SystemError || error instanceof RedisError)) throw error;
-      log("#", error instanceof SystemError ? `Fatal error: can't open the RDB file ${this.path} for reading: ${error.message}` : error.message);
+      log(
+        "#",
+        error instanceof SystemError
+          ? `Fatal error: can't open the RDB file ${this.path} for reading: ${error.message}`
+          : error.message,
+      );
       log("#", "Fatal error loading the DB, check server logs. Exiting.");
       return false;
     }
@@ -102,7 +107,8 @@ export class RedisDisk {
       return;
     }
     const end = found.startsWith("REDIS") ? this.take(found).end : 0;
-    for (const words of new RedisReader().push(Buffer.from(found.slice(end), "latin1"))) if (Array.isArray(words)) this.server.run(loader, words.map(String));
+    for (const words of new RedisReader().push(Buffer.from(found.slice(end), "latin1")))
+      if (Array.isArray(words)) this.server.run(loader, words.map(String));
     this.aof.open();
     log("*", "DB loaded from append only file: 0.000 seconds");
   }
@@ -110,9 +116,14 @@ export class RedisDisk {
   /** `appendonly yes`: writes every change from now on. */
   beginCommands(when = ""): void {
     const { log, isSince, databases } = this.server;
-    const data = isSince(7) ? this.snapshot(true) : databases.some((db) => db.entries().size > 0) ? this.snapshot(true) : "";
+    const data = isSince(7)
+      ? this.snapshot(true)
+      : databases.some((db) => db.entries().size > 0)
+        ? this.snapshot(true)
+        : "";
     const names = this.aof.begin(data);
-    if (isSince(7)) for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${when}`);
+    if (isSince(7))
+      for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${when}`);
     this.server.stream.reselect();
   }
 
@@ -131,9 +142,17 @@ export class RedisDisk {
   /** The next snapshot rule that can be met: enough changes, and enough seconds. Source: serverCron. */
   private get due(): { readonly at: number; readonly rule: string } | undefined {
     const numbers = this.server.config.get("save").split(" ").filter(Boolean).map(Number);
-    const rules = Array.from({ length: Math.floor(numbers.length / 2) }, (_, i) => ({ seconds: numbers[2 * i], changes: numbers[2 * i + 1] }));
+    const rules = Array.from({ length: Math.floor(numbers.length / 2) }, (_, i) => ({
+      seconds: numbers[2 * i],
+      changes: numbers[2 * i + 1],
+    }));
     const met = rules.filter(({ changes }) => this.changes >= changes).sort((a, b) => a.seconds - b.seconds)[0];
-    return met && { at: (this.savedAt + met.seconds + 1) * 1000, rule: `${met.changes} changes in ${met.seconds} seconds. Saving...` };
+    return (
+      met && {
+        at: (this.savedAt + met.seconds + 1) * 1000,
+        rule: `${met.changes} changes in ${met.seconds} seconds. Saving...`,
+      }
+    );
   }
 
   /** Sets a timer for the next rule. */
@@ -178,7 +197,10 @@ export class RedisDisk {
       return true;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      this.server.log("#", `Failed opening the temp RDB file ${temporary} (in server root dir ${files.folder}) for saving: ${error.message}`);
+      this.server.log(
+        "#",
+        `Failed opening the temp RDB file ${temporary} (in server root dir ${files.folder}) for saving: ${error.message}`,
+      );
       return false;
     }
   }
@@ -197,7 +219,10 @@ export class RedisDisk {
       () => {
         this.isSaving = false;
         if (this.isWell) this.saved(changes);
-        log(this.isWell ? "*" : "#", this.isWell ? "Background saving terminated with success" : "Background saving error");
+        log(
+          this.isWell ? "*" : "#",
+          this.isWell ? "Background saving terminated with success" : "Background saving error",
+        );
         if (this.isWell) this.plan();
       },
     );

@@ -1,7 +1,10 @@
-/** The page of Kubernetes' guestbook tutorial, which writes to a leader and reads from followers. The real one is written in PHP. */
+/**
+ * The page of Kubernetes' guestbook tutorial, which writes to a leader and reads from followers. The real one is
+ * written in PHP.
+ */
 import type { Process, Program } from "../../program.js";
 import { accessLine } from "../nginx/texts.js";
-import { serveUntilStopped, type WebResponse, type WebRequest } from "../web/http.js";
+import { serveUntilStopped, type WebRequest, type WebResponse } from "../web/http.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
 
 const PAGE = `<!DOCTYPE html>
@@ -51,8 +54,15 @@ async function answer({ path, query }: WebRequest, process: Process): Promise<We
   const [key, value] = [query.get("key") ?? "", query.get("value") ?? ""];
   try {
     const isSet = query.get("cmd") === "set";
-    const data = await asked(process, isSet ? "redis-leader" : "redis-follower", isSet ? ["SET", key, value] : ["GET", key]);
-    return { headers: { "Content-Type": "application/json" }, body: JSON.stringify(isSet ? { message: "Updated" } : { data }) };
+    const data = await asked(
+      process,
+      isSet ? "redis-leader" : "redis-follower",
+      isSet ? ["SET", key, value] : ["GET", key],
+    );
+    return {
+      headers: { "Content-Type": "application/json" },
+      body: JSON.stringify(isSet ? { message: "Updated" } : { data }),
+    };
   } catch (error) {
     if (!(error instanceof RedisConnectionError)) throw error;
     return { status: 500, headers: html, body: `Fatal error: Uncaught exception: ${error.message}` };

@@ -26,14 +26,19 @@ function replication({ link, stream, replicas, process, config }: RedisServer): 
     master_sync_in_progress: link.state === "sync" ? 1 : 0,
     slave_read_repl_offset: stream.offset,
     slave_repl_offset: stream.offset,
-    ...(isUp ? {} : { master_link_down_since_seconds: link.downSince === undefined ? -1 : seconds(now - link.downSince) }),
+    ...(isUp
+      ? {}
+      : { master_link_down_since_seconds: link.downSince === undefined ? -1 : seconds(now - link.downSince) }),
     slave_priority: config.get("replica-priority"),
     slave_read_only: config.get("replica-read-only") === "no" ? 0 : 1,
     replica_announced: 1,
   };
   const list = replicas
     .list()
-    .map(({ session, port, acknowledged }, i) => [`slave${i}`, `ip=${session.host},port=${port},state=online,offset=${acknowledged},lag=0`]);
+    .map(({ session, port, acknowledged }, i) => [
+      `slave${i}`,
+      `ip=${session.host},port=${port},state=online,offset=${acknowledged},lag=0`,
+    ]);
   return {
     role: main ? "slave" : "master",
     ...main,
@@ -93,14 +98,19 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     aof_rewrite_in_progress: 0,
     aof_last_write_status: "ok",
   }),
-  Stats: ({ connections, commands }) => ({ total_connections_received: connections, total_commands_processed: commands }),
+  Stats: ({ connections, commands }) => ({
+    total_connections_received: connections,
+    total_commands_processed: commands,
+  }),
   Replication: replication,
   CPU: () => ({ used_cpu_sys: "0.010000", used_cpu_user: "0.010000" }),
   Modules: () => ({}),
   Errorstats: () => ({}),
   Cluster: ({ cluster }) => ({ cluster_enabled: Number(cluster !== undefined) }),
   Keyspace: ({ databases }) => {
-    const used = databases.map((db, i) => [`db${i}`, db.entries().size, `keys=${db.entries().size},expires=${db.withExpiry},avg_ttl=0`] as const);
+    const used = databases.map(
+      (db, i) => [`db${i}`, db.entries().size, `keys=${db.entries().size},expires=${db.withExpiry},avg_ttl=0`] as const,
+    );
     return Object.fromEntries(used.flatMap(([name, size, text]) => (size > 0 ? [[name, text]] : [])));
   },
 };
@@ -109,7 +119,8 @@ const ALL = /^(?:all|default|everything)$/i;
 
 /** Without names, returns all sections. */
 export function info(server: RedisServer, names: readonly string[]): string {
-  const isMeant = (section: string): boolean => names.length === 0 || names.some((name) => ALL.test(name) || name.toLowerCase() === section.toLowerCase());
+  const isMeant = (section: string): boolean =>
+    names.length === 0 || names.some((name) => ALL.test(name) || name.toLowerCase() === section.toLowerCase());
   const shown = Object.entries(SECTIONS).flatMap(([section, tell]) => {
     if (!isMeant(section)) return [];
     const lines = Object.entries(tell(server)).map(([name, value]) => `${name}:${value}\r\n`);

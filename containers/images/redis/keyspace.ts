@@ -14,7 +14,15 @@ export interface RedisEntry {
 const WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
 export const typeOf = (data: RedisData): string =>
-  typeof data === "string" ? "string" : Array.isArray(data) ? "list" : data instanceof Set ? "set" : data instanceof Hash ? "hash" : "zset";
+  typeof data === "string"
+    ? "string"
+    : Array.isArray(data)
+      ? "list"
+      : data instanceof Set
+        ? "set"
+        : data instanceof Hash
+          ? "hash"
+          : "zset";
 
 /** What each value needs besides its text. */
 const OVERHEAD = 16;
@@ -32,7 +40,8 @@ function sizeOf(data: RedisData): number {
   return weightOf(data.keys()) + weightOf(data.values());
 }
 
-const isEmpty = (data: RedisData): boolean => typeof data !== "string" && (Array.isArray(data) ? data.length : data.size) === 0;
+const isEmpty = (data: RedisData): boolean =>
+  typeof data !== "string" && (Array.isArray(data) ? data.length : data.size) === 0;
 
 export class RedisKeyspace {
   private readonly items = new Map<string, RedisEntry>();

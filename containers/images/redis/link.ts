@@ -1,7 +1,7 @@
 /** The connection of a replica to its main server. Source: replication.c, syncWithMaster. */
 import { SystemError } from "../../errors.js";
 import { type ClientConnection, connect, NameError, Unreachable } from "../../shell/system/connection.js";
-import { encode, RedisReader, RedisError, type RedisReply, StatusReply } from "./protocol.js";
+import { encode, RedisError, RedisReader, type RedisReply, StatusReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
 import { RedisSession } from "./session.js";
 
@@ -101,13 +101,15 @@ export class ReplicationLink {
       return next();
     };
     const pong = await ask("PING");
-    if (pong instanceof RedisError && !/^(?:NOAUTH|NOPERM)/.test(pong.message)) throw new Lost(`Error reply to PING from master: '-${pong.message}'`);
+    if (pong instanceof RedisError && !/^(?:NOAUTH|NOPERM)/.test(pong.message))
+      throw new Lost(`Error reply to PING from master: '-${pong.message}'`);
     log("*", "Master replied to PING, replication can continue...");
     const [user, password] = [config.get("masteruser"), config.get("masterauth")];
     const welcome = password === "" ? undefined : await ask("AUTH", ...(user === "" ? [] : [user]), password);
     if (welcome instanceof RedisError) throw new Lost(`Unable to AUTH to MASTER: -${welcome.message}`);
     const known = await ask("REPLCONF", "listening-port", config.get("port"));
-    if (known instanceof RedisError) log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${known.message}`);
+    if (known instanceof RedisError)
+      log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${known.message}`);
     await ask("REPLCONF", "capa", "eof", "capa", "psync2");
     const position = stream.offset + 1;
     if (stream.isKept) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);

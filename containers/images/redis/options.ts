@@ -70,7 +70,8 @@ const FLAGS: Readonly<Record<string, Partial<RedisOptions>>> = {
   "--help": { asks: "help" },
 };
 const CLUSTER = "--cluster";
-const clusterNames = (names: string): ReadonlySet<string> => new Set(names.split(" ").map((name) => `${CLUSTER}-${name}`));
+const clusterNames = (names: string): ReadonlySet<string> =>
+  new Set(names.split(" ").map((name) => `${CLUSTER}-${name}`));
 const CLUSTER_VALUES = clusterNames("replicas master-id from to slots timeout pipeline threshold");
 const CLUSTER_FLAGS = clusterNames("yes simulate replace slave use-empty-masters only-masters only-replicas");
 const QUIET = "--no-auth-warning";
@@ -93,7 +94,8 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
   for (; args[i]?.startsWith("-") || (options.cluster && i < args.length); i++) {
     const word = args[i];
     if (Object.hasOwn(FLAGS, word)) options = { ...options, ...FLAGS[word] };
-    else if (Object.hasOwn(WITH_VALUE, word) && i + 1 < args.length) options = { ...options, ...WITH_VALUE[word](args[++i]) };
+    else if (Object.hasOwn(WITH_VALUE, word) && i + 1 < args.length)
+      options = { ...options, ...WITH_VALUE[word](args[++i]) };
     else if (word === CLUSTER || !word.startsWith("-")) {
       const next = args.findIndex((one, at) => at > i && one.startsWith("-"));
       const words = args.slice(word === CLUSTER ? i + 1 : i, next < 0 ? args.length : next);
@@ -101,7 +103,8 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
       if ((options.cluster?.length ?? 0) < 2) options = { ...options, cluster: [...(options.cluster ?? []), ...words] };
       i += words.length - (word === CLUSTER ? 0 : 1);
     } else if (CLUSTER_FLAGS.has(word)) clusterOptions.set(word.slice(CLUSTER.length + 1), "");
-    else if (CLUSTER_VALUES.has(word) && i + 1 < args.length) clusterOptions.set(word.slice(CLUSTER.length + 1), args[++i]);
+    else if (CLUSTER_VALUES.has(word) && i + 1 < args.length)
+      clusterOptions.set(word.slice(CLUSTER.length + 1), args[++i]);
     else if (word !== QUIET) throw new Error(`Unrecognized option or bad number of args for: '${word}'`);
   }
   return { ...options, command: args.slice(i), ...(args.slice(1, i).includes(QUIET) ? { isSilent: true } : {}) };

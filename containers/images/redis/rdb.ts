@@ -1,5 +1,5 @@
 /** All data as one text, in Redis' own file format, which real servers can read. Source: rdb.h, rdb.c. */
-import { type RedisData, Hash, type RedisEntry, Scores } from "./keyspace.js";
+import { Hash, type RedisData, type RedisEntry, Scores } from "./keyspace.js";
 
 /** Every Redis since version 5 reads this format. */
 const MAGIC = "REDIS0009";
@@ -35,7 +35,8 @@ function written(data: RedisData): [type: number, content: string] {
   if (typeof data === "string") return [TYPES.string, text(data)];
   if (Array.isArray(data)) return [TYPES.list, length(data.length) + data.map(text).join("")];
   if (data instanceof Set) return [TYPES.set, length(data.size) + [...data].map(text).join("")];
-  if (data instanceof Hash) return [TYPES.hash, length(data.size) + [...data].map(([field, value]) => text(field) + text(value)).join("")];
+  if (data instanceof Hash)
+    return [TYPES.hash, length(data.size) + [...data].map(([field, value]) => text(field) + text(value)).join("")];
   return [TYPES.scores, length(data.size) + [...data].map(([member, score]) => text(member) + double(score)).join("")];
 }
 
@@ -71,7 +72,8 @@ class RdbReader {
   constructor(private readonly whole: string) {}
 
   take(count: number): string {
-    if (this.at + count > this.whole.length) throw new RdbError("Short read or OOM loading DB. Unrecoverable error, aborting now.");
+    if (this.at + count > this.whole.length)
+      throw new RdbError("Short read or OOM loading DB. Unrecoverable error, aborting now.");
     this.at += count;
     return this.whole.slice(this.at - count, this.at);
   }
@@ -107,8 +109,14 @@ class RdbReader {
   }
 }
 
-/** Passes each value to `put`. Returns the file's own fields and its end, after which commands can follow. Error: Unreadable. */
-export function read(whole: string, put: (found: RdbRecord) => void): { readonly facts: RdbHeader; readonly end: number } {
+/**
+ * Passes each value to `put`. Returns the file's own fields and its end, after which commands can follow. Error:
+ * Unreadable.
+ */
+export function read(
+  whole: string,
+  put: (found: RdbRecord) => void,
+): { readonly facts: RdbHeader; readonly end: number } {
   if (!whole.startsWith("REDIS")) throw new RdbError("Wrong signature trying to load DB from file");
   const reader = new RdbReader(whole);
   const facts = new Map<string, string>();

@@ -33,13 +33,23 @@ export class RedisReplicas {
     const missed = stream.since(id, position);
     if (missed !== undefined) {
       session.send(`+CONTINUE ${stream.id}\r\n${missed}`);
-      log("*", `Partial resynchronization request from ${name} accepted. Sending ${missed.length} bytes of backlog starting from offset ${position}.`);
+      log(
+        "*",
+        `Partial resynchronization request from ${name} accepted. Sending ${missed.length} bytes of backlog starting from offset ${position}.`,
+      );
     } else {
       if (id === "?") log("*", `Full resync requested by replica ${name}`);
       else if (id !== stream.id) {
         const ours = `'${stream.id}' and '${stream.formerId}'`;
-        log("*", `Partial resynchronization not accepted: Replication ID mismatch (Replica asked for '${id}', my replication IDs are ${ours})`);
-      } else log("*", `Unable to partial resync with replica ${name} for lack of backlog (Replica request was: ${position}).`);
+        log(
+          "*",
+          `Partial resynchronization not accepted: Replication ID mismatch (Replica asked for '${id}', my replication IDs are ${ours})`,
+        );
+      } else
+        log(
+          "*",
+          `Unable to partial resync with replica ${name} for lack of backlog (Replica request was: ${position}).`,
+        );
       this.begin(replica);
     }
     this.all.set(session, replica);
@@ -66,7 +76,10 @@ export class RedisReplicas {
       () => {
         log("*", "Background RDB transfer terminated with success");
         const name = nameOf(replica);
-        log("*", `Streamed RDB transfer with replica ${name} succeeded (socket). Waiting for REPLCONF ACK from replica to enable streaming`);
+        log(
+          "*",
+          `Streamed RDB transfer with replica ${name} succeeded (socket). Waiting for REPLCONF ACK from replica to enable streaming`,
+        );
         log("*", `Synchronization with replica ${name} succeeded`);
       },
     );

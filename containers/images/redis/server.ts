@@ -2,9 +2,9 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { type RedisResult, type RedisCall, type RedisCommand, commandsOf } from "./command.js";
 import type { ClusterBus } from "./cluster/bus.js";
 import { keysOf, redirection } from "./cluster/route.js";
+import { commandsOf, type RedisCall, type RedisCommand, type RedisResult } from "./command.js";
 import { CLUSTER } from "./commands/cluster.js";
 import { CONNECTION } from "./commands/connection.js";
 import { HASHES } from "./commands/hashes.js";
@@ -21,14 +21,27 @@ import type { RedisConfig } from "./config.js";
 import { RedisDisk } from "./disk.js";
 import { RedisKeyspace } from "./keyspace.js";
 import { ReplicationLink } from "./link.js";
-import { type RedisLog, logOf } from "./log.js";
+import { logOf, type RedisLog } from "./log.js";
 import { RedisError, StatusReply } from "./protocol.js";
 import { RedisReplicas } from "./replicas.js";
 import { RedisSession } from "./session.js";
 import { newId, ReplicationStream } from "./stream.js";
 import { BlockedClients } from "./waiting.js";
 
-const COMMANDS = commandsOf([STRINGS, KEYS, LISTS, HASHES, SETS, SORTED_SETS, CONNECTION, TRANSACTIONS, PUBSUB, SERVER, REPLICATION, CLUSTER]);
+const COMMANDS = commandsOf([
+  STRINGS,
+  KEYS,
+  LISTS,
+  HASHES,
+  SETS,
+  SORTED_SETS,
+  CONNECTION,
+  TRANSACTIONS,
+  PUBSUB,
+  SERVER,
+  REPLICATION,
+  CLUSTER,
+]);
 
 /** Most bytes that one server may hold, whatever its settings. */
 const ROOM = 64 * 1024 * 1024;
@@ -70,7 +83,10 @@ export class RedisServer {
   ) {
     this.startedAt = process.now();
     this.log = logOf(process, () => (this.link.main ? "S" : "M"));
-    this.databases = Array.from({ length: Math.min(1024, Number(config.get("databases")) || 16) }, () => new RedisKeyspace(() => process.now()));
+    this.databases = Array.from(
+      { length: Math.min(1024, Number(config.get("databases")) || 16) },
+      () => new RedisKeyspace(() => process.now()),
+    );
     this.waiting = new BlockedClients(process);
     this.link = new ReplicationLink(this);
     this.disk = new RedisDisk(this);
@@ -122,9 +138,12 @@ export class RedisServer {
     const [name, ...args] = words;
     const command = COMMANDS.get(name.toUpperCase());
     if (!command)
-      throw new RedisError(`ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${args.map((arg) => `'${arg.slice(0, 128)}' `).join("")}`);
+      throw new RedisError(
+        `ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${args.map((arg) => `'${arg.slice(0, 128)}' `).join("")}`,
+      );
     session.lastCommand = name.toLowerCase();
-    if (args.length < command.least || args.length > command.most) throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
+    if (args.length < command.least || args.length > command.most)
+      throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
     if (command.kind !== "open" && !session.isMain && !session.isKnown && this.config.get("requirepass") !== "")
       throw new RedisError("NOAUTH Authentication required.");
     if (this.cluster && !session.isMain) this.route(this.cluster, command, session, args);
@@ -141,7 +160,13 @@ export class RedisServer {
     const { isAsking, isReading } = session;
     session.isAsking = false;
     const has = (key: string): boolean => this.databases[0].find(key) !== undefined;
-    const error = redirection(view, { keys: keysOf(command, args), isWrite: command.kind === "writes", isAsking, isReading, has });
+    const error = redirection(view, {
+      keys: keysOf(command, args),
+      isWrite: command.kind === "writes",
+      isAsking,
+      isReading,
+      has,
+    });
     if (error !== undefined) throw new RedisError(error);
   }
 

@@ -1,7 +1,7 @@
 /** A client's connection. */
 import type { Duplex } from "node:stream";
 import type { SocketPeer } from "../../kernel/wires.js";
-import { encode, RedisReader, RedisError, type RedisReply } from "./protocol.js";
+import { encode, RedisError, RedisReader, type RedisReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
 
 export class RedisSession {
@@ -46,7 +46,8 @@ export class RedisSession {
     const reader = new RedisReader();
     connection?.on("data", (bytes: Buffer) =>
       this.guarded(() => {
-        for (const words of reader.push(bytes)) if (Array.isArray(words) && words.length > 0) this.requests.push(words.map(String));
+        for (const words of reader.push(bytes))
+          if (Array.isArray(words) && words.length > 0) this.requests.push(words.map(String));
         this.answer();
       }),
     );

@@ -1,7 +1,15 @@
 /** Formats answers as redis-cli does. Source: redis-cli.c, cliFormatReplyTTY and cliFormatReplyRaw. */
 import { RedisError, type RedisReply, StatusReply } from "./protocol.js";
 
-const LETTERS: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\x07": "\\a", "\b": "\\b", '"': '\\"', "\\": "\\\\" };
+const LETTERS: Readonly<Record<string, string>> = {
+  "\n": "\\n",
+  "\r": "\\r",
+  "\t": "\\t",
+  "\x07": "\\a",
+  "\b": "\\b",
+  '"': '\\"',
+  "\\": "\\\\",
+};
 
 /** Characters outside ASCII appear as bytes. */
 const quoted = (text: string): string =>
@@ -17,7 +25,9 @@ export function formatted(reply: RedisReply, indent = ""): string {
   if (reply.length === 0) return "(empty array)\n";
   const width = String(reply.length).length;
   const inner = indent + " ".repeat(width + 2);
-  return reply.map((one, i) => `${i > 0 ? indent : ""}${String(i + 1).padStart(width)}) ${formatted(one, inner)}`).join("");
+  return reply
+    .map((one, i) => `${i > 0 ? indent : ""}${String(i + 1).padStart(width)}) ${formatted(one, inner)}`)
+    .join("");
 }
 
 /** The format for scripts, as bytes, without a newline at the end. */

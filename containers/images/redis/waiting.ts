@@ -22,7 +22,12 @@ export class BlockedClients {
   }
 
   /** The first result of `attempt`. After `ms` milliseconds (0: never) it is `otherwise`. */
-  until(session: RedisSession, ms: number, attempt: () => RedisReply | undefined, otherwise: () => RedisReply = () => null): RedisReply | Promise<RedisReply> {
+  until(
+    session: RedisSession,
+    ms: number,
+    attempt: () => RedisReply | undefined,
+    otherwise: () => RedisReply = () => null,
+  ): RedisReply | Promise<RedisReply> {
     const found = attempt();
     if (found !== undefined) return found;
     // no other client can make a change during a transaction
@@ -36,7 +41,8 @@ export class BlockedClients {
           resolve(reply);
         },
       };
-      const stop = ms > 0 ? this.process.after(ms, () => this.waiters.delete(waiter) && resolve(otherwise())) : undefined;
+      const stop =
+        ms > 0 ? this.process.after(ms, () => this.waiters.delete(waiter) && resolve(otherwise())) : undefined;
       this.waiters.add(waiter);
     });
   }

@@ -1,9 +1,11 @@
 /**
- * Kubernetes' sample of an extension API server: flunders and fischers. It has no watches, and keeps its objects in memory. Source: k8s.io/sample-apiserver.
+ * Kubernetes' sample of an extension API server: flunders and fischers. It has no watches, and keeps its objects in
+ * memory. Source: k8s.io/sample-apiserver.
  */
-import { goJson } from "../../../api/machinery/go-json.js";
+
 import { SelectorError } from "../../../api/kinds/labels.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { goJson } from "../../../api/machinery/go-json.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Program } from "../../program.js";
 import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "../agnhost/identity.js";
@@ -11,19 +13,29 @@ import { serve } from "../agnhost/serving.js";
 import { debianSystem } from "../debian.js";
 import { readFlags } from "../go/flags.js";
 import { log } from "../go/log.js";
-import { notFound, createTextResponse } from "../go/web.js";
+import { createTextResponse, notFound } from "../go/web.js";
 import type { ImageCatalogue } from "../image.js";
 import { layers } from "../system.js";
-import type { WebHandler, WebResponse, WebRequest } from "../web/http.js";
-import { GROUP, Objects, type SampleApiPath, SampleApiError, type SampleApiResource } from "./objects.js";
+import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
+import { GROUP, Objects, SampleApiError, type SampleApiPath, type SampleApiResource } from "./objects.js";
 
 const FLUNDERS: SampleApiResource = { name: "flunders", singularName: "flunder", namespaced: true, kind: "Flunder" };
 const FISCHERS: SampleApiResource = { name: "fischers", singularName: "fischer", namespaced: false, kind: "Fischer" };
-const VERSIONS: Readonly<Record<string, readonly SampleApiResource[]>> = { v1beta1: [FLUNDERS], v1alpha1: [FISCHERS, FLUNDERS] };
+const VERSIONS: Readonly<Record<string, readonly SampleApiResource[]>> = {
+  v1beta1: [FLUNDERS],
+  v1alpha1: [FISCHERS, FLUNDERS],
+};
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update"];
 
-const json = (value: object, status = 200): WebResponse => createTextResponse(`${goJson(value)}\n`, status, { "Content-Type": "application/json" });
-const success = (details: object): object => ({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details });
+const json = (value: object, status = 200): WebResponse =>
+  createTextResponse(`${goJson(value)}\n`, status, { "Content-Type": "application/json" });
+const success = (details: object): object => ({
+  kind: "Status",
+  apiVersion: "v1",
+  metadata: {},
+  status: "Success",
+  details,
+});
 
 const versionsOf = Object.keys(VERSIONS).map((version) => ({ groupVersion: `${GROUP}/${version}`, version }));
 const group = { name: GROUP, versions: versionsOf, preferredVersion: versionsOf[0] };
@@ -68,17 +80,28 @@ function act(objects: Objects, place: SampleApiPath, { method, query, headers, b
   if (name === "") {
     const { items, resourceVersion } = objects.list(place, query.get("labelSelector") ?? "");
     if (method === "POST") return json(objects.create(place, given()), 201);
-    if (method === "DELETE") for (const { metadata } of items) objects.delete({ ...place, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
+    if (method === "DELETE")
+      for (const { metadata } of items)
+        objects.delete({ ...place, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
     else if (method !== "GET" || query.has("watch"))
-      throw new SampleApiError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource");
-    return json(isTable ? tableOf({ resourceVersion }, items) : { kind: `${resource.kind}List`, apiVersion, metadata: { resourceVersion }, items });
+      throw new SampleApiError(
+        405,
+        "MethodNotAllowed",
+        "the server does not allow this method on the requested resource",
+      );
+    return json(
+      isTable
+        ? tableOf({ resourceVersion }, items)
+        : { kind: `${resource.kind}List`, apiVersion, metadata: { resourceVersion }, items },
+    );
   }
   if (method === "GET") {
     const found = objects.get(place);
     return json(isTable ? tableOf({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
   }
   if (method === "PUT") return json(objects.replace(place, given()));
-  if (method === "DELETE") return json(success({ name, group: GROUP, kind: resource.name, uid: objects.delete(place).metadata.uid }));
+  if (method === "DELETE")
+    return json(success({ name, group: GROUP, kind: resource.name, uid: objects.delete(place).metadata.uid }));
   if (headers["content-type"] !== "application/merge-patch+json")
     throw new SampleApiError(
       415,
@@ -96,14 +119,28 @@ function answer(objects: Objects, request: WebRequest): WebResponse {
   try {
     return act(objects, place, request);
   } catch (error) {
-    const refusal = error instanceof SyntaxError || error instanceof SelectorError ? new SampleApiError(400, "BadRequest", error.message) : error;
+    const refusal =
+      error instanceof SyntaxError || error instanceof SelectorError
+        ? new SampleApiError(400, "BadRequest", error.message)
+        : error;
     if (!(refusal instanceof SampleApiError)) throw error;
     const { message, reason, details, code } = refusal;
-    return json({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, reason, details, code }, code);
+    return json(
+      { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, reason, details, code },
+      code,
+    );
   }
 }
 
-const FLAGS = { ...TLS_FLAGS, ...LOG_FLAGS, "secure-port": 443, "etcd-servers": "", "audit-log-path": "", "audit-log-maxage": 0, "audit-log-maxbackup": 0 };
+const FLAGS = {
+  ...TLS_FLAGS,
+  ...LOG_FLAGS,
+  "secure-port": 443,
+  "etcd-servers": "",
+  "audit-log-path": "",
+  "audit-log-maxage": 0,
+  "audit-log-maxbackup": 0,
+};
 
 const sampleApiServer: Program = async (process) => {
   const { flags } = readFlags(process.args.slice(1), FLAGS, { v: "v" });

@@ -1,5 +1,6 @@
 /**
- * The objects of the sample API server, in memory, and the requests for them. Source: the REST handlers of apiserver, as far as tests and tutorials need them.
+ * The objects of the sample API server, in memory, and the requests for them. Source: the REST handlers of apiserver,
+ * as far as tests and tutorials need them.
  */
 import { randomUUID } from "node:crypto";
 import { isObject } from "../../../api/kinds/go-fmt.js";
@@ -46,7 +47,11 @@ function patched(value: unknown, patch: unknown): unknown {
 }
 
 const refused = ({ resource, name }: SampleApiPath, code: number, reason: string, why: string): SampleApiError =>
-  new SampleApiError(code, reason, `${resource.name}.${GROUP} "${name}" ${why}`, { name, group: GROUP, kind: resource.name });
+  new SampleApiError(code, reason, `${resource.name}.${GROUP} "${name}" ${why}`, {
+    name,
+    group: GROUP,
+    kind: resource.name,
+  });
 
 export class Objects {
   private readonly all = new Map<string, KubeObject>();
@@ -63,7 +68,11 @@ export class Objects {
   }
 
   /** The object in the requested version. */
-  private shown = ({ apiVersion, resource }: SampleApiPath, object: KubeObject): KubeObject => ({ ...object, kind: resource.kind, apiVersion });
+  private shown = ({ apiVersion, resource }: SampleApiPath, object: KubeObject): KubeObject => ({
+    ...object,
+    kind: resource.kind,
+    apiVersion,
+  });
 
   get(place: SampleApiPath): KubeObject {
     const found = this.all.get(this.keyOf(place));
@@ -71,16 +80,27 @@ export class Objects {
     return this.shown(place, found);
   }
 
-  list(place: SampleApiPath, selector: string): { readonly resourceVersion: string; readonly items: readonly KubeObject[] } {
+  list(
+    place: SampleApiPath,
+    selector: string,
+  ): { readonly resourceVersion: string; readonly items: readonly KubeObject[] } {
     const prefix = place.namespace === "" ? `${place.resource.name}/` : `${place.resource.name}/${place.namespace}/`;
     const { matches } = parseLabelSelector(selector);
-    const items = [...this.all].filter(([key, { metadata }]) => key.startsWith(prefix) && matches(metadata.labels ?? {})).sort(([a], [b]) => (a < b ? -1 : 1));
+    const items = [...this.all]
+      .filter(([key, { metadata }]) => key.startsWith(prefix) && matches(metadata.labels ?? {}))
+      .sort(([a], [b]) => (a < b ? -1 : 1));
     return { resourceVersion: String(this.revision), items: items.map(([, object]) => this.shown(place, object)) };
   }
 
   create(at: SampleApiPath, { metadata = {}, ...rest }: Partial<KubeObject>): KubeObject {
     const name = metadata.name ?? (metadata.generateName ? metadata.generateName + randomUUID().slice(0, 5) : "");
-    if (name === "") throw refused({ ...at, name }, 422, "Invalid", "is invalid: metadata.name: Required value: name or generateName is required");
+    if (name === "")
+      throw refused(
+        { ...at, name },
+        422,
+        "Invalid",
+        "is invalid: metadata.name: Required value: name or generateName is required",
+      );
     const place = { ...at, name };
     if (this.all.has(this.keyOf(place))) throw refused(place, 409, "AlreadyExists", "already exists");
     const made = { uid: randomUUID(), creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, "") };
@@ -92,14 +112,23 @@ export class Objects {
   replace(place: SampleApiPath, object: KubeObject): KubeObject {
     const { metadata: before } = this.get(place);
     const { resourceVersion } = object.metadata;
-    if (!resourceVersion) throw refused(place, 422, "Invalid", "is invalid: metadata.resourceVersion: Invalid value: 0: must be specified for an update");
+    if (!resourceVersion)
+      throw refused(
+        place,
+        422,
+        "Invalid",
+        "is invalid: metadata.resourceVersion: Invalid value: 0: must be specified for an update",
+      );
     if (resourceVersion !== before.resourceVersion)
       throw new SampleApiError(
         409,
         "Conflict",
         `Operation cannot be fulfilled on ${place.resource.name}.${GROUP} "${place.name}": the object has been modified; please apply your changes to the latest version and try again`,
       );
-    return this.keep(place, { ...object, metadata: { ...object.metadata, uid: before.uid, creationTimestamp: before.creationTimestamp } });
+    return this.keep(place, {
+      ...object,
+      metadata: { ...object.metadata, uid: before.uid, creationTimestamp: before.creationTimestamp },
+    });
   }
 
   patch(place: SampleApiPath, patch: unknown): KubeObject {

@@ -1,7 +1,7 @@
 /** HTTP requests of mockube's programs. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { type HttpRequest, type HttpResponse, ask } from "../../shell/system/http.js";
+import { ask, type HttpRequest, type HttpResponse } from "../../shell/system/http.js";
 
 /** The longest answer that is read. */
 const MOST = 64 * 1024 * 1024;

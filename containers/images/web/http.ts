@@ -2,7 +2,7 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import { type TlsIdentity, securing } from "../../kernel/secure.js";
+import { securing, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { acceptConnections } from "../listener.js";
 import { stop } from "../signals.js";
@@ -107,8 +107,16 @@ interface WebServerOptions {
   readonly isMixed?: boolean;
 }
 
-/** Serves until the returned function is called, which also closes open connections. Errors: SystemError EADDRINUSE, TlsError. */
-export function serveHttp(process: Process, port: number | "others", answer: WebHandler, { identity, isMixed }: WebServerOptions = {}): () => void {
+/**
+ * Serves until the returned function is called, which also closes open connections. Errors: SystemError EADDRINUSE,
+ * TlsError.
+ */
+export function serveHttp(
+  process: Process,
+  port: number | "others",
+  answer: WebHandler,
+  { identity, isMixed }: WebServerOptions = {},
+): () => void {
   const server = createServer((message, response) => {
     const work = async (child: Process): Promise<number> => {
       const brought = bodyOf(message);

@@ -10,14 +10,22 @@ interface ColumnsOptions {
 const GAP = 2;
 
 /** Texts in columns; `lengths`: their visible lengths. */
-export function inColumns(texts: readonly string[], lengths: readonly number[], { width, isByRow, isGnu }: ColumnsOptions): string {
+export function inColumns(
+  texts: readonly string[],
+  lengths: readonly number[],
+  { width, isByRow, isGnu }: ColumnsOptions,
+): string {
   const widest = Math.max(0, ...lengths) + GAP;
   const split = (rows: number, across: number): readonly (readonly number[])[] =>
     Array.from({ length: rows }, (_, row) =>
-      Array.from({ length: across }, (_, column) => (isByRow ? row * across + column : column * rows + row)).filter((i) => i < texts.length),
+      Array.from({ length: across }, (_, column) => (isByRow ? row * across + column : column * rows + row)).filter(
+        (i) => i < texts.length,
+      ),
     );
   const widthsOf = (lines: readonly (readonly number[])[]): readonly number[] =>
-    (lines[0] ?? []).map((_, column) => (isGnu ? GAP + Math.max(...lines.map((line) => lengths[line[column]] ?? 0)) : widest));
+    (lines[0] ?? []).map((_, column) =>
+      isGnu ? GAP + Math.max(...lines.map((line) => lengths[line[column]] ?? 0)) : widest,
+    );
   const most = Math.max(1, Math.floor(width / widest));
   let rows = Math.ceil(texts.length / most);
   let lines = split(rows, most);
@@ -29,6 +37,9 @@ export function inColumns(texts: readonly string[], lengths: readonly number[], 
   }
   const widths = widthsOf(lines);
   return lines
-    .map((line) => `${line.map((i, column) => texts[i] + (column < line.length - 1 ? " ".repeat(widths[column] - lengths[i]) : "")).join("")}\n`)
+    .map(
+      (line) =>
+        `${line.map((i, column) => texts[i] + (column < line.length - 1 ? " ".repeat(widths[column] - lengths[i]) : "")).join("")}\n`,
+    )
     .join("");
 }

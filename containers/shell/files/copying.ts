@@ -6,7 +6,8 @@ import { attempt, complain } from "../complain.js";
 
 const CHUNK = 262_144;
 
-export const join = (folder: string, name: string): string => (folder.endsWith("/") ? folder + name : `${folder}/${name}`);
+export const join = (folder: string, name: string): string =>
+  folder.endsWith("/") ? folder + name : `${folder}/${name}`;
 export const parentOf = (path: string): string => {
   const trimmed = path.replace(/(?<=.)\/+$/, "");
   if (!trimmed.includes("/")) return ".";
@@ -75,7 +76,9 @@ async function copyFile(process: Process, from: string, to: string, stat: Stat, 
   const source = await attempt(process, `can't open '${from}'`, () => files.open(from, { read: true }));
   if (!source) return 1;
   try {
-    const target = await attempt(process, `can't create '${to}'`, () => writable(files, to, stat.mode & 0o777, how.force ?? false));
+    const target = await attempt(process, `can't create '${to}'`, () =>
+      writable(files, to, stat.mode & 0o777, how.force ?? false),
+    );
     if (!target) return 1;
     try {
       await pour(process, source, target);
@@ -92,7 +95,9 @@ async function copyFile(process: Process, from: string, to: string, stat: Stat, 
 /** Whether a path is, or would be, below a folder. */
 function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
   const parent = files.kind(path) ? path : path.replace(/\/+$/, "").replace(/[^/]+$/, "") || ".";
-  return files.kind(parent) !== undefined && `${files.real(parent)}/`.startsWith(`${files.real(folder).replace(/\/$/, "")}/`);
+  return (
+    files.kind(parent) !== undefined && `${files.real(parent)}/`.startsWith(`${files.real(folder).replace(/\/$/, "")}/`)
+  );
 }
 
 /** `over`: the existing file at the target. */
@@ -138,7 +143,9 @@ function put(files: ProcessFiles, from: string, to: string, over: boolean, how: 
 export async function copy(process: Process, from: string, to: string, how: Copying): Promise<number> {
   const { files } = process;
   await process.turn();
-  const stat = await attempt(process, `can't stat '${from}'`, () => (how.follow ? files.stat(from) : files.lstat(from)));
+  const stat = await attempt(process, `can't stat '${from}'`, () =>
+    how.follow ? files.stat(from) : files.lstat(from),
+  );
   if (!stat) return 1;
   const target = await attempt(process, `can't stat '${to}'`, () => ({ over: findFile(files, to) }));
   if (!target) return 1;

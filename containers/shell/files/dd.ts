@@ -1,11 +1,11 @@
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { each } from "../complain.js";
+import { Allocation } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
 import { human, sizeOf } from "../sizes.js";
 import { inputOf, outputOf } from "../streams.js";
 import { count } from "../text/numbers.js";
-import { Allocation } from "../memory.js";
 
 const KEYS = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
 /** The largest block, as it is held in memory. */
@@ -45,7 +45,10 @@ async function* blocks(process: Process, path: string, size: number): AsyncGener
   }
 }
 
-/** Opens the output at its start position. A file keeps what is before that, and with `conv=notrunc` also what is after the written part. */
+/**
+ * Opens the output at its start position. A file keeps what is before that, and with `conv=notrunc` also what is after
+ * the written part.
+ */
 function target(
   process: Process,
   path: string | undefined,
@@ -86,7 +89,9 @@ export const dd: Program = async (process) => {
   await process.stderr.write(`${full}+${partial} records in\n${full}+${partial} records out\n`);
   if (status === "noxfer") return 0;
   const seconds = Math.max((process.now() - started) / 1000, 0.000001);
-  await process.stderr.write(`${bytes} bytes (${human(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${human(bytes / seconds)}B/s\n`);
+  await process.stderr.write(
+    `${bytes} bytes (${human(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${human(bytes / seconds)}B/s\n`,
+  );
   return 0;
 };
 
@@ -108,7 +113,8 @@ export const truncate: Program = async (process) => {
   const text = options.value("s");
   const [, sign, digits = ""] = /^([-+]?)(.*)$/.exec(text ?? "") ?? [];
   const size = sizeOf(digits);
-  if (size === undefined) throw new UsageError(text === undefined ? "you must specify '-s'" : `invalid number '${text}'`);
+  if (size === undefined)
+    throw new UsageError(text === undefined ? "you must specify '-s'" : `invalid number '${text}'`);
   return each(process, options.rest, (path) => {
     if (options.has("c") && !process.files.kind(path)) return;
     const handle = process.files.open(path, { write: true, create: true });

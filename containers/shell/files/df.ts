@@ -15,11 +15,13 @@ function percentOf({ size, used }: MountInfo, round: (value: number) => number):
 }
 
 function busybox(mounts: readonly MountInfo[], options: CommandOptions): string {
-  const size = (bytes: number): string => (options.has("h") ? human(bytes) : String(Math.ceil(bytes / unitOf(options)))).padStart(9);
+  const size = (bytes: number): string =>
+    (options.has("h") ? human(bytes) : String(Math.ceil(bytes / unitOf(options)))).padStart(9);
   const blocks = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
   const head = `Filesystem           ${options.has("T") ? "Type       " : ""}${blocks}      Used Available ${options.has("P") ? "Capacity" : "Use%"} Mounted on\n`;
   const rows = mounts.map((mount) => {
-    const device = mount.device.length > 20 && !options.has("P") ? `${mount.device}\n${" ".repeat(20)}` : mount.device.padEnd(20);
+    const device =
+      mount.device.length > 20 && !options.has("P") ? `${mount.device}\n${" ".repeat(20)}` : mount.device.padEnd(20);
     const free = Math.max(0, mount.size - mount.used);
     const numbers = [mount.size, mount.used, free].map(size).join(" ");
     return `${device} ${options.has("T") ? mount.type.padEnd(11) : ""}${numbers} ${String(percentOf(mount, Math.round)).padStart(3)}% ${mount.path}\n`;
@@ -29,17 +31,35 @@ function busybox(mounts: readonly MountInfo[], options: CommandOptions): string 
 
 /** The table with GNU's column widths. */
 function gnu(mounts: readonly MountInfo[], options: CommandOptions): string {
-  const size = (bytes: number): string => (options.has("h") ? humanGnu(bytes) : String(Math.ceil(bytes / unitOf(options))));
+  const size = (bytes: number): string =>
+    options.has("h") ? humanGnu(bytes) : String(Math.ceil(bytes / unitOf(options)));
   const blocks = options.has("h") ? "Size" : `${options.has("P") ? "1024" : options.has("m") ? "1M" : "1K"}-blocks`;
-  const head = ["Filesystem", "Type", blocks, "Used", options.has("h") ? "Avail" : "Available", options.has("P") ? "Capacity" : "Use%", "Mounted on"];
+  const head = [
+    "Filesystem",
+    "Type",
+    blocks,
+    "Used",
+    options.has("h") ? "Avail" : "Available",
+    options.has("P") ? "Capacity" : "Use%",
+    "Mounted on",
+  ];
   const rows = mounts.map((mount) => {
     const { device, type, path } = mount;
-    return [device, type, size(mount.size), size(mount.used), size(Math.max(0, mount.size - mount.used)), `${percentOf(mount, Math.ceil)}%`, path];
+    return [
+      device,
+      type,
+      size(mount.size),
+      size(mount.used),
+      size(Math.max(0, mount.size - mount.used)),
+      `${percentOf(mount, Math.ceil)}%`,
+      path,
+    ];
   });
   const least = [14, 4, 5, 5, 5, 4, 0];
   const table = [head, ...rows];
   const widths = least.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
-  const cell = (text: string, i: number): string => (i === 6 ? text : i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]));
+  const cell = (text: string, i: number): string =>
+    i === 6 ? text : i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]);
   const shown = (_: string, i: number): boolean => i !== 1 || options.has("T");
   return table.map((row) => `${row.map(cell).filter(shown).join(" ")}\n`).join("");
 }
@@ -49,7 +69,8 @@ async function wanted(process: Process, options: CommandOptions): Promise<readon
   const mounts = files.mounts();
   const type = options.value("t");
   // file systems without a size, such as /proc, appear only on request
-  if (options.rest.length === 0) return mounts.filter((mount) => (type === undefined ? mount.size > 0 || options.has("a") : mount.type === type));
+  if (options.rest.length === 0)
+    return mounts.filter((mount) => (type === undefined ? mount.size > 0 || options.has("a") : mount.type === type));
   const found: (MountInfo | undefined)[] = [];
   for (const path of options.rest) found.push(await attempt(process, path, () => mountOf(mounts, files.real(path))));
   return found;
@@ -59,6 +80,7 @@ export const df: Program = async (process) => {
   const options = readOptions(process.args, "h,human-readable P,portability T,print-type a,all i,inodes t,type: kmB:");
   const mounts = await wanted(process, options);
   const known = mounts.filter((mount) => mount !== undefined).map((mount) => ({ ...mount, used: onDisk(mount.used) }));
-  if (known.length > 0 || options.rest.length === 0) await process.stdout.write((isGnu(process.files) ? gnu : busybox)(known, options));
+  if (known.length > 0 || options.rest.length === 0)
+    await process.stdout.write((isGnu(process.files) ? gnu : busybox)(known, options));
   return known.length < mounts.length ? 1 : 0;
 };

@@ -27,7 +27,12 @@ async function visit(visiting: Visiting, path: string, depth: number): Promise<v
   };
   walk.isPruned = false;
   if (!walk.isDeepFirst) await look();
-  if (stat.kind === "directory" && depth < walk.mostDepth && !(walk.isPruned && !walk.isDeepFirst) && !barred.has(files.real(path))) {
+  if (
+    stat.kind === "directory" &&
+    depth < walk.mostDepth &&
+    !(walk.isPruned && !walk.isDeepFirst) &&
+    !barred.has(files.real(path))
+  ) {
     const names = await attempt(process, path, () => files.names(path));
     if (!names) walk.code = 1;
     for (const name of names ?? []) {

@@ -11,7 +11,12 @@ const OPTIONS = "c,stdout d,decompress,uncompress f,force k,keep t,test q,quiet 
 async function convert(process: Process, path: string, options: CommandOptions, isReverse: boolean): Promise<void> {
   const input = inputOf(process, path);
   const engine = isReverse ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
-  const target = path === "-" || options.has("c") ? "-" : isReverse ? path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar") : `${path}.gz`;
+  const target =
+    path === "-" || options.has("c")
+      ? "-"
+      : isReverse
+        ? path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar")
+        : `${path}.gz`;
   const output = options.has("t") ? { write: async () => {}, close: () => {} } : outputOf(process, target);
   try {
     for await (const bytes of streamThroughZlib(process, chunksOf(input), engine)) await output.write(bytes);
@@ -30,7 +35,10 @@ async function convert(process: Process, path: string, options: CommandOptions, 
 const program =
   (letters: string): Program =>
   async (process) => {
-    const options = readOptions([...process.args.slice(0, 1), ...(letters === "" ? [] : [`-${letters}`]), ...process.args.slice(1)], OPTIONS);
+    const options = readOptions(
+      [...process.args.slice(0, 1), ...(letters === "" ? [] : [`-${letters}`]), ...process.args.slice(1)],
+      OPTIONS,
+    );
     const isReverse = options.has("d") || options.has("t");
     let code = 0;
     for (const path of options.rest.length > 0 ? options.rest : ["-"]) {

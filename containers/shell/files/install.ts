@@ -7,17 +7,22 @@ import { copy, join, lastName } from "./copying.js";
 import { makeFolders } from "./mkdir.js";
 
 export const install: Program = async (process) => {
-  const options = readOptions(process.args, "d,directory p,preserve-timestamps v,verbose m,mode: o,owner: g,group: t,target-directory: cDs");
+  const options = readOptions(
+    process.args,
+    "d,directory p,preserve-timestamps v,verbose m,mode: o,owner: g,group: t,target-directory: cDs",
+  );
   const { files } = process;
   const mode = changedMode(options.value("m") ?? "755", 0);
   const [owner, group] = [options.value("o"), options.value("g")];
   const [uid, gid] = [owner && idIn(usersOf(files), owner), group && idIn(groupsOf(files), group)];
   if (mode === undefined) throw new UsageError(`invalid mode '${options.value("m")}'`);
-  if ((owner && uid === undefined) || (group && gid === undefined)) throw new UsageError(`unknown ${uid === undefined ? `user ${owner}` : `group ${group}`}`);
+  if ((owner && uid === undefined) || (group && gid === undefined))
+    throw new UsageError(`unknown ${uid === undefined ? `user ${owner}` : `group ${group}`}`);
   const settle = (path: string): void => {
     files.setMode(path, mode);
     const stat = files.stat(path);
-    if (owner || group) files.setOwner(path, typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid);
+    if (owner || group)
+      files.setOwner(path, typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid);
   };
   if (options.has("d"))
     return each(process, options.rest, (path) => {
@@ -30,7 +35,10 @@ export const install: Program = async (process) => {
   if (last === undefined || sources.length === 0) throw new UsageError("missing file operand");
   let code = 0;
   for (const from of sources) {
-    const to = folder !== undefined || sources.length > 1 || files.kind(last) === "directory" ? join(last, lastName(from)) : last;
+    const to =
+      folder !== undefined || sources.length > 1 || files.kind(last) === "directory"
+        ? join(last, lastName(from))
+        : last;
     const above = to.replace(/\/+[^/]*$/, "");
     if (options.has("D") && above !== to && above !== "") makeFolders(files, above);
     const copied = await copy(process, from, to, { follow: true, force: true, keep: options.has("p") });

@@ -8,7 +8,8 @@ import { isGnu } from "../users.js";
 
 const operands = (args: readonly string[], count: number): readonly string[] => {
   const { rest } = readOptions(args, "");
-  if (rest.length < count) throw new UsageError(rest.length === 0 ? "missing operand" : `missing operand after '${rest.at(-1)}'`);
+  if (rest.length < count)
+    throw new UsageError(rest.length === 0 ? "missing operand" : `missing operand after '${rest.at(-1)}'`);
   if (rest.length > count) throw new UsageError(`extra operand '${rest[count]}'`);
   return rest;
 };
@@ -30,5 +31,10 @@ export const unlink: Program = (process) => {
     if (files.lstat(path).kind === "directory") throw new SystemError("EISDIR");
     files.remove(path);
   };
-  return each(process, operands(args, 1), remove, (path, text) => `${isGnu(files) ? "cannot unlink" : "can't remove file"} '${path}': ${text}`);
+  return each(
+    process,
+    operands(args, 1),
+    remove,
+    (path, text) => `${isGnu(files) ? "cannot unlink" : "can't remove file"} '${path}': ${text}`,
+  );
 };

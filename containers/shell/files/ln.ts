@@ -6,7 +6,10 @@ import { findFile, join, lastName, parentOf } from "./copying.js";
 import { realPath, relativePath } from "./paths.js";
 
 export const ln: Program = async (process) => {
-  const options = readOptions(process.args, "s,symbolic f,force n,no-dereference T,no-target-directory v,verbose r,relative b");
+  const options = readOptions(
+    process.args,
+    "s,symbolic f,force n,no-dereference T,no-target-directory v,verbose r,relative b",
+  );
   const { files } = process;
   const { rest } = options;
   if (rest.length === 0) throw new UsageError("missing file operand");
@@ -23,7 +26,11 @@ export const ln: Program = async (process) => {
       const path = pathOf(target);
       if (!isSoft) files.lstat(target);
       if (options.has("f") && findFile(files, path)) files.remove(path);
-      if (isSoft) files.makeLink(path, options.has("r") ? relativePath(files.real(parentOf(path)), realPath(files, target, "any")) : target);
+      if (isSoft)
+        files.makeLink(
+          path,
+          options.has("r") ? relativePath(files.real(parentOf(path)), realPath(files, target, "any")) : target,
+        );
       else files.join(path, target);
       if (options.has("v")) await process.stdout.write(`'${path}' -> '${target}'\n`);
     },

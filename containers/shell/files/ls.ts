@@ -37,7 +37,8 @@ interface LsColumn {
 }
 
 const cell = (value: string | number, width: number): LsColumn => ({ text: String(value), width });
-const padded = ({ text, isLeft }: LsColumn, width: number): string => (isLeft ? text.padEnd(width) : text.padStart(width));
+const padded = ({ text, isLeft }: LsColumn, width: number): string =>
+  isLeft ? text.padEnd(width) : text.padStart(width);
 
 const extension = (name: string): string => (name.includes(".") ? name.slice(name.lastIndexOf(".")) : "");
 
@@ -53,7 +54,9 @@ function sorted(items: readonly LsFile[], options: CommandOptions): readonly LsF
   const list = options.has("U") ? [...items] : [...items].sort((a, b) => by(a, b) || compareValues(a.name, b.name));
   if (options.has("r")) list.reverse();
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory";
-  return options.has("group-directories-first") ? [...list.filter(isFolder), ...list.filter((item) => !isFolder(item))] : list;
+  return options.has("group-directories-first")
+    ? [...list.filter(isFolder), ...list.filter((item) => !isFolder(item))]
+    : list;
 }
 
 /** The character that `-F` and `-p` add to a name. */
@@ -95,7 +98,9 @@ class Listing {
     this.isLong = ["l", "n", "g", "o", "full-time"].some(options.has);
     this.isTerminal = terminal !== undefined;
     // busybox leaves the last column empty
-    this.columns = Number(options.value("w")) || (terminal && terminal.columns > 1 ? terminal.columns : COLUMNS) - (this.isGnu ? 0 : 1);
+    this.columns =
+      Number(options.value("w")) ||
+      (terminal && terminal.columns > 1 ? terminal.columns : COLUMNS) - (this.isGnu ? 0 : 1);
     this.isColoured =
       colour === "always" ||
       colour === "" ||
@@ -116,7 +121,8 @@ class Listing {
   inside(path: string): readonly LsFile[] {
     const { options, process } = this;
     const [all, most] = [options.has("a"), options.has("a") || options.has("A")];
-    const isShown = (name: string): boolean => (most || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
+    const isShown = (name: string): boolean =>
+      (most || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
     const names = [...(all ? [".", ".."] : []), ...process.files.names(path).filter(isShown)];
     return sorted(
       names.map((name) => this.item(name, join(path, name), options.has("L"))),
@@ -153,7 +159,14 @@ class Listing {
     );
     if (options.has("o")) owner.pop();
     if (options.has("g")) owner.shift();
-    return [...cells, cell(modeText(stat), 0), cell(stat.links, 4), ...owner, this.size(item), cell(this.time(stat), 0)];
+    return [
+      ...cells,
+      cell(modeText(stat), 0),
+      cell(stat.links, 4),
+      ...owner,
+      this.size(item),
+      cell(this.time(stat), 0),
+    ];
   }
 
   private human(bytes: number): string {
@@ -164,18 +177,24 @@ class Listing {
     const shown = this.options.has("Q") ? JSON.stringify(name) : name;
     const colour = this.isColoured ? colourOf(stat, this.isGnu) : undefined;
     const text = colour === undefined ? shown : `\x1b[${colour}m${shown}\x1b[${this.isGnu ? 0 : ""}m`;
-    return text + (this.isLong && stat.kind === "link" ? ` -> ${this.process.files.readLink(path)}` : mark(stat, this.options));
+    return (
+      text +
+      (this.isLong && stat.kind === "link" ? ` -> ${this.process.files.readLink(path)}` : mark(stat, this.options))
+    );
   }
 
   /** The names, in columns for a terminal. */
   text(items: readonly LsFile[]): string {
     const { options, isGnu, columns } = this;
     const cells = items.map((item) => this.cells(item));
-    const widths = (cells[0] ?? []).map(({ width }, i) => (isGnu ? Math.max(...cells.map((row) => row[i].text.length)) : width));
+    const widths = (cells[0] ?? []).map(({ width }, i) =>
+      isGnu ? Math.max(...cells.map((row) => row[i].text.length)) : width,
+    );
     const before = cells.map((row) => row.map((one, i) => `${padded(one, widths[i])} `).join(""));
     const lines = items.map((item, i) => before[i] + this.named(item));
     if (options.has("m") && !this.isLong) return `${lines.join(", ")}\n`;
-    if (this.isLong || options.has("1") || !(this.isTerminal || options.has("C") || options.has("x"))) return lines.map((line) => `${line}\n`).join("");
+    if (this.isLong || options.has("1") || !(this.isTerminal || options.has("C") || options.has("x")))
+      return lines.map((line) => `${line}\n`).join("");
     const lengths = items.map(({ name, stat }, i) => before[i].length + textWidth(name) + mark(stat, options).length);
     return inColumns(lines, lengths, { width: columns, isByRow: options.has("x"), isGnu });
   }
@@ -192,7 +211,9 @@ class Listing {
     const items = this.inside(path);
     const head = heading === "none" ? "" : `${heading === "next" ? "\n" : ""}${path}:\n`;
     await process.stdout.write(head + this.total(items) + this.text(items));
-    const below = options.has("R") ? items.filter(({ name, stat }) => stat.kind === "directory" && name !== "." && name !== "..") : [];
+    const below = options.has("R")
+      ? items.filter(({ name, stat }) => stat.kind === "directory" && name !== "." && name !== "..")
+      : [];
     await this.folders(below, "next");
   }
 

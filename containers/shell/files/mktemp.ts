@@ -13,8 +13,10 @@ export const mktemp: Program = async (process) => {
   const options = readOptions(process.args, "d,directory q,quiet u,dry-run p,tmpdir: t");
   const { files, env } = process;
   const [template] = options.rest;
-  const folder = options.value("p") ?? (template === undefined || options.has("t") ? (env.get("TMPDIR") ?? "/tmp") : undefined);
-  const name = folder === undefined ? (template ?? "") : join(folder, template ?? `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
+  const folder =
+    options.value("p") ?? (template === undefined || options.has("t") ? (env.get("TMPDIR") ?? "/tmp") : undefined);
+  const name =
+    folder === undefined ? (template ?? "") : join(folder, template ?? `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
   const [, start, marks = ""] = /^(.*?)(X*)$/s.exec(name) ?? [];
   const withGnu = isGnu(files);
   if (withGnu && marks.length < 3) throw new UsageError(`too few X's in template '${template}'`);
@@ -36,7 +38,9 @@ export const mktemp: Program = async (process) => {
   if (!options.has("q"))
     await complain(
       process,
-      withGnu ? `failed to create ${options.has("d") ? "directory" : "file"} via template '${name}': ${problem.message}` : `(null): ${problem.message}`,
+      withGnu
+        ? `failed to create ${options.has("d") ? "directory" : "file"} via template '${name}': ${problem.message}`
+        : `(null): ${problem.message}`,
     );
   return 1;
 };

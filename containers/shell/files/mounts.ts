@@ -1,8 +1,9 @@
 /** Commands that show and change mounts. */
+
+import { SystemError } from "../../errors.js";
 import { hasCapability } from "../../files/capabilities.js";
 import { memoryVolume } from "../../files/memory.js";
 import type { Process, Program } from "../../program.js";
-import { SystemError } from "../../errors.js";
 import { complain } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 
@@ -39,7 +40,10 @@ export const mount: Program = async (process) => {
   const isBound = options.has("B") || settings.split(",").some((word) => word === "bind" || word === "rbind");
   try {
     if (!isBound && type !== "tmpfs") throw new SystemError("ENODEV");
-    process.files.mount(path, isBound ? { from: device } : memoryVolume({ size: sizeIn(settings), device, now: () => process.now() }));
+    process.files.mount(
+      path,
+      isBound ? { from: device } : memoryVolume({ size: sizeIn(settings), device, now: () => process.now() }),
+    );
     return 0;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;

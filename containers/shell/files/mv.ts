@@ -8,7 +8,10 @@ import { copy, findFile, join, lastName, remove } from "./copying.js";
 import { sourcesAndTarget } from "./targets.js";
 
 export const mv: Program = async (process) => {
-  const options = readOptions(process.args, "f,force i,interactive n,no-clobber T,no-target-directory t,target-directory: u,update v,verbose");
+  const options = readOptions(
+    process.args,
+    "f,force i,interactive n,no-clobber T,no-target-directory t,target-directory: u,update v,verbose",
+  );
   const { files } = process;
   const { sources, last, isFolder } = sourcesAndTarget(process, options);
   const withGnu = isGnu(files);
@@ -37,7 +40,8 @@ export const mv: Program = async (process) => {
         return;
       }
       failed ||=
-        (await copy(process, from, to, { recursive: true, keep: true, force: true })) || (await remove(process, from, { recursive: true, force: true }));
+        (await copy(process, from, to, { recursive: true, keep: true, force: true })) ||
+        (await remove(process, from, { recursive: true, force: true }));
     }
     if (options.has("v")) await process.stdout.write(`${withGnu ? "renamed " : ""}'${from}' -> '${to}'\n`);
   };
@@ -45,7 +49,9 @@ export const mv: Program = async (process) => {
     if (!withGnu) return `can't rename '${from}': ${text}`;
     if (!findFile(files, from)) return `cannot stat '${from}': ${text}`;
     const isBelow = text === new SystemError("EINVAL").message;
-    return isBelow ? `cannot move '${from}' to a subdirectory of itself, '${targetOf(from)}'` : `cannot move '${from}' to '${targetOf(from)}': ${text}`;
+    return isBelow
+      ? `cannot move '${from}' to a subdirectory of itself, '${targetOf(from)}'`
+      : `cannot move '${from}' to '${targetOf(from)}': ${text}`;
   });
   return Math.max(code, failed);
 };

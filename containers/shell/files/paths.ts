@@ -12,7 +12,8 @@ export const basename = printing((process) => {
   const options = readOptions(process.args, "+ a,multiple s,suffix: z");
   const many = options.has("a") || options.has("s");
   const [first, suffix, extra] = options.rest;
-  if (first === undefined || (!many && extra !== undefined)) throw new UsageError(first === undefined ? "missing operand" : `extra operand '${extra}'`);
+  if (first === undefined || (!many && extra !== undefined))
+    throw new UsageError(first === undefined ? "missing operand" : `extra operand '${extra}'`);
   const end = options.value("s") ?? (many ? "" : (suffix ?? ""));
   const short = (path: string): string => {
     const name = lastName(path);
@@ -34,7 +35,11 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
   if (files.kind(path) || missing === "none") return files.real(path);
   const stat = findFile(files, path);
   if (stat?.kind === "link")
-    return realPath(files, files.readLink(path).startsWith("/") ? files.readLink(path) : join(parentOf(path), files.readLink(path)), missing);
+    return realPath(
+      files,
+      files.readLink(path).startsWith("/") ? files.readLink(path) : join(parentOf(path), files.readLink(path)),
+      missing,
+    );
   // busybox expects a folder before the name, and fails for a name alone
   if (missing === "last" && !path.includes("/") && !isGnu(files)) throw new SystemError("ENOENT");
   const name = lastName(path);
@@ -42,7 +47,8 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
   return name === ".." ? parentOf(parent) : name === "." ? parent : join(parent, name);
 }
 
-const missingBy = (options: CommandOptions): MissingNames => (options.has("e") ? "none" : options.has("m") ? "any" : "last");
+const missingBy = (options: CommandOptions): MissingNames =>
+  options.has("e") ? "none" : options.has("m") ? "any" : "last";
 
 /** The relative path from a folder to a path; both without links. */
 export function relativePath(folder: string, path: string): string {
@@ -53,18 +59,26 @@ export function relativePath(folder: string, path: string): string {
 }
 
 export const realpath: Program = async (process) => {
-  const options = readOptions(process.args, "e,canonicalize-existing m,canonicalize-missing q,quiet z,zero --relative-to: s");
+  const options = readOptions(
+    process.args,
+    "e,canonicalize-existing m,canonicalize-missing q,quiet z,zero --relative-to: s",
+  );
   const { files } = process;
   const from = options.value("relative-to");
   if (options.rest.length === 0) throw new UsageError("missing operand");
   return each(process, options.rest, async (path) => {
     const found = realPath(files, path, missingBy(options));
-    await process.stdout.write((from === undefined ? found : relativePath(realPath(files, from), found)) + (options.has("z") ? "\0" : "\n"));
+    await process.stdout.write(
+      (from === undefined ? found : relativePath(realPath(files, from), found)) + (options.has("z") ? "\0" : "\n"),
+    );
   });
 };
 
 export const readlink: Program = async (process) => {
-  const options = readOptions(process.args, "f,canonicalize n,no-newline v,verbose e,canonicalize-existing m,canonicalize-missing");
+  const options = readOptions(
+    process.args,
+    "f,canonicalize n,no-newline v,verbose e,canonicalize-existing m,canonicalize-missing",
+  );
   if (options.rest.length === 0) throw new UsageError("missing operand");
   const { files } = process;
   let code = 0;

@@ -7,7 +7,12 @@ import { groupsOf, idIn, isGnu, nameIn, usersOf } from "../users.js";
 import { join } from "./copying.js";
 
 /** Calls `act` for each path, and with `-R` for everything below it. Does not follow links. */
-async function everywhere(process: Process, paths: readonly string[], options: CommandOptions, act: (path: string) => unknown): Promise<number> {
+async function everywhere(
+  process: Process,
+  paths: readonly string[],
+  options: CommandOptions,
+  act: (path: string) => unknown,
+): Promise<number> {
   const { files } = process;
   let code = 0;
   const visit = async (path: string): Promise<void> => {
@@ -37,27 +42,45 @@ export const chmod: Program = async (process) => {
     const stat = files.stat(path);
     const mode = changedMode(text, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
     files.setMode(path, mode);
-    const name = (bits: number): string => `${bits.toString(8).padStart(4, "0")} (${modeText({ kind: stat.kind, mode: bits }).slice(1)})`;
+    const name = (bits: number): string =>
+      `${bits.toString(8).padStart(4, "0")} (${modeText({ kind: stat.kind, mode: bits }).slice(1)})`;
     const withGnu = isGnu(files);
-    if (options.has("v") && withGnu && mode === stat.mode) await process.stdout.write(`mode of '${path}' retained as ${name(mode)}\n`);
+    if (options.has("v") && withGnu && mode === stat.mode)
+      await process.stdout.write(`mode of '${path}' retained as ${name(mode)}\n`);
     else if (options.has("v") || (options.has("c") && mode !== stat.mode))
-      await process.stdout.write(`mode of '${path}' changed ${withGnu ? `from ${name(stat.mode)} ` : ""}to ${name(mode)}\n`);
+      await process.stdout.write(
+        `mode of '${path}' changed ${withGnu ? `from ${name(stat.mode)} ` : ""}to ${name(mode)}\n`,
+      );
   });
 };
 
-async function own(process: Process, options: CommandOptions, owner: string | undefined, group: string | undefined, paths: readonly string[]): Promise<number> {
+async function own(
+  process: Process,
+  options: CommandOptions,
+  owner: string | undefined,
+  group: string | undefined,
+  paths: readonly string[],
+): Promise<number> {
   const { files } = process;
   const [users, groups] = [usersOf(files), groupsOf(files)];
   const [uid, gid] = [owner && idIn(users, owner), group && idIn(groups, group)];
   if ((owner && uid === undefined) || (group && gid === undefined))
-    throw new CommandError(owner && group ? `unknown user/group ${owner}:${group}` : owner ? `unknown user ${owner}` : `unknown group ${group}`);
+    throw new CommandError(
+      owner && group
+        ? `unknown user/group ${owner}:${group}`
+        : owner
+          ? `unknown user ${owner}`
+          : `unknown group ${group}`,
+    );
   return everywhere(process, paths, options, async (path) => {
     const stat = files.stat(path);
     const [user, team] = [typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid];
     files.setOwner(path, user, team);
     if (!options.has("v") && !(options.has("c") && (user !== stat.uid || team !== stat.gid))) return;
     const names = (one: number, other: number): string =>
-      [owner && (nameIn(users, one) ?? one), group && (nameIn(groups, other) ?? other)].filter((name) => name !== undefined && name !== "").join(":");
+      [owner && (nameIn(users, one) ?? one), group && (nameIn(groups, other) ?? other)]
+        .filter((name) => name !== undefined && name !== "")
+        .join(":");
     await process.stdout.write(
       isGnu(files)
         ? `changed ownership of '${path}' from ${names(stat.uid, stat.gid)} to ${names(user, team)}\n`

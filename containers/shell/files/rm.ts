@@ -3,7 +3,7 @@ import { complain } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { confirm } from "./asking.js";
-import { lastName, remove, type Removing } from "./copying.js";
+import { lastName, type Removing, remove } from "./copying.js";
 
 export const rm: Program = async (process) => {
   const options = readOptions(process.args, "r,recursive f,force i,interactive v,verbose d,dir --no-preserve-root RI");
@@ -14,12 +14,20 @@ export const rm: Program = async (process) => {
     force: options.has("f"),
     emptyFolders: options.has("d"),
     ...(options.has("i") && !options.has("f") ? { ask: (question) => confirm(process, question) } : {}),
-    ...(options.has("v") ? { told: (path, isFolder) => process.stdout.write(`removed ${isFolder ? `directory${withGnu ? "" : ":"} ` : ""}'${path}'\n`) } : {}),
+    ...(options.has("v")
+      ? {
+          told: (path, isFolder) =>
+            process.stdout.write(`removed ${isFolder ? `directory${withGnu ? "" : ":"} ` : ""}'${path}'\n`),
+        }
+      : {}),
   };
   let code = 0;
   for (const path of options.rest) {
     if (/^\.{1,2}$/.test(lastName(path))) {
-      await complain(process, withGnu ? `refusing to remove '.' or '..' directory: skipping '${path}'` : "can't remove '.' or '..'");
+      await complain(
+        process,
+        withGnu ? `refusing to remove '.' or '..' directory: skipping '${path}'` : "can't remove '.' or '..'",
+      );
       code = 1;
     } else if (withGnu && how.recursive && !options.has("no-preserve-root") && /^\/+$/.test(path)) {
       await complain(process, "it is dangerous to operate recursively on '/'");

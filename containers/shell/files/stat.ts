@@ -5,9 +5,9 @@ import { strftime, zoneOf } from "../dates.js";
 import { modeText } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { onDisk } from "../sizes.js";
+import { checkedWidth } from "../text/numbers.js";
 import { unescaped } from "../text/sed/replace.js";
 import { groupsOf, nameIn, usersOf } from "../users.js";
-import { checkedWidth } from "../text/numbers.js";
 
 const KINDS = { file: "regular file", directory: "directory", link: "symbolic link" } as const;
 const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
@@ -73,11 +73,14 @@ const FULL = [
 ].join("\n");
 
 function filled(format: string, values: Readonly<Record<string, () => string | number>>): string {
-  return format.replace(/%(-?)(0?)(\d*)([a-zA-Z%])/g, (all, left: string, zero: string, width: string, letter: string) => {
-    if (!Object.hasOwn(values, letter)) return all;
-    const text = String(values[letter]());
-    return left ? text.padEnd(checkedWidth(Number(width))) : text.padStart(checkedWidth(Number(width)), zero || " ");
-  });
+  return format.replace(
+    /%(-?)(0?)(\d*)([a-zA-Z%])/g,
+    (all, left: string, zero: string, width: string, letter: string) => {
+      if (!Object.hasOwn(values, letter)) return all;
+      const text = String(values[letter]());
+      return left ? text.padEnd(checkedWidth(Number(width))) : text.padStart(checkedWidth(Number(width)), zero || " ");
+    },
+  );
 }
 
 function fileSystem(process: Process, path: string, format: string | undefined): string {
@@ -92,14 +95,21 @@ function fileSystem(process: Process, path: string, format: string | undefined):
     f: () => blocks(size - used),
     a: () => blocks(size - used),
   };
-  return filled(format ?? '  File: "%n"\n    ID: 0        Namelen: 255     Type: %T\nBlock size: %s\nBlocks: Total: %b Free: %f Available: %a', values);
+  return filled(
+    format ??
+      '  File: "%n"\n    ID: 0        Namelen: 255     Type: %T\nBlock size: %s\nBlocks: Total: %b Free: %f Available: %a',
+    values,
+  );
 }
 
 export const stat: Program = async (process) => {
   const options = readOptions(process.args, "c,format: L,dereference f,file-system t,terse --printf:");
   if (options.rest.length === 0) throw new UsageError("missing operand");
   const { files } = process;
-  const format = options.value("printf") ?? options.value("c") ?? (options.has("t") ? "%n %s %b %f %u %g %D %i %h %t %T %X %Y %Z %W %o" : undefined);
+  const format =
+    options.value("printf") ??
+    options.value("c") ??
+    (options.has("t") ? "%n %s %b %f %u %g %D %i %h %t %T %X %Y %Z %W %o" : undefined);
   return each(
     process,
     options.rest,
@@ -119,7 +129,8 @@ function contentKind(bytes: Uint8Array): string {
   const start = text.toString("latin1", 0, 8);
   const script = /^#!\s*(\S+)/.exec(text.toString("latin1", 0, 80));
   if (bytes.length === 0) return "empty";
-  if (script) return `${/\b(ba|da|a)?sh$/.test(script[1]) ? "POSIX shell" : `a ${script[1]}`} script, ASCII text executable`;
+  if (script)
+    return `${/\b(ba|da|a)?sh$/.test(script[1]) ? "POSIX shell" : `a ${script[1]}`} script, ASCII text executable`;
   if (start.startsWith("\x7fELF")) return "ELF 64-bit LSB executable";
   if (start.startsWith("\x1f\x8b")) return "gzip compressed data";
   if (start.startsWith("\x89PNG")) return "PNG image data";
@@ -138,7 +149,8 @@ export const file: Program = async (process) => {
     if (found.kind === "link") return `symbolic link to ${files.readLink(path)}`;
     return found.kind === "directory" ? "directory" : contentKind(files.read(path, 4096));
   };
-  const show = (path: string): Promise<void> => process.stdout.write(`${options.has("b") ? "" : `${path}: `}${kindOf(path)}\n`);
+  const show = (path: string): Promise<void> =>
+    process.stdout.write(`${options.has("b") ? "" : `${path}: `}${kindOf(path)}\n`);
   await each(process, options.rest, show, (path, text) => `cannot open '${path}' (${text})`);
   return 0;
 };

@@ -29,8 +29,11 @@ async function check(process: Process, path: string, algorithm: string, isSilent
     if (!isSilent) await process.stdout.write(`${name}: FAILED${isGnu(process.files) ? " open or read" : ""}\n`);
   }
   const withGnu = isGnu(process.files);
-  if (all === 0 && withGnu) await complain(process, `${path === "-" ? "'standard input'" : path}: no properly formatted checksum lines found`);
-  const count = withGnu ? `${wrong} computed checksum${wrong === 1 ? "" : "s"}` : `${wrong} of ${all} computed checksums`;
+  if (all === 0 && withGnu)
+    await complain(process, `${path === "-" ? "'standard input'" : path}: no properly formatted checksum lines found`);
+  const count = withGnu
+    ? `${wrong} computed checksum${wrong === 1 ? "" : "s"}`
+    : `${wrong} of ${all} computed checksums`;
   if (wrong > 0 && !isSilent) await complain(process, `WARNING: ${count} did NOT match`);
   return wrong > 0 || all === 0 ? 1 : 0;
 }
@@ -40,7 +43,10 @@ const program =
   async (process) => {
     const options = readOptions(process.args, "c,check s,status b,binary t,text w");
     const [list = "-"] = options.rest;
-    if (options.has("c")) return (await attempt(process, `can't open '${list}'`, () => check(process, list, algorithm, options.has("s")))) ?? 1;
+    if (options.has("c"))
+      return (
+        (await attempt(process, `can't open '${list}'`, () => check(process, list, algorithm, options.has("s")))) ?? 1
+      );
     return eachInput(process, options.rest, async (input, path) => {
       await process.stdout.write(`${await sumOf(input, algorithm)}  ${path}\n`);
     });

@@ -23,13 +23,18 @@ const OPTIONS = `
 function withDashes(args: readonly string[]): readonly string[] {
   const [name, first = "", ...rest] = args;
   if (first === "" || first.startsWith("-")) return args;
-  return [name, ...[...first].flatMap((letter) => [`-${letter}`, ...("fCTX".includes(letter) ? rest.splice(0, 1) : [])]), ...rest];
+  return [
+    name,
+    ...[...first].flatMap((letter) => [`-${letter}`, ...("fCTX".includes(letter) ? rest.splice(0, 1) : [])]),
+    ...rest,
+  ];
 }
 
 function listed(member: Member, isLong: boolean, text: (ms: number) => string): string {
   if (!isLong) return `${member.name}\n`;
   const kind = member.kind === "join" ? "file" : member.kind;
-  const target = member.kind === "link" ? ` -> ${member.target}` : member.kind === "join" ? ` link to ${member.target}` : "";
+  const target =
+    member.kind === "link" ? ` -> ${member.target}` : member.kind === "join" ? ` link to ${member.target}` : "";
   const owner = `${member.user || member.uid}/${member.group || member.gid}`;
   return `${modeText({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${text(member.modified)} ${member.name}${target}\n`;
 }
@@ -37,7 +42,8 @@ function listed(member: Member, isLong: boolean, text: (ms: number) => string): 
 /** The lines of the files for an option. */
 async function linesIn(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const path of options.values(letter)) for await (const { line } of linesOf(process, inputOf(process, path))) if (line !== "") lines.push(line);
+  for (const path of options.values(letter))
+    for await (const { line } of linesOf(process, inputOf(process, path))) if (line !== "") lines.push(line);
   return lines;
 }
 
@@ -46,7 +52,10 @@ function exclusion(patterns: readonly string[]): (path: string) => boolean {
   const tests = patterns.map((pattern) => wildcard(pattern.replace(/(?<=.)\/+$/, "")));
   return (path) => {
     const names = path.split("/").filter((name) => name !== "");
-    return tests.some((test) => test(path) || names.some((_, i) => names.some((__, j) => j >= i && test(names.slice(i, j + 1).join("/")))));
+    return tests.some(
+      (test) =>
+        test(path) || names.some((_, i) => names.some((__, j) => j >= i && test(names.slice(i, j + 1).join("/")))),
+    );
   };
 }
 
@@ -58,7 +67,11 @@ interface TarTask {
   readonly told: (member: Member) => Promise<void>;
 }
 
-async function create({ process, options, isLeftOut, told }: TarTask, archive: ProgramOutput, isZipped: boolean): Promise<number> {
+async function create(
+  { process, options, isLeftOut, told }: TarTask,
+  archive: ProgramOutput,
+  isZipped: boolean,
+): Promise<number> {
   const paths = [...options.rest, ...(await linesIn(process, options, "T"))];
   if (paths.length === 0) throw new UsageError("empty archive");
   let code = 0;
@@ -66,7 +79,8 @@ async function create({ process, options, isLeftOut, told }: TarTask, archive: P
   const chunks = createArchive(process, paths, how, () => {
     code = 1;
   });
-  for await (const bytes of isZipped ? streamThroughZlib(process, chunks, createGzip()) : chunks) await archive.write(bytes);
+  for await (const bytes of isZipped ? streamThroughZlib(process, chunks, createGzip()) : chunks)
+    await archive.write(bytes);
   if (code !== 0) await complain(process, "error exit delayed from previous errors");
   return code;
 }
@@ -75,11 +89,15 @@ async function create({ process, options, isLeftOut, told }: TarTask, archive: P
 async function unzipped(process: Process, input: ProgramInput): Promise<ProgramInput> {
   const first = await input.read();
   if (first) input.unread(first);
-  return first?.[0] === 0x1f && (first.length < 2 || first[1] === 0x8b) ? inputFromChunks(streamThroughZlib(process, chunksOf(input), createGunzip())) : input;
+  return first?.[0] === 0x1f && (first.length < 2 || first[1] === 0x8b)
+    ? inputFromChunks(streamThroughZlib(process, chunksOf(input), createGunzip()))
+    : input;
 }
 
 async function read({ process, options, isLeftOut, told }: TarTask, archive: ProgramInput): Promise<number> {
-  const wanted = [...options.rest, ...(await linesIn(process, options, "T"))].map((name) => name.replace(/(?<=.)\/+$/, ""));
+  const wanted = [...options.rest, ...(await linesIn(process, options, "T"))].map((name) =>
+    name.replace(/(?<=.)\/+$/, ""),
+  );
   const seen = new Set<string>();
   const strip = Number(options.value("strip-components") ?? 0);
   const isRoot = process.files.user.uid === 0;
@@ -119,24 +137,33 @@ async function run(process: Process): Promise<number> {
   const options = readOptions(withDashes(process.args), OPTIONS);
   const modes = ["c", "x", "t"].filter(options.has);
   if (modes.length !== 1 || options.has("r")) throw new UsageError("must specify one of -c, -x and -t");
-  for (const letter of ["j", "J", "Z"]) if (options.has(letter)) throw new UsageError(`no compression but gzip is supported: -${letter}`);
+  for (const letter of ["j", "J", "Z"])
+    if (options.has(letter)) throw new UsageError(`no compression but gzip is supported: -${letter}`);
   const path = options.value("f") ?? "-";
   const isCreating = options.has("c");
   const zone = zoneOf(process.env.get("TZ"));
   const verbose = options.values("v").length;
   // names go to the stream that the archive does not use
-  const names = (isCreating || options.has("O")) && (path === "-" || options.has("O")) ? process.stderr : process.stdout;
+  const names =
+    (isCreating || options.has("O")) && (path === "-" || options.has("O")) ? process.stderr : process.stdout;
   const job: TarTask = {
     process,
     options,
     isLeftOut: exclusion([...options.values("exclude"), ...(await linesIn(process, options, "X"))]),
     told: async (member) => {
       const level = verbose + (options.has("t") ? 1 : 0);
-      if (level > 0) await names.write(listed(member, level > 1, (ms) => strftime(isGnu(process.files) ? "%Y-%m-%d %H:%M" : "%Y-%m-%d %H:%M:%S", ms, zone)));
+      if (level > 0)
+        await names.write(
+          listed(member, level > 1, (ms) =>
+            strftime(isGnu(process.files) ? "%Y-%m-%d %H:%M" : "%Y-%m-%d %H:%M:%S", ms, zone),
+          ),
+        );
     },
   };
-  const archive = await attempt<(ProgramOutput | ProgramInput) & { close(): void }>(process, `can't open '${path}'`, () =>
-    isCreating ? outputOf(process, path) : inputOf(process, path),
+  const archive = await attempt<(ProgramOutput | ProgramInput) & { close(): void }>(
+    process,
+    `can't open '${path}'`,
+    () => (isCreating ? outputOf(process, path) : inputOf(process, path)),
   );
   if (!archive) return 1;
   const folder = options.value("C");

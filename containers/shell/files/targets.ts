@@ -16,8 +16,11 @@ export function sourcesAndTarget({ files }: Process, options: CommandOptions): T
   const sources = folder === undefined ? options.rest.slice(0, -1) : options.rest;
   const last = folder ?? options.rest.at(-1);
   if (last === undefined || sources.length === 0)
-    throw new UsageError(last !== undefined && isGnu(files) ? `missing destination file operand after '${last}'` : "missing file operand");
-  const isFolder = !options.has("T") && (folder !== undefined || sources.length > 1 || files.kind(last) === "directory");
+    throw new UsageError(
+      last !== undefined && isGnu(files) ? `missing destination file operand after '${last}'` : "missing file operand",
+    );
+  const isFolder =
+    !options.has("T") && (folder !== undefined || sources.length > 1 || files.kind(last) === "directory");
   if (isFolder && isGnu(files) && files.kind(last) !== "directory")
     throw new UsageError(`target '${last}': ${new SystemError(files.kind(last) ? "ENOTDIR" : "ENOENT").message}`);
   return { sources, last, isFolder };

@@ -19,11 +19,18 @@ async function draw(drawing: Drawing, path: string, indent: string, depth: numbe
   const { process, count, isAll, isFoldersOnly } = drawing;
   const { files } = process;
   if (depth >= drawing.depth) return;
-  const shown = files.names(path).filter((name) => (isAll || !name.startsWith(".")) && (!isFoldersOnly || files.lstat(join(path, name)).kind === "directory"));
+  const shown = files
+    .names(path)
+    .filter(
+      (name) =>
+        (isAll || !name.startsWith(".")) && (!isFoldersOnly || files.lstat(join(path, name)).kind === "directory"),
+    );
   for (const [i, name] of shown.entries()) {
     const [at, isLast] = [join(path, name), i === shown.length - 1];
     const { kind } = files.lstat(at);
-    await process.stdout.write(`${indent}${isLast ? "└──" : "├──"} ${name}${kind === "link" ? ` -> ${files.readLink(at)}` : ""}\n`);
+    await process.stdout.write(
+      `${indent}${isLast ? "└──" : "├──"} ${name}${kind === "link" ? ` -> ${files.readLink(at)}` : ""}\n`,
+    );
     if (kind !== "directory") count.files++;
     else {
       count.folders++;
@@ -35,7 +42,13 @@ async function draw(drawing: Drawing, path: string, indent: string, depth: numbe
 export const tree: Program = async (process) => {
   const options = readOptions(process.args, "adL:");
   const count = { folders: 0, files: 0 };
-  const drawing = { process, count, isAll: options.has("a"), isFoldersOnly: options.has("d"), depth: Number(options.value("L") ?? Number.POSITIVE_INFINITY) };
+  const drawing = {
+    process,
+    count,
+    isAll: options.has("a"),
+    isFoldersOnly: options.has("d"),
+    depth: Number(options.value("L") ?? Number.POSITIVE_INFINITY),
+  };
   for (const path of options.rest.length > 0 ? options.rest : ["."]) {
     const isFolder = process.files.kind(path) === "directory" && process.files.may(path, "read");
     await process.stdout.write(`${path}${isFolder ? "" : "  [error opening dir]"}\n`);

@@ -8,7 +8,11 @@ const PIECE = 8192;
 /** The input is not compressed, or is broken. */
 export class ZipError extends Error {}
 
-export async function* streamThroughZlib(process: Process, chunks: AsyncIterable<Uint8Array>, engine: Gzip | Gunzip): AsyncGenerator<Uint8Array, void> {
+export async function* streamThroughZlib(
+  process: Process,
+  chunks: AsyncIterable<Uint8Array>,
+  engine: Gzip | Gunzip,
+): AsyncGenerator<Uint8Array, void> {
   const made: Uint8Array[] = [];
   let failure: ZipError | undefined;
   engine.on("data", (bytes: Uint8Array) => made.push(bytes));

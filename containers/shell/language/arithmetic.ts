@@ -33,8 +33,10 @@ const LEVELS: readonly (readonly string[])[] = [
   ["+", "-"],
   ["*", "/", "%"],
 ];
-const DASH_TOKEN = /\s*(?:(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9]\d*)|([A-Za-z_]\w*)|(<<=|>>=|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:()]))/y;
-const TOKEN = /\s*(?:(\d+#[\w@]+|0[xX][0-9a-fA-F]+|\d+)|([A-Za-z_]\w*)|(<<=|>>=|\*\*|\+\+|--|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:,()[\]]))/y;
+const DASH_TOKEN =
+  /\s*(?:(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9]\d*)|([A-Za-z_]\w*)|(<<=|>>=|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:()]))/y;
+const TOKEN =
+  /\s*(?:(\d+#[\w@]+|0[xX][0-9a-fA-F]+|\d+)|([A-Za-z_]\w*)|(<<=|>>=|\*\*|\+\+|--|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:,()[\]]))/y;
 const DEEPEST = 100;
 /** How deep values of variables are evaluated as expressions. */
 const MOST_LOOKUPS = 100;
@@ -74,7 +76,8 @@ export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigin
 };
 
 function combine(operator: string, a: bigint, b: bigint, from: number): bigint {
-  if (b === 0n && (operator === "/" || operator === "%")) throw new Mistake(["division by zero", "divide by zero", "division by 0"], from);
+  if (b === 0n && (operator === "/" || operator === "%"))
+    throw new Mistake(["division by zero", "divide by zero", "division by 0"], from);
   if (b < 0n && operator === "**") throw new Mistake(["", "exponent less than 0", "exponent less than 0"], from);
   return wrap(OPERATIONS[operator](a, b));
 }
@@ -140,7 +143,8 @@ class ArithmeticParser {
     const token = this.isDash ? DASH_TOKEN : TOKEN;
     token.lastIndex = this.at;
     const found = token.exec(this.text);
-    if (!found && this.text.slice(this.at).trim() !== "") throw new Mistake(["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"], this.from);
+    if (!found && this.text.slice(this.at).trim() !== "")
+      throw new Mistake(["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"], this.from);
     this.next = found?.[1] ?? found?.[2] ?? found?.[3];
     if (found) this.at = token.lastIndex;
   }
@@ -224,7 +228,8 @@ class ArithmeticParser {
     }
     if (this.next !== undefined && /^\d/.test(this.next)) {
       const value = literal(this.next);
-      if (value === undefined) throw new Mistake(["expecting EOF", SYNTAX, `${this.next}: value too great for base`], this.from);
+      if (value === undefined)
+        throw new Mistake(["expecting EOF", SYNTAX, `${this.next}: value too great for base`], this.from);
       this.advance();
       return () => value;
     }
@@ -280,7 +285,9 @@ function numberIn(text: string | undefined, numbers: ArithmeticContext, lookups:
   return evaluated(trimmed, numbers, lookups + 1);
 }
 
-const [parsed, parsedByDash] = [false, true].map((isDash) => memoize((text) => new ArithmeticParser(text, isDash, 1).read()));
+const [parsed, parsedByDash] = [false, true].map((isDash) =>
+  memoize((text) => new ArithmeticParser(text, isDash, 1).read()),
+);
 
 function evaluated(text: string, numbers: ArithmeticContext, lookups: number): bigint {
   try {
@@ -290,7 +297,11 @@ function evaluated(text: string, numbers: ArithmeticContext, lookups: number): b
     if (!(error instanceof Mistake)) throw error;
     const [dash, ash, bash] = error.words;
     const message = bash.includes("too great") ? bash : `${text}: ${bash}`;
-    throw new ShellError([`arithmetic expression: ${dash}: "${text}"`, ash, `${message} (error token is "${text.slice(error.from)}")`]);
+    throw new ShellError([
+      `arithmetic expression: ${dash}: "${text}"`,
+      ash,
+      `${message} (error token is "${text.slice(error.from)}")`,
+    ]);
   }
 }
 

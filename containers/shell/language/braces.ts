@@ -11,7 +11,9 @@ const SEQUENCE = /^(?:(-?\d+)\.\.(-?\d+)|([A-Za-z])\.\.([A-Za-z]))(?:\.\.(-?\d+)
 
 export function braces(word: ShellWord): readonly ShellWord[] {
   if (!word.parts.some((part) => part.kind === "text" && !part.isQuoted && part.text.includes("{"))) return [word];
-  const atoms = word.parts.flatMap((part): Atom[] => (part.kind === "text" && !part.isQuoted ? [...part.text] : [part]));
+  const atoms = word.parts.flatMap((part): Atom[] =>
+    part.kind === "text" && !part.isQuoted ? [...part.text] : [part],
+  );
   const spread = expanded(atoms);
   return spread.length === 1 ? [word] : spread.map((one) => wordOf(partsOf(one)));
 }
@@ -28,14 +30,21 @@ function expanded(atoms: readonly Atom[]): Atom[][] {
   return [[...atoms]];
 }
 
-function groupAt(atoms: readonly Atom[], from: number): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
+function groupAt(
+  atoms: readonly Atom[],
+  from: number,
+): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
   const commas = [from];
   let open = 0;
   for (let at = from + 1; at < atoms.length; at++) {
     if (atoms[at] === "{") open++;
     else if (atoms[at] === "," && open === 0) commas.push(at);
     else if (atoms[at] === "}" && open-- === 0) {
-      if (commas.length > 1) return { choices: commas.flatMap((comma, i) => expanded(atoms.slice(comma + 1, commas[i + 1] ?? at))), end: at };
+      if (commas.length > 1)
+        return {
+          choices: commas.flatMap((comma, i) => expanded(atoms.slice(comma + 1, commas[i + 1] ?? at))),
+          end: at,
+        };
       const inside = atoms.slice(from + 1, at);
       const sequence = inside.every((atom) => typeof atom === "string") ? sequenceOf(inside.join("")) : undefined;
       return sequence && { choices: sequence.map((text) => [...text]), end: at };

@@ -1,4 +1,7 @@
-/** The text of scripts may contain bytes that are no UTF-8. Each such byte becomes a lone surrogate from U+DC80 on, and is written as the same byte again. */
+/**
+ * The text of scripts may contain bytes that are no UTF-8. Each such byte becomes a lone surrogate from U+DC80 on, and
+ * is written as the same byte again.
+ */
 
 const OFFSET = 0xdc00;
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -7,7 +10,16 @@ const loose = new TextDecoder("utf-8", { ignoreBOM: true });
 /** The length of the character at this place in bytes; 0 when it is invalid. */
 function lengthAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at];
-  const length = first < 0x80 ? 1 : first >= 0xc2 && first < 0xe0 ? 2 : first >= 0xe0 && first < 0xf0 ? 3 : first >= 0xf0 && first < 0xf5 ? 4 : 0;
+  const length =
+    first < 0x80
+      ? 1
+      : first >= 0xc2 && first < 0xe0
+        ? 2
+        : first >= 0xe0 && first < 0xf0
+          ? 3
+          : first >= 0xf0 && first < 0xf5
+            ? 4
+            : 0;
   if (length < 2) return length;
   return loose.decode(bytes.subarray(at, at + length)).includes("\ufffd") ? 0 : length;
 }
@@ -33,7 +45,9 @@ export function decode(bytes: Uint8Array): string {
 export function encode(text: string): Uint8Array {
   if (text.isWellFormed()) return Buffer.from(text);
   const parts = text.split(/([\udc80-\udcff])(?<![\ud800-\udbff]\1)/);
-  return Buffer.concat(parts.map((part, i) => (i % 2 === 1 ? Buffer.of(part.charCodeAt(0) - OFFSET) : Buffer.from(part))));
+  return Buffer.concat(
+    parts.map((part, i) => (i % 2 === 1 ? Buffer.of(part.charCodeAt(0) - OFFSET) : Buffer.from(part))),
+  );
 }
 
 /** A byte as text; `whole` joins several of them into characters. */

@@ -1,4 +1,7 @@
-/** The shells of images: `sh` is dash on Debian and busybox's ash on Alpine. Each has its own error texts, and dash has the fewest features. */
+/**
+ * The shells of images: `sh` is dash on Debian and busybox's ash on Alpine. Each has its own error texts, and dash has
+ * the fewest features.
+ */
 export type Dialect = "dash" | "ash" | "bash";
 
 /** One value for all shells, or one for each. */
@@ -6,4 +9,5 @@ export type Each<T> = T | readonly [dash: T, ash: T, bash: T];
 
 const ORDER: readonly Dialect[] = ["dash", "ash", "bash"];
 
-export const of = <T extends string | number>(each: Each<T>, dialect: Dialect): T => (typeof each === "object" ? each[ORDER.indexOf(dialect)] : each);
+export const of = <T extends string | number>(each: Each<T>, dialect: Dialect): T =>
+  typeof each === "object" ? each[ORDER.indexOf(dialect)] : each;

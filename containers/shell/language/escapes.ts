@@ -17,8 +17,8 @@ const SIMPLE: Readonly<Record<string, string>> = {
 const SEQUENCE = /\\(?:x([0-9A-Fa-f]{1,2})|u([0-9A-Fa-f]{1,4})|U([0-9A-Fa-f]{1,8})|(0?[0-7]{1,3})|c(?:.*)|(.))/gs;
 
 /**
- * Interprets backslashes for `echo` and `%b` (`\0101`), `$'…'` (`\101`, `\'`) and formats of `printf` (`\101`, `\"`). Unknown ones stay. `isStopped`: `\c` ends
- * the output.
+ * Interprets backslashes for `echo` and `%b` (`\0101`), `$'…'` (`\101`, `\'`) and formats of `printf` (`\101`, `\"`).
+ * Unknown ones stay. `isStopped`: `\c` ends the output.
  */
 export function unescaped(
   text: string,
@@ -40,7 +40,9 @@ export function unescaped(
       if (where === "echo" && isBash && !octal.startsWith("0")) return all;
       // only echo has four digits, with a zero first
       const isLong = where === "echo" || !octal.startsWith("0") || octal.length < 4;
-      return isLong ? byteText(Number.parseInt(octal, 8) & 0xff) : byteText(Number.parseInt(octal.slice(0, 3), 8)) + octal.slice(3);
+      return isLong
+        ? byteText(Number.parseInt(octal, 8) & 0xff)
+        : byteText(Number.parseInt(octal.slice(0, 3), 8)) + octal.slice(3);
     }
     if (char === undefined) {
       if (where === "quotes") return control(all);
@@ -54,4 +56,5 @@ export function unescaped(
 }
 
 /** `\cA` in `$'…'`. */
-const control = (all: string): string => (all.length < 3 ? all : String.fromCharCode(all.charCodeAt(2) & 31) + unescaped(all.slice(3), "quotes").text);
+const control = (all: string): string =>
+  all.length < 3 ? all : String.fromCharCode(all.charCodeAt(2) & 31) + unescaped(all.slice(3), "quotes").text;

@@ -59,12 +59,16 @@ export const numbersOf = (shell: Shell): ArithmeticContext => ({
   isDash: shell.isDash,
   get(name, index) {
     const variable = shell.variables.find(name);
-    const value = index && variable?.items ? variable.items.get(variable.hasKeys ? index.text : String(index.number())) : shell.get(name);
+    const value =
+      index && variable?.items
+        ? variable.items.get(variable.hasKeys ? index.text : String(index.number()))
+        : shell.get(name);
     if (value === undefined && shell.options.has("nounset")) throw unsetVariableError(name);
     return value;
   },
   set(name, value, index) {
-    if (index) shell.variables.setItem(name, shell.variables.find(name)?.hasKeys ? index.text : String(index.number()), value);
+    if (index)
+      shell.variables.setItem(name, shell.variables.find(name)?.hasKeys ? index.text : String(index.number()), value);
     else shell.variables.set(name, value);
   },
 });
@@ -76,7 +80,13 @@ export function keyIn(shell: Shell, name: string, index: string): string {
   return number < 0n ? numbered(shell, name, number) : String(number);
 }
 
-function* collect(shell: Shell, parts: readonly WordPart[], to: FieldCollector, isQuoted: boolean, isInner = false): Steps<void> {
+function* collect(
+  shell: Shell,
+  parts: readonly WordPart[],
+  to: FieldCollector,
+  isQuoted: boolean,
+  isInner = false,
+): Steps<void> {
   for (const part of parts) {
     if (part.kind === "text") {
       if (isInner && !part.isQuoted && !isQuoted) to.split(part.text);
@@ -103,7 +113,8 @@ function* collect(shell: Shell, parts: readonly WordPart[], to: FieldCollector, 
 }
 
 /** `$x`, the most common case. */
-const isPlain = ({ operator, index, name }: Parameter): boolean => operator === undefined && index === undefined && name !== "@" && name !== "*";
+const isPlain = ({ operator, index, name }: Parameter): boolean =>
+  operator === undefined && index === undefined && name !== "@" && name !== "*";
 
 function* addParameter(shell: Shell, parameter: Parameter, to: FieldCollector, isQuoted: boolean): Steps<void> {
   const found = yield* parameterValue(shell, parameter);
@@ -135,7 +146,10 @@ function withHome(shell: Shell, parts: readonly WordPart[], isAssigned: boolean)
     const isWhole = match.index + match[0].length < first.text.length || rest.length === 0;
     const home = isWhole ? homeOf(shell, match[2]) : undefined;
     if (home === undefined) continue;
-    result.push({ kind: "text", text: first.text.slice(from, match.index) + match[1], isQuoted: false }, { kind: "text", text: home, isQuoted: true });
+    result.push(
+      { kind: "text", text: first.text.slice(from, match.index) + match[1], isQuoted: false },
+      { kind: "text", text: home, isQuoted: true },
+    );
     from = match.index + match[0].length;
   }
   return [...result, { kind: "text", text: first.text.slice(from), isQuoted: false }, ...rest];

@@ -1,6 +1,10 @@
-/** Collects the parts of a word during expansion. The text is stored as a pattern, with backslashes before quoted special characters. */
-import { quoted, unquoted } from "./pattern.js";
+/**
+ * Collects the parts of a word during expansion. The text is stored as a pattern, with backslashes before quoted
+ * special characters.
+ */
+
 import { OutOfMemory } from "../../errors.js";
+import { quoted, unquoted } from "./pattern.js";
 
 export interface FieldCollector {
   /** Text of the script, or between quotes. */

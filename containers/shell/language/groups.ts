@@ -72,7 +72,8 @@ class GroupSearch {
         const code = this.text.codePointAt(at);
         const char = code === undefined ? undefined : String.fromCodePoint(code);
         const { unit } = node;
-        if (char !== undefined && (typeof unit === "string" ? unit === char : !unit || unit(char))) places.add(at + char.length);
+        if (char !== undefined && (typeof unit === "string" ? unit === char : !unit || unit(char)))
+          places.add(at + char.length);
       }
       return places;
     }

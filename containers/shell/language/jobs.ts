@@ -57,12 +57,21 @@ export class Jobs {
 export function stateOf({ status, children, gate }: ShellJob): string {
   if (status === undefined && gate?.isStopped) return "Stopped";
   const { endedBy } = children[children.length - 1];
-  return (endedBy && describeSignal(endedBy)) ?? (status === undefined ? "Running" : status === 0 ? "Done" : `Done(${status})`);
+  return (
+    (endedBy && describeSignal(endedBy)) ??
+    (status === undefined ? "Running" : status === 0 ? "Done" : `Done(${status})`)
+  );
 }
 
 /** Dash and busybox show the command's text only in interactive shells. */
-export function jobLine({ isBash, isDash, isInteractive }: Shell, { number, text, status }: ShellJob, state: string, mark: string): string {
-  if (isBash) return `[${number}]${mark}  ${state.padEnd(23)} ${text}${status === undefined && state === "Running" ? " &" : ""}\n`;
+export function jobLine(
+  { isBash, isDash, isInteractive }: Shell,
+  { number, text, status }: ShellJob,
+  state: string,
+  mark: string,
+): string {
+  if (isBash)
+    return `[${number}]${mark}  ${state.padEnd(23)} ${text}${status === undefined && state === "Running" ? " &" : ""}\n`;
   const head = isDash ? `[${number}] ${mark} ${state}` : `[${number}]${mark}  ${state}`;
   return `${head.padEnd(33)}${isInteractive ? text : ""}\n`;
 }

@@ -3,7 +3,7 @@ import { of } from "./dialect.js";
 import { FATAL, ShellError, unsimulatedError } from "./errors.js";
 import { joinedOf, numberOf, patternTextOf } from "./expansion.js";
 import { patternIn } from "./groups.js";
-import { matches, type GlobPattern, prefixEnd, suffixStart } from "./pattern.js";
+import { type GlobPattern, matches, prefixEnd, suffixStart } from "./pattern.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
 import type { Parameter, ShellWord } from "./tree.js";
@@ -14,9 +14,17 @@ type ParameterValue = string | readonly string[] | undefined;
 
 /** The error for an unset variable with `set -u`. */
 export const unsetVariableError = (name: string): ShellError =>
-  new ShellError([`${name}: parameter not set`, `${name}: parameter not set`, `${/^\d/.test(name) ? "$" : ""}${name}: unbound variable`], [2, 2, FATAL]);
+  new ShellError(
+    [
+      `${name}: parameter not set`,
+      `${name}: parameter not set`,
+      `${/^\d/.test(name) ? "$" : ""}${name}: unbound variable`,
+    ],
+    [2, 2, FATAL],
+  );
 
-const isAll = ({ name, index }: Parameter): boolean => name === "@" || name === "*" || index?.plain === "@" || index?.plain === "*";
+const isAll = ({ name, index }: Parameter): boolean =>
+  name === "@" || name === "*" || index?.plain === "@" || index?.plain === "*";
 export const isStar = ({ name, index }: Parameter): boolean => name === "*" || index?.plain === "*";
 
 /** The parameter's value before its operator applies. */
@@ -24,7 +32,8 @@ function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> 
   const { name, index } = parameter;
   if (name === "@" || name === "*") return shell.positional;
   if (!index) return shell.get(name);
-  if (name === "PIPESTATUS") return isAll(parameter) ? shell.pipeline.map(String) : String(shell.pipeline[Number(index.plain)] ?? "");
+  if (name === "PIPESTATUS")
+    return isAll(parameter) ? shell.pipeline.map(String) : String(shell.pipeline[Number(index.plain)] ?? "");
   const variable = shell.variables.find(name);
   if (name === "FUNCNAME") return isAll(parameter) ? shell.calls : shell.calls[Number(yield* numberOf(shell, index))];
   if (isAll(parameter)) {
@@ -52,7 +61,8 @@ export function numbered(shell: Shell, name: string, number: bigint): string {
   return String(key);
 }
 
-const each = (value: ParameterValue, change: (text: string) => string): ParameterValue => (typeof value === "string" ? change(value) : value?.map(change));
+const each = (value: ParameterValue, change: (text: string) => string): ParameterValue =>
+  typeof value === "string" ? change(value) : value?.map(change);
 
 function replaced(text: string, pattern: GlobPattern, by: string, how: string): string {
   if (how === "/#") {
@@ -96,7 +106,8 @@ function* sliced(shell: Shell, parameter: Parameter, value: ParameterValue): Ste
   const length = second ? Number(yield* numberOf(shell, second)) : undefined;
   if (value === undefined) return undefined;
   // `${@:0}` begins with the script's name
-  const all: string | readonly string[] = parameter.name === "@" || parameter.name === "*" ? [shell.name, ...(value as readonly string[])] : value;
+  const all: string | readonly string[] =
+    parameter.name === "@" || parameter.name === "*" ? [shell.name, ...(value as readonly string[])] : value;
   const start = from < 0 ? all.length + from : from;
   if (start < 0) return typeof all === "string" ? "" : [];
   const end = length === undefined ? Math.max(start, all.length) : length < 0 ? all.length + length : start + length;
@@ -112,7 +123,9 @@ function* cased(shell: Shell, { operator = "", word }: Parameter, value: Paramet
   const change = operator.startsWith("^") ? upper : operator.startsWith("~") ? turned : lower;
   const pattern = word && word.plain !== "" ? patternIn(shell, yield* patternTextOf(shell, word)) : undefined;
   const one = (char: string): string => (!pattern || matches(pattern, char) ? change(char) : char);
-  return each(value, (text) => (operator.length === 2 ? [...text].map(one).join("") : one(text.slice(0, 1)) + text.slice(1)));
+  return each(value, (text) =>
+    operator.length === 2 ? [...text].map(one).join("") : one(text.slice(0, 1)) + text.slice(1),
+  );
 }
 
 function transformed(operator: string, value: ParameterValue): ParameterValue {
@@ -127,20 +140,26 @@ function transformed(operator: string, value: ParameterValue): ParameterValue {
 }
 
 /** The value, or the word that replaces it. */
-export function* parameterValue(shell: Shell, parameter: Parameter): Steps<{ readonly value: ParameterValue } | { readonly word: ShellWord }> {
+export function* parameterValue(
+  shell: Shell,
+  parameter: Parameter,
+): Steps<{ readonly value: ParameterValue } | { readonly word: ShellWord }> {
   const { name, operator, word } = parameter;
   if (operator === "wrong") throw new ShellError(["Bad substitution", "", `\${${name}}: bad substitution`]);
   if (operator === "!*") return { value: shell.variables.names().filter((one) => one.startsWith(name)) };
   if (operator?.startsWith("!")) {
     const variable = shell.variables.find(name);
-    if (parameter.index && isAll(parameter)) return { value: variable?.items ? keysOf(variable) : variable?.value === undefined ? [] : ["0"] };
+    if (parameter.index && isAll(parameter))
+      return { value: variable?.items ? keysOf(variable) : variable?.value === undefined ? [] : ["0"] };
     if (operator === "!" && shell.variables.isReference(name)) return { value: shell.variables.meant(name) };
     return yield* parameterValue(shell, pointed(shell, parameter));
   }
   const value = yield* plainValue(shell, parameter);
   if (operator !== undefined && /^:?[-=?+]$/.test(operator)) {
     const isSet = value !== undefined && !(Array.isArray(value) && value.length === 0);
-    const isThere = operator.startsWith(":") ? isSet && value !== "" && !(Array.isArray(value) && value.join("") === "") : isSet;
+    const isThere = operator.startsWith(":")
+      ? isSet && value !== "" && !(Array.isArray(value) && value.join("") === "")
+      : isSet;
     const kind = operator.at(-1);
     if (kind === "+") return isThere ? { word: word as ShellWord } : { value: "" };
     if (isThere) return { value };
@@ -148,18 +167,28 @@ export function* parameterValue(shell: Shell, parameter: Parameter): Steps<{ rea
     const text = yield* joinedOf(shell, word as ShellWord);
     if (kind === "?") {
       const usual =
-        operator === ":?" ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const) : "parameter not set";
+        operator === ":?"
+          ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const)
+          : "parameter not set";
       throw new ShellError(`${name}: ${text || of(usual, shell.dialect)}`, [2, 2, FATAL]);
     }
-    if (!/^[A-Za-z_]/.test(name)) throw new ShellError([`${name}: bad variable name`, `${name}: bad variable name`, `$${name}: cannot assign in this way`]);
+    if (!/^[A-Za-z_]/.test(name))
+      throw new ShellError([
+        `${name}: bad variable name`,
+        `${name}: bad variable name`,
+        `$${name}: cannot assign in this way`,
+      ]);
     if (parameter.index) shell.variables.setItem(name, yield* keyOf(shell, name, parameter.index), text);
     else shell.variables.set(name, text);
     return { value: text };
   }
   if (value === undefined && shell.options.has("nounset") && !isAll(parameter))
-    throw unsetVariableError(parameter.index ? `${name}[${parameter.index.plain ?? (yield* joinedOf(shell, parameter.index))}]` : name);
+    throw unsetVariableError(
+      parameter.index ? `${name}[${parameter.index.plain ?? (yield* joinedOf(shell, parameter.index))}]` : name,
+    );
   if (operator === undefined) return { value };
-  if (operator === "length") return { value: String(typeof value === "string" ? [...value].length : (value?.length ?? 0)) };
+  if (operator === "length")
+    return { value: String(typeof value === "string" ? [...value].length : (value?.length ?? 0)) };
   if (operator === ":") return { value: yield* sliced(shell, parameter, value) };
   if (/^[\^,~]/.test(operator)) return { value: yield* cased(shell, parameter, value) };
   if (operator.startsWith("@")) return { value: transformed(operator, value) };
@@ -174,6 +203,12 @@ function pointed(shell: Shell, { name, operator = "", ...rest }: Parameter): Par
   const target = shell.get(name) ?? "";
   const [, base, index] = /^([A-Za-z_]\w*|\d+|[@*#?$!-])(?:\[(.*)\])?$/.exec(target) ?? [];
   if (base === undefined) throw new ShellError(`${name}: invalid indirect expansion`);
-  const word: ShellWord | undefined = index === undefined ? undefined : { parts: [{ kind: "text", text: index, isQuoted: true }], plain: index };
-  return { ...rest, name: base, ...(word ? { index: word } : {}), ...(operator.length > 1 ? { operator: operator.slice(1) } : { operator: undefined }) };
+  const word: ShellWord | undefined =
+    index === undefined ? undefined : { parts: [{ kind: "text", text: index, isQuoted: true }], plain: index };
+  return {
+    ...rest,
+    name: base,
+    ...(word ? { index: word } : {}),
+    ...(operator.length > 1 ? { operator: operator.slice(1) } : { operator: undefined }),
+  };
 }

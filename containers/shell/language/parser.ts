@@ -1,9 +1,22 @@
-/** The grammar of the shell. As commands are parsed one by one, an error in the tenth line comes after nine lines have run. */
+/**
+ * The grammar of the shell. As commands are parsed one by one, an error in the tenth line comes after nine lines have
+ * run.
+ */
 import { braces } from "./braces.js";
 import { wordOf } from "./scanner.js";
 import { type TestWords, testOf } from "./test-words.js";
-import { type ShellToken, ShellLexer } from "./tokens.js";
-import type { Assignment, Branch, Chain, ShellCommand, CommandList, WordPart, Pipeline, Redirection, ShellWord } from "./tree.js";
+import { ShellLexer, type ShellToken } from "./tokens.js";
+import type {
+  Assignment,
+  Branch,
+  Chain,
+  CommandList,
+  Pipeline,
+  Redirection,
+  ShellCommand,
+  ShellWord,
+  WordPart,
+} from "./tree.js";
 
 const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=/;
 const PLAIN_ASSIGNMENT = /^([A-Za-z_]\w*)()=/;
@@ -96,7 +109,11 @@ export class ShellParser extends ShellLexer {
     while (this.isSign("|") || this.isSign("|&")) {
       if (this.isSign("|&")) {
         const last = commands[commands.length - 1];
-        const both: Redirection = { operator: ">&", number: 2, target: wordOf([{ kind: "text", text: "1", isQuoted: false }]) };
+        const both: Redirection = {
+          operator: ">&",
+          number: 2,
+          target: wordOf([{ kind: "text", text: "1", isQuoted: false }]),
+        };
         commands[commands.length - 1] = { ...last, redirections: [...last.redirections, both] };
       }
       this.token = undefined;
@@ -271,7 +288,8 @@ export class ShellParser extends ShellLexer {
         continue;
       }
       if (token.kind === "sign") {
-        if (token.sign === "(" && words.length === 1 && assignments.length === 0 && redirections.length === 0) return this.declared(words[0], line);
+        if (token.sign === "(" && words.length === 1 && assignments.length === 0 && redirections.length === 0)
+          return this.declared(words[0], line);
         break;
       }
       if (words.length === 0 && this.replaceAlias(token)) continue;
@@ -331,7 +349,8 @@ export class ShellParser extends ShellLexer {
     if (name === undefined) return undefined;
     const index: WordPart[] = [];
     for (const [i, part] of parts.entries()) {
-      const text = part.kind === "text" && !part.isQuoted ? (i === 0 ? part.text.slice(name.length + 1) : part.text) : undefined;
+      const text =
+        part.kind === "text" && !part.isQuoted ? (i === 0 ? part.text.slice(name.length + 1) : part.text) : undefined;
       const [, before, plus, after] = (text !== undefined && /^(.*?)\](\+?)=(.*)$/s.exec(text)) || [];
       if (before === undefined) {
         index.push(text === undefined ? part : { kind: "text", text, isQuoted: true });
@@ -365,7 +384,12 @@ export class ShellParser extends ShellLexer {
     const token = this.peek();
     if (token.kind !== "word") throw this.unexpected();
     this.token = undefined;
-    const redirection: Redirection = { operator: operator === "<<-" ? "<<" : operator, number, variable, target: token.word };
+    const redirection: Redirection = {
+      operator: operator === "<<-" ? "<<" : operator,
+      number,
+      variable,
+      target: token.word,
+    };
     if (operator === "<<" || operator === "<<-") this.awaited.push({ redirection, isIndented: operator === "<<-" });
     return redirection;
   }

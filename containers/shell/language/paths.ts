@@ -1,13 +1,14 @@
+import { OutOfMemory } from "../../errors.js";
 import { tryCall } from "../complain.js";
 import { isGrouped, patternIn } from "./groups.js";
 import { isPattern, matches, unquoted } from "./pattern.js";
 import type { Shell } from "./shell.js";
-import { OutOfMemory } from "../../errors.js";
 
 const MOST = 1_000_000;
 
 /** Whether a word stands for the names of files. */
-export const isGlob = (shell: Shell, text: string): boolean => !shell.options.has("noglob") && (isPattern(text) || isGrouped(shell, text));
+export const isGlob = (shell: Shell, text: string): boolean =>
+  !shell.options.has("noglob") && (isPattern(text) || isGrouped(shell, text));
 
 /** The paths that match a pattern, sorted; empty when there are none. */
 export function pathsOf(shell: Shell, pattern: string): string[] {
@@ -18,8 +19,11 @@ export function pathsOf(shell: Shell, pattern: string): string[] {
     const isLast = i === steps.length - 1;
     const end = isLast ? "" : "/";
     if (step === "**" && shell.extras.has("globstar"))
-      found = found.flatMap((folder) => [folder, ...below(shell, folder, isLast)]).filter((path) => path !== "" || !isLast);
-    else if (isGlob(shell, step)) found = found.flatMap((folder) => namesIn(shell, folder || ".", step, isLast).map((name) => folder + name + end));
+      found = found
+        .flatMap((folder) => [folder, ...below(shell, folder, isLast)])
+        .filter((path) => path !== "" || !isLast);
+    else if (isGlob(shell, step))
+      found = found.flatMap((folder) => namesIn(shell, folder || ".", step, isLast).map((name) => folder + name + end));
     else found = found.map((folder) => folder + unquoted(step) + end);
     if (found.length > MOST) throw new OutOfMemory();
   }
@@ -33,7 +37,8 @@ function namesIn(shell: Shell, folder: string, step: string, isLast: boolean): s
   const pattern = patternIn(shell, ignoresCase ? step.toLowerCase() : step);
   const isHidden = step.startsWith(".") || step.startsWith("\\.");
   const isMeant = (name: string): boolean =>
-    (name.startsWith(".") === isHidden || extras.has("dotglob")) && matches(pattern, ignoresCase ? name.toLowerCase() : name);
+    (name.startsWith(".") === isHidden || extras.has("dotglob")) &&
+    matches(pattern, ignoresCase ? name.toLowerCase() : name);
   const names = (tryCall(() => files.names(folder)) ?? []).filter(isMeant);
   return isLast ? names : names.filter((name) => files.kind(`${folder}/${name}`) === "directory");
 }

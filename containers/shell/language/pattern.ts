@@ -1,4 +1,7 @@
-/** Patterns of the shell: `*`, `?`, `[a-z]`. A backslash quotes. The first match between two stars is always enough, so no pattern takes long. */
+/**
+ * Patterns of the shell: `*`, `?`, `[a-z]`. A backslash quotes. The first match between two stars is always enough, so
+ * no pattern takes long.
+ */
 import { memoize } from "../memoize.js";
 
 /** What one character must match; undefined: any character. */
@@ -90,7 +93,9 @@ export const patternOf = memoize((text): GlobPattern => {
     at = end;
   }
   return {
-    segments: segments.map((units) => (units.every((unit) => typeof unit === "string") ? { units, text: units.join("") } : { units })),
+    segments: segments.map((units) =>
+      units.every((unit) => typeof unit === "string") ? { units, text: units.join("") } : { units },
+    ),
   };
 });
 
@@ -108,7 +113,12 @@ function fits(segment: Segment, text: string, at: number): number {
 }
 
 /** The first or the last match from a place on. */
-function search(segment: Segment, text: string, from: number, isLast: boolean): { readonly at: number; readonly end: number } | undefined {
+function search(
+  segment: Segment,
+  text: string,
+  from: number,
+  isLast: boolean,
+): { readonly at: number; readonly end: number } | undefined {
   if (segment.text !== undefined) {
     const at = isLast ? text.lastIndexOf(segment.text) : text.indexOf(segment.text, from);
     return at < from ? undefined : { at, end: at + segment.text.length };
@@ -144,7 +154,12 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
     return starts.find((start) => ends(text, start).has(text.length)) ?? -1;
   }
   const final = segments[segments.length - 1];
-  let start = final.text !== undefined ? (text.endsWith(final.text) ? text.length - final.text.length : -1) : endingStart(final, text);
+  let start =
+    final.text !== undefined
+      ? text.endsWith(final.text)
+        ? text.length - final.text.length
+        : -1
+      : endingStart(final, text);
   if (start < 0) return -1;
   for (let i = segments.length - 2; i >= 0; i--) {
     const head = text.slice(0, start);
@@ -187,5 +202,6 @@ export function isPattern(text: string): boolean {
 }
 
 /** The text with backslashes before special characters. */
-export const quoted = (text: string): string => (/[\\*?[\]!^()|-]/.test(text) ? text.replace(/[\\*?[\]!^()|-]/g, "\\$&") : text);
+export const quoted = (text: string): string =>
+  /[\\*?[\]!^()|-]/.test(text) ? text.replace(/[\\*?[\]!^()|-]/g, "\\$&") : text;
 export const unquoted = (text: string): string => (text.includes("\\") ? text.replace(/\\(.)/gs, "$1") : text);

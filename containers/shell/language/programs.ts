@@ -3,7 +3,11 @@ import { type Executable, find, locate } from "../../kernel/find.js";
 import type { Shell } from "./shell.js";
 
 /** The program of a command line. When there is none, prints the reason and returns the exit code. */
-export async function findProgram(shell: Shell, args: readonly string[], env: ReadonlyMap<string, string>): Promise<Executable | number> {
+export async function findProgram(
+  shell: Shell,
+  args: readonly string[],
+  env: ReadonlyMap<string, string>,
+): Promise<Executable | number> {
   const { files } = shell.process;
   const [name] = args;
   try {
@@ -27,6 +31,9 @@ function reasonOf(shell: Shell, name: string, error: SystemError): string {
   if (name === "" && !shell.isBash) return "Permission denied";
   if (!shell.isBash) return isMissing ? "not found" : error.message;
   if (isMissing && !name.includes("/")) return shell.command === "exec" ? "not found" : "command not found";
-  if (isMissing) return shell.process.files.kind(name) === undefined ? "No such file or directory" : "cannot execute: required file not found";
+  if (isMissing)
+    return shell.process.files.kind(name) === undefined
+      ? "No such file or directory"
+      : "cannot execute: required file not found";
   return shell.process.files.kind(name) === "directory" ? "Is a directory" : error.message;
 }

@@ -39,7 +39,8 @@ function file(shell: Shell, path: string, operator: string): Descriptor {
   const how = WAYS[operator];
   const { process, options } = shell;
   try {
-    if (operator === ">" && options.has("noclobber") && process.files.kind(path) === "file") throw new SystemError("EEXIST");
+    if (operator === ">" && options.has("noclobber") && process.files.kind(path) === "file")
+      throw new SystemError("EEXIST");
     return open(process, path, how);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
@@ -48,12 +49,18 @@ function file(shell: Shell, path: string, operator: string): Descriptor {
     const ash = isMissing ? (how.create ? "nonexistent directory" : "no such file") : error.message;
     const bash = error.code === "EEXIST" ? "cannot overwrite existing file" : error.message;
     const act = how.create ? "create" : "open";
-    throw new ShellError([`cannot ${act} ${path}: ${dash}`, `can't ${act} ${path}: ${ash}`, `${path}: ${bash}`], FAILED);
+    throw new ShellError(
+      [`cannot ${act} ${path}: ${dash}`, `can't ${act} ${path}: ${ash}`, `${path}: ${bash}`],
+      FAILED,
+    );
   }
 }
 
 /** The descriptors that a redirection changes; undefined closes one. */
-function* assigned(shell: Shell, { operator, number, target }: Redirection): Steps<readonly (readonly [number, Descriptor | undefined])[]> {
+function* assigned(
+  shell: Shell,
+  { operator, number, target }: Redirection,
+): Steps<readonly (readonly [number, Descriptor | undefined])[]> {
   const first = number ?? (operator.startsWith("<") ? 0 : 1);
   const text = yield* joinedOf(shell, target);
   if (operator === "<<" || operator === "<<<") return [[first, textStream(operator === "<<<" ? `${text}\n` : text)]];
@@ -67,14 +74,21 @@ function* assigned(shell: Shell, { operator, number, target }: Redirection): Ste
       return [[first, stream], ...closed];
     }
     if (operator === "<&" || number !== undefined)
-      throw new ShellError(["Syntax error: Bad fd number", "syntax error: bad fd number", `${text}: ambiguous redirect`], FAILED);
+      throw new ShellError(
+        ["Syntax error: Bad fd number", "syntax error: bad fd number", `${text}: ambiguous redirect`],
+        FAILED,
+      );
   }
   const numbers = operator.startsWith("&") || operator === ">&" ? [1, 2] : [first];
-  const stream = isSocket(shell, text) ? yield* wait(openSocket(shell, text)) : file(shell, text, operator === ">&" ? "&>" : operator);
+  const stream = isSocket(shell, text)
+    ? yield* wait(openSocket(shell, text))
+    : file(shell, text, operator === ">&" ? "&>" : operator);
   return numbers.map((one) => [one, stream]);
 }
 
-/** Redirects the shell's own streams. The returned function restores them; without `isUndone` they stay. Error: Fault. */
+/**
+ * Redirects the shell's own streams. The returned function restores them; without `isUndone` they stay. Error: Fault.
+ */
 export function* redirect(shell: Shell, redirections: readonly Redirection[], isUndone = true): Steps<() => void> {
   const { process } = shell;
   const saved: (readonly [number, Descriptor | undefined])[] = [];

@@ -3,17 +3,17 @@ import { NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import { describeSignal } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
-import { ShellExit, ShellError } from "./errors.js";
+import { ShellError, ShellExit } from "./errors.js";
 import { fieldsOf, joinedOf, numberOf, patternTextOf } from "./expansion.js";
-import { gateFor } from "./interactive/foreground.js";
 import { isLike } from "./groups.js";
+import { gateFor } from "./interactive/foreground.js";
 import { redirect } from "./redirect.js";
 import type { Shell } from "./shell.js";
-import { type Steps, wait } from "./steps.js";
-import { trace } from "./trace.js";
 import { runSimple } from "./simple.js";
+import { type Steps, wait } from "./steps.js";
 import { holds } from "./tests.js";
-import type { Chain, ShellCommand, CommandList, Pipeline } from "./tree.js";
+import { trace } from "./trace.js";
+import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
 
 /** `isLast`: no command follows in this process, so it can continue as its last command. */
 export function* runList(shell: Shell, list: CommandList, isLast = false): Steps<number> {
@@ -56,7 +56,8 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const gated = gateFor(shell);
   // a job does not take what the user types for the shell
   gated?.gate.set("background");
-  const stdin = gated?.descriptors ?? (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, NULL] as const]));
+  const stdin =
+    gated?.descriptors ?? (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, NULL] as const]));
   const { first, rest } = chain;
   const isPlain = rest.length === 0 && !first.isNegated;
   const children = isPlain
@@ -78,7 +79,12 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
 }
 
 /** Starts each part in its own process. */
-function startPipeline(shell: Shell, commands: readonly ShellCommand[], base = shell.process.descriptors, prepare?: (one: Shell) => void): Child[] {
+function startPipeline(
+  shell: Shell,
+  commands: readonly ShellCommand[],
+  base = shell.process.descriptors,
+  prepare?: (one: Shell) => void,
+): Child[] {
   const children: Child[] = [];
   let input = base.get(0);
   for (const [i, command] of commands.entries()) {
@@ -140,7 +146,9 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   const from = shell.process.now();
   const run = (): Steps<number> => {
     if (commands.length === 1) return runCommand(shell, commands[0], isLast && !isNegated && !isTimed);
-    return shell.extras.has("lastpipe") && !shell.isInteractive ? endHere(shell, commands) : statusOf(shell, startPipeline(shell, commands));
+    return shell.extras.has("lastpipe") && !shell.isInteractive
+      ? endHere(shell, commands)
+      : statusOf(shell, startPipeline(shell, commands));
   };
   const status = isNegated ? ((yield* tested(shell, run)) === 0 ? 1 : 0) : yield* run();
   shell.status = status;
@@ -148,7 +156,14 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   if (isTimed) yield* wait(shell.print(timeText(shell.process.now() - from, shell.isBash)));
   if (shell.traps.isPending) yield* runTraps(shell);
   shell.traps.check();
-  if (status === 0 || shell.skip || shell.tested > 0 || isNegated || (commands.length === 1 && !DECIDES.has(commands[0].kind))) return;
+  if (
+    status === 0 ||
+    shell.skip ||
+    shell.tested > 0 ||
+    isNegated ||
+    (commands.length === 1 && !DECIDES.has(commands[0].kind))
+  )
+    return;
   const trap = shell.traps.get("ERR");
   if (trap) yield* wait(shell.evaluate(trap));
   if (shell.options.has("errexit")) throw new ShellExit(status);
@@ -181,7 +196,11 @@ export function* runCommand(shell: Shell, command: ShellCommand, isLast: boolean
   }
 }
 
-function* runCompound(shell: Shell, command: Exclude<ShellCommand, { kind: "simple" }>, isLast: boolean): Steps<number> {
+function* runCompound(
+  shell: Shell,
+  command: Exclude<ShellCommand, { kind: "simple" }>,
+  isLast: boolean,
+): Steps<number> {
   switch (command.kind) {
     case "group":
       return yield* runList(shell, command.body, isLast);
@@ -213,7 +232,8 @@ function* runCompound(shell: Shell, command: Exclude<ShellCommand, { kind: "simp
       let next = 0;
       return yield* loop(shell, command.body, () => {
         if (next === words.length) return false;
-        if (shell.isBash && shell.options.has("xtrace")) void trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`);
+        if (shell.isBash && shell.options.has("xtrace"))
+          void trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`);
         shell.variables.set(command.name, words[next++]);
         return true;
       });
@@ -264,7 +284,11 @@ function* loop(shell: Shell, body: CommandList, next: () => Steps<boolean> | boo
   return status;
 }
 
-function* choose(shell: Shell, { word, text: written, branches }: ShellCommand & { readonly kind: "case" }, isLast: boolean): Steps<number> {
+function* choose(
+  shell: Shell,
+  { word, text: written, branches }: ShellCommand & { readonly kind: "case" },
+  isLast: boolean,
+): Steps<number> {
   const text = yield* joinedOf(shell, word);
   if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${written} in`));
   let status = 0;

@@ -78,7 +78,11 @@ export abstract class ShellScanner {
 
   /** `message`: in dash's words. */
   fault(message: string, isUnfinished = false, bash = `syntax error: ${message}`): ShellSyntaxError {
-    const words = [`Syntax error: ${message}`, `syntax error: ${message[0].toLowerCase()}${message.slice(1)}`, bash] as const;
+    const words = [
+      `Syntax error: ${message}`,
+      `syntax error: ${message[0].toLowerCase()}${message.slice(1)}`,
+      bash,
+    ] as const;
     return new ShellSyntaxError(words, this.line, isUnfinished);
   }
 
@@ -165,7 +169,8 @@ export abstract class ShellScanner {
       this.at++;
       return [{ kind: "quotes", parts: this.deeper(() => this.parts({ end: '"', isQuoted: true })) }];
     }
-    if (char === "$" && this.text[this.at + 1] === "'" && !this.isDash) return [{ kind: "text", text: this.dollarSingle(), isQuoted: true }];
+    if (char === "$" && this.text[this.at + 1] === "'" && !this.isDash)
+      return [{ kind: "text", text: this.dollarSingle(), isQuoted: true }];
     if (char === "$" && this.text[this.at + 1] === '"' && this.isBash) {
       this.at++;
       return this.quotation('"');
@@ -212,14 +217,17 @@ export abstract class ShellScanner {
       let part: WordPart[] | undefined;
       if (isQuoted && char === "\\") {
         const next = this.text[this.at + 1];
-        const isSpecial = next === "$" || next === "`" || next === "\\" || next === "\n" || (next === end && next !== undefined);
+        const isSpecial =
+          next === "$" || next === "`" || next === "\\" || next === "\n" || (next === end && next !== undefined);
         if (next === "\n") this.line++;
         else parts.addText(isSpecial ? next : "\\");
         this.at += isSpecial ? 2 : 1;
         continue;
       }
-      if (char === "$" || char === "`") part = (isQuoted ? undefined : this.quotation(char)) ?? this.expansion(isQuoted);
-      else if (!isQuoted || (char === '"' && end === "}") || ((char === '"' || char === "'") && end === "]")) part = this.quotation(char);
+      if (char === "$" || char === "`")
+        part = (isQuoted ? undefined : this.quotation(char)) ?? this.expansion(isQuoted);
+      else if (!isQuoted || (char === '"' && end === "}") || ((char === '"' || char === "'") && end === "]"))
+        part = this.quotation(char);
       if (part) parts.add(...part);
       else {
         if (char === "\n") this.line++;
@@ -253,7 +261,8 @@ export abstract class ShellScanner {
     for (; this.text[end] !== "`"; end++) {
       if (this.text[end] === undefined) throw this.open("EOF in backquote substitution", "`");
       const next = this.text[end + 1];
-      if (this.text[end] === "\\" && (next === "`" || next === "\\" || next === "$" || (isQuoted && next === '"'))) end++;
+      if (this.text[end] === "\\" && (next === "`" || next === "\\" || next === "$" || (isQuoted && next === '"')))
+        end++;
       text += this.text[end];
     }
     this.advance(end + 1);
@@ -279,7 +288,10 @@ export abstract class ShellScanner {
     return { kind: "number", expression };
   }
 
-  /** Reads an arithmetic expression up to an end mark outside of parentheses; undefined when the parentheses do not match. */
+  /**
+   * Reads an arithmetic expression up to an end mark outside of parentheses; undefined when the parentheses do not
+   * match.
+   */
   protected expression(end: string): ShellWord | undefined {
     let open = 0;
     const parts = new PartCollector(true);
@@ -305,7 +317,9 @@ export abstract class ShellScanner {
   private braced(isQuoted: boolean): Parameter {
     // `${#}` and `${!}` are parameters
     const from = this.at;
-    const prefix = this.match(this.isBash ? /#(?=[A-Za-z0-9_@*]|[#?$!-]\})|!(?=[A-Za-z0-9_]|[#@*]\})/y : /#(?=[A-Za-z0-9_@*]|[#?$!-]\})/y);
+    const prefix = this.match(
+      this.isBash ? /#(?=[A-Za-z0-9_@*]|[#?$!-]\})|!(?=[A-Za-z0-9_]|[#@*]\})/y : /#(?=[A-Za-z0-9_@*]|[#?$!-]\})/y,
+    );
     const operator = prefix === "#" ? "length" : prefix;
     const name = this.match(NAME) ?? this.match(/\d+/y) ?? this.match(SPECIAL);
     if (name === undefined) return this.wrong(from, isQuoted);

@@ -1,10 +1,13 @@
-/** A running shell: its state, and its subshells. Every subshell, and every part of a pipeline, is a process of its own. */
+/**
+ * A running shell: its state, and its subshells. Every subshell, and every part of a pipeline, is a process of its own.
+ */
 import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Descriptor } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Child, Process, ProcessStart } from "../../program.js";
-import type { CompletionRule } from "./builtins/complete.js";
+import { Allocation } from "../memory.js";
 import { takeNext } from "../streams.js";
+import type { CompletionRule } from "./builtins/complete.js";
 import { decode } from "./bytes.js";
 import { type Dialect, type Each, of } from "./dialect.js";
 import { Replaced, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
@@ -17,7 +20,6 @@ import { drive, type Steps } from "./steps.js";
 import { Traps } from "./traps.js";
 import type { CommandList, ShellCommand, ShellFunction, WordPart } from "./tree.js";
 import { ShellVariables } from "./variables.js";
-import { Allocation } from "../memory.js";
 
 export type Option =
   | "allexport"
@@ -50,9 +52,19 @@ const FRESH = 16;
 function withCat(list: CommandList): CommandList {
   const [chain] = list;
   const [command] = chain?.first.commands ?? [];
-  if (command?.kind !== "simple" || command.redirections.length !== 1 || command.redirections[0].operator !== "<") return list;
-  if (list.length > 1 || chain.rest.length > 0 || chain.first.commands.length > 1 || command.words.length + command.assignments.length > 0) return list;
-  const cat: ShellCommand = { ...command, words: [{ parts: [{ kind: "text", text: "cat", isQuoted: false }], plain: "cat" }] };
+  if (command?.kind !== "simple" || command.redirections.length !== 1 || command.redirections[0].operator !== "<")
+    return list;
+  if (
+    list.length > 1 ||
+    chain.rest.length > 0 ||
+    chain.first.commands.length > 1 ||
+    command.words.length + command.assignments.length > 0
+  )
+    return list;
+  const cat: ShellCommand = {
+    ...command,
+    words: [{ parts: [{ kind: "text", text: "cat", isQuoted: false }], plain: "cat" }],
+  };
   return [{ ...chain, first: { ...chain.first, commands: [cat] } }];
 }
 
@@ -127,7 +139,23 @@ export class Shell {
     this.pid = process.pid;
     this.startedAt = process.now();
     if (!from) return;
-    const { positional, name, isNamed, textName, fileName, isInFile, calls, command, status, pid, line, depth, functionDepth, startedAt, folders } = from;
+    const {
+      positional,
+      name,
+      isNamed,
+      textName,
+      fileName,
+      isInFile,
+      calls,
+      command,
+      status,
+      pid,
+      line,
+      depth,
+      functionDepth,
+      startedAt,
+      folders,
+    } = from;
     Object.assign(this, {
       positional,
       name,
@@ -173,8 +201,14 @@ export class Shell {
   async say(message: Each<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
     const place = this.isTyped ? "" : `line ${line}: `;
-    const places = [`${line}: ${command}`, `${command}${this.isNamed || command ? place : ""}`, `${place}${command}`] as const;
-    await this.print(`${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${of(places, this.dialect)}${of(message, this.dialect)}\n`);
+    const places = [
+      `${line}: ${command}`,
+      `${command}${this.isNamed || command ? place : ""}`,
+      `${place}${command}`,
+    ] as const;
+    await this.print(
+      `${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${of(places, this.dialect)}${of(message, this.dialect)}\n`,
+    );
   }
 
   private async saySyntax({ words, line, place, file, command = this.command }: ShellSyntaxError): Promise<void> {
@@ -194,7 +228,8 @@ export class Shell {
 
   /** Prints an error of a command that busybox also has outside of its shell. */
   async sayAsCommand(words: Each<string>): Promise<void> {
-    if (this.dialect === "ash") await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${of(words, "ash")}\n`);
+    if (this.dialect === "ash")
+      await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${of(words, "ash")}\n`);
     else await this.say(words);
   }
 
@@ -256,7 +291,10 @@ export class Shell {
     this.opened = [];
   }
 
-  /** Runs a function, a file or `eval`, with a limit on the depth. A promise now and then keeps the stack of this process short. */
+  /**
+   * Runs a function, a file or `eval`, with a limit on the depth. A promise now and then keeps the stack of this
+   * process short.
+   */
   *deeper<T>(run: () => Steps<T>): Steps<T> {
     if (++this.depth > DEEPEST) {
       this.depth = 0;
@@ -347,7 +385,10 @@ export class Shell {
     const { reader, writer } = pipe();
     let number = 63;
     while (this.process.descriptors.has(number)) number--;
-    this.fork((shell) => runList(shell, body, true), new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]));
+    this.fork(
+      (shell) => runList(shell, body, true),
+      new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]),
+    );
     this.process.assign(number, isRead ? reader : writer);
     this.opened.push(number);
     return `/dev/fd/${number}`;

@@ -1,9 +1,9 @@
 /** Runs a simple command: assignments, functions, built-in commands and programs. */
 import { SystemError } from "../../errors.js";
 import type { Child } from "../../program.js";
-import { type ShellBuiltin, builtinOf } from "./builtins/index.js";
+import { builtinOf, type ShellBuiltin } from "./builtins/index.js";
 import { of } from "./dialect.js";
-import { ShellExit, FATAL, ShellError, Replaced, ShellSyntaxError } from "./errors.js";
+import { FATAL, Replaced, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { fieldsOf, joinedOf, numberOf } from "./expansion.js";
 import { gateFor, waitInForeground } from "./interactive/foreground.js";
 import type { TerminalGate } from "./interactive/gate.js";
@@ -47,7 +47,9 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
       shell.variables.set(assignment.name, value);
       if (hasOwn) shell.variables.export(assignment.name);
     }
-    const status = called ? yield* callFunction(shell, called.body, args) : yield* callBuiltin(shell, builtin as ShellBuiltin, args);
+    const status = called
+      ? yield* callFunction(shell, called.body, args)
+      : yield* callBuiltin(shell, builtin as ShellBuiltin, args);
     for (const { assignment } of command.words) if (assignment?.items) yield* assign(shell, assignment);
     return status;
   } finally {
@@ -81,7 +83,10 @@ function* argumentsOf(shell: Shell, words: readonly ShellWord[]): Steps<string[]
   for (const word of words) {
     if (!word.assignment) args.push(...(yield* fieldsOf(shell, [word])));
     else if (word.assignment.items) args.push(word.assignment.name);
-    else args.push(`${word.assignment.name}${word.assignment.isAdded ? "+" : ""}=${yield* joinedOf(shell, word.assignment.value, true)}`);
+    else
+      args.push(
+        `${word.assignment.name}${word.assignment.isAdded ? "+" : ""}=${yield* joinedOf(shell, word.assignment.value, true)}`,
+      );
   }
   return args;
 }
@@ -89,7 +94,8 @@ function* argumentsOf(shell: Shell, words: readonly ShellWord[]): Steps<string[]
 function* assignedText(shell: Shell, { name, value, isAdded }: Assignment): Steps<string> {
   const text = yield* joinedOf(shell, value, true);
   const old = shell.variables.find(name);
-  if (old?.isNumber) return String(yield* numberOf(shell, { parts: [], plain: isAdded ? `${old.value ?? 0}+(${text})` : text }));
+  if (old?.isNumber)
+    return String(yield* numberOf(shell, { parts: [], plain: isAdded ? `${old.value ?? 0}+(${text})` : text }));
   return isAdded ? (shell.get(name) ?? "") + text : text;
 }
 
@@ -101,14 +107,18 @@ export function* assign(shell: Shell, assignment: Assignment): Steps<void> {
     const old = variables.find(name);
     const all = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
     // `declare -A m=(a 1 b 2)` has keys and values in turn
-    if (old?.hasKeys && !items[0]?.parts.some((part, i) => i === 0 && part.kind === "text" && part.text.startsWith("["))) {
+    if (
+      old?.hasKeys &&
+      !items[0]?.parts.some((part, i) => i === 0 && part.kind === "text" && part.text.startsWith("["))
+    ) {
       const fields = yield* fieldsOf(shell, items);
       for (let i = 0; i < fields.length; i += 2) all.set(fields[i], fields[i + 1] ?? "");
       return variables.setItems(name, all);
     }
     let next = isAdded ? Math.max(-1, ...[...all.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
     for (const word of items) {
-      const [, key, text] = /^\[([^\]]*)\]=(.*)$/s.exec(word.parts.length > 0 ? yield* joinedOf(shell, word) : "") ?? [];
+      const [, key, text] =
+        /^\[([^\]]*)\]=(.*)$/s.exec(word.parts.length > 0 ? yield* joinedOf(shell, word) : "") ?? [];
       if (key !== undefined) {
         all.set(old?.hasKeys ? key.replace(/^(["'])(.*)\1$/, "$2") : key, text);
         next = Number(key) + 1;
@@ -120,7 +130,12 @@ export function* assign(shell: Shell, assignment: Assignment): Steps<void> {
     const text = yield* joinedOf(shell, assignment.value, true);
     const old = variables.find(name);
     const before = old?.items?.get(key);
-    if (old?.isNumber) variables.setItem(name, key, String(yield* numberOf(shell, { parts: [], plain: isAdded ? `${before ?? 0}+(${text})` : text })));
+    if (old?.isNumber)
+      variables.setItem(
+        name,
+        key,
+        String(yield* numberOf(shell, { parts: [], plain: isAdded ? `${before ?? 0}+(${text})` : text })),
+      );
     else variables.setItem(name, key, isAdded ? (before ?? "") + text : text);
   } else variables.set(name, yield* assignedText(shell, assignment));
   if (shell.options.has("allexport")) variables.export(name);
@@ -130,7 +145,12 @@ function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<
   for (const assignment of assignments) {
     yield* assign(shell, assignment);
     if (shell.options.has("xtrace"))
-      yield* wait(trace(shell, `${assignment.name}=${assignment.items ? "(...)" : shown(shell.get(assignment.name) ?? "", shell.dialect)}`));
+      yield* wait(
+        trace(
+          shell,
+          `${assignment.name}=${assignment.items ? "(...)" : shown(shell.get(assignment.name) ?? "", shell.dialect)}`,
+        ),
+      );
   }
   if (redirections.length === 0) return shell.substituted;
   try {
@@ -168,7 +188,23 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
   }
 }
 
-const SPECIAL = new Set([":", ".", "break", "continue", "eval", "exec", "exit", "export", "readonly", "return", "set", "shift", "times", "trap", "unset"]);
+const SPECIAL = new Set([
+  ":",
+  ".",
+  "break",
+  "continue",
+  "eval",
+  "exec",
+  "exit",
+  "export",
+  "readonly",
+  "return",
+  "set",
+  "shift",
+  "times",
+  "trap",
+  "unset",
+]);
 /** Built-in commands whose errors end a script. */
 const ENDS = new Set([...SPECIAL, "local"]);
 const RUNS_OTHERS = new Set([".", "builtin", "command", "eval", "source"]);
@@ -182,12 +218,16 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
   } catch (error) {
     if (error instanceof ShellError || error instanceof ShellSyntaxError) {
       error.command ??= shell.command;
-      const isFatal = shell.isBash ? error instanceof ShellError && of(error.status, "bash") === FATAL : RUNS_OTHERS.has(args[0]) || ENDS.has(args[0]);
+      const isFatal = shell.isBash
+        ? error instanceof ShellError && of(error.status, "bash") === FATAL
+        : RUNS_OTHERS.has(args[0]) || ENDS.has(args[0]);
       if (isFatal) throw error;
       return yield* wait(shell.complain(error));
     }
     if (!(error instanceof SystemError)) throw error;
-    yield* wait(shell.say(error.code === "EPIPE" || error.code === "EBADF" ? `write error: ${error.message}` : error.message));
+    yield* wait(
+      shell.say(error.code === "EPIPE" || error.code === "EBADF" ? `write error: ${error.message}` : error.message),
+    );
     return 1;
   } finally {
     shell.command = before;
@@ -245,7 +285,9 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
   } finally {
     undo?.();
   }
-  const status = yield* wait(gate ? waitInForeground(shell, [child], gate, shell.running) : process.until(child.exited));
+  const status = yield* wait(
+    gate ? waitInForeground(shell, [child], gate, shell.running) : process.until(child.exited),
+  );
   if (child.endedBy) yield* report(shell, child);
   shell.traps.check();
   closeOpened(shell);
@@ -254,7 +296,8 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
 
 function* textsOf(shell: Shell, assignments: readonly Assignment[]): Steps<string[]> {
   const texts: string[] = [];
-  for (const assignment of assignments) texts.push(`${assignment.name}=${shown(yield* assignedText(shell, assignment), shell.dialect)}`);
+  for (const assignment of assignments)
+    texts.push(`${assignment.name}=${shown(yield* assignedText(shell, assignment), shell.dialect)}`);
   return texts;
 }
 

@@ -16,7 +16,10 @@ export const isSocket = ({ isBash }: Shell, path: string): boolean => isBash && 
 export async function openSocket(shell: Shell, path: string): Promise<Descriptor> {
   const [, protocol, host, port] = SOCKET.exec(path) ?? [];
   try {
-    const stream = protocol === "tcp" ? (await dialHost(shell.process, host, Number(port))).stream : await datagrams(shell, host, Number(port));
+    const stream =
+      protocol === "tcp"
+        ? (await dialHost(shell.process, host, Number(port))).stream
+        : await datagrams(shell, host, Number(port));
     stream.on("error", () => {});
     const close = (): void => {
       stream.end();

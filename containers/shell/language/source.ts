@@ -1,5 +1,6 @@
 /** Runs the text of scripts, command by command. */
 import type { Process, ProgramInput } from "../../program.js";
+import { Allocation } from "../memory.js";
 import { readLine } from "../streams.js";
 import { decode, encode } from "./bytes.js";
 import { FATAL, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
@@ -8,7 +9,6 @@ import { runList } from "./run.js";
 import type { Shell } from "./shell.js";
 import { drive } from "./steps.js";
 import type { CommandList } from "./tree.js";
-import { Allocation } from "../memory.js";
 
 const parserOf = (shell: Shell, text: string, line = 1): ShellParser =>
   new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, extras: shell.extras }, line);
@@ -66,8 +66,8 @@ async function readLoosely(process: Process, input: ProgramInput): Promise<strin
 }
 
 /**
- * Runs commands from standard input. Bash reads no further than to the end of each command, as the rest may be input for the commands; the other shells read
- * what is there.
+ * Runs commands from standard input. Bash reads no further than to the end of each command, as the rest may be input
+ * for the commands; the other shells read what is there.
  */
 export async function runInput(shell: Shell): Promise<number> {
   const next = shell.isBash ? readText : readLoosely;

@@ -10,7 +10,8 @@ const COMMON: SpecialParameters = {
   $: ({ pid }) => pid,
   "#": ({ positional }) => positional.length,
   "!": ({ jobs }) => jobs.last,
-  "-": ({ options, isInteractive }) => [..."aefuvx"].filter((letter) => options.has(LETTERS[letter])).join("") + (isInteractive ? "i" : ""),
+  "-": ({ options, isInteractive }) =>
+    [..."aefuvx"].filter((letter) => options.has(LETTERS[letter])).join("") + (isInteractive ? "i" : ""),
   LINENO: ({ line }) => line,
   PPID: ({ process }) => process.parent,
 };

@@ -1,6 +1,6 @@
 /**
- * Work that seldom waits, as a generator that yields a promise only when it has to. With `async` functions, each call would make promises, and loops of a
- * script would take ten times as long.
+ * Work that seldom waits, as a generator that yields a promise only when it has to. With `async` functions, each call
+ * would make promises, and loops of a script would take ten times as long.
  */
 // biome-ignore lint/suspicious/noExplicitAny: what a promise comes to is known where it is given away
 export type Steps<T> = Generator<Promise<unknown>, T, any>;

@@ -35,7 +35,8 @@ export const stty: Program = async (process) => {
     else if (word === "-raw" || word === "icanon" || word === "cooked" || word === "-cbreak") terminal.raw = false;
     else if (word === "sane") Object.assign(terminal, { raw: false, echo: true });
     // the output of `stty -g`
-    else if (/^-?raw:-?echo$/.test(word)) Object.assign(terminal, { raw: word.startsWith("raw"), echo: word.endsWith(":echo") });
+    else if (/^-?raw:-?echo$/.test(word))
+      Object.assign(terminal, { raw: word.startsWith("raw"), echo: word.endsWith(":echo") });
     else if (!/^-?[a-z]+\d?$|^\d+$|^\^?.$/.test(word) || (i === 0 && /^\d/.test(word))) {
       await process.stderr.write(`stty: invalid argument '${word}'\n`);
       return 1;

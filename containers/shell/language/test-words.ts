@@ -51,8 +51,10 @@ export function testOf(words: TestWords): TestExpression {
     const text = unquotedText(left);
     if (text === "!") return { kind: "not", test: one() };
     const following = unquotedText(words.peek());
-    if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !TWO.has(following ?? "")) return { kind: "one", operator: text, word: next() };
-    if (following === undefined || !(TWO.has(following) || following === "<" || following === ">")) return { kind: "one", operator: "-n", word: left };
+    if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !TWO.has(following ?? ""))
+      return { kind: "one", operator: text, word: next() };
+    if (following === undefined || !(TWO.has(following) || following === "<" || following === ">"))
+      return { kind: "one", operator: "-n", word: left };
     words.take();
     return { kind: "two", operator: following, left, right: following === "=~" ? words.regular() : next() };
   };

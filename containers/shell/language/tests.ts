@@ -13,7 +13,8 @@ import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
 import type { ShellWord, TestExpression } from "./tree.js";
 
-const statOf = ({ files }: Process, path: string): Stat | undefined => (files.kind(path) === undefined ? undefined : files.stat(path));
+const statOf = ({ files }: Process, path: string): Stat | undefined =>
+  files.kind(path) === undefined ? undefined : files.stat(path);
 const isThere = ({ files }: Process, path: string): boolean =>
   files.kind(path) !== undefined || /^\/dev\/(?:null|zero|u?random|std(?:in|out|err)|tty|fd\/\d+)$/.test(path);
 const isLink = ({ files }: Process, path: string): boolean => tryCall(() => files.lstat(path))?.kind === "link";
@@ -50,10 +51,13 @@ export const TESTS: Readonly<Record<string, (process: Process, text: string) => 
 
 /** Only bash counts a missing file as older. */
 const isNewer = (process: Process, path: string, old: string, isBash: boolean): boolean =>
-  (statOf(process, path)?.modified ?? -1) > (statOf(process, old)?.modified ?? -1) && (isBash || process.files.kind(old) !== undefined);
+  (statOf(process, path)?.modified ?? -1) > (statOf(process, old)?.modified ?? -1) &&
+  (isBash || process.files.kind(old) !== undefined);
 
 /** Comparisons of two texts or files. */
-export const COMPARISONS: Readonly<Record<string, (process: Process, left: string, right: string, isBash: boolean) => boolean>> = {
+export const COMPARISONS: Readonly<
+  Record<string, (process: Process, left: string, right: string, isBash: boolean) => boolean>
+> = {
   "=": (_, left, right) => left === right,
   "==": (_, left, right) => left === right,
   "!=": (_, left, right) => left !== right,
@@ -61,7 +65,8 @@ export const COMPARISONS: Readonly<Record<string, (process: Process, left: strin
   ">": (_, left, right) => left > right,
   "-nt": isNewer,
   "-ot": (process, left, right, isBash) => isNewer(process, right, left, isBash),
-  "-ef": ({ files }, left, right) => files.kind(left) !== undefined && files.kind(right) !== undefined && files.real(left) === files.real(right),
+  "-ef": ({ files }, left, right) =>
+    files.kind(left) !== undefined && files.kind(right) !== undefined && files.real(left) === files.real(right),
 };
 
 export const NUMBER_COMPARISONS: Readonly<Record<string, (left: bigint, right: bigint) => boolean>> = {
@@ -103,7 +108,8 @@ export function* holds(shell: Shell, test: TestExpression): Steps<boolean> {
     }
     case "two": {
       const { operator, left, right } = test;
-      if (Object.hasOwn(NUMBER_COMPARISONS, operator)) return NUMBER_COMPARISONS[operator](yield* numberOf(shell, left), yield* numberOf(shell, right));
+      if (Object.hasOwn(NUMBER_COMPARISONS, operator))
+        return NUMBER_COMPARISONS[operator](yield* numberOf(shell, left), yield* numberOf(shell, right));
       const text = yield* joinedOf(shell, left);
       if (operator === "=~") return yield* fitsRegular(shell, text, right);
       if (operator === "=" || operator === "==" || operator === "!=")
@@ -113,7 +119,9 @@ export function* holds(shell: Shell, test: TestExpression): Steps<boolean> {
   }
 }
 
-const [regular, caseless] = [false, true].map((ignoreCase) => memoize((source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase })));
+const [regular, caseless] = [false, true].map((ignoreCase) =>
+  memoize((source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase })),
+);
 
 /** Matches a regular expression; quoted parts are plain text. The groups go to BASH_REMATCH. */
 function* fitsRegular(shell: Shell, text: string, word: ShellWord): Steps<boolean> {

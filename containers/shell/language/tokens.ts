@@ -2,15 +2,38 @@
 import type { Dialect } from "./dialect.js";
 import { ShellSyntaxError, unsimulated } from "./errors.js";
 import { ShellScanner, wordOf } from "./scanner.js";
-import type { WordPart, Redirection, ShellWord } from "./tree.js";
+import type { Redirection, ShellWord, WordPart } from "./tree.js";
 
 export type ShellToken =
   | { readonly kind: "word"; readonly word: ShellWord; readonly from: number }
   /** An operator, `newline` or `end`. */
   | { readonly kind: "sign"; readonly sign: string; readonly from: number }
-  | { readonly kind: "redirection"; readonly operator: string; readonly number?: number; readonly variable?: string; readonly from: number };
+  | {
+      readonly kind: "redirection";
+      readonly operator: string;
+      readonly number?: number;
+      readonly variable?: string;
+      readonly from: number;
+    };
 
-const RESERVED: ReadonlySet<string> = new Set(["if", "then", "else", "elif", "fi", "do", "done", "case", "esac", "while", "until", "for", "{", "}", "!", "in"]);
+const RESERVED: ReadonlySet<string> = new Set([
+  "if",
+  "then",
+  "else",
+  "elif",
+  "fi",
+  "do",
+  "done",
+  "case",
+  "esac",
+  "while",
+  "until",
+  "for",
+  "{",
+  "}",
+  "!",
+  "in",
+]);
 /** Not in dash. */
 const MORE_RESERVED: ReadonlySet<string> = new Set(["[[", "function", "time"]);
 /** Words of bash's grammar that mockube lacks. */
@@ -109,7 +132,13 @@ export abstract class ShellLexer extends ShellScanner {
       this.at += found[0].length;
       const [, number] = found;
       const [variable, operator] = isBash ? [found[2], found[3] ?? found[4]] : [undefined, found[2]];
-      return { kind: "redirection", operator, variable, from, ...(number === undefined ? {} : { number: Number(number) }) };
+      return {
+        kind: "redirection",
+        operator,
+        variable,
+        from,
+        ...(number === undefined ? {} : { number: Number(number) }),
+      };
     }
     const sign = isStream ? undefined : this.match(isBash ? BASH_SIGNS : SIGNS);
     if (sign) return { kind: "sign", sign, from };
@@ -176,7 +205,9 @@ export abstract class ShellLexer extends ShellScanner {
   protected documents(): void {
     for (const { redirection, isIndented } of this.awaited.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);
-      const end = redirection.target.parts.map((part) => (part.kind === "text" ? part.text : part.kind === "quotes" ? joinLiteralParts(part.parts) : "")).join("");
+      const end = redirection.target.parts
+        .map((part) => (part.kind === "text" ? part.text : part.kind === "quotes" ? joinLiteralParts(part.parts) : ""))
+        .join("");
       let text = "";
       for (;;) {
         if (this.at >= this.text.length) {
@@ -192,7 +223,9 @@ export abstract class ShellLexer extends ShellScanner {
         if (line === end) break;
         text += stop < 0 ? line : `${line}\n`;
       }
-      redirection.target = isQuoted ? wordOf([{ kind: "quotes", parts: [{ kind: "text", text, isQuoted: true }] }]) : this.document(text);
+      redirection.target = isQuoted
+        ? wordOf([{ kind: "quotes", parts: [{ kind: "text", text, isQuoted: true }] }])
+        : this.document(text);
     }
   }
 
@@ -200,4 +233,5 @@ export abstract class ShellLexer extends ShellScanner {
   abstract document(text: string): ShellWord;
 }
 
-const joinLiteralParts = (parts: readonly WordPart[]): string => parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
+const joinLiteralParts = (parts: readonly WordPart[]): string =>
+  parts.map((part) => (part.kind === "text" ? part.text : "")).join("");

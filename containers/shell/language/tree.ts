@@ -63,9 +63,19 @@ export type ShellCommand = CommandBase &
   (
     | { readonly kind: "simple"; readonly assignments: readonly Assignment[]; readonly words: readonly ShellWord[] }
     | { readonly kind: "group" | "subshell"; readonly body: CommandList }
-    | { readonly kind: "if"; readonly branches: readonly { readonly test: CommandList; readonly body: CommandList }[]; readonly otherwise?: CommandList }
+    | {
+        readonly kind: "if";
+        readonly branches: readonly { readonly test: CommandList; readonly body: CommandList }[];
+        readonly otherwise?: CommandList;
+      }
     | { readonly kind: "while"; readonly isUntil: boolean; readonly test: CommandList; readonly body: CommandList }
-    | { readonly kind: "for"; readonly name: string; readonly words?: readonly ShellWord[]; readonly text?: string; readonly body: CommandList }
+    | {
+        readonly kind: "for";
+        readonly name: string;
+        readonly words?: readonly ShellWord[];
+        readonly text?: string;
+        readonly body: CommandList;
+      }
     | { readonly kind: "count"; readonly expressions: readonly ShellWord[]; readonly body: CommandList }
     | { readonly kind: "case"; readonly word: ShellWord; readonly text: string; readonly branches: readonly Branch[] }
     | ({ readonly kind: "function"; readonly name: string } & ShellFunction)

@@ -1,5 +1,5 @@
-import { ShellError } from "./errors.js";
 import { ENTRY_OVERHEAD, textSize, VariableMemory } from "../memory.js";
+import { ShellError } from "./errors.js";
 
 export interface Variable {
   value?: string;
@@ -27,7 +27,8 @@ function sizeOf({ value = "", items }: Variable): number {
 
 export const isName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
 
-const recased = ({ recase }: Variable, text: string): string => (recase === undefined ? text : recase === "lower" ? text.toLowerCase() : text.toUpperCase());
+const recased = ({ recase }: Variable, text: string): string =>
+  recase === undefined ? text : recase === "lower" ? text.toLowerCase() : text.toUpperCase();
 
 export class ShellVariables {
   private readonly all = new Map<string, Variable>();
@@ -45,7 +46,8 @@ export class ShellVariables {
   /** A copy for another process. */
   fork(): ShellVariables {
     const copy = new ShellVariables();
-    for (const [name, variable] of this.all) copy.all.set(name, variable.items ? { ...variable, items: new Map(variable.items) } : { ...variable });
+    for (const [name, variable] of this.all)
+      copy.all.set(name, variable.items ? { ...variable, items: new Map(variable.items) } : { ...variable });
     for (const scope of this.scopes) copy.scopes.push(new Map(scope));
     return copy;
   }
@@ -77,7 +79,8 @@ export class ShellVariables {
   /** The variable to change. Error: Fault when it is read-only. */
   change(name: string): Variable {
     let variable = this.find(name);
-    if (variable?.isReadOnly) throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
+    if (variable?.isReadOnly)
+      throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
     if (!variable) {
       variable = {};
       this.all.set(this.meant(name), variable);
@@ -133,7 +136,8 @@ export class ShellVariables {
   environment(): ReadonlyMap<string, string> {
     if (!this.exported) {
       const exported = new Map<string, string>();
-      for (const [name, { value, isExported }] of this.all) if (isExported && value !== undefined) exported.set(name, value);
+      for (const [name, { value, isExported }] of this.all)
+        if (isExported && value !== undefined) exported.set(name, value);
       this.exported = exported;
     }
     return this.exported;
@@ -156,7 +160,8 @@ export class ShellVariables {
     const scope = this.scopes.at(-1);
     if (!scope || scope.has(name)) return;
     const old = this.all.get(name);
-    if (old?.isReadOnly) throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
+    if (old?.isReadOnly)
+      throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
     scope.set(name, old);
     this.all.delete(name);
     if (old?.isExported) this.export(name);
@@ -165,7 +170,8 @@ export class ShellVariables {
 
   private measure(): number {
     let size = 0;
-    for (const variables of [this.all, ...this.scopes]) for (const variable of variables.values()) size += variable ? sizeOf(variable) : 0;
+    for (const variables of [this.all, ...this.scopes])
+      for (const variable of variables.values()) size += variable ? sizeOf(variable) : 0;
     return size;
   }
 }

@@ -12,10 +12,13 @@ const SYSTEM = [100, 999] as const;
 
 type List = ReturnType<typeof usersOf>;
 
-const linesIn = ({ files }: Process, path: string): string[] => Buffer.from(files.read(path)).toString().split("\n").filter(Boolean);
-const write = ({ files }: Process, path: string, lines: readonly string[]): void => files.write(path, lines.map((line) => `${line}\n`).join(""));
+const linesIn = ({ files }: Process, path: string): string[] =>
+  Buffer.from(files.read(path)).toString().split("\n").filter(Boolean);
+const write = ({ files }: Process, path: string, lines: readonly string[]): void =>
+  files.write(path, lines.map((line) => `${line}\n`).join(""));
 
-export const changeLines = (process: Process, path: string, change: (line: string) => string): void => write(process, path, linesIn(process, path).map(change));
+export const changeLines = (process: Process, path: string, change: (line: string) => string): void =>
+  write(process, path, linesIn(process, path).map(change));
 
 function mustBeRoot({ files }: Process): void {
   if (files.user.uid !== 0) throw new CommandError("permission denied (are you root?)");
@@ -106,8 +109,19 @@ export const adduser: Program = (process) => {
   const lists = gid === undefined ? [usersOf(files), groupsOf(files)] : [usersOf(files)];
   const uid = freeId(lists, { kind: "uid", wanted: options.value("u"), isSystem });
   if (gid === undefined) mustBeFree(groupsOf(files), "group", name);
-  const shell = options.value("s") ?? (isSystem ? "/bin/false" : process.env.get("SHELL") || usersOf(files).find(({ id }) => id === 0)?.fields[6] || "/bin/sh");
-  const user = { name, uid, gid: gid ?? uid, comment: options.value("g") ?? "Linux User,,,", home: options.value("h") ?? `/home/${name}`, shell };
+  const shell =
+    options.value("s") ??
+    (isSystem
+      ? "/bin/false"
+      : process.env.get("SHELL") || usersOf(files).find(({ id }) => id === 0)?.fields[6] || "/bin/sh");
+  const user = {
+    name,
+    uid,
+    gid: gid ?? uid,
+    comment: options.value("g") ?? "Linux User,,,",
+    home: options.value("h") ?? `/home/${name}`,
+    shell,
+  };
   addUser(process, user);
   if (named === undefined) addGroup(process, name, uid);
   else join(process, name, named);

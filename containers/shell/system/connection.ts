@@ -69,7 +69,12 @@ interface DialResult {
 }
 
 /** Connects to the first address of a host that answers. Errors: NameError, Unreachable. */
-export async function dialHost(process: Process, host: string, port: number, told = async (_: string): Promise<void> => {}): Promise<DialResult> {
+export async function dialHost(
+  process: Process,
+  host: string,
+  port: number,
+  told = async (_: string): Promise<void> => {},
+): Promise<DialResult> {
   const addresses = await addressesOf(process, host.replace(/^\[(.*)\]$/, "$1"));
   if (addresses.length === 0) throw new NameError(host);
   let problem: Unreachable | undefined;

@@ -14,15 +14,24 @@ const ISO: Readonly<Record<string, string>> = {
 };
 
 export const date = printing((process) => {
-  const options = readOptions(process.args, "u,utc,universal R,rfc-2822,rfc-email d,date: r,reference: s,set: I,iso-8601:: --rfc-3339: D:");
+  const options = readOptions(
+    process.args,
+    "u,utc,universal R,rfc-2822,rfc-email d,date: r,reference: s,set: I,iso-8601:: --rfc-3339: D:",
+  );
   const { files, env } = process;
   const zone = options.has("u") ? UTC : zoneOf(env.get("TZ"));
   const [text, reference] = [options.value("d"), options.value("r")];
   const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.rest;
   if (options.has("s") || !format.startsWith("+")) throw new CommandError("can't set date: Operation not permitted");
   if (others.length > 0) throw new UsageError(`extra operand '${others[0]}'`);
-  if (reference !== undefined && !files.kind(reference)) throw new UsageError(`can't stat '${reference}': ${new SystemError("ENOENT").message}`);
-  const ms = reference !== undefined ? files.stat(reference).modified : text === undefined ? process.now() : parseDate(text, process.now(), zone);
+  if (reference !== undefined && !files.kind(reference))
+    throw new UsageError(`can't stat '${reference}': ${new SystemError("ENOENT").message}`);
+  const ms =
+    reference !== undefined
+      ? files.stat(reference).modified
+      : text === undefined
+        ? process.now()
+        : parseDate(text, process.now(), zone);
   if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
   const iso = options.value("I");
   if (iso !== undefined && !Object.hasOwn(ISO, iso)) throw new UsageError(`invalid argument '${iso}' to '-I'`);

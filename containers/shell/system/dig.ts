@@ -1,18 +1,36 @@
 /** BIND's commands with their common options. */
 import type { Process, Program } from "../../program.js";
 import { strftime } from "../dates.js";
-import { type LookupAnswer, DnsError, type DnsRecord, type RecordType, rcodeName, reverseName, TYPES } from "./dns/message.js";
+import {
+  DnsError,
+  type DnsRecord,
+  type LookupAnswer,
+  type RecordType,
+  rcodeName,
+  reverseName,
+  TYPES,
+} from "./dns/message.js";
 import { readRequest, recordText, serverFor } from "./dns/request.js";
 import { ask, candidates, resolverConfig } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
 const dotted = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
 /** Which fields of a record are names, by its type. */
-const NAMES: Readonly<Record<string, readonly number[]>> = { CNAME: [0], NS: [0], PTR: [0], MX: [1], SRV: [3], SOA: [0, 1] };
+const NAMES: Readonly<Record<string, readonly number[]>> = {
+  CNAME: [0],
+  NS: [0],
+  PTR: [0],
+  MX: [1],
+  SRV: [3],
+  SOA: [0, 1],
+};
 
 const dataOf = ({ type, fields }: DnsRecord): string =>
-  fields.map((field, i) => (type === "TXT" ? `"${field}"` : NAMES[type]?.includes(i) ? dotted(field) : field)).join(" ");
-const lineOf = (record: DnsRecord): string => `${dotted(record.name)}\t${record.ttl}\tIN\t${record.type}\t${dataOf(record)}\n`;
+  fields
+    .map((field, i) => (type === "TXT" ? `"${field}"` : NAMES[type]?.includes(i) ? dotted(field) : field))
+    .join(" ");
+const lineOf = (record: DnsRecord): string =>
+  `${dotted(record.name)}\t${record.ttl}\tIN\t${record.type}\t${dataOf(record)}\n`;
 
 const isType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
 
@@ -62,7 +80,12 @@ function section(title: string, records: readonly DnsRecord[]): string {
   return records.length === 0 ? "" : `;; ${title} SECTION:\n${records.map(lineOf).join("")}\n`;
 }
 
-function full(process: Process, [name, type]: readonly [string, RecordType], answer: LookupAnswer, server: string): string {
+function full(
+  process: Process,
+  [name, type]: readonly [string, RecordType],
+  answer: LookupAnswer,
+  server: string,
+): string {
   const counts = `QUERY: 1, ANSWER: ${answer.answers.length}, AUTHORITY: ${answer.authorities.length}, ADDITIONAL: ${answer.additional.length}`;
   return [
     `\n; <<>> DiG 9.18 <<>> ${process.args.slice(1).join(" ")}\n;; global options: +cmd\n;; Got answer:\n`,
@@ -122,10 +145,16 @@ export const host: Program = async (process) => {
     }
     last = found.answer;
     text += found.answer.answers
-      .map((record) => `${record.name} ${SAYS[record.type]?.(dataOf(record)) ?? `has ${record.type} record ${dataOf(record)}`}\n`)
+      .map(
+        (record) =>
+          `${record.name} ${SAYS[record.type]?.(dataOf(record)) ?? `has ${record.type} record ${dataOf(record)}`}\n`,
+      )
       .join("");
   }
-  const failure = last?.rcode === 0 ? `${name} has no ${types[0]} record\n` : `Host ${name} not found: ${last?.rcode}(${rcodeName(last?.rcode ?? 2)})\n`;
+  const failure =
+    last?.rcode === 0
+      ? `${name} has no ${types[0]} record\n`
+      : `Host ${name} not found: ${last?.rcode}(${rcodeName(last?.rcode ?? 2)})\n`;
   await process.stdout.write(text || failure);
   return text ? 0 : 1;
 };
@@ -152,7 +181,10 @@ export async function bindNslookup(process: Process): Promise<number> {
     return 1;
   }
   const authority = last.isAuthoritative || text === "" ? "" : "Non-authoritative answer:\n";
-  const failure = last.rcode === 0 ? `*** Can't find ${name}: No answer\n` : `** server can't find ${name}: ${rcodeName(last.rcode)}\n`;
+  const failure =
+    last.rcode === 0
+      ? `*** Can't find ${name}: No answer\n`
+      : `** server can't find ${name}: ${rcodeName(last.rcode)}\n`;
   await process.stdout.write(`Server:\t\t${address}\nAddress:\t${address}#53\n\n${authority}${text || failure}\n`);
   return text ? 0 : 1;
 }

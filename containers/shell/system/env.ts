@@ -4,7 +4,11 @@ import { complain } from "../complain.js";
 import { readOptions } from "../options.js";
 
 /** Continues as another command, or prints why that is not possible, in the format of `env` and `nohup`. */
-export async function runInstead(process: Process, args: readonly string[], env?: ReadonlyMap<string, string>): Promise<number> {
+export async function runInstead(
+  process: Process,
+  args: readonly string[],
+  env?: ReadonlyMap<string, string>,
+): Promise<number> {
   try {
     return await process.become(args, env);
   } catch (error) {
@@ -44,7 +48,10 @@ export const printenv: Program = async (process) => {
   const names = process.args.slice(1);
   const found = names.filter((name) => process.env.has(name));
   await process.stdout.write(
-    (names.length > 0 ? found.map((name) => `${process.env.get(name)}\n`) : [...process.env].map((pair) => `${pair.join("=")}\n`)).join(""),
+    (names.length > 0
+      ? found.map((name) => `${process.env.get(name)}\n`)
+      : [...process.env].map((pair) => `${pair.join("=")}\n`)
+    ).join(""),
   );
   return found.length === names.length ? 0 : 1;
 };

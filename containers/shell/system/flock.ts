@@ -40,7 +40,8 @@ export const flock: Program = async (process) => {
   const [target, ...rest] = options.rest;
   if (target === undefined) throw new UsageError("missing operand");
   const isLine = rest[0] === "-c" || rest[0] === "--command";
-  if (isLine && rest.length !== 2) throw new CommandError(rest.length < 2 ? "option requires an argument -- 'c'" : "-c takes only one argument");
+  if (isLine && rest.length !== 2)
+    throw new CommandError(rest.length < 2 ? "option requires an argument -- 'c'" : "-c takes only one argument");
   let file: OpenedFile | undefined;
   if (rest.length > 0)
     try {

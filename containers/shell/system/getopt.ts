@@ -24,12 +24,16 @@ function sorted(words: readonly string[], letters: string, long: OptionNames, qu
     const [given = "", value] = word.slice(2).split(/=(.*)/s, 2);
     const close = long.has(given) ? [given] : [...long.keys()].filter((name) => name.startsWith(given));
     const [name] = close;
-    if (close.length > 1) faults.push(`option '${word}' is ambiguous; possibilities:${close.map((one) => ` '--${one}'`).join("")}`);
+    if (close.length > 1)
+      faults.push(`option '${word}' is ambiguous; possibilities:${close.map((one) => ` '--${one}'`).join("")}`);
     else if (name === undefined) faults.push(`unrecognized option '--${given}'`);
-    else if (long.get(name)?.takes === "") value === undefined ? options.push(`--${name}`) : faults.push(`option '--${name}' doesn't allow an argument`);
+    else if (long.get(name)?.takes === "")
+      value === undefined ? options.push(`--${name}`) : faults.push(`option '--${name}' doesn't allow an argument`);
     else {
       const argument = value ?? (long.get(name)?.takes === "::" ? "" : left.shift());
-      argument === undefined ? faults.push(`option '--${name}' requires an argument`) : options.push(`--${name}`, quote(argument));
+      argument === undefined
+        ? faults.push(`option '--${name}' requires an argument`)
+        : options.push(`--${name}`, quote(argument));
     }
   };
   const addShort = (word: string): void => {
@@ -39,7 +43,9 @@ function sorted(words: readonly string[], letters: string, long: OptionNames, qu
       else if (takes === "") options.push(`-${word[i]}`);
       else {
         const argument = word.slice(i + 1) || (takes === "::" ? "" : left.shift());
-        argument === undefined ? faults.push(`option requires an argument -- '${word[i]}'`) : options.push(`-${word[i]}`, quote(argument));
+        argument === undefined
+          ? faults.push(`option requires an argument -- '${word[i]}'`)
+          : options.push(`-${word[i]}`, quote(argument));
         return;
       }
     }
@@ -59,14 +65,23 @@ export const getopt: Program = async (process) => {
   const [, first] = process.args;
   // the old form: letters, then words, without quotes in the output
   const isOld = first !== undefined && !first.startsWith("-");
-  const own = readOptions(isOld ? [] : process.args, "+ a,alternative l,longoptions: n,name: o,options: q,quiet Q,quiet-output s,shell: T,test u,unquoted");
+  const own = readOptions(
+    isOld ? [] : process.args,
+    "+ a,alternative l,longoptions: n,name: o,options: q,quiet Q,quiet-output s,shell: T,test u,unquoted",
+  );
   if (own.has("T")) return 4;
   const words = isOld ? process.args.slice(1) : [...own.rest];
   const letters = own.value("o") ?? words.shift();
   if (letters === undefined) throw new UsageError("missing optstring argument");
   const isPlain = isOld || own.has("u");
-  const { options, rest, faults } = sorted(words, letters, longNames(own.values("l")), isPlain ? (text) => text : quoted);
-  if (!own.has("q")) for (const fault of faults) await process.stderr.write(`${own.value("n") ?? "getopt"}: ${fault}\n`);
+  const { options, rest, faults } = sorted(
+    words,
+    letters,
+    longNames(own.values("l")),
+    isPlain ? (text) => text : quoted,
+  );
+  if (!own.has("q"))
+    for (const fault of faults) await process.stderr.write(`${own.value("n") ?? "getopt"}: ${fault}\n`);
   if (!own.has("Q")) await process.stdout.write(` ${[...options, "--", ...rest].join(" ")}\n`);
   return faults.length > 0 ? 1 : 0;
 };

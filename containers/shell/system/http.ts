@@ -35,9 +35,17 @@ export function urlOf(text: string): URL | undefined {
 }
 
 /** The headers of a command, without those that the user has given, and then the user's. */
-export function joinHeaders(own: Readonly<Record<string, string | undefined>>, given: HttpRequest["headers"]): HttpRequest["headers"] {
+export function joinHeaders(
+  own: Readonly<Record<string, string | undefined>>,
+  given: HttpRequest["headers"],
+): HttpRequest["headers"] {
   const names = new Set(given.map(([name]) => name.toLowerCase()));
-  return [...Object.entries(own).flatMap(([name, value]) => (value === undefined || names.has(name.toLowerCase()) ? [] : [[name, value] as const])), ...given];
+  return [
+    ...Object.entries(own).flatMap(([name, value]) =>
+      value === undefined || names.has(name.toLowerCase()) ? [] : [[name, value] as const],
+    ),
+    ...given,
+  ];
 }
 
 export const portOf = (url: URL): number => Number(url.port) || (url.protocol === "https:" ? 443 : 80);
@@ -83,8 +91,8 @@ async function* chunked(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
 }
 
 /**
- * Errors: NameError, Unreachable, TlsError, ProtocolError, SystemError when the connection breaks off. `told` is called before the connection attempt, `met`
- * after it.
+ * Errors: NameError, Unreachable, TlsError, ProtocolError, SystemError when the connection breaks off. `told` is called
+ * before the connection attempt, `met` after it.
  */
 export async function ask(
   process: Process,
@@ -94,7 +102,10 @@ export async function ask(
 ): Promise<HttpResponse> {
   const { stream, address } = await dialHost(process, url.hostname, portOf(url), told);
   met?.();
-  const wire = url.protocol === "https:" ? await process.until(secure(stream, url.hostname.replace(/^\[(.*)\]$/, "$1"), trust)) : stream;
+  const wire =
+    url.protocol === "https:"
+      ? await process.until(secure(stream, url.hostname.replace(/^\[(.*)\]$/, "$1"), trust))
+      : stream;
   const { input, output, end } = connected(process, wire, address);
   const head = [`${method} ${url.pathname}${url.search} HTTP/${spoken}`, ...headers.map((pair) => pair.join(": "))].map(
     (line) => `${line.replace(/[\r\n]/g, " ")}\r\n`,
@@ -106,7 +117,8 @@ export async function ask(
     const [status, found] = [Number(digits), await headersOf(input)];
     // skips interim answers such as 100 Continue
     if (status < 200 && status !== 101) continue;
-    const header = (name: string): string | undefined => found.find(([one]) => one.toLowerCase() === name.toLowerCase())?.[1];
+    const header = (name: string): string | undefined =>
+      found.find(([one]) => one.toLowerCase() === name.toLowerCase())?.[1];
     const length = header("content-length");
     const isEmpty = method === "HEAD" || status === 204 || status === 304;
     const bytes = isEmpty

@@ -14,8 +14,24 @@ const ERRORS: Readonly<Record<number, readonly [title: string, text: string]>> =
   501: ["Not Implemented", "The requested method is not recognized"],
 };
 const TYPES: Readonly<Record<string, string>> = {
-  ...{ txt: "text/plain", h: "text/plain", c: "text/plain", cc: "text/plain", cpp: "text/plain", htm: "text/html", html: "text/html", css: "text/css" },
-  ...{ jpg: "image/jpeg", jpeg: "image/jpeg", gif: "image/gif", png: "image/png", svg: "image/svg+xml", js: "application/javascript" },
+  ...{
+    txt: "text/plain",
+    h: "text/plain",
+    c: "text/plain",
+    cc: "text/plain",
+    cpp: "text/plain",
+    htm: "text/html",
+    html: "text/html",
+    css: "text/css",
+  },
+  ...{
+    jpg: "image/jpeg",
+    jpeg: "image/jpeg",
+    gif: "image/gif",
+    png: "image/png",
+    svg: "image/svg+xml",
+    js: "application/javascript",
+  },
   ...{ wav: "audio/wav", mid: "audio/midi", midi: "audio/midi", mp3: "audio/mpeg" },
   ...{ avi: "video/x-msvideo", qt: "video/quicktime", mov: "video/quicktime", mpe: "video/mpeg", mpeg: "video/mpeg" },
 };
@@ -38,7 +54,8 @@ function settingsOf({ files }: Process, path: string, home: string): Settings {
     if (key === "I") settings = { ...settings, index: value };
     else if (key === "H") settings = { ...settings, home: value };
     else if (key !== undefined) settings = { ...settings, types: { ...settings.types, [key.slice(1)]: value } };
-    else if (line !== "" && line !== "A:*") throw new CommandError(`mockube does not simulate this line of ${path}: ${line}`);
+    else if (line !== "" && line !== "A:*")
+      throw new CommandError(`mockube does not simulate this line of ${path}: ${line}`);
   }
   return settings;
 }
@@ -77,7 +94,8 @@ function fileResponse({ files }: Process, path: string, request: WebRequest, { t
 async function runScript(process: Process, { home }: Settings, request: WebRequest): Promise<WebResponse> {
   const { files } = process;
   const steps = request.path.split("/").slice(1);
-  const length = steps.findIndex((_, i) => files.kind(`${home}/${steps.slice(0, i + 1).join("/")}`) !== "directory") + 1;
+  const length =
+    steps.findIndex((_, i) => files.kind(`${home}/${steps.slice(0, i + 1).join("/")}`) !== "directory") + 1;
   const name = `/${steps.slice(0, length).join("/")}`;
   const script = home + name;
   if (length === 0 || files.kind(script) !== "file") return refusal(404);
@@ -120,7 +138,9 @@ function scriptResponse(text: Buffer): WebResponse {
   const [head = ""] = /^(?:[^\r\n]+\r?\n)*\r?\n/.exec(text.toString("latin1")) ?? [];
   const lines = head.split(/\r?\n/).filter(Boolean);
   const [, status = "200"] = /^(?:HTTP\/\S+|Status:) (\d{3})/.exec(lines[0] ?? "") ?? [];
-  const headers = lines.flatMap((line) => [/^([\w-]+):\s*(.*)$/.exec(line) ?? []]).filter(([, name]) => name !== undefined && name !== "Status");
+  const headers = lines
+    .flatMap((line) => [/^([\w-]+):\s*(.*)$/.exec(line) ?? []])
+    .filter(([, name]) => name !== undefined && name !== "Status");
   return {
     status: Number(status),
     headers: { Connection: "close", ...Object.fromEntries(headers.map(([, name, value]) => [name, value])) },
@@ -136,11 +156,13 @@ async function respond(process: Process, settings: Settings, request: WebRequest
   if (path.startsWith("/cgi-bin/")) return runScript(process, settings, request);
   if (method !== "GET" && method !== "HEAD") return refusal(501);
   const kind = files.kind(home + path);
-  if (kind === "directory" && !path.endsWith("/")) return { status: 302, headers: { Connection: "close", "Content-type": "text/html", Location: `${path}/` } };
+  if (kind === "directory" && !path.endsWith("/"))
+    return { status: 302, headers: { Connection: "close", "Content-type": "text/html", Location: `${path}/` } };
   const found = kind === "directory" ? `${home}${path}${index}` : home + path;
   if (files.kind(found) === "file") return fileResponse(process, found, request, settings);
   const own = "/cgi-bin/index.cgi";
-  if (kind === "directory" && files.kind(home + own) === "file") return runScript(process, settings, { ...request, path: own });
+  if (kind === "directory" && files.kind(home + own) === "file")
+    return runScript(process, settings, { ...request, path: own });
   return refusal(404);
 }
 
@@ -152,7 +174,8 @@ export const httpd: Program = async (process) => {
   const [, port = ""] = /(?:^|:)(\d+)$/.exec(options.value("p") ?? "80") ?? [];
   if (port === "" || Number(port) > 65_535) throw new CommandError(`invalid port '${options.value("p")}'`);
   const home = options.value("h") ?? ".";
-  if (files.kind(home) !== "directory") throw new CommandError(`can't change directory to '${home}': No such file or directory`);
+  if (files.kind(home) !== "directory")
+    throw new CommandError(`can't change directory to '${home}': No such file or directory`);
   const settings = settingsOf(process, options.value("c") ?? "/etc/httpd.conf", files.real(home).replace(/\/$/, ""));
   const verbosity = options.values("v").length;
   const answer: WebHandler = async (request, child) => {

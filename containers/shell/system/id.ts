@@ -24,12 +24,14 @@ function show(process: Process, args: readonly string[]): string {
   // busybox leaves the primary group at its place
   const listed = other || isGnu(files) ? who.groups : [...who.groups].sort((a, b) => a - b);
   const isOne = ["u", "g", "G"].filter(options.has);
-  if (isOne.length > 1 || (options.has("n") && isOne.length === 0)) throw new UsageError("cannot print only names or real IDs in default format");
+  if (isOne.length > 1 || (options.has("n") && isOne.length === 0))
+    throw new UsageError("cannot print only names or real IDs in default format");
   const named = (list: typeof users, number: number): string => {
     const name = nameIn(list, number);
     return options.has("n") ? (name ?? String(number)) : String(number);
   };
-  const full = (list: typeof users, number: number): string => `${number}${nameIn(list, number) === undefined ? "" : `(${nameIn(list, number)})`}`;
+  const full = (list: typeof users, number: number): string =>
+    `${number}${nameIn(list, number) === undefined ? "" : `(${nameIn(list, number)})`}`;
   const text = options.has("u")
     ? named(users, who.uid)
     : options.has("g")

@@ -26,5 +26,5 @@ export { groupadd, groupdel, useradd, userdel, usermod } from "./shadow.js";
 export { sleep, usleep } from "./sleep.js";
 export { su } from "./su.js";
 export { sysctl } from "./sysctl.js";
-export { wget } from "./wget.js";
 export { watch } from "./watch.js";
+export { wget } from "./wget.js";

@@ -31,11 +31,20 @@ export const ifconfig = printing((process) => {
       "          UP BROADCAST RUNNING MULTICAST  MTU:1500  Metric:1",
       "",
     ],
-    lo: ["lo        Link encap:Local Loopback  ", "          inet addr:127.0.0.1  Mask:255.0.0.0", "          UP LOOPBACK RUNNING  MTU:65536  Metric:1", ""],
+    lo: [
+      "lo        Link encap:Local Loopback  ",
+      "          inet addr:127.0.0.1  Mask:255.0.0.0",
+      "          UP LOOPBACK RUNNING  MTU:65536  Metric:1",
+      "",
+    ],
   };
   const [name, ...settings] = process.args.slice(1).filter((word) => word !== "-a");
   if (settings.length > 0 || (name !== undefined && !Object.hasOwn(cards, name)))
-    throw new CommandError(settings.length > 0 ? "SIOCSIFADDR: Operation not permitted" : `${name}: error fetching interface information: Device not found`);
+    throw new CommandError(
+      settings.length > 0
+        ? "SIOCSIFADDR: Operation not permitted"
+        : `${name}: error fetching interface information: Device not found`,
+    );
   return (name === undefined ? Object.values(cards) : [cards[name]]).map((lines) => `${lines.join("\n")}\n`).join("");
 });
 
@@ -43,7 +52,8 @@ export const route = printing((process) => {
   const { gateway, net } = cardOf(process);
   const row = (...[to, via, mask, flags]: readonly string[]): string =>
     `${to.padEnd(15)} ${via.padEnd(15)} ${mask.padEnd(15)} ${flags.padEnd(5)} 0      0        0 eth0\n`;
-  const head = "Kernel IP routing table\nDestination     Gateway         Genmask         Flags Metric Ref    Use Iface\n";
+  const head =
+    "Kernel IP routing table\nDestination     Gateway         Genmask         Flags Metric Ref    Use Iface\n";
   return head + row("0.0.0.0", gateway, "0.0.0.0", "UG") + row(net, "0.0.0.0", "255.255.255.0", "U");
 });
 
@@ -57,7 +67,10 @@ export const getent: Program = async (process) => {
   const isHosts = /^(a?hosts(v[46])?)$/.test(database);
   if (database === "passwd" || database === "group") {
     const list = database === "passwd" ? usersOf(files) : groupsOf(files);
-    const found = keys.length === 0 ? list : keys.flatMap((key) => list.filter(({ name, id }) => name === key || String(id) === key));
+    const found =
+      keys.length === 0
+        ? list
+        : keys.flatMap((key) => list.filter(({ name, id }) => name === key || String(id) === key));
     lines.push(...found.map(({ fields }) => fields.join(":")));
   } else if (isHosts)
     for (const key of keys) {

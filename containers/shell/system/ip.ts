@@ -49,7 +49,8 @@ function optionsOf(args: readonly string[]): IpOptions {
     else if (/^br(?:ief)?$/.test(name)) isBrief = true;
     else if (/^(?:4|6|0)$/.test(name)) family = { 4: "inet", 6: "inet6", 0: "link" }[name];
     else if (/^f(?:amily)?$/.test(name)) family = args[++at];
-    else if (!/^(?:c(?:olor)?(?:=.*)?|n|N|r|resolve)$/.test(name)) throw new UsageError(`mockube does not simulate the option '${args[at]}'`);
+    else if (!/^(?:c(?:olor)?(?:=.*)?|n|N|r|resolve)$/.test(name))
+      throw new UsageError(`mockube does not simulate the option '${args[at]}'`);
   }
   return { isOneLine, isBrief, family, words: args.slice(at) };
 }
@@ -73,12 +74,16 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
 function chosen(process: Process, words: readonly string[]): readonly NetworkDevice[] {
   const all: readonly NetworkDevice[] = [...devicesOf(cardOf(process)), ...addedDevices(process)];
   const scope = words.indexOf("scope");
-  const left = words.filter((word, i) => word !== "dev" && word !== "up" && !(scope >= 0 && (i === scope || i === scope + 1)));
+  const left = words.filter(
+    (word, i) => word !== "dev" && word !== "up" && !(scope >= 0 && (i === scope || i === scope + 1)),
+  );
   const inScope = all.filter(({ inet }) => scope < 0 || inet?.includes(` scope ${words[scope + 1]}`));
   if (left.length === 0) return inScope;
   const found = inScope.filter(({ name }) => name === left[0]);
   if (found.length > 0 || all.some(({ name }) => name === left[0])) return found;
-  throw new CommandError(isGnu(process.files) ? `Device "${left[0]}" does not exist.` : `can't find device '${left[0]}'`);
+  throw new CommandError(
+    isGnu(process.files) ? `Device "${left[0]}" does not exist.` : `can't find device '${left[0]}'`,
+  );
 }
 
 function routes({ address, gateway, net }: Card, [command, ...words]: readonly string[]): string {
@@ -94,17 +99,22 @@ function routes({ address, gateway, net }: Card, [command, ...words]: readonly s
 export const ip: Program = async (process) => {
   const options = optionsOf(process.args);
   const [object = "", command = "show", ...rest] = options.words;
-  const kind = ["address", "link", "route", "neighbour", "rule"].find((name) => object !== "" && name.startsWith(object));
+  const kind = ["address", "link", "route", "neighbour", "rule"].find(
+    (name) => object !== "" && name.startsWith(object),
+  );
   if (kind === undefined) throw new CommandError(`unknown command '${object}'`);
   if (!/^(?:s(?:h(?:ow?)?)?|l(?:i(?:st?)?|s)?)$/.test(command) && !(kind === "route" && command === "get")) {
-    const problem = kind === "link" ? changeLinks(process, command, rest) : "RTNETLINK answers: Operation not permitted";
+    const problem =
+      kind === "link" ? changeLinks(process, command, rest) : "RTNETLINK answers: Operation not permitted";
     if (problem === undefined) return 0;
     await process.stderr.write(`ip: ${problem}\n`);
     return problem.startsWith("RTNETLINK") ? 2 : 1;
   }
   const { stdout } = process;
-  if (kind === "route") await stdout.write(options.family === "inet6" ? "" : routes(cardOf(process), [command, ...rest]));
-  else if (kind === "rule") await stdout.write("0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n");
+  if (kind === "route")
+    await stdout.write(options.family === "inet6" ? "" : routes(cardOf(process), [command, ...rest]));
+  else if (kind === "rule")
+    await stdout.write("0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n");
   else if (kind !== "neighbour") {
     const devices = chosen(process, rest);
     // pods have no IPv6 addresses here

@@ -1,5 +1,5 @@
 /** Commands that send signals. */
-import { type Signal, signalOf, SIGNALS } from "../../kernel/signals.js";
+import { SIGNALS, type Signal, signalOf } from "../../kernel/signals.js";
 import type { ContainerMachine, Process, ProcessInfo, Program } from "../../program.js";
 import { complain } from "../complain.js";
 import { UsageError } from "../options.js";
@@ -32,7 +32,9 @@ function signalIn(words: readonly string[]): Sending {
 
 /** Sends a signal; without one, only looks for the process. False when there is none. */
 export const reach = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
-  signal ? machine.signal(pid, signal) : machine.processes().some((one) => (pid < 0 ? one.group === -pid : one.pid === pid));
+  signal
+    ? machine.signal(pid, signal)
+    : machine.processes().some((one) => (pid < 0 ? one.group === -pid : one.pid === pid));
 
 /** `kill -l`: all signals, or the names of numbers and the reverse. */
 function list(words: readonly string[]): string {
@@ -68,7 +70,9 @@ async function killWith(process: Process, words: readonly string[]): Promise<num
 export const kill: Program = (process) => killWith(process, process.args.slice(1));
 
 const named = (process: Process, names: readonly string[]): readonly ProcessInfo[] =>
-  process.machine.processes().filter((one) => one.pid !== process.pid && names.some((name) => name === shortName(one) || name === one.args[0]));
+  process.machine
+    .processes()
+    .filter((one) => one.pid !== process.pid && names.some((name) => name === shortName(one) || name === one.args[0]));
 
 export const killall: Program = async (process) => {
   const words = process.args.slice(1);

@@ -17,7 +17,8 @@ const OWN = ["lo", "eth0"];
 
 /** The added interfaces, as `ip link` shows them. */
 export function addedDevices({ machine }: Process) {
-  const hardware = (index: number): string => [2, 0, 0, 0, 0, index].map((part) => (part & 255).toString(16).padStart(2, "0")).join(":");
+  const hardware = (index: number): string =>
+    [2, 0, 0, 0, 0, index].map((part) => (part & 255).toString(16).padStart(2, "0")).join(":");
   return [...machine.network.links].map(([name, { index, type, isUp }]) => ({
     name,
     index,

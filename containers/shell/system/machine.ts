@@ -15,7 +15,10 @@ const MEMORY = 8 * 1024 ** 3;
 const USED = MEMORY / 4;
 
 export const uname = printing((process) => {
-  const options = readOptions(process.args, "a,all s,kernel-name n,nodename r,kernel-release v,kernel-version m,machine p,processor o,operating-system i");
+  const options = readOptions(
+    process.args,
+    "a,all s,kernel-name n,nodename r,kernel-release v,kernel-version m,machine p,processor o,operating-system i",
+  );
   const parts = {
     s: "Linux",
     n: process.machine.hostname,
@@ -26,7 +29,9 @@ export const uname = printing((process) => {
     i: "unknown",
     o: "GNU/Linux",
   };
-  const wanted = Object.entries(parts).filter(([letter]) => (options.has("a") ? letter !== "p" && letter !== "i" : options.has(letter)));
+  const wanted = Object.entries(parts).filter(([letter]) =>
+    options.has("a") ? letter !== "p" && letter !== "i" : options.has(letter),
+  );
   return `${wanted.map(([, text]) => text).join(" ") || parts.s}\n`;
 });
 
@@ -35,12 +40,14 @@ export const arch = printing(() => `${ARCH}\n`);
 export const nproc = printing(() => `${PROCESSORS}\n`);
 
 /** The machine's uptime begins with the container's first process. */
-const upSince = (process: Process): number => Math.min(...process.machine.processes().map(({ startedAt }) => startedAt));
+const upSince = (process: Process): number =>
+  Math.min(...process.machine.processes().map(({ startedAt }) => startedAt));
 
 function uptimeLine(process: Process): string {
   const minutes = Math.floor((process.now() - upSince(process)) / 60_000);
   const [days, hours] = [Math.floor(minutes / 1440), Math.floor(minutes / 60) % 24];
-  const clock = hours > 0 ? `${String(hours).padStart(2)}:${String(minutes % 60).padStart(2, "0")}` : `${minutes % 60} min`;
+  const clock =
+    hours > 0 ? `${String(hours).padStart(2)}:${String(minutes % 60).padStart(2, "0")}` : `${minutes % 60} min`;
   const day = days > 0 ? `${days} day${days === 1 ? "" : "s"}, ` : "";
   return ` ${strftime("%H:%M:%S", process.now(), zoneOf(process.env.get("TZ")))} up ${day}${clock},  0 users,  load average: 0.00, 0.00, 0.00`;
 }

@@ -12,8 +12,16 @@ import { answer, call } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
 import { durationOf } from "./sleep.js";
 
-/** Sends standard input and prints what comes, until the other side has finished or was silent for `limit`. `sent` is called after standard input. */
-export async function exchange(process: Process, { input, output }: ClientConnection, limit: number | undefined, sent: () => void): Promise<void> {
+/**
+ * Sends standard input and prints what comes, until the other side has finished or was silent for `limit`. `sent` is
+ * called after standard input.
+ */
+export async function exchange(
+  process: Process,
+  { input, output }: ClientConnection,
+  limit: number | undefined,
+  sent: () => void,
+): Promise<void> {
   const sending = (async () => {
     for await (const bytes of chunksOf(process.stdin)) await output.write(bytes);
     sent();
@@ -21,7 +29,11 @@ export async function exchange(process: Process, { input, output }: ClientConnec
   // the other side may close the connection before standard input ends
   sending.catch(() => {});
   try {
-    for (let bytes = await withTimeout(process, limit, input.read()); bytes; bytes = await withTimeout(process, limit, input.read()))
+    for (
+      let bytes = await withTimeout(process, limit, input.read());
+      bytes;
+      bytes = await withTimeout(process, limit, input.read())
+    )
       await process.stdout.write(bytes);
   } catch (error) {
     if (!(error instanceof Late)) throw error;
@@ -34,7 +46,13 @@ async function talk(process: Process, connection: ClientConnection, limit?: numb
 }
 
 /** Over UDP, neither side can signal its end. */
-async function callByDatagrams(process: Process, options: CommandOptions, host: string, port: number, command: readonly string[]): Promise<number> {
+async function callByDatagrams(
+  process: Process,
+  options: CommandOptions,
+  host: string,
+  port: number,
+  command: readonly string[],
+): Promise<number> {
   const [address] = await addressesOf(process, host);
   if (address === undefined) {
     await complain(process, `bad address '${host}'`);
@@ -46,7 +64,9 @@ async function callByDatagrams(process: Process, options: CommandOptions, host: 
   try {
     if (options.has("v")) await process.stderr.write(`${host} (${address}:${port}) open\n`);
     if (!options.has("z"))
-      await (command.length > 0 ? serve(process, connection, command) : talk(process, connection, limit === undefined ? undefined : durationOf(limit)));
+      await (command.length > 0
+        ? serve(process, connection, command)
+        : talk(process, connection, limit === undefined ? undefined : durationOf(limit)));
     return 0;
   } finally {
     stream.destroy();
@@ -55,7 +75,11 @@ async function callByDatagrams(process: Process, options: CommandOptions, host: 
 
 /** Runs a program with the connection as its standard streams. */
 async function serve(process: Process, connection: ClientConnection, args: readonly string[]): Promise<void> {
-  const descriptors = new Map([...process.descriptors, [0, reading(sourceOf(connection.stream))], [1, writing(sinkOf(connection.stream))]]);
+  const descriptors = new Map([
+    ...process.descriptors,
+    [0, reading(sourceOf(connection.stream))],
+    [1, writing(sinkOf(connection.stream))],
+  ]);
   await process.until(process.run({ args, descriptors }).exited);
   connection.end();
 }
@@ -101,10 +125,20 @@ export async function listen(
   }
 }
 
-async function connectTo(process: Process, options: CommandOptions, host: string, port: number, command: readonly string[]): Promise<number> {
+async function connectTo(
+  process: Process,
+  options: CommandOptions,
+  host: string,
+  port: number,
+  command: readonly string[],
+): Promise<number> {
   const limit = options.value("w");
   try {
-    const connection = await withTimeout(process, limit === undefined ? undefined : durationOf(limit), connect(process, host, port));
+    const connection = await withTimeout(
+      process,
+      limit === undefined ? undefined : durationOf(limit),
+      connect(process, host, port),
+    );
     if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);
     if (options.has("z")) connection.end();
     else await (command.length > 0 ? serve(process, connection, command) : talk(process, connection));
@@ -144,7 +178,10 @@ export const nc: Program = async (process) => {
   for (const text of ports) {
     const [first, last = first] = text.split("-");
     for (let port = portIn(first); port <= portIn(last); port++)
-      code = Math.min(code, await (options.has("u") ? callByDatagrams : connectTo)(process, options, host, port, command));
+      code = Math.min(
+        code,
+        await (options.has("u") ? callByDatagrams : connectTo)(process, options, host, port, command),
+      );
   }
   return code;
 };
@@ -160,7 +197,8 @@ export const telnet: Program = async (process) => {
     return 1;
   } catch (error) {
     if (error instanceof NameError) await complain(process, `bad address '${host}'`);
-    else if (error instanceof Unreachable) await complain(process, `can't connect to remote host (${error.address}): ${error.message}`);
+    else if (error instanceof Unreachable)
+      await complain(process, `can't connect to remote host (${error.address}): ${error.message}`);
     else throw error;
     return 1;
   }

@@ -27,7 +27,11 @@ export const ncat: Program = speaking(async (process) => {
   } catch (error) {
     if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
     const isUnknown = error instanceof NameError;
-    await stderr.write(isUnknown ? `Ncat: Could not resolve hostname "${host}": Name or service not known. QUITTING.\n` : `Ncat: ${error.message}.\n`);
+    await stderr.write(
+      isUnknown
+        ? `Ncat: Could not resolve hostname "${host}": Name or service not known. QUITTING.\n`
+        : `Ncat: ${error.message}.\n`,
+    );
     return isUnknown ? 2 : 1;
   }
   if (options.has("recv-only")) for await (const bytes of chunksOf(connection.input)) await stdout.write(bytes);

@@ -31,7 +31,12 @@ const SERVICES: Readonly<Record<number, string>> = {
   8080: "http-alt",
 };
 
-async function talk(process: Process, options: CommandOptions, connection: ClientConnection, limit: number | undefined): Promise<void> {
+async function talk(
+  process: Process,
+  options: CommandOptions,
+  connection: ClientConnection,
+  limit: number | undefined,
+): Promise<void> {
   try {
     await exchange(process, connection, limit, () => {
       if (options.has("N") || options.has("q")) connection.end();
@@ -42,7 +47,8 @@ async function talk(process: Process, options: CommandOptions, connection: Clien
 }
 
 /** Source: udptest of OpenBSD's netcat.c. */
-const isHeard = (process: Process, stream: Duplex): Promise<boolean> => process.until(new Promise((resolve) => stream.write("X", (error) => resolve(!error))));
+const isHeard = (process: Process, stream: Duplex): Promise<boolean> =>
+  process.until(new Promise((resolve) => stream.write("X", (error) => resolve(!error))));
 
 async function connectTo(process: Process, options: CommandOptions, host: string, port: number): Promise<boolean> {
   const say = async (text: string): Promise<void> => {
@@ -69,8 +75,11 @@ async function connectTo(process: Process, options: CommandOptions, host: string
       return true;
     } catch (error) {
       if (error instanceof Late)
-        await say(`nc: connect to ${place} port ${port} (tcp) timed out: ${isGnu(process.files) ? "Operation now in progress" : "Operation in progress"}`);
-      else if (error instanceof SystemError) await say(`nc: connect to ${place} port ${port} (tcp) failed: ${error.message}`);
+        await say(
+          `nc: connect to ${place} port ${port} (tcp) timed out: ${isGnu(process.files) ? "Operation now in progress" : "Operation in progress"}`,
+        );
+      else if (error instanceof SystemError)
+        await say(`nc: connect to ${place} port ${port} (tcp) failed: ${error.message}`);
       else throw error;
     }
   }
@@ -94,7 +103,8 @@ export const openNetcat: Program = speaking(async (process) => {
   let isWell = false;
   for (const text of ports) {
     const [first, last = first] = text.split("-");
-    for (let port = portIn(first); port <= portIn(last); port++) if (await connectTo(process, options, host, port)) isWell = true;
+    for (let port = portIn(first); port <= portIn(last); port++)
+      if (await connectTo(process, options, host, port)) isWell = true;
   }
   return isWell ? 0 : 1;
 });

@@ -3,7 +3,10 @@ import { printing } from "../complain.js";
 import { readOptions } from "../options.js";
 
 export const netstat = printing(async (process) => {
-  const options = readOptions(process.args, "a,all l,listening t,tcp u,udp n,numeric r,route e,extend p,programs W,wide wx");
+  const options = readOptions(
+    process.args,
+    "a,all l,listening t,tcp u,udp n,numeric r,route e,extend p,programs W,wide wx",
+  );
   const isListed = options.has("l") || options.has("a");
   const isAll = !["t", "u", "w", "x"].some((letter) => options.has(letter));
   const { tcp, udp } = await process.machine.network.ports();

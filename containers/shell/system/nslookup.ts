@@ -1,7 +1,7 @@
 /** busybox's nslookup since 1.29, and the older version in older images. */
 import type { Process, Program } from "../../program.js";
 import { complain } from "../complain.js";
-import { type LookupAnswer, DnsError, type RecordType, rcodeName, reverseName } from "./dns/message.js";
+import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "./dns/message.js";
 import { type LookupRequest, readRequest, recordText, serverFor } from "./dns/request.js";
 import { addressesOf, ask, isAddress, nameOfAddress, resolverConfig } from "./dns/resolver.js";
 
@@ -12,7 +12,9 @@ function questions(process: Process, { name, types }: LookupRequest): readonly (
   const { search } = resolverConfig(process.files);
   return wanted.flatMap((type): readonly (readonly [string, RecordType])[] => {
     if (type === "PTR") return [[reverse ?? name, type]];
-    return name.includes(".") || search.length === 0 ? [[name, type]] : search.map((domain) => [`${name}.${domain}`, type]);
+    return name.includes(".") || search.length === 0
+      ? [[name, type]]
+      : search.map((domain) => [`${name}.${domain}`, type]);
   });
 }
 
@@ -40,7 +42,9 @@ export const nslookup: Program = async (process) => {
     return 1;
   }
   const text = replies.map(([name, answer]) => answerText(name, answer)).join("");
-  await process.stdout.write(`Server:\t\t${request.server ?? address}\nAddress:\t${address.includes(":") ? `[${address}]` : address}:53\n\n${text}`);
+  await process.stdout.write(
+    `Server:\t\t${request.server ?? address}\nAddress:\t${address.includes(":") ? `[${address}]` : address}:53\n\n${text}`,
+  );
   // one missing name is enough for an error, even if others were found
   return replies.some(([, { rcode }]) => rcode !== 0) ? 1 : 0;
 };
@@ -49,7 +53,8 @@ export const nslookup: Program = async (process) => {
 export const nslookup128: Program = async (process) => {
   const { name, server } = readRequest(process.args);
   const address = await serverFor(process, server);
-  const line = async (at: string, i: number): Promise<string> => `Address ${i + 1}: ${[at, await nameOfAddress(process, at)].filter(Boolean).join(" ")}\n`;
+  const line = async (at: string, i: number): Promise<string> =>
+    `Address ${i + 1}: ${[at, await nameOfAddress(process, at)].filter(Boolean).join(" ")}\n`;
   if (address === undefined) {
     await complain(process, `can't resolve '${server ?? "(null)"}'`);
     return 1;

@@ -48,10 +48,19 @@ const FIELDS: Readonly<Record<string, (gpu: ContainerGPU, index: number) => stri
   "memory.free": ({ memoryMiB }) => `${memoryMiB} MiB`,
   "utilization.gpu": () => "0 %",
 };
-const UNITS: Readonly<Record<string, string>> = { "memory.total": " [MiB]", "memory.used": " [MiB]", "memory.free": " [MiB]", "utilization.gpu": " [%]" };
+const UNITS: Readonly<Record<string, string>> = {
+  "memory.total": " [MiB]",
+  "memory.used": " [MiB]",
+  "memory.free": " [MiB]",
+  "utilization.gpu": " [%]",
+};
 
 /** The lines for `--query-gpu=NAMES --format=csv[,noheader][,nounits]`; a text is the error. */
-function queried(gpus: readonly ContainerGPU[], names: readonly string[], format: readonly string[]): readonly string[] | string {
+function queried(
+  gpus: readonly ContainerGPU[],
+  names: readonly string[],
+  format: readonly string[],
+): readonly string[] | string {
   const unknown = names.find((name) => !Object.hasOwn(FIELDS, name));
   if (unknown !== undefined) return `Field "${unknown}" is not a valid field to query.\n`;
   if (!format.includes("csv")) return '"--format=" must be specified as "csv" with "--query-" option.';

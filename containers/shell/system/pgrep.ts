@@ -11,7 +11,8 @@ const OPTIONS = "f,full l,list-name a,list-full x,exact v,inverse n,newest o,old
 
 function found(process: Process, options: CommandOptions): readonly ProcessInfo[] {
   const [pattern] = options.rest;
-  if (pattern === undefined && !options.has("u") && !options.has("P")) throw new UsageError("no matching criteria specified");
+  if (pattern === undefined && !options.has("u") && !options.has("P"))
+    throw new UsageError("no matching criteria specified");
   const regex = new Regex(fromWord(pattern ?? ""), { extended: true, whole: options.has("x") ? "text" : undefined });
   const user = options.value("u");
   const uid = user === undefined ? undefined : idIn(usersOf(process.files), user);

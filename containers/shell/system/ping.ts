@@ -45,14 +45,20 @@ export const ping: Program = async (process) => {
     if (isStopped || process.now() >= end) break;
     sent++;
     if (!(await isThere(process, address))) continue;
-    if (!options.has("q")) await process.stdout.write(`${size + 8} bytes from ${address}: seq=${received} ttl=64 time=${MS} ms\n`);
+    if (!options.has("q"))
+      await process.stdout.write(`${size + 8} bytes from ${address}: seq=${received} ttl=64 time=${MS} ms\n`);
     received++;
   }
   // the last request could still get an answer
   if (received < sent && !isStopped)
-    await Promise.race([process.sleep(Math.min(durationOf(options.value("W") ?? "10"), Math.max(0, end - process.now()))), stopped]);
+    await Promise.race([
+      process.sleep(Math.min(durationOf(options.value("W") ?? "10"), Math.max(0, end - process.now()))),
+      stopped,
+    ]);
   const lost = sent === 0 ? 0 : Math.floor((100 * (sent - received)) / sent);
   const times = received > 0 ? `round-trip min/avg/max = ${MS}/${MS}/${MS} ms\n` : "";
-  await process.stdout.write(`\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lost}% packet loss\n${times}`);
+  await process.stdout.write(
+    `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lost}% packet loss\n${times}`,
+  );
   return received > 0 ? 0 : 1;
 };

@@ -17,7 +17,8 @@ function elapsed(ms: number): string {
 }
 
 export const commandOf = ({ args }: Pick<ProcessInfo, "args">): string => args.join(" ");
-export const shortName = ({ args }: Pick<ProcessInfo, "args">): string => (args[0] ?? "").replace(/^-/, "").replace(/^.*\//s, "").slice(0, 15);
+export const shortName = ({ args }: Pick<ProcessInfo, "args">): string =>
+  (args[0] ?? "").replace(/^-/, "").replace(/^.*\//s, "").slice(0, 15);
 
 interface PsColumn {
   readonly title: string;
@@ -52,7 +53,8 @@ function columnsOf(process: Process): Readonly<Record<string, PsColumn>> {
   };
 }
 
-const pad = (text: string | number, width: number): string => (width < 0 ? String(text).padStart(-width) : String(text).padEnd(width));
+const pad = (text: string | number, width: number): string =>
+  width < 0 ? String(text).padStart(-width) : String(text).padEnd(width);
 
 /** The table of `ps aux` and `ps -ef`, for systems without busybox. */
 function full(process: Process, isBsd: boolean): string {
@@ -64,7 +66,9 @@ function full(process: Process, isBsd: boolean): string {
       ? `${user} ${pad(one.pid, -7)}  0.0  0.0   1024     4 ?        ${one.pid === process.pid ? "R " : "Ss"}   ${started}   ${NO_TIME} ${commandOf(one)}`
       : `${user} ${pad(one.pid, -7)} ${pad(one.parent, -7)}  0 ${started} ?        00:00:00 ${commandOf(one)}`;
   });
-  const head = isBsd ? "USER         PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND" : "UID          PID    PPID  C STIME TTY          TIME CMD";
+  const head = isBsd
+    ? "USER         PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND"
+    : "UID          PID    PPID  C STIME TTY          TIME CMD";
   return `${[head, ...rows].join("\n")}\n`;
 }
 
@@ -84,13 +88,16 @@ export const ps = printing((process) => {
   const chosen: PsColumn[] = [];
   for (const text of names) {
     const [name, title] = text.trim().split("=");
-    if (!Object.hasOwn(columns, name)) throw new CommandError(`bad -o argument '${name}', supported arguments: ${Object.keys(columns).join(",")}`);
+    if (!Object.hasOwn(columns, name))
+      throw new CommandError(`bad -o argument '${name}', supported arguments: ${Object.keys(columns).join(",")}`);
     chosen.push({ ...columns[name], ...(title === undefined ? {} : { title }) });
   }
   const wanted = options.value("p")?.split(",").map(Number);
   const rows = process.machine.processes().filter(({ pid }) => wanted?.includes(pid) ?? true);
   const last = chosen.length - 1;
   const head = chosen.map(({ title, width }, i) => pad(title, i === last ? 0 : Math.abs(width))).join(" ");
-  const lines = rows.map((one) => chosen.map((column, i) => pad(column.text(one), i === last && column.width > 0 ? 0 : column.width)).join(" "));
+  const lines = rows.map((one) =>
+    chosen.map((column, i) => pad(column.text(one), i === last && column.width > 0 ? 0 : column.width)).join(" "),
+  );
   return [...(head.trim() === "" ? [] : [head]), ...lines].map((line) => `${line}\n`).join("");
 });

@@ -90,6 +90,10 @@ export const chroot: Program = async (process) => {
   if (path === undefined) throw new UsageError("missing operand");
   const files = await attempt(process, `can't change root directory to '${path}'`, () => process.files.below(path));
   if (!files) return 1;
-  const child = await start(process, command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"], files);
+  const child = await start(
+    process,
+    command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"],
+    files,
+  );
   return typeof child === "number" ? child : process.until(child.exited);
 };

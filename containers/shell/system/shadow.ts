@@ -8,7 +8,8 @@ const ETC = { passwd: "/etc/passwd", group: "/etc/group" } as const;
 
 function begin(process: Process, name: string | undefined, path: string): string {
   if (name === undefined) throw new UsageError("missing operand");
-  if (process.files.user.uid !== 0) throw new CommandError(`Permission denied.\n${process.args[0]}: cannot lock ${path}; try again later.`);
+  if (process.files.user.uid !== 0)
+    throw new CommandError(`Permission denied.\n${process.args[0]}: cannot lock ${path}; try again later.`);
   return name;
 }
 
@@ -28,11 +29,15 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
   const [users, groups] = [usersOf(process.files), groupsOf(process.files)];
   if (users.some((one) => one.name === name)) throw new CommandError(`user '${name}' already exists`);
   const hasOwn = !options.has("g") && !options.has("N");
-  if (hasOwn && groups.some((one) => one.name === name)) throw new CommandError(`group ${name} exists - if you want to add this user to that group, use -g.`);
+  if (hasOwn && groups.some((one) => one.name === name))
+    throw new CommandError(`group ${name} exists - if you want to add this user to that group, use -g.`);
   const wanted = options.value("u");
-  if (wanted !== undefined && users.some(({ id }) => String(id) === wanted) && !options.has("o")) throw new CommandError(`UID ${wanted} is not unique`);
+  if (wanted !== undefined && users.some(({ id }) => String(id) === wanted) && !options.has("o"))
+    throw new CommandError(`UID ${wanted} is not unique`);
   const uid =
-    wanted === undefined ? freeId(hasOwn ? [users, groups] : [users], { kind: "uid", wanted, isSystem: options.has("r"), isLast: true }) : Number(wanted);
+    wanted === undefined
+      ? freeId(hasOwn ? [users, groups] : [users], { kind: "uid", wanted, isSystem: options.has("r"), isLast: true })
+      : Number(wanted);
   const further = (options.value("G") ?? "").split(",").filter(Boolean);
   for (const group of further) wantedGroup(process, group);
   const gid = options.has("g") ? wantedGroup(process, options.value("g") ?? "") : options.has("N") ? 100 : uid;
@@ -54,8 +59,15 @@ export const groupadd: Program = (process) => {
     throw new CommandError(`group '${name}' already exists`);
   }
   const wanted = options.value("g");
-  if (wanted !== undefined && groups.some(({ id }) => String(id) === wanted) && !options.has("o")) throw new CommandError(`GID '${wanted}' already exists`);
-  addGroup(process, name, wanted === undefined ? freeId([groups], { kind: "gid", wanted, isSystem: options.has("r"), isLast: true }) : Number(wanted));
+  if (wanted !== undefined && groups.some(({ id }) => String(id) === wanted) && !options.has("o"))
+    throw new CommandError(`GID '${wanted}' already exists`);
+  addGroup(
+    process,
+    name,
+    wanted === undefined
+      ? freeId([groups], { kind: "gid", wanted, isSystem: options.has("r"), isLast: true })
+      : Number(wanted),
+  );
   return 0;
 };
 
@@ -86,7 +98,8 @@ export const userdel: Program = async (process) => {
   removeLine(process, ETC.passwd, name);
   takeOut(process, name);
   const group = groupsOf(process.files).find((one) => one.name === name);
-  if (group && !usersOf(process.files).some(({ fields }) => Number(fields[3]) === group.id)) removeLine(process, ETC.group, name);
+  if (group && !usersOf(process.files).some(({ fields }) => Number(fields[3]) === group.id))
+    removeLine(process, ETC.group, name);
   return 0;
 };
 

@@ -14,7 +14,14 @@ export function accountNamed({ files }: Process, name: string): Account | undefi
   const fields = usersOf(files).find((one) => one.name === name)?.fields;
   if (!fields) return undefined;
   const [, , uid, gid, , home = "/", shell = ""] = fields;
-  return { name, uid: Number(uid), gid: Number(gid), groups: groupsWith(files, name), home: home || "/", shell: shell || "/bin/sh" };
+  return {
+    name,
+    uid: Number(uid),
+    gid: Number(gid),
+    groups: groupsWith(files, name),
+    home: home || "/",
+    shell: shell || "/bin/sh",
+  };
 }
 
 /** Starts a command as another user. `folder`: where, if the user may go there. */
@@ -33,19 +40,27 @@ export const su: Program = async (process) => {
   const isLogin = process.args.includes("-");
   const args = process.args.filter((arg) => arg !== "-");
   const options = readOptions(args, "c,command: s,shell: l,login m,p,preserve-environment");
-  if (process.files.user.uid !== 0) throw new CommandError(isGnu(process.files) ? "Authentication failure" : "must be suid to work properly");
+  if (process.files.user.uid !== 0)
+    throw new CommandError(isGnu(process.files) ? "Authentication failure" : "must be suid to work properly");
   const [name = "root", ...rest] = options.rest;
   const account = accountNamed(process, name);
   if (!account)
     throw new CommandError(
-      isGnu(process.files) ? `user ${name} does not exist or the user entry does not contain all the required fields` : `unknown user ${name}`,
+      isGnu(process.files)
+        ? `user ${name} does not exist or the user entry does not contain all the required fields`
+        : `unknown user ${name}`,
     );
   const shell = options.value("s") ?? account.shell;
   const own = { HOME: account.home, SHELL: shell, ...(account.uid === 0 ? {} : { USER: name, LOGNAME: name }) };
   const isNew = isLogin || options.has("l");
-  const kept = isNew ? [...process.env].filter(([variable]) => variable === "TERM" || variable === "PATH") : [...process.env];
+  const kept = isNew
+    ? [...process.env].filter(([variable]) => variable === "TERM" || variable === "PATH")
+    : [...process.env];
   const env = new Map([...kept, ...(options.has("m") ? [] : Object.entries(own))]);
   const command = options.value("c");
-  const child = runAs(process, account, [shell, ...(command === undefined ? [] : ["-c", command]), ...rest], { env, folder: isNew ? account.home : "" });
+  const child = runAs(process, account, [shell, ...(command === undefined ? [] : ["-c", command]), ...rest], {
+    env,
+    folder: isNew ? account.home : "",
+  });
   return process.until(child.exited);
 };

@@ -28,7 +28,8 @@ export const sysctl: Program = async (process) => {
   const options = readOptions(process.args, "p,system aneqw");
   let words: readonly string[] = options.rest;
   if (options.has("a")) words = namesBelow(process, FOLDER);
-  else if (options.has("p")) words = (words.length > 0 ? words : [FILE]).flatMap((path) => wordsIn(Buffer.from(files.read(path)).toString()));
+  else if (options.has("p"))
+    words = (words.length > 0 ? words : [FILE]).flatMap((path) => wordsIn(Buffer.from(files.read(path)).toString()));
   let code = 0;
   for (const word of words) {
     const [written, value] = word.split(/=(.*)/s, 2);
@@ -41,14 +42,17 @@ export const sysctl: Program = async (process) => {
         Buffer.from(files.read(pathOf(name)))
           .toString()
           .replace(/\n$/, "");
-      if (value === undefined || !options.has("q")) await process.stdout.write(`${options.has("n") ? "" : `${name} = `}${text}\n`);
+      if (value === undefined || !options.has("q"))
+        await process.stdout.write(`${options.has("n") ? "" : `${name} = `}${text}\n`);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const isUnknown = error.code === "ENOENT";
       if (isUnknown && options.has("e")) continue;
       await complain(
         process,
-        isUnknown ? `error: '${name}' is an unknown key` : `error ${value === undefined ? "read" : "sett"}ing key '${name}': ${error.message}`,
+        isUnknown
+          ? `error: '${name}' is an unknown key`
+          : `error ${value === undefined ? "read" : "sett"}ing key '${name}': ${error.message}`,
       );
       code = 1;
     }

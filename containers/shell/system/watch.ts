@@ -50,7 +50,10 @@ class WatchScreen implements FullScreen {
     const head = this.title === undefined ? [] : [this.titleIn(columns, this.title), ""];
     const shown = this.lines.slice(0, rows - head.length).map((line, i) => {
       const old = this.before?.[i] ?? "";
-      const isMarked = this.marks && this.before ? (column: number): boolean => column < line.length && line[column] !== old[column] : undefined;
+      const isMarked =
+        this.marks && this.before
+          ? (column: number): boolean => column < line.length && line[column] !== old[column]
+          : undefined;
       return rowOf(line, { from: 0, width: columns, tab: TAB, ...(isMarked ? { isMarked } : {}) });
     });
     return { rows: [...head, ...shown], cursor: [rows - 1, columns - 1] };
@@ -59,7 +62,9 @@ class WatchScreen implements FullScreen {
   private titleIn(columns: number, title: string): string {
     const room = columns - textWidth(this.date);
     const left = textWidth(title) < room ? title : `${fitting(title, Math.max(0, room - 4))}...`;
-    return room < 10 ? fitting(title, columns) : `${left}${" ".repeat(Math.max(1, room - textWidth(left)))}${this.date}`;
+    return room < 10
+      ? fitting(title, columns)
+      : `${left}${" ".repeat(Math.max(1, room - textWidth(left)))}${this.date}`;
   }
 }
 
@@ -67,7 +72,11 @@ class WatchScreen implements FullScreen {
 async function outputOf(process: Process, line: string, begin: (child: Child) => void): Promise<string> {
   const { reader, writer } = pipe();
   reader.hold();
-  const child = process.run({ args: ["sh", "-c", line], leads: true, descriptors: new Map([NULL, writer, writer].entries()) });
+  const child = process.run({
+    args: ["sh", "-c", line],
+    leads: true,
+    descriptors: new Map([NULL, writer, writer].entries()),
+  });
   begin(child);
   try {
     const chunks: Uint8Array[] = [];

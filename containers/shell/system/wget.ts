@@ -30,14 +30,20 @@ function questionOf(process: Process, options: CommandOptions, url: URL, place: 
     "Content-Type": bytes && "application/x-www-form-urlencoded",
     "Content-Length": bytes && String(bytes.length),
   };
-  return { method: bytes ? "POST" : options.has("spider") ? "HEAD" : "GET", url, headers: joinHeaders(own, given), body: bytes };
+  return {
+    method: bytes ? "POST" : options.has("spider") ? "HEAD" : "GET",
+    url,
+    headers: joinHeaders(own, given),
+    body: bytes,
+  };
 }
 
 const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
 /** busybox itself accepts all certificates. Alpine's `ssl_client` checks them. */
 function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
-  if (options.has("no-check-certificate") || !(files.kind("/etc/alpine-release") || isGnu(files))) return { isOpen: true };
+  if (options.has("no-check-certificate") || !(files.kind("/etc/alpine-release") || isGnu(files)))
+    return { isOpen: true };
   const path = options.value("ca-certificate") ?? env.get("SSL_CERT_FILE") ?? BUNDLE;
   return files.kind(path) === "file" && files.may(path, "read") ? { ca: files.read(path) } : {};
 }
@@ -62,15 +68,22 @@ async function answerOf(
     const told = async (address: string): Promise<void> => {
       await say(`Connecting to ${place} (${address}:${portOf(url)})\n`);
       // printed once, even with `-q`
-      if (trust?.isOpen && !options.has("no-check-certificate") && i === 0) await complain(process, "note: TLS certificate validation not implemented");
+      if (trust?.isOpen && !options.has("no-check-certificate") && i === 0)
+        await complain(process, "note: TLS certificate validation not implemented");
     };
-    const reply = await withTimeout(process, limit, ask(process, { ...questionOf(process, options, url, place), trust }, told)).catch(async (error) => {
+    const reply = await withTimeout(
+      process,
+      limit,
+      ask(process, { ...questionOf(process, options, url, place), trust }, told),
+    ).catch(async (error) => {
       if (error instanceof TlsError && !trust?.isOpen) await process.stderr.write(refusalOf(error));
       throw error instanceof NameError ? new CommandError(`bad address '${place}'`) : error;
     });
     if (options.has("S"))
       await process.stderr.write(
-        [`HTTP/${reply.version} ${reply.status} ${reply.reason}`, ...reply.headers.map((pair) => pair.join(": "))].map((line) => `  ${line}\n`).join(""),
+        [`HTTP/${reply.version} ${reply.status} ${reply.reason}`, ...reply.headers.map((pair) => pair.join(": "))]
+          .map((line) => `  ${line}\n`)
+          .join(""),
       );
     const location = reply.header("location");
     if (reply.status < 300 || reply.status >= 400 || location === undefined) return { url, reply };
@@ -80,19 +93,27 @@ async function answerOf(
   throw new CommandError("too many redirections");
 }
 
-const bar = (name: string, size: number): string => `${name.slice(0, 20).padEnd(20)} 100% |${"*".repeat(32)}| ${String(size).padStart(5)}  0:00:00 ETA\n`;
+const bar = (name: string, size: number): string =>
+  `${name.slice(0, 20).padEnd(20)} 100% |${"*".repeat(32)}| ${String(size).padStart(5)}  0:00:00 ETA\n`;
 
-async function fetch(process: Process, options: CommandOptions, text: string, limit: number | undefined): Promise<void> {
+async function fetch(
+  process: Process,
+  options: CommandOptions,
+  text: string,
+  limit: number | undefined,
+): Promise<void> {
   const say = async (line: string): Promise<void> => {
     if (!options.has("q")) await process.stderr.write(line);
   };
   const { reply, url: last } = await answerOf(process, options, text, limit, say);
-  if (reply.status >= 400) throw new CommandError(`server returned error: HTTP/${reply.version} ${reply.status} ${reply.reason}`);
+  if (reply.status >= 400)
+    throw new CommandError(`server returned error: HTTP/${reply.version} ${reply.status} ${reply.reason}`);
   if (options.has("spider")) return say("remote file exists\n");
   const folder = options.value("P");
   const named = last.pathname.endsWith("/") ? "index.html" : lastName(decodeURI(last.pathname));
   const path = options.value("O") ?? (folder === undefined ? named : `${folder}/${named}`);
-  if (options.value("O") === undefined && process.files.kind(path)) throw new CommandError(`can't open '${path}': File exists`);
+  if (options.value("O") === undefined && process.files.kind(path))
+    throw new CommandError(`can't open '${path}': File exists`);
   const output = outputOf(process, path);
   await say(path === "-" ? "writing to stdout\n" : `saving to '${path}'\n`);
   let size = 0;
@@ -113,7 +134,9 @@ function reason(error: unknown): string | undefined {
   if (error instanceof Late) return "download timed out";
   if (error instanceof TlsError) return "error getting response: Connection reset by peer";
   if (error instanceof HttpProtocolError) return "error getting response";
-  return error instanceof SystemError && error.code === "ECONNRESET" ? `error getting response: ${error.message}` : undefined;
+  return error instanceof SystemError && error.code === "ECONNRESET"
+    ? `error getting response: ${error.message}`
+    : undefined;
 }
 
 const OPTIONS = `

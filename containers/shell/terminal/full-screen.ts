@@ -31,7 +31,9 @@ export function difference(old: Picture | undefined, next: Picture, height: numb
     if (old && before === now) continue;
     // what the user types at the end of a row is sent alone
     const isLonger = old !== undefined && before !== "" && now.startsWith(before) && /^[ -~]*$/.test(now);
-    text += isLonger ? `\x1b[${row + 1};${before.length + 1}H${now.slice(before.length)}` : `\x1b[${row + 1};1H\x1b[2K${now}`;
+    text += isLonger
+      ? `\x1b[${row + 1};${before.length + 1}H${now.slice(before.length)}`
+      : `\x1b[${row + 1};1H\x1b[2K${now}`;
   }
   const [row, column] = next.cursor;
   return `${text}\x1b[${row + 1};${column + 1}H`;
@@ -39,7 +41,9 @@ export function difference(old: Picture | undefined, next: Picture, height: numb
 
 /** The terminal of a program, even when one of its streams leads elsewhere. */
 export const terminalIn = ({ descriptors }: Process): (Descriptor & { readonly terminal: Terminal }) | undefined =>
-  [0, 1, 2].map((number) => descriptors.get(number)).find((one): one is Descriptor & { readonly terminal: Terminal } => one?.terminal !== undefined);
+  [0, 1, 2]
+    .map((number) => descriptors.get(number))
+    .find((one): one is Descriptor & { readonly terminal: Terminal } => one?.terminal !== undefined);
 
 /** `hasAlt`: Escape and another key belong together. */
 export async function runFullScreen(
@@ -52,7 +56,8 @@ export async function runFullScreen(
   if (!source || !sink) return 1;
   const wasRaw = terminal.raw;
   const keys = new KeyReader(process, source, hasAlt);
-  const write = (text: string): Promise<unknown> => process.until(new Promise((resolve) => sink.put(encode(text), resolve)));
+  const write = (text: string): Promise<unknown> =>
+    process.until(new Promise((resolve) => sink.put(encode(text), resolve)));
   let last: Picture | undefined;
   const changes = (): string => {
     const { columns, rows } = terminal;

@@ -55,7 +55,8 @@ function escaped(bytes: Uint8Array, hasAlt: boolean): TerminalKey | undefined {
   const text = Buffer.from(bytes.subarray(1, 12)).toString("latin1");
   const [sequence] = /^(?:\[[0-9;?>]*[A-Za-z~]|O[A-Z])/.exec(text) ?? [];
   if (sequence === "[200~") return pasted(bytes);
-  if (sequence !== undefined) return { length: sequence.length + 1, name: Object.hasOwn(NAMES, sequence) ? NAMES[sequence] : "" };
+  if (sequence !== undefined)
+    return { length: sequence.length + 1, name: Object.hasOwn(NAMES, sequence) ? NAMES[sequence] : "" };
   if (!hasAlt && !/^(?:\[[0-9;?>]*|O)$/.test(text)) return { length: 1, name: "escape" };
   if (text === "" || text === "[" || text === "O" || /^\[[0-9;?>]*$/.test(text)) return undefined;
   const [char] = text;
@@ -68,7 +69,10 @@ function plain(code: number): string {
   return code === 9 ? "tab" : `^${String.fromCharCode(code + 64)}`;
 }
 
-/** The first key; undefined when the bytes are incomplete. `hasAlt`: Escape and another key belong together, as terminals send Alt in this way. */
+/**
+ * The first key; undefined when the bytes are incomplete. `hasAlt`: Escape and another key belong together, as
+ * terminals send Alt in this way.
+ */
 export function keyOf(bytes: Uint8Array, hasAlt = true): TerminalKey | undefined {
   const [first] = bytes;
   if (first === 27) return escaped(bytes, hasAlt);

@@ -101,7 +101,8 @@ export class LineEditor {
 
   /** The length of the word before or after the cursor. `isWhole`: it ends only at a space. */
   word(isBehind: boolean, isWhole = false): number {
-    const isPart = (char: string | undefined): boolean => char !== undefined && (isWhole ? !/\s/.test(char) : WORD.test(char));
+    const isPart = (char: string | undefined): boolean =>
+      char !== undefined && (isWhole ? !/\s/.test(char) : WORD.test(char));
     const by = isBehind ? 1 : -1;
     let at = isBehind ? this.cursor : this.cursor - 1;
     while (at >= 0 && at < this.chars.length && !isPart(this.chars[at])) at += by;
@@ -137,7 +138,9 @@ export class LineEditor {
   }
 
   private range(count: number): readonly [from: number, to: number] {
-    return count < 0 ? [Math.max(0, this.cursor + count), this.cursor] : [this.cursor, Math.min(this.chars.length, this.cursor + count)];
+    return count < 0
+      ? [Math.max(0, this.cursor + count), this.cursor]
+      : [this.cursor, Math.min(this.chars.length, this.cursor + count)];
   }
 
   /** Where the terminal's cursor is after these characters. */

@@ -1,12 +1,16 @@
-/** Text with one character for each byte, as in the C locale of containers, so that commands keep all bytes. Names of files are normal strings. */
+/**
+ * Text with one character for each byte, as in the C locale of containers, so that commands keep all bytes. Names of
+ * files are normal strings.
+ */
 import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
+import { Allocation, STRING_OVERHEAD } from "../memory.js";
 import { type CommandOptions, UsageError } from "../options.js";
 import { eachInput, inputOf } from "../streams.js";
-import { Allocation, STRING_OVERHEAD } from "../memory.js";
 
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
-export const fromBytes = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
+export const fromBytes = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 /** Converts a normal string, such as a word of the command line, to this text and back. */
 export const fromWord = (word: string): string => fromBytes(Buffer.from(word));
 export const toWord = (text: string): string => toBytes(text).toString();
@@ -63,14 +67,24 @@ export async function* eachLine(process: Process, input: ProgramInput, end?: str
 }
 
 /** Prints the result of `change` for each line. Works in groups of lines, which is much faster. */
-export async function eachChanged(process: Process, paths: readonly string[], change: (line: string) => string): Promise<number> {
+export async function eachChanged(
+  process: Process,
+  paths: readonly string[],
+  change: (line: string) => string,
+): Promise<number> {
   return eachFile(process, paths, async (input) => {
-    for await (const { lines, isWhole } of groupsOf(process, input)) await process.stdout.write(toBytes(lines.map(change).join("\n") + (isWhole ? "\n" : "")));
+    for await (const { lines, isWhole } of groupsOf(process, input))
+      await process.stdout.write(toBytes(lines.map(change).join("\n") + (isWhole ? "\n" : "")));
   });
 }
 
 /** All lines of an input. They count as memory of the process, until it ends or `memory` is freed. */
-export async function readLines(process: Process, input: ProgramInput, end?: string, memory = new Allocation(process)): Promise<Lines & { lines: string[] }> {
+export async function readLines(
+  process: Process,
+  input: ProgramInput,
+  end?: string,
+  memory = new Allocation(process),
+): Promise<Lines & { lines: string[] }> {
   const lines: string[] = [];
   let isWhole = true;
   for await (const group of groupsOf(process, input, end)) {
@@ -81,7 +95,8 @@ export async function readLines(process: Process, input: ProgramInput, end?: str
   return { lines, isWhole };
 }
 
-export const allLines = async (process: Process, input: ProgramInput, end?: string): Promise<string[]> => (await readLines(process, input, end)).lines;
+export const allLines = async (process: Process, input: ProgramInput, end?: string): Promise<string[]> =>
+  (await readLines(process, input, end)).lines;
 
 /** Collects small pieces of output, to write them together. */
 export class BufferedOutput {
@@ -112,8 +127,15 @@ export function inputNeeded(process: Process, path: string): ReturnType<typeof i
   }
 }
 
-/** The lines of a program or of patterns: from `-e` and `-f`, or else from the first of the other words, which are returned too. Errors: UsageError. */
-export async function readProgram(process: Process, options: CommandOptions, missing: string): Promise<{ readonly lines: string[]; readonly words: string[] }> {
+/**
+ * The lines of a program or of patterns: from `-e` and `-f`, or else from the first of the other words, which are
+ * returned too. Errors: UsageError.
+ */
+export async function readProgram(
+  process: Process,
+  options: CommandOptions,
+  missing: string,
+): Promise<{ readonly lines: string[]; readonly words: string[] }> {
   const words = [...options.rest];
   const lines = options.values("e").map(fromWord);
   for (const path of options.values("f")) lines.push(...(await allLines(process, inputNeeded(process, path))));
@@ -123,6 +145,12 @@ export async function readProgram(process: Process, options: CommandOptions, mis
   return { lines: [fromWord(first)], words };
 }
 
-/** Passes each named file, or standard input when there is none, to `use`. Errors are printed after the path, and the result is then 1. */
-export const eachFile = (process: Process, paths: readonly string[], use: (input: ProgramInput, path: string) => Promise<void>): Promise<number> =>
-  eachInput(process, paths, use, (path, { message }) => `${path}: ${message}`);
+/**
+ * Passes each named file, or standard input when there is none, to `use`. Errors are printed after the path, and the
+ * result is then 1.
+ */
+export const eachFile = (
+  process: Process,
+  paths: readonly string[],
+  use: (input: ProgramInput, path: string) => Promise<void>,
+): Promise<number> => eachInput(process, paths, use, (path, { message }) => `${path}: ${message}`);

@@ -10,7 +10,10 @@ function visible(line: string, withTabs: boolean): string {
     const code = line.charCodeAt(i);
     const low = code & 127;
     if (code === 9 && !withTabs) text += "\t";
-    else text += (code > 127 ? "M-" : "") + (low < 32 || low === 127 ? `^${String.fromCharCode(low ^ 64)}` : String.fromCharCode(low));
+    else
+      text +=
+        (code > 127 ? "M-" : "") +
+        (low < 32 || low === 127 ? `^${String.fromCharCode(low ^ 64)}` : String.fromCharCode(low));
   }
   return text;
 }
@@ -28,7 +31,9 @@ async function showing(process: Process, paths: readonly string[], has: (letter:
         isEmpty = line === "";
         const prefix = has("b") ? line !== "" : has("n");
         const text = isVisible ? visible(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
-        await out.add(`${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${isWhole ? `${ends ? "$" : ""}\n` : ""}`);
+        await out.add(
+          `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${isWhole ? `${ends ? "$" : ""}\n` : ""}`,
+        );
       }
       await out.flush();
     }

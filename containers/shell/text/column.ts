@@ -28,7 +28,9 @@ function columns(lines: readonly string[], width: number): string[] {
   const height = Math.ceil(lines.length / Math.max(1, Math.floor(width / wide)));
   return Array.from({ length: height }, (_, i) => {
     const row = lines.filter((_, at) => at % height === i);
-    return row.map((cell, at) => (at === row.length - 1 ? cell : cell + "\t".repeat(Math.ceil((wide - widthOf(cell)) / 8)))).join("");
+    return row
+      .map((cell, at) => (at === row.length - 1 ? cell : cell + "\t".repeat(Math.ceil((wide - widthOf(cell)) / 8))))
+      .join("");
   });
 }
 
@@ -40,7 +42,9 @@ export const column: Program = async (process) => {
   });
   const separators = options.has("s") ? fromWord(options.value("s") as string) : undefined;
   const isTable = options.has("t");
-  const result = isTable ? table(lines, separators, fromWord(options.value("o") ?? "  ")) : columns(lines, count(options.value("c") ?? "80"));
+  const result = isTable
+    ? table(lines, separators, fromWord(options.value("o") ?? "  "))
+    : columns(lines, count(options.value("c") ?? "80"));
   await process.stdout.write(toBytes(result.map((line) => `${line}\n`).join("")));
   return code;
 };

@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { eachLine, inputNeeded, BufferedOutput } from "./bytes.js";
+import { BufferedOutput, eachLine, inputNeeded } from "./bytes.js";
 
 /** Lines of two sorted files: only in the first, only in the second, or in both. */
 export const comm: Program = async (process) => {
@@ -11,7 +11,8 @@ export const comm: Program = async (process) => {
   const hidden = ["1", "2", "3"].map(options.has);
   const out = new BufferedOutput(process.stdout);
   const print = async (column: number, line: string): Promise<void> => {
-    if (!hidden[column]) await out.add(`${"\t".repeat(hidden.slice(0, column).filter((isHidden) => !isHidden).length)}${line}\n`);
+    if (!hidden[column])
+      await out.add(`${"\t".repeat(hidden.slice(0, column).filter((isHidden) => !isHidden).length)}${line}\n`);
   };
   let [a, b]: (string | undefined)[] = [(await first.next()).value, (await second.next()).value];
   while (a !== undefined || b !== undefined) {

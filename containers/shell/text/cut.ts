@@ -9,7 +9,10 @@ function readList(text: string): readonly CutRange[] {
   return text.split(",").map((part): CutRange => {
     const [, first, dash, last] = /^(\d*)(-?)(\d*)$/.exec(part) ?? [];
     if (first === undefined || part === "" || part === "-") throw new UsageError(`invalid number '${part}'`);
-    const range: CutRange = [Number(first || 1), dash === "" ? Number(first) : last === "" ? Number.POSITIVE_INFINITY : Number(last)];
+    const range: CutRange = [
+      Number(first || 1),
+      dash === "" ? Number(first) : last === "" ? Number.POSITIVE_INFINITY : Number(last),
+    ];
     if (range[0] < 1 || range[1] < range[0]) throw new UsageError(`invalid range ${part}`);
     return range;
   });
@@ -24,11 +27,15 @@ function chosen(ranges: readonly CutRange[], count: number, isOrdered: boolean, 
 }
 
 export const cut: Program = async (process) => {
-  const options = readOptions(process.args, "b,bytes: c,characters: d,delimiter: f,fields: s,only-delimited O,output-delimiter: --complement Dn");
+  const options = readOptions(
+    process.args,
+    "b,bytes: c,characters: d,delimiter: f,fields: s,only-delimited O,output-delimiter: --complement Dn",
+  );
   const list = options.value("b") ?? options.value("c") ?? options.value("f");
   if (list === undefined) throw new UsageError("expected a list of bytes, characters, or fields");
   const inFields = !options.has("b") && !options.has("c");
-  if (!inFields && (options.has("d") || options.has("s"))) throw new UsageError("suppressing non-delimited lines makes sense only when operating on fields");
+  if (!inFields && (options.has("d") || options.has("s")))
+    throw new UsageError("suppressing non-delimited lines makes sense only when operating on fields");
   const ranges = readList(list);
   const between = fromWord(options.value("d") ?? "\t").slice(0, 1) || "\0";
   const joint = options.has("O") ? fromWord(options.value("O") as string) : inFields ? between : "";

@@ -8,7 +8,14 @@ import { compareValues, RELATIONS } from "./order.js";
 import { Regex } from "./regex.js";
 
 /** Operators, from the weakest to the strongest. */
-const LEVELS: readonly (readonly string[])[] = [["|"], ["&"], Object.keys(RELATIONS), ["+", "-"], ["*", "/", "%"], [":"]];
+const LEVELS: readonly (readonly string[])[] = [
+  ["|"],
+  ["&"],
+  Object.keys(RELATIONS),
+  ["+", "-"],
+  ["*", "/", "%"],
+  [":"],
+];
 const isWhole = (text: string): boolean => /^-?\d+$/.test(text);
 const isNothing = (text: string): boolean => text === "" || /^-?0+$/.test(text);
 
@@ -26,7 +33,9 @@ function combine(operator: string, left: string, right: string): string {
   if (operator === "&") return isNothing(left) || isNothing(right) ? "0" : left;
   const areWhole = isWhole(left) && isWhole(right);
   if (Object.hasOwn(RELATIONS, operator))
-    return RELATIONS[operator](areWhole ? compareValues(BigInt(left), BigInt(right)) : compareValues(left, right)) ? "1" : "0";
+    return RELATIONS[operator](areWhole ? compareValues(BigInt(left), BigInt(right)) : compareValues(left, right))
+      ? "1"
+      : "0";
   if (!areWhole) throw new CommandError("non-numeric argument");
   if (BigInt(right) === 0n && /[/%]/.test(operator)) throw new CommandError("division by zero");
   return String(BigInt.asIntN(64, OPERATIONS[operator](BigInt(left), BigInt(right))));

@@ -19,12 +19,14 @@ export const factor: Program = async (process) => {
   let code = 0;
   const show = async (word: string): Promise<void> => {
     const number = /^\+?\d+$/.test(word) ? Number(word) : Number.NaN;
-    if (Number.isSafeInteger(number)) return process.stdout.write(`${[`${number}:`, ...(await factors(process, number))].join(" ")}\n`);
+    if (Number.isSafeInteger(number))
+      return process.stdout.write(`${[`${number}:`, ...(await factors(process, number))].join(" ")}\n`);
     await complain(process, `'${word}' is not a valid positive integer`);
     code = 1;
   };
   for (const word of process.args.slice(1)) await show(word);
   if (process.args.length === 1)
-    for await (const line of eachLine(process, process.stdin)) for (const word of line.split(/\s+/)) if (word !== "") await show(word);
+    for await (const line of eachLine(process, process.stdin))
+      for (const word of line.split(/\s+/)) if (word !== "") await show(word);
   return code;
 };

@@ -14,7 +14,9 @@ function general(value: number, precision: number, keepsZeros: boolean): string 
   const digits = precision || 1;
   const exponent = value === 0 ? 0 : Number(value.toExponential(digits - 1).split("e")[1]);
   const isShort = exponent >= -4 && exponent < digits;
-  const text = isShort ? value.toFixed(Math.min(100, Math.max(0, digits - 1 - exponent))) : value.toExponential(digits - 1);
+  const text = isShort
+    ? value.toFixed(Math.min(100, Math.max(0, digits - 1 - exponent)))
+    : value.toExponential(digits - 1);
   const [mantissa, power] = text.split("e");
   const short = keepsZeros || !mantissa.includes(".") ? mantissa : mantissa.replace(/\.?0+$/, "");
   return power === undefined ? short : `${short}e${exponentOf(power)}`;
@@ -31,7 +33,8 @@ function whole(value: bigint, type: string, precision: number | undefined, isFul
 function real(value: number, type: string, places: number, isFull: boolean): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : "inf";
   // toFixed writes large numbers with an exponent
-  if (type === "f") return value >= 1e21 ? `${BigInt(value)}${places > 0 ? `.${"0".repeat(places)}` : ""}` : value.toFixed(places);
+  if (type === "f")
+    return value >= 1e21 ? `${BigInt(value)}${places > 0 ? `.${"0".repeat(places)}` : ""}` : value.toFixed(places);
   if (type !== "e") return general(value, places, isFull);
   const [mantissa, power] = value.toExponential(places).split("e");
   return `${mantissa}e${exponentOf(power)}`;

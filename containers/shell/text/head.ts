@@ -1,8 +1,8 @@
 import type { Process, Program, ProgramInput } from "../../program.js";
+import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
 import { countLines, eachFile } from "./bytes.js";
 import { count, withNumber } from "./numbers.js";
-import { Allocation } from "../memory.js";
 
 const END = 10;
 
@@ -67,7 +67,8 @@ export const head: Program = async (process) => {
   const hasTitles = options.has("v") || (options.rest.length > 1 && !options.has("q"));
   let isFirst = true;
   return eachFile(process, options.rest, async (input, path) => {
-    if (hasTitles) await process.stdout.write(`${isFirst ? "" : "\n"}==> ${path === "-" ? "standard input" : path} <==\n`);
+    if (hasTitles)
+      await process.stdout.write(`${isFirst ? "" : "\n"}==> ${path === "-" ? "standard input" : path} <==\n`);
     isFirst = false;
     await (isRest ? allBut : first)(process, input, amount, inBytes);
   });

@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../program.js";
-import { readOptions, UsageError } from "../options.js";
-import { eachLine, fromWord, inputNeeded, BufferedOutput } from "./bytes.js";
 import { Allocation, ENTRY_OVERHEAD, STRING_OVERHEAD } from "../memory.js";
+import { readOptions, UsageError } from "../options.js";
+import { BufferedOutput, eachLine, fromWord, inputNeeded } from "./bytes.js";
 
 interface JoinRow {
   readonly key: string;
@@ -9,7 +9,12 @@ interface JoinRow {
 }
 
 /** Groups the rows of a sorted file by their key. */
-async function* groups(process: Process, path: string, field: number, separator: string | undefined): AsyncGenerator<JoinRow[]> {
+async function* groups(
+  process: Process,
+  path: string,
+  field: number,
+  separator: string | undefined,
+): AsyncGenerator<JoinRow[]> {
   let group: JoinRow[] = [];
   const memory = new Allocation(process);
   for await (const line of eachLine(process, inputNeeded(process, path))) {
@@ -40,7 +45,9 @@ export const join: Program = async (process) => {
   const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
     const key = (left ?? right)?.key ?? "";
     const others = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== fields[i]) ?? []);
-    const chosen = list?.map((name) => (name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? empty)));
+    const chosen = list?.map((name) =>
+      name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? empty),
+    );
     await out.add(`${(chosen ?? [key, ...others]).join(separator ?? " ")}\n`);
   };
   let [a, b]: (JoinRow[] | undefined)[] = [(await first.next()).value, (await second.next()).value];
@@ -49,7 +56,8 @@ export const join: Program = async (process) => {
     const isSecond = !isFirst && b !== undefined && (a === undefined || b[0].key < a[0].key);
     if (isFirst && unpaired.includes("1")) for (const row of a ?? []) await print(row, undefined);
     if (isSecond && unpaired.includes("2")) for (const row of b ?? []) await print(undefined, row);
-    if (!isFirst && !isSecond && !options.has("v")) for (const left of a ?? []) for (const right of b ?? []) await print(left, right);
+    if (!isFirst && !isSecond && !options.has("v"))
+      for (const left of a ?? []) for (const right of b ?? []) await print(left, right);
     if (!isSecond) a = (await first.next()).value;
     if (!isFirst) b = (await second.next()).value;
   }

@@ -4,7 +4,10 @@ import { eachChanged, fromWord } from "./bytes.js";
 import { checkedWidth } from "./numbers.js";
 
 export const nl: Program = async (process) => {
-  const options = readOptions(process.args, "b,body-numbering: i,line-increment: s,number-separator: v,starting-line-number: w,number-width:");
+  const options = readOptions(
+    process.args,
+    "b,body-numbering: i,line-increment: s,number-separator: v,starting-line-number: w,number-width:",
+  );
   const style = options.value("b") ?? "t";
   if (!["a", "t", "n"].includes(style)) throw new UsageError(`invalid body numbering style: '${style}'`);
   const [step, width] = [Number(options.value("i") ?? 1), checkedWidth(Number(options.value("w") ?? 6))];

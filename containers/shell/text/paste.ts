@@ -6,7 +6,9 @@ import { unescaped } from "./sed/replace.js";
 export const paste: Program = async (process) => {
   const options = readOptions(process.args, "d,delimiters: s,serial");
   // `\0` means no separator
-  const marks = (unescaped(fromWord(options.value("d") ?? "\t").replaceAll("\\0", "\0")).match(/[\s\S]/g) ?? [""]).map((mark) => mark.replace("\0", ""));
+  const marks = (unescaped(fromWord(options.value("d") ?? "\t").replaceAll("\\0", "\0")).match(/[\s\S]/g) ?? [""]).map(
+    (mark) => mark.replace("\0", ""),
+  );
   const paths = options.rest.length > 0 ? options.rest : ["-"];
   const out = new BufferedOutput(process.stdout);
   if (options.has("s")) {

@@ -1,7 +1,7 @@
 /**
- * POSIX regular expressions for texts with one character for each byte (see bytes.ts). JavaScript's engine can need exponential time, so it is used only when
- * the possible ways are few; otherwise `Linear` searches. Back references need JavaScript's engine, so an expression with them is refused when it could take
- * too long.
+ * POSIX regular expressions for texts with one character for each byte (see bytes.ts). JavaScript's engine can need
+ * exponential time, so it is used only when the possible ways are few; otherwise `Linear` searches. Back references
+ * need JavaScript's engine, so an expression with them is refused when it could take too long.
  */
 import { getTextLimit, isAmbiguous, partsOf, size } from "./regex/cost.js";
 import { javascript } from "./regex/javascript.js";
@@ -29,7 +29,13 @@ const hasBack = (node: RegexNode): boolean => node.kind === "back" || partsOf(no
 const beginsWithAll = (node: RegexNode): boolean => {
   if (node.kind === "all") return node.nodes.length > 0 && beginsWithAll(node.nodes[0]);
   if (node.kind === "group") return beginsWithAll(node.node);
-  return node.kind === "repeat" && node.node.kind === "set" && node.node.set === ANY && node.least === 0 && node.most === Number.POSITIVE_INFINITY;
+  return (
+    node.kind === "repeat" &&
+    node.node.kind === "set" &&
+    node.node.set === ANY &&
+    node.least === 0 &&
+    node.most === Number.POSITIVE_INFINITY
+  );
 };
 
 export class Regex {
@@ -57,7 +63,10 @@ export class Regex {
     this.isAmbiguous = !this.hasBack && isAmbiguous(this.node);
     const isAnchored = !this.hasBack && beginsWithAll(this.node);
     this.reach = getTextLimit(this.node, isAnchored, MOST_WAYS);
-    this.expression = new RegExp(javascript(this.node), `${isAnchored ? "y" : "g"}${this.hasBack && syntax.ignoreCase ? "i" : ""}`);
+    this.expression = new RegExp(
+      javascript(this.node),
+      `${isAnchored ? "y" : "g"}${this.hasBack && syntax.ignoreCase ? "i" : ""}`,
+    );
   }
 
   test(text: string): boolean {
@@ -71,7 +80,9 @@ export class Regex {
     if (this.isAmbiguous || this.isSlow(text)) {
       const found = this.slowly().find(text, from);
       if (!found) return undefined;
-      const groups = Array.from({ length: this.groups + 1 }, (_, i) => (found[2 * i + 1] < 0 ? undefined : text.slice(found[2 * i], found[2 * i + 1])));
+      const groups = Array.from({ length: this.groups + 1 }, (_, i) =>
+        found[2 * i + 1] < 0 ? undefined : text.slice(found[2 * i], found[2 * i + 1]),
+      );
       return { start: found[0], end: found[1], groups };
     }
     this.expression.lastIndex = from;

@@ -14,7 +14,8 @@ export const seq: Program = async (process) => {
   const words = [...options.rest, ...process.args.slice(at)];
   const wrong = words.find((word) => !isNumber(word));
   if (wrong !== undefined) throw new UsageError(`invalid number '${wrong}'`);
-  if (words.length < 1 || words.length > 3) throw new UsageError(words.length < 1 ? "missing operand" : `extra operand '${words[3]}'`);
+  if (words.length < 1 || words.length > 3)
+    throw new UsageError(words.length < 1 ? "missing operand" : `extra operand '${words[3]}'`);
   const last = Number(words.at(-1));
   const from = words.length > 1 ? Number(words[0]) : 1;
   const step = words.length > 2 ? Number(words[1]) : 1;
@@ -22,14 +23,17 @@ export const seq: Program = async (process) => {
   const places = Math.max(...words.slice(0, -1).map(placesOf), 0);
   const text = (number: number): string => number.toFixed(places);
   const width = options.has("w") ? Math.max(text(from).length, text(last).length) : 0;
-  const padded = (number: number): string => (number < 0 ? `-${text(-number).padStart(width - 1, "0")}` : text(number).padStart(width, "0"));
+  const padded = (number: number): string =>
+    number < 0 ? `-${text(-number).padStart(width - 1, "0")}` : text(number).padStart(width, "0");
   const out = new BufferedOutput(process.stdout);
   const format = options.value("f");
   const between = options.value("s") ?? "\n";
   // adds half a step, as sums of fractions are not exact
   const count = Math.floor((last - from) / step + 1e-9);
   for (let i = 0; i <= count; i++) {
-    await out.add((i > 0 ? between : "") + (format === undefined ? padded(from + i * step) : formatNumber(format, from + i * step)));
+    await out.add(
+      (i > 0 ? between : "") + (format === undefined ? padded(from + i * step) : formatNumber(format, from + i * step)),
+    );
     if (i % 4096 === 0) await process.turn();
   }
   if (count >= 0) await out.add("\n");

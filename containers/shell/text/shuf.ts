@@ -1,13 +1,19 @@
 import { randomInt } from "node:crypto";
+import { OutOfMemory } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
+import { STRING_OVERHEAD } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
 import { outputOf } from "../streams.js";
 import { allLines, BufferedOutput, fromWord, inputNeeded, LARGEST } from "./bytes.js";
 import { count } from "./numbers.js";
-import { STRING_OVERHEAD } from "../memory.js";
-import { OutOfMemory } from "../../errors.js";
 
-async function inputLines(process: Process, words: readonly string[], range: string | undefined, isEcho: boolean, end: string): Promise<string[]> {
+async function inputLines(
+  process: Process,
+  words: readonly string[],
+  range: string | undefined,
+  isEcho: boolean,
+  end: string,
+): Promise<string[]> {
   if (isEcho) return words.map(fromWord);
   if (range === undefined) return allLines(process, inputNeeded(process, words[0] ?? "-"), end);
   const [, from, to] = /^(\d+)-(\d+)$/.exec(range) ?? [];
@@ -22,7 +28,11 @@ export const shuf: Program = async (process) => {
   const options = readOptions(process.args, "e,echo i,input-range: n,head-count: o,output: r,repeat z,zero-terminated");
   const end = options.has("z") ? "\0" : "\n";
   const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), end);
-  const most = options.has("n") ? count(options.value("n") as string) : options.has("r") ? Number.POSITIVE_INFINITY : lines.length;
+  const most = options.has("n")
+    ? count(options.value("n") as string)
+    : options.has("r")
+      ? Number.POSITIVE_INFINITY
+      : lines.length;
   const file = outputOf(process, options.value("o") ?? "-");
   const out = new BufferedOutput(file);
   for (let i = 0; i < most && lines.length > 0 && (options.has("r") || i < lines.length); i++) {

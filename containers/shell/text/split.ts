@@ -7,7 +7,8 @@ import { count } from "./numbers.js";
 /** `aa`, `ab`, … `zz` */
 function suffix(index: number, length: number): string {
   let text = "";
-  for (let left = index, i = 0; i < length; i++, left = Math.floor(left / 26)) text = String.fromCharCode(97 + (left % 26)) + text;
+  for (let left = index, i = 0; i < length; i++, left = Math.floor(left / 26))
+    text = String.fromCharCode(97 + (left % 26)) + text;
   return text;
 }
 

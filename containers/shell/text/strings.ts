@@ -15,7 +15,9 @@ export const strings: Program = (process) => {
   return eachFile(process, options.rest, async (input, path) => {
     let [text, at, start] = ["", 0, 0];
     let isShown = false;
-    const begin = (): string => (options.has("f") ? `${path}: ` : "") + (options.has("o") || options.has("t") ? `${start.toString(base).padStart(7)} ` : "");
+    const begin = (): string =>
+      (options.has("f") ? `${path}: ` : "") +
+      (options.has("o") || options.has("t") ? `${start.toString(base).padStart(7)} ` : "");
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       for (const byte of bytes) {
         at++;

@@ -1,7 +1,7 @@
 import type { Program } from "../../program.js";
+import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
 import { BufferedOutput, eachFile, readLines } from "./bytes.js";
-import { Allocation } from "../memory.js";
 
 export const tac: Program = (process) => {
   const out = new BufferedOutput(process.stdout);

@@ -2,12 +2,12 @@ import { SystemError } from "../../errors.js";
 import type { Handle } from "../../files/files.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { complain } from "../complain.js";
+import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
 import { inputOf, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
 import { count, withNumber } from "./numbers.js";
-import { Allocation } from "../memory.js";
 
 const END = 10;
 const CHUNK = 65_536;
@@ -71,7 +71,10 @@ async function last(input: ProgramInput, process: Process, { amount, inBytes }: 
 
 function handleOf(process: Process, path: string): Handle | undefined {
   const isPlain =
-    path !== "-" && process.files.kind(path) === "file" && !process.files.stat(path).pipe && !/^\/(dev\/(?!shm\/)|proc\/)/.test(process.files.real(path));
+    path !== "-" &&
+    process.files.kind(path) === "file" &&
+    !process.files.stat(path).pipe &&
+    !/^\/(dev\/(?!shm\/)|proc\/)/.test(process.files.real(path));
   return isPlain ? process.files.open(path, { read: true }) : undefined;
 }
 
@@ -95,13 +98,23 @@ async function renew(process: Process, file: TailFile): Promise<void> {
     if (!(error instanceof SystemError)) throw error;
     if (file.handle) await complain(process, `${file.path} has become inaccessible: ${error.message}`);
   }
-  if (handle) await complain(process, `${file.path} has ${file.handle ? "been replaced" : "appeared"}; following end of new file`);
+  if (handle)
+    await complain(
+      process,
+      `${file.path} has ${file.handle ? "been replaced" : "appeared"}; following end of new file`,
+    );
   file.handle?.close();
   file.handle = handle;
   file.position = 0;
 }
 
-async function follow(process: Process, files: readonly TailFile[], wait: number, isByName: boolean, title: (path: string) => string): Promise<number> {
+async function follow(
+  process: Process,
+  files: readonly TailFile[],
+  wait: number,
+  isByName: boolean,
+  title: (path: string) => string,
+): Promise<number> {
   // no input can grow, so this waits until the process ends
   if (!isByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
   let current = files.at(-1);
@@ -125,7 +138,10 @@ async function follow(process: Process, files: readonly TailFile[], wait: number
 }
 
 export const tail: Program = async (process) => {
-  const options = readOptions(withNumber(process.args), "n,lines: c,bytes: s,sleep-interval: f,follow F,retry q,quiet,silent v,verbose");
+  const options = readOptions(
+    withNumber(process.args),
+    "n,lines: c,bytes: s,sleep-interval: f,follow F,retry q,quiet,silent v,verbose",
+  );
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
   const wanted: TailRange = { amount: count(text.replace(/^[+-]/, "")), inBytes, isFrom: text.startsWith("+") };

@@ -8,7 +8,9 @@ export const tee: Program = async (process) => {
   if (options.has("i")) process.on("INT", "ignore");
   const outputs: ReturnType<typeof outputOf>[] = [];
   // here a dash is the name of a file
-  const code = await each(process, options.rest, (path) => outputs.push(outputOf(process, path === "-" ? "./-" : path, options.has("a"))));
+  const code = await each(process, options.rest, (path) =>
+    outputs.push(outputOf(process, path === "-" ? "./-" : path, options.has("a"))),
+  );
   for (let bytes = await process.stdin.read(); bytes; bytes = await process.stdin.read()) {
     await process.stdout.write(bytes);
     for (const output of outputs) await output.write(bytes);

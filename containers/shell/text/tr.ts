@@ -49,10 +49,13 @@ export const tr: Program = async (process) => {
   const [deletes, squeezes] = [options.has("d"), options.has("s")];
   if (first === undefined || (deletes && squeezes && second === undefined)) throw new UsageError("missing operand");
   if (second === undefined && !deletes && !squeezes) throw new UsageError(`missing operand after '${first}'`);
-  if (options.rest.length > (deletes && !squeezes ? 1 : 2)) throw new UsageError(`extra operand '${options.rest.at(-1)}'`);
+  if (options.rest.length > (deletes && !squeezes ? 1 : 2))
+    throw new UsageError(`extra operand '${options.rest.at(-1)}'`);
   const named = new Set(expand(first));
   const isInverse = options.has("c") || options.has("C");
-  const from = isInverse ? Array.from({ length: 256 }, (_, code) => code).filter((code) => !named.has(code)) : expand(first);
+  const from = isInverse
+    ? Array.from({ length: 256 }, (_, code) => code).filter((code) => !named.has(code))
+    : expand(first);
   const to = second === undefined ? [] : expand(second);
   if (second === "") throw new UsageError("STRING2 cannot be empty");
   const map = Uint8Array.from({ length: 256 }, (_, code) => code);

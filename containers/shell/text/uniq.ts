@@ -5,7 +5,10 @@ import { BufferedOutput, groupsOf, inputNeeded } from "./bytes.js";
 import { count } from "./numbers.js";
 
 export const uniq: Program = async (process) => {
-  const options = readOptions(process.args, "c,count d,repeated u,unique i,ignore-case f,skip-fields: s,skip-chars: w,check-chars: z");
+  const options = readOptions(
+    process.args,
+    "c,count d,repeated u,unique i,ignore-case f,skip-fields: s,skip-chars: w,check-chars: z",
+  );
   const [source = "-", target = "-"] = options.rest;
   const end = options.has("z") ? "\0" : "\n";
   const [fields, chars] = [count(options.value("f") ?? "0"), count(options.value("s") ?? "0")];

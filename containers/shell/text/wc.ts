@@ -38,13 +38,20 @@ async function measure(input: ProgramInput, needsMore: boolean): Promise<WordCou
   return counts;
 }
 
-/** Busybox's columns have a fixed width; GNU's fit the total size of all files, or are 7 wide when one is no regular file. */
+/**
+ * Busybox's columns have a fixed width; GNU's fit the total size of all files, or are 7 wide when one is no regular
+ * file.
+ */
 function widthOf({ files }: Process, paths: readonly string[], columns: number): number {
   if (columns === 1 && paths.length < 2) return 1;
   if (!isGnu(files)) return 9;
   const known = paths.filter((path) => path === "-" || files.kind(path));
   if (paths.length > 0 && known[0] !== paths[0]) return 1;
-  if (paths.length === 0 || known.some((path) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice)) return 7;
+  if (
+    paths.length === 0 ||
+    known.some((path) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice)
+  )
+    return 7;
   return String(known.reduce((sum, path) => sum + files.stat(path).size, 0)).length;
 }
 
@@ -70,7 +77,8 @@ export const wc: Program = async (process) => {
       code = 1;
       if (error.code !== "EISDIR") continue;
     }
-    for (const column of COLUMNS) total[column] = column === "L" ? Math.max(total.L, counts.L) : total[column] + counts[column];
+    for (const column of COLUMNS)
+      total[column] = column === "L" ? Math.max(total.L, counts.L) : total[column] + counts[column];
     await print(counts, options.rest.length > 0 ? path : "");
   }
   if (options.rest.length > 1) await print(total, "total");

@@ -1,9 +1,12 @@
-import { CHANGES_ONLY, type Informer } from "../../../client/client.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { keyOf } from "../../../client/api.js";
+import { CHANGES_ONLY, type Informer } from "../../../client/client.js";
 import { indexServices, labelsChanged, podEndpointsChanged } from "./pods.js";
 
-/** Adds a service's key whenever the service changes, or a pod that it selects or has selected. Returns a function that stops this. */
+/**
+ * Adds a service's key whenever the service changes, or a pod that it selects or has selected. Returns a function that
+ * stops this.
+ */
 export function watchServicesAndPods(services: Informer, pods: Informer, add: (key: string) => void): (() => void)[] {
   const servicesOf = indexServices(services);
   const serviceMoved = (service: KubeObject): void => add(keyOf(service));

@@ -40,7 +40,15 @@ export interface SubsetAddress {
   ip: string;
   hostname?: string;
   nodeName?: string | null;
-  targetRef?: { kind?: string; namespace?: string; name?: string; uid?: string; apiVersion?: string; resourceVersion?: string; fieldPath?: string };
+  targetRef?: {
+    kind?: string;
+    namespace?: string;
+    name?: string;
+    uid?: string;
+    apiVersion?: string;
+    resourceVersion?: string;
+    fieldPath?: string;
+  };
 }
 
 /** core/v1 EndpointSubset. */

@@ -1,11 +1,12 @@
 /**
- * Functions over pods and services for both endpoint controllers. Sources: k8s.io/endpointslice util/controller_utils.go, utils.go,
- * util/trigger_time_tracker.go.
+ * Functions over pods and services for both endpoint controllers. Sources: k8s.io/endpointslice
+ * util/controller_utils.go, utils.go, util/trigger_time_tracker.go.
  */
-import type { Informer } from "../../../client/client.js";
+
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { indexBySelector, listByLabels } from "../label-index.js";
+import type { Informer } from "../../../client/client.js";
 import { parseTime, timestamp } from "../../../client/helpers/time.js";
+import { indexBySelector, listByLabels } from "../label-index.js";
 
 export interface ServicePort {
   readonly name?: string;
@@ -33,11 +34,17 @@ export const podIPs = (pod: KubeObject): string[] => (pod.status?.podIPs ?? []).
 
 /** ShouldPodBeInEndpoints. */
 export const shouldPodBeInEndpoints = (pod: KubeObject, terminatingToo: boolean): boolean =>
-  !isTerminal(pod) && Boolean(pod.status?.podIP || pod.status?.podIPs?.length) && (terminatingToo || !pod.metadata.deletionTimestamp);
+  !isTerminal(pod) &&
+  Boolean(pod.status?.podIP || pod.status?.podIPs?.length) &&
+  (terminatingToo || !pod.metadata.deletionTimestamp);
 
 /** The pod's hostname under the service's name, if it has one (ShouldSetHostname). */
 export const endpointHostname = (pod: KubeObject, service: KubeObject): string | undefined =>
-  pod.spec?.hostname && pod.spec.subdomain === service.metadata.name && pod.metadata.namespace === service.metadata.namespace ? pod.spec.hostname : undefined;
+  pod.spec?.hostname &&
+  pod.spec.subdomain === service.metadata.name &&
+  pod.metadata.namespace === service.metadata.namespace
+    ? pod.spec.hostname
+    : undefined;
 
 /** The pod's port for a port of the service; undefined when the pod has no port of that name (FindPort). */
 export function findPort(pod: KubeObject, port: ServicePort): number | undefined {
@@ -54,12 +61,20 @@ export function findPort(pod: KubeObject, port: ServicePort): number | undefined
   return undefined;
 }
 
-export const isHeadless = (service: KubeObject): boolean => !service.spec?.clusterIP || service.spec.clusterIP === "None";
+export const isHeadless = (service: KubeObject): boolean =>
+  !service.spec?.clusterIP || service.spec.clusterIP === "None";
 
-/** Whether the controllers manage the service's endpoints. An empty selector counts as none, as protobuf does not keep it. */
-export const hasManagedEndpoints = (service: KubeObject): boolean => service.spec?.type !== "ExternalName" && Object.keys(service.spec?.selector ?? {}).length > 0;
+/**
+ * Whether the controllers manage the service's endpoints. An empty selector counts as none, as protobuf does not keep
+ * it.
+ */
+export const hasManagedEndpoints = (service: KubeObject): boolean =>
+  service.spec?.type !== "ExternalName" && Object.keys(service.spec?.selector ?? {}).length > 0;
 
-export function selects(selector: Readonly<Record<string, string>>, labels: Readonly<Record<string, string>> | undefined): boolean {
+export function selects(
+  selector: Readonly<Record<string, string>>,
+  labels: Readonly<Record<string, string>> | undefined,
+): boolean {
   for (const key in selector) if (labels?.[key] !== selector[key]) return false;
   return true;
 }
@@ -70,7 +85,12 @@ export const podsForService = (pods: Informer, { metadata, spec }: KubeObject): 
 
 /** Whether an update of a pod can matter to endpoints (podEndpointsChanged). */
 export function podEndpointsChanged(pod: KubeObject, old: KubeObject): boolean {
-  if (pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp || isReady(pod) !== isReady(old) || isTerminal(pod) !== isTerminal(old)) return true;
+  if (
+    pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
+    isReady(pod) !== isReady(old) ||
+    isTerminal(pod) !== isTerminal(old)
+  )
+    return true;
   if (pod.spec?.hostname !== old.spec?.hostname || pod.spec?.subdomain !== old.spec?.subdomain) return true;
   if (podIPs(pod).join() !== podIPs(old).join()) return true;
   return labelsChanged(pod, old);
@@ -85,10 +105,14 @@ export function labelsChanged(a: KubeObject, b: KubeObject): boolean {
 /** Returns a function that finds the services that select a pod. */
 export function indexServices(services: Informer): (pod: KubeObject) => KubeObject[] {
   const near = indexBySelector(services, (service) => service.spec?.selector);
-  return (pod) => near(pod).filter((service) => hasManagedEndpoints(service) && selects(service.spec.selector, pod.metadata.labels));
+  return (pod) =>
+    near(pod).filter((service) => hasManagedEndpoints(service) && selects(service.spec.selector, pod.metadata.labels));
 }
 
-/** Remembers the last seen times of each service, and returns which change caused an update: the earliest of the new times, RFC 3339, or undefined. */
+/**
+ * Remembers the last seen times of each service, and returns which change caused an update: the earliest of the new
+ * times, RFC 3339, or undefined.
+ */
 export class TriggerTimeTracker {
   private readonly seen = new Map<string, { service: number; pods: Map<string, number> }>();
 

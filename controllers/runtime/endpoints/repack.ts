@@ -1,4 +1,4 @@
-import { sortByHash, dumpSubset, dumpSubsetPort, type Subset, type SubsetAddress, type SubsetPort } from "./hash.js";
+import { dumpSubset, dumpSubsetPort, type Subset, type SubsetAddress, type SubsetPort, sortByHash } from "./hash.js";
 
 interface SubsetGroup {
   readonly ports: SubsetPort[];
@@ -6,11 +6,12 @@ interface SubsetGroup {
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-const byAddress = (a: SubsetAddress, b: SubsetAddress): number => compare(a.ip, b.ip) || compare(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
+const byAddress = (a: SubsetAddress, b: SubsetAddress): number =>
+  compare(a.ip, b.ip) || compare(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
 
 /**
- * The canonical form of subsets: each set of addresses once, with all its ports, sorted. An address that is not ready anywhere counts as not ready. Source:
- * pkg/api/v1/endpoints RepackSubsets.
+ * The canonical form of subsets: each set of addresses once, with all its ports, sorted. An address that is not ready
+ * anywhere counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
  */
 export function repackSubsets(subsets: readonly Subset[]): Subset[] {
   const known = new Map<string, SubsetAddress>();

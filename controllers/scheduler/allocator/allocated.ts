@@ -1,6 +1,10 @@
-/** Which devices the allocated claims hold. Source: pkg/scheduler/framework/plugins/dynamicresources/allocateddevices.go. */
-import { addQuantity, type Quantity, parseQuantity, subQuantity } from "../../../api/machinery/quantity.js";
+/**
+ * Which devices the allocated claims hold. Source:
+ * pkg/scheduler/framework/plugins/dynamicresources/allocateddevices.go.
+ */
+
 import type { AllocationResult, DeviceRequestAllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
+import { addQuantity, parseQuantity, type Quantity, subQuantity } from "../../../api/machinery/quantity.js";
 
 /** Identifies a device in the cluster; drivers and devices have no slashes in their names. */
 export const deviceId = (driver: string, pool: string, device: string): string => `${driver}/${pool}/${device}`;
@@ -18,11 +22,13 @@ export class SharedDevice {
   }
   add(consumed: Readonly<Record<string, string>>): void {
     this.shares++;
-    for (const [name, amount] of Object.entries(consumed)) this.used.set(name, addQuantity(this.used.get(name) ?? "0", parseQuantity(amount)));
+    for (const [name, amount] of Object.entries(consumed))
+      this.used.set(name, addQuantity(this.used.get(name) ?? "0", parseQuantity(amount)));
   }
   remove(consumed: Readonly<Record<string, string>>): void {
     this.shares--;
-    for (const [name, amount] of Object.entries(consumed)) this.used.set(name, subQuantity(this.used.get(name) ?? "0", parseQuantity(amount)));
+    for (const [name, amount] of Object.entries(consumed))
+      this.used.set(name, subQuantity(this.used.get(name) ?? "0", parseQuantity(amount)));
   }
 }
 
@@ -69,7 +75,10 @@ export class AllocatedDevices {
     return this.shared.get(id);
   }
 
-  private count({ driver, pool, device, adminAccess, shareID, consumedCapacity = {} }: DeviceRequestAllocationResult, by: 1 | -1): void {
+  private count(
+    { driver, pool, device, adminAccess, shareID, consumedCapacity = {} }: DeviceRequestAllocationResult,
+    by: 1 | -1,
+  ): void {
     // Admin access takes no device away from others.
     if (adminAccess) return;
     const id = deviceId(driver, pool, device);

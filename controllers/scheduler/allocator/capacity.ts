@@ -1,6 +1,16 @@
-/** How much of a device's capacity a request uses. Pure. Source: k8s.io/dynamic-resource-allocation/structured/internal/incubating/consumable_capacity.go. */
+/**
+ * How much of a device's capacity a request uses. Pure. Source:
+ * k8s.io/dynamic-resource-allocation/structured/internal/incubating/consumable_capacity.go.
+ */
+
+import type {
+  CapacityRequestPolicy,
+  CapacityRequestPolicyRange,
+  CapacityRequirements,
+  Device,
+  DeviceCapacity,
+} from "../../../api/kinds/schema/api/resource.v1.js";
 import { addQuantity, compareQuantity, formatQuantity, quantityValue } from "../../../api/machinery/quantity.js";
-import type { CapacityRequestPolicy, CapacityRequestPolicyRange, CapacityRequirements, Device, DeviceCapacity } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { SharedDevice } from "./allocated.js";
 
 /** The next amount that the range allows. */
@@ -20,7 +30,12 @@ function consumed(wanted: string | undefined, { value, requestPolicy }: DeviceCa
 
 function violates(amount: string, { default: standard, validRange, validValues }: CapacityRequestPolicy): boolean {
   if (standard !== undefined && compareQuantity(amount, standard) === 0) return false;
-  if (!validRange) return validValues !== undefined && validValues.length > 0 && !validValues.some((valid) => compareQuantity(amount, valid) === 0);
+  if (!validRange)
+    return (
+      validValues !== undefined &&
+      validValues.length > 0 &&
+      !validValues.some((valid) => compareQuantity(amount, valid) === 0)
+    );
   const { min = "0", max, step } = validRange;
   if (max !== undefined && compareQuantity(amount, max) > 0) return true;
   return step !== undefined && (quantityValue(amount) - quantityValue(min)) % quantityValue(step) !== 0;

@@ -1,4 +1,7 @@
-/** Constraints between the devices of a claim. Source: allocator_incubating.go matchAttributeConstraint, constraint.go distinctAttributeConstraint. */
+/**
+ * Constraints between the devices of a claim. Source: allocator_incubating.go matchAttributeConstraint, constraint.go
+ * distinctAttributeConstraint.
+ */
 import type { DeviceAttribute, DeviceConstraint } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { DeviceCandidate } from "./pools.js";
 import type { RequestOption } from "./requests.js";
@@ -6,13 +9,17 @@ import type { RequestOption } from "./requests.js";
 /** The value as text, with its type; undefined when the device does not have the attribute. */
 function attributeOf({ device, pool }: DeviceCandidate, name: string): string | undefined {
   const [domain, id] = name.split("/", 2);
-  const found: DeviceAttribute | undefined = device.attributes?.[name] ?? (domain === pool.driver && id ? device.attributes?.[id] : undefined);
+  const found: DeviceAttribute | undefined =
+    device.attributes?.[name] ?? (domain === pool.driver && id ? device.attributes?.[id] : undefined);
   if (!found) return undefined;
   const value = Object.entries(found).find(([, one]) => one !== undefined);
   return value && `${value[0]}:${value[1]}`;
 }
 
-/** A constraint with the values of the devices that are chosen so far. More devices never satisfy a constraint that is violated. */
+/**
+ * A constraint with the values of the devices that are chosen so far. More devices never satisfy a constraint that is
+ * violated.
+ */
 export class ConstraintState {
   private readonly values: string[] = [];
 
@@ -29,7 +36,8 @@ export class ConstraintState {
     const { matchAttribute, distinctAttribute = "" } = this.constraint;
     const value = attributeOf(candidate, matchAttribute ?? distinctAttribute);
     if (value === undefined) return false;
-    if (matchAttribute !== undefined ? this.values.some((other) => other !== value) : this.values.includes(value)) return false;
+    if (matchAttribute !== undefined ? this.values.some((other) => other !== value) : this.values.includes(value))
+      return false;
     this.values.push(value);
     return true;
   }

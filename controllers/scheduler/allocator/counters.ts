@@ -1,6 +1,16 @@
-/** The counters of a pool, which devices that are parts of the same hardware share. Source: allocator_incubating.go checkAvailableCounters. */
-import { addQuantity, parseQuantity, type Quantity, signQuantity, subQuantity } from "../../../api/machinery/quantity.js";
+/**
+ * The counters of a pool, which devices that are parts of the same hardware share. Source: allocator_incubating.go
+ * checkAvailableCounters.
+ */
+
 import type { Device } from "../../../api/kinds/schema/api/resource.v1.js";
+import {
+  addQuantity,
+  parseQuantity,
+  type Quantity,
+  signQuantity,
+  subQuantity,
+} from "../../../api/machinery/quantity.js";
 import { type AllocatedDevices, deviceId } from "./allocated.js";
 import type { DevicePool } from "./pools.js";
 

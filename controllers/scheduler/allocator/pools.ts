@@ -1,4 +1,7 @@
-/** The pools of devices that a node can use. Pure. Source: k8s.io/dynamic-resource-allocation/structured/internal/incubating/pools_incubating.go. */
+/**
+ * The pools of devices that a node can use. Pure. Source:
+ * k8s.io/dynamic-resource-allocation/structured/internal/incubating/pools_incubating.go.
+ */
 import type { NodeSelector } from "../../../api/kinds/schema/api/core.v1.js";
 import type * as v1 from "../../../api/kinds/schema/api/resource.v1.js";
 import { nodeSelectorMatches, type SelectableNode } from "../../../client/helpers/nodes.js";
@@ -42,7 +45,9 @@ const isCounters = ({ spec }: ResourceSlice): boolean => (spec.sharedCounters?.l
 
 function isRelevant(slice: ResourceSlice, node: SelectableNode): boolean {
   if (isCounters(slice)) return true;
-  return slice.spec.perDeviceNodeSelection ? (slice.spec.devices ?? []).some((device) => includes(device, node)) : includes(slice.spec, node);
+  return slice.spec.perDeviceNodeSelection
+    ? (slice.spec.devices ?? []).some((device) => includes(device, node))
+    : includes(slice.spec, node);
 }
 
 /** Whether a name occurs twice, or a device uses a counter that the pool does not have. */
@@ -97,6 +102,7 @@ export function gatherPools(node: SelectableNode, lister: SliceLister): readonly
     else if (newer === 0) others?.push(slice);
   }
   const pools = [...found.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
-  const order = (a: DevicePool, b: DevicePool): number => (a.driver === b.driver ? (a.name < b.name ? -1 : 1) : a.driver < b.driver ? -1 : 1);
+  const order = (a: DevicePool, b: DevicePool): number =>
+    a.driver === b.driver ? (a.name < b.name ? -1 : 1) : a.driver < b.driver ? -1 : 1;
   return pools.sort((a, b) => Number(waits(a)) - Number(waits(b)) || order(a, b));
 }

@@ -1,4 +1,7 @@
-/** The requests of a claim, each with its alternatives in one form. Source: allocator_incubating.go requestAccessor, validateDeviceRequest. */
+/**
+ * The requests of a claim, each with its alternatives in one form. Source: allocator_incubating.go requestAccessor,
+ * validateDeviceRequest.
+ */
 import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { DeviceClass, ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import type { DeviceCandidate } from "./pools.js";
@@ -26,9 +29,18 @@ export interface RequestOption {
 
 export const nameOfClaim = ({ metadata }: ResourceClaim): string => `${metadata.namespace}/${metadata.name}`;
 
-function optionOf(claim: ResourceClaim, parent: string, own: string, request: ExactDeviceRequest | DeviceSubRequest, classes: ClassLister): RequestOption {
+function optionOf(
+  claim: ResourceClaim,
+  parent: string,
+  own: string,
+  request: ExactDeviceRequest | DeviceSubRequest,
+  classes: ClassLister,
+): RequestOption {
   const deviceClass = classes(request.deviceClassName);
-  if (!deviceClass) throw new AllocationError(`claim ${nameOfClaim(claim)}, request ${own}: could not retrieve device class ${request.deviceClassName}`);
+  if (!deviceClass)
+    throw new AllocationError(
+      `claim ${nameOfClaim(claim)}, request ${own}: could not retrieve device class ${request.deviceClassName}`,
+    );
   const adminAccess = "adminAccess" in request && request.adminAccess === true;
   return { name: parent, parent, own, request, deviceClass, adminAccess, matches: new Map() };
 }
@@ -36,7 +48,14 @@ function optionOf(claim: ResourceClaim, parent: string, own: string, request: Ex
 export type ClassLister = (name: string) => DeviceClass | undefined;
 
 /** The options of a request, in the order in which they are tried. */
-export function optionsOf(claim: ResourceClaim, { name, exactly, firstAvailable = [] }: DeviceRequest, classes: ClassLister): readonly RequestOption[] {
+export function optionsOf(
+  claim: ResourceClaim,
+  { name, exactly, firstAvailable = [] }: DeviceRequest,
+  classes: ClassLister,
+): readonly RequestOption[] {
   if (exactly) return [optionOf(claim, name, name, exactly, classes)];
-  return firstAvailable.map((alternative) => ({ ...optionOf(claim, name, alternative.name, alternative, classes), name: `${name}/${alternative.name}` }));
+  return firstAvailable.map((alternative) => ({
+    ...optionOf(claim, name, alternative.name, alternative, classes),
+    name: `${name}/${alternative.name}`,
+  }));
 }

@@ -1,6 +1,13 @@
-/** What the scheduler writes into the status of a claim. Pure. Source: allocator_incubating.go Allocate, createNodeSelector. */
+/**
+ * What the scheduler writes into the status of a claim. Pure. Source: allocator_incubating.go Allocate,
+ * createNodeSelector.
+ */
 import type { NodeSelector, NodeSelectorRequirement } from "../../../api/kinds/schema/api/core.v1.js";
-import type { AllocationResult, DeviceAllocationConfiguration, DeviceRequestAllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
+import type {
+  AllocationResult,
+  DeviceAllocationConfiguration,
+  DeviceRequestAllocationResult,
+} from "../../../api/kinds/schema/api/resource.v1.js";
 import type { RequestOption } from "./requests.js";
 import type { ChosenDevice, ClaimSearch } from "./search.js";
 
@@ -24,23 +31,35 @@ function resultOf({ option, candidate, share }: ChosenDevice, newId: () => strin
 
 /** The configurations of the classes, each once, and those of the claim that are about the chosen options. */
 function configOf({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
-  const options = requests.map((alternatives) => alternatives.find((option) => chosen.some((one) => one.option === option)) ?? alternatives[0]);
+  const options = requests.map(
+    (alternatives) => alternatives.find((option) => chosen.some((one) => one.option === option)) ?? alternatives[0],
+  );
   const byClass = new Map<RequestOption["deviceClass"], string[]>();
   for (const { deviceClass, name } of options) byClass.set(deviceClass, [...(byClass.get(deviceClass) ?? []), name]);
   const out: DeviceAllocationConfiguration[] = [];
   for (const [{ spec }, names] of byClass)
-    for (const { opaque } of spec.config ?? []) out.push({ source: "FromClass", requests: names, ...(opaque ? { opaque } : {}) });
+    for (const { opaque } of spec.config ?? [])
+      out.push({ source: "FromClass", requests: names, ...(opaque ? { opaque } : {}) });
   for (const { requests: names = [], opaque } of claim.spec.devices?.config ?? []) {
-    const entry: DeviceAllocationConfiguration = { source: "FromClaim", ...(names.length ? { requests: names } : {}), ...(opaque ? { opaque } : {}) };
+    const entry: DeviceAllocationConfiguration = {
+      source: "FromClaim",
+      ...(names.length ? { requests: names } : {}),
+      ...(opaque ? { opaque } : {}),
+    };
     // Upstream adds it once for each request that it names.
-    const times = names.length === 0 ? 1 : options.filter(({ name, parent }) => names.includes(parent) || names.includes(name)).length;
+    const times =
+      names.length === 0
+        ? 1
+        : options.filter(({ name, parent }) => names.includes(parent) || names.includes(name)).length;
     for (let i = 0; i < times; i++) out.push(entry);
   }
   return out;
 }
 
 const isSame = (a: NodeSelectorRequirement, b: NodeSelectorRequirement): boolean =>
-  a.key === b.key && a.operator === b.operator && [...(a.values ?? [])].sort().join() === [...(b.values ?? [])].sort().join();
+  a.key === b.key &&
+  a.operator === b.operator &&
+  [...(a.values ?? [])].sort().join() === [...(b.values ?? [])].sort().join();
 
 /** The nodes that can use all of the devices; undefined when all nodes can. */
 function nodesOf(chosen: readonly ChosenDevice[], node: string): NodeSelector | undefined {
@@ -60,7 +79,12 @@ function nodesOf(chosen: readonly ChosenDevice[], node: string): NodeSelector | 
   }
   if (fields.length + expressions.length === 0) return undefined;
   return {
-    nodeSelectorTerms: [{ ...(expressions.length ? { matchExpressions: expressions } : {}), ...(fields.length ? { matchFields: fields } : {}) }],
+    nodeSelectorTerms: [
+      {
+        ...(expressions.length ? { matchExpressions: expressions } : {}),
+        ...(fields.length ? { matchFields: fields } : {}),
+      },
+    ],
   };
 }
 

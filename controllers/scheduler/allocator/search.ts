@@ -1,6 +1,7 @@
 /**
- * Finds devices for all claims of a pod on one node. The first solution counts: candidates are tried in their order, and given back where the rest cannot be
- * satisfied. Source: k8s.io/dynamic-resource-allocation/structured/internal/incubating/allocator_incubating.go.
+ * Finds devices for all claims of a pod on one node. The first solution counts: candidates are tried in their order,
+ * and given back where the rest cannot be satisfied. Source:
+ * k8s.io/dynamic-resource-allocation/structured/internal/incubating/allocator_incubating.go.
  */
 import type { CelValue } from "../../../api/cel/evaluate/values.js";
 import { celDevice, type SelectorPrograms } from "../../../api/kinds/resource/matching.js";
@@ -12,9 +13,19 @@ import { consumedCapacity } from "./capacity.js";
 import { ConstraintState } from "./constraints.js";
 import { PoolCounters } from "./counters.js";
 import type { DeviceCandidate, DevicePool } from "./pools.js";
-import { AllocationError, type ClassLister, MAX_DEVICES, nameOfClaim, optionsOf, type RequestOption } from "./requests.js";
+import {
+  AllocationError,
+  type ClassLister,
+  MAX_DEVICES,
+  nameOfClaim,
+  optionsOf,
+  type RequestOption,
+} from "./requests.js";
 
-/** How long the devices for one pod may be searched, on all nodes together: half a second. Upstream gives up after ten seconds on one node. */
+/**
+ * How long the devices for one pod may be searched, on all nodes together: half a second. Upstream gives up after ten
+ * seconds on one node.
+ */
 export interface SearchBudget {
   steps: number;
 }
@@ -41,7 +52,9 @@ export interface ClaimSearch {
   readonly chosen: ChosenDevice[];
 }
 
-/** `full`: the claim would get more devices than it may have, so that other devices for earlier requests do not help. */
+/**
+ * `full`: the claim would get more devices than it may have, so that other devices for earlier requests do not help.
+ */
 type SearchOutcome = "found" | "none" | "full";
 
 interface SearchPlace {
@@ -80,9 +93,14 @@ export class DeviceSearch {
   /** Whether there are devices for all claims; `claims` has them then. */
   run(): boolean {
     for (const { claim, requests } of this.claims) {
-      const least = requests.reduce((sum, options) => sum + Math.min(...options.map((option) => this.countFor(claim, option))), 0);
+      const least = requests.reduce(
+        (sum, options) => sum + Math.min(...options.map((option) => this.countFor(claim, option))),
+        0,
+      );
       if (least > MAX_DEVICES)
-        throw new AllocationError(`claim ${nameOfClaim(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_DEVICES}`);
+        throw new AllocationError(
+          `claim ${nameOfClaim(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_DEVICES}`,
+        );
     }
     return this.nextRequest(0, 0) === "found";
   }
@@ -93,9 +111,13 @@ export class DeviceSearch {
     if (unusable) {
       const why = unusable.state === "incomplete" ? "being updated" : "invalid";
       const pool = `${unusable.driver}/${unusable.name}`;
-      throw new AllocationError(`claim ${nameOfClaim(claim)}, request ${option.own}: asks for all devices, but resource pool ${pool} is currently ${why}`);
+      throw new AllocationError(
+        `claim ${nameOfClaim(claim)}, request ${option.own}: asks for all devices, but resource pool ${pool} is currently ${why}`,
+      );
     }
-    const devices = this.candidates.filter((one) => this.selects(claim, option, one) && this.consumes(option, one) !== undefined);
+    const devices = this.candidates.filter(
+      (one) => this.selects(claim, option, one) && this.consumes(option, one) !== undefined,
+    );
     this.all.set(option, devices);
     return devices.length;
   }
@@ -113,7 +135,10 @@ export class DeviceSearch {
     return isFull ? "full" : "none";
   }
 
-  /** Finds the remaining devices of a request, and all that comes after it. `from`: the first candidate that is not tried yet. */
+  /**
+   * Finds the remaining devices of a request, and all that comes after it. `from`: the first candidate that is not
+   * tried yet.
+   */
   private nextDevice(place: SearchPlace, count: number, from: number): SearchOutcome {
     if (--this.budget.steps < 0) throw new AllocationError(`node ${this.node}: timed out trying to allocate devices`);
     const { option } = place;
@@ -154,7 +179,11 @@ export class DeviceSearch {
     return matches;
   }
 
-  private matchSelectors(selectors: readonly DeviceSelector[] | undefined, candidate: DeviceCandidate, whose: () => string): boolean {
+  private matchSelectors(
+    selectors: readonly DeviceSelector[] | undefined,
+    candidate: DeviceCandidate,
+    whose: () => string,
+  ): boolean {
     if (!selectors?.length) return true;
     const device = this.seen.get(candidate) ?? celDevice(candidate.device, candidate.pool.driver);
     this.seen.set(candidate, device);
@@ -218,5 +247,7 @@ export class DeviceSearch {
 
 const isTainted = ({ device }: DeviceCandidate, { request }: RequestOption): boolean =>
   (device.taints ?? []).some(
-    (taint) => (taint.effect === "NoSchedule" || taint.effect === "NoExecute") && !(request.tolerations ?? []).some((one) => tolerates(one, taint)),
+    (taint) =>
+      (taint.effect === "NoSchedule" || taint.effect === "NoExecute") &&
+      !(request.tolerations ?? []).some((one) => tolerates(one, taint)),
   );

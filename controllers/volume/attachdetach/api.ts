@@ -2,10 +2,16 @@
 import type { VolumeAttachment } from "../../../client/api.js";
 
 export { CSI_DRIVERS, type CSIDriver, VOLUME_ATTACHMENTS, type VolumeAttachment } from "../../../client/api.js";
-export { type AttachableVolume, getAttachableVolume, translateToCsi, isControllerAttached } from "../../../client/helpers/attachable-volumes.js";
+export {
+  type AttachableVolume,
+  getAttachableVolume,
+  isControllerAttached,
+  translateToCsi,
+} from "../../../client/helpers/attachable-volumes.js";
 
 /** The indexes of attachments by their volume, and by their node. */
 export const BY_VOLUME = "attachments.volume";
 export const BY_NODE = "attachments.node";
-export const volumeKeys = ({ spec }: VolumeAttachment): string[] => (spec.source.persistentVolumeName ? [spec.source.persistentVolumeName] : []);
+export const volumeKeys = ({ spec }: VolumeAttachment): string[] =>
+  spec.source.persistentVolumeName ? [spec.source.persistentVolumeName] : [];
 export const nodeKeys = ({ spec }: VolumeAttachment): string[] => [spec.nodeName];

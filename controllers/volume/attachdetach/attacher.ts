@@ -1,14 +1,14 @@
 /**
- * Carries out attachments for the simulated drivers, as their external attachers do. Source: kubernetes-csi/external-attacher pkg/controller (csi_handler.go,
- * util.go).
+ * Carries out attachments for the simulated drivers, as their external attachers do. Source:
+ * kubernetes-csi/external-attacher pkg/controller (csi_handler.go, util.go).
  */
 import type { Client } from "../../../client/client.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../../client/errors.js";
-import { timestamp } from "../../../client/helpers/time.js";
 import type { ControllerContext } from "../../../client/component/types.js";
+import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import { hasFinalizer, type PersistentVolume, VOLUMES, withFinalizer, withoutFinalizer } from "../api.js";
-import type { VolumeDriver, Drivers } from "../driver/driver.js";
+import type { Drivers, VolumeDriver } from "../driver/driver.js";
 import { BY_VOLUME, VOLUME_ATTACHMENTS, type VolumeAttachment } from "./api.js";
 import type { AttachInformers } from "./reconcile.js";
 
@@ -29,7 +29,11 @@ export class ExternalAttacher {
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-attacher", "csi-attacher");
   }
 
-  private change(attachment: VolumeAttachment, change: (now: VolumeAttachment) => VolumeAttachment | undefined, subresource = ""): Promise<VolumeAttachment> {
+  private change(
+    attachment: VolumeAttachment,
+    change: (now: VolumeAttachment) => VolumeAttachment | undefined,
+    subresource = "",
+  ): Promise<VolumeAttachment> {
     return modifyIfSameUid(this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS), attachment, change, subresource);
   }
 
@@ -40,7 +44,8 @@ export class ExternalAttacher {
     if (!attachment || !driver) return;
     try {
       if (attachment.metadata.deletionTimestamp) await this.detach(attachment, driver);
-      else if (!attachment.status?.attached) await (driver.attach ? this.attach(attachment, driver) : this.agree(attachment));
+      else if (!attachment.status?.attached)
+        await (driver.attach ? this.attach(attachment, driver) : this.agree(attachment));
     } catch (error) {
       // The attachment is gone.
       if (!isNotFound(error)) throw error;
@@ -49,23 +54,34 @@ export class ExternalAttacher {
 
   /** Marks the volume as attached, for a driver without ControllerPublishVolume. Source: trivial_handler.go. */
   private async agree(attachment: VolumeAttachment): Promise<void> {
-    await this.change(attachment, (now) => (now.metadata.deletionTimestamp ? undefined : { ...now, status: { ...now.status, attached: true } }), "status");
+    await this.change(
+      attachment,
+      (now) => (now.metadata.deletionTimestamp ? undefined : { ...now, status: { ...now.status, attached: true } }),
+      "status",
+    );
   }
 
   private async attach(attachment: VolumeAttachment, driver: VolumeDriver): Promise<void> {
     const { attacher, nodeName, source } = attachment.spec;
     const finalizer = attacherFinalizer(attacher);
     try {
-      const volume = source.persistentVolumeName ? this.informers.volumes.get("", source.persistentVolumeName) : undefined;
-      if (!volume) throw new Error(`could not get PersistentVolume: persistentvolume "${source.persistentVolumeName ?? ""}" not found`);
+      const volume = source.persistentVolumeName
+        ? this.informers.volumes.get("", source.persistentVolumeName)
+        : undefined;
+      if (!volume)
+        throw new Error(
+          `could not get PersistentVolume: persistentvolume "${source.persistentVolumeName ?? ""}" not found`,
+        );
       if (!hasFinalizer(volume, finalizer)) {
-        if (volume.metadata.deletionTimestamp) throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
+        if (volume.metadata.deletionTimestamp)
+          throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
         const kept = await this.client
           .resource<PersistentVolume>(VOLUMES)
           .modify("", volume.metadata.name ?? "", (now) =>
             now.metadata.deletionTimestamp || hasFinalizer(now, finalizer) ? undefined : withFinalizer(now, finalizer),
           );
-        if (!hasFinalizer(kept, finalizer)) throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
+        if (!hasFinalizer(kept, finalizer))
+          throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
       }
       const finalized = await this.change(attachment, (now) =>
         now.metadata.deletionTimestamp || hasFinalizer(now, finalizer) ? undefined : withFinalizer(now, finalizer),
@@ -74,13 +90,23 @@ export class ExternalAttacher {
       const metadata = await driver.attach?.({ volume, node: nodeName, readOnly: false });
       await this.change(
         attachment,
-        (now) => ({ ...now, status: { attached: true, ...(metadata && Object.keys(metadata).length ? { attachmentMetadata: { ...metadata } } : {}) } }),
+        (now) => ({
+          ...now,
+          status: {
+            attached: true,
+            ...(metadata && Object.keys(metadata).length ? { attachmentMetadata: { ...metadata } } : {}),
+          },
+        }),
         "status",
       );
     } catch (error) {
       if (isNotFound(error)) throw error;
       const attachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
-      await this.change(attachment, (now) => ({ ...now, status: { ...now.status, attached: false, attachError } }), "status");
+      await this.change(
+        attachment,
+        (now) => ({ ...now, status: { ...now.status, attached: false, attachError } }),
+        "status",
+      );
       throw error;
     }
   }
@@ -91,15 +117,24 @@ export class ExternalAttacher {
     // Only another component's finalizer is left.
     if (!hasFinalizer(attachment, finalizer)) return;
     try {
-      const volume = source.persistentVolumeName ? this.informers.volumes.get("", source.persistentVolumeName) : undefined;
+      const volume = source.persistentVolumeName
+        ? this.informers.volumes.get("", source.persistentVolumeName)
+        : undefined;
       if (volume) await driver.detach?.(volume, nodeName);
     } catch (error) {
       const detachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
-      await this.change(attachment, (now) => ({ ...now, status: { attached: now.status?.attached ?? false, ...now.status, detachError } }), "status");
+      await this.change(
+        attachment,
+        (now) => ({ ...now, status: { attached: now.status?.attached ?? false, ...now.status, detachError } }),
+        "status",
+      );
       throw error;
     }
-    if (attachment.status?.attached) await this.change(attachment, (now) => ({ ...now, status: { attached: false } }), "status");
-    await this.change(attachment, (now) => (hasFinalizer(now, finalizer) ? withoutFinalizer(now, finalizer) : undefined));
+    if (attachment.status?.attached)
+      await this.change(attachment, (now) => ({ ...now, status: { attached: false } }), "status");
+    await this.change(attachment, (now) =>
+      hasFinalizer(now, finalizer) ? withoutFinalizer(now, finalizer) : undefined,
+    );
   }
 
   /** Removes the finalizer of a deleted volume once it is attached to no node. `name` is the volume's. */
@@ -108,8 +143,11 @@ export class ExternalAttacher {
     if (!volume?.metadata.deletionTimestamp || this.informers.attachments.byIndex(BY_VOLUME, name).length > 0) return;
     for (const finalizer of volume.metadata.finalizers ?? []) {
       if (!finalizer.startsWith("external-attacher/")) continue;
-      const detached = (now: PersistentVolume): PersistentVolume | undefined => (hasFinalizer(now, finalizer) ? withoutFinalizer(now, finalizer) : undefined);
-      await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, detached).catch(ignoreErrors(isNotFound));
+      const detached = (now: PersistentVolume): PersistentVolume | undefined =>
+        hasFinalizer(now, finalizer) ? withoutFinalizer(now, finalizer) : undefined;
+      await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, detached).catch(
+        ignoreErrors(isNotFound),
+      );
     }
   }
 }

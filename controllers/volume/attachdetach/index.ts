@@ -1,13 +1,14 @@
 /**
- * Attaches volumes of CSI drivers to the nodes of the pods that use them, and detaches them afterwards. Pods without claims cost nothing: indexes lead from
- * claims to pods, and from nodes to attachments.
+ * Attaches volumes of CSI drivers to the nodes of the pods that use them, and detaches them afterwards. Pods without
+ * claims cost nothing: indexes lead from claims to pods, and from nodes to attachments.
  */
-import { CHANGES_ONLY } from "../../../client/client.js";
+
 import { keyOf } from "../../../client/api.js";
+import { CHANGES_ONLY } from "../../../client/client.js";
+import type { Controller, WorkQueue } from "../../../client/component/types.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { indexByNode } from "../../../client/helpers/pod-util.js";
 import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
-import type { Controller, WorkQueue } from "../../../client/component/types.js";
 import {
   CLAIMS,
   claimKeysOf,
@@ -27,9 +28,9 @@ import {
   BY_VOLUME,
   CSI_DRIVERS,
   type CSIDriver,
-  translateToCsi,
   isControllerAttached,
   nodeKeys,
+  translateToCsi,
   VOLUME_ATTACHMENTS,
   type VolumeAttachment,
   volumeKeys,
@@ -61,7 +62,10 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
     const volumeQueue = queue("attachdetach volumes", (key) => controller.syncVolume(key));
     const nodeQueue = queue("attachdetach nodes", async (key) => void (await controller.syncNode(key)));
-    const attachQueue = queue("external-attacher attachments", async (key) => void (await attacher.syncAttachment(key)));
+    const attachQueue = queue(
+      "external-attacher attachments",
+      async (key) => void (await attacher.syncAttachment(key)),
+    );
     const releaseQueue = queue("external-attacher volumes", async (key) => void (await attacher.syncVolume(key)));
 
     const lookAtPod = (pod: Pod): void => {
@@ -73,7 +77,8 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       }
     };
     const lookAtNode = (name: string): void => {
-      for (const attachment of attachments.byIndex(BY_NODE, name)) for (const volume of volumeKeys(attachment)) volumeQueue.add(volume);
+      for (const attachment of attachments.byIndex(BY_NODE, name))
+        for (const volume of volumeKeys(attachment)) volumeQueue.add(volume);
     };
     const lookAtVolume = (volume: PersistentVolume): void => {
       if (!translateToCsi(volume)) return;
@@ -81,7 +86,11 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       if (volume.metadata.deletionTimestamp) releaseQueue.add(volume.metadata.name ?? "");
     };
     const lookAtClaim = (claim: PersistentVolumeClaim): void => {
-      if (claim.spec.volumeName && claim.status?.phase === "Bound" && pods.byIndex(PODS_BY_CLAIM, keyOf(claim)).length > 0)
+      if (
+        claim.spec.volumeName &&
+        claim.status?.phase === "Bound" &&
+        pods.byIndex(PODS_BY_CLAIM, keyOf(claim)).length > 0
+      )
         volumeQueue.add(claim.spec.volumeName);
     };
     const lookAtAttachment = (attachment: VolumeAttachment): void => {
@@ -90,7 +99,8 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       attachQueue.add(attachment.metadata.name ?? "");
     };
     const lookAtDriver = (driver: CSIDriver): void => {
-      for (const volume of volumes.list()) if (translateToCsi(volume)?.driver === driver.metadata.name) lookAtVolume(volume);
+      for (const volume of volumes.list())
+        if (translateToCsi(volume)?.driver === driver.metadata.name) lookAtVolume(volume);
     };
     const taints = (node: Node): string => (node.spec.taints ?? []).map((taint) => taint.key).join();
     const inUse = (node: Node): string => (node.status?.volumesInUse ?? []).join();
@@ -112,8 +122,10 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
           },
           update(node, old) {
             const name = node.metadata.name ?? "";
-            if (isControllerAttached(node) !== isControllerAttached(old)) for (const pod of podsOn(name)) lookAtPod(pod);
-            if (inUse(node) !== inUse(old) || isNodeReady(node) !== isNodeReady(old) || taints(node) !== taints(old)) lookAtNode(name);
+            if (isControllerAttached(node) !== isControllerAttached(old))
+              for (const pod of podsOn(name)) lookAtPod(pod);
+            if (inUse(node) !== inUse(old) || isNodeReady(node) !== isNodeReady(old) || taints(node) !== taints(old))
+              lookAtNode(name);
           },
           delete: (node) => lookAtNode(node.metadata.name ?? ""),
         },

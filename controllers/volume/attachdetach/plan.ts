@@ -1,6 +1,7 @@
 /**
- * Which volume must be attached to which node. Pure. Sources: pkg/controller/volume/attachdetach/reconciler/reconciler.go,
- * pkg/controller/volume/attachdetach/util, pkg/volume/util (IsMultiAttachAllowed), pkg/volume/csi/csi_attacher.go.
+ * Which volume must be attached to which node. Pure. Sources:
+ * pkg/controller/volume/attachdetach/reconciler/reconciler.go, pkg/controller/volume/attachdetach/util, pkg/volume/util
+ * (IsMultiAttachAllowed), pkg/volume/csi/csi_attacher.go.
  */
 import { createHash } from "node:crypto";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
@@ -20,7 +21,10 @@ const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 export const attachmentName = ({ driver, handle }: AttachableVolume, node: string): string =>
   `csi-${createHash("sha256").update(`${handle}${driver}${node}`).digest("hex")}`;
 
-/** Whether a pod needs its volumes on its node. It does not when it has ended, or is being deleted and no container runs. Source: IsPodTerminated. */
+/**
+ * Whether a pod needs its volumes on its node. It does not when it has ended, or is being deleted and no container
+ * runs. Source: IsPodTerminated.
+ */
 export function needsVolumes(pod: Pod): boolean {
   if (!pod.spec.nodeName || isPodTerminal(pod)) return false;
   if (!isTerminating(pod)) return true;
@@ -33,7 +37,8 @@ export function allowsMultiAttach({ spec: { accessModes = [] } }: PersistentVolu
 }
 
 /** Whether the node's status lists the volume as in use; false for a node that is gone. */
-export const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): boolean => node?.status?.volumesInUse?.includes(uniqueName) ?? false;
+export const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): boolean =>
+  node?.status?.volumesInUse?.includes(uniqueName) ?? false;
 
 export interface AttachFacts {
   readonly volume: PersistentVolume;
@@ -60,7 +65,9 @@ export interface AttachPlan {
 
 /** Pods of other namespaces are counted, but not named. Source: reportMultiAttachError. */
 function refusal(volume: PersistentVolume, pod: Pod, users: readonly Pod[]): string {
-  const local = users.filter((user) => user.metadata.namespace === pod.metadata.namespace).map((user) => user.metadata.name);
+  const local = users
+    .filter((user) => user.metadata.namespace === pod.metadata.namespace)
+    .map((user) => user.metadata.name);
   const others = users.length - local.length;
   const elsewhere = `${others} pod(s) in different namespaces`;
   let why = "Volume is already exclusively attached to one node and can't be attached to another";
@@ -79,7 +86,8 @@ function detachWait(attachment: VolumeAttachment, facts: AttachFacts): number | 
 }
 
 const byAge = (a: Pod, b: Pod): number =>
-  (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") || keyOf(a).localeCompare(keyOf(b));
+  (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") ||
+  keyOf(a).localeCompare(keyOf(b));
 
 /** Detaches come first, so that a volume whose pod has moved is free for its new node. */
 export function planAttachments(facts: AttachFacts): AttachPlan {
@@ -103,7 +111,8 @@ export function planAttachments(facts: AttachFacts): AttachPlan {
   if (allowsMultiAttach(volume)) return { ...plan, attach: missing };
   if (attachments.length === 0) return { ...plan, attach: missing.slice(0, 1) };
   // While the volume is being attached or detached, no other step starts, and no Event is written.
-  if (attachments.some((a) => a.metadata.deletionTimestamp || !a.status?.attached || detach.includes(a))) return { ...plan, attach: [] };
+  if (attachments.some((a) => a.metadata.deletionTimestamp || !a.status?.attached || detach.includes(a)))
+    return { ...plan, attach: [] };
   const refuse = missing.map((node) => ({
     node,
     texts: (wanted.get(node) ?? []).map((pod): readonly [Pod, string] => {
@@ -128,10 +137,13 @@ export interface AttachedVolume {
 }
 
 /**
- * The new list of attached volumes for a Node's status, with new ones last; undefined when the list is right already. Source:
- * statusupdater/node_status_updater.go.
+ * The new list of attached volumes for a Node's status, with new ones last; undefined when the list is right already.
+ * Source: statusupdater/node_status_updater.go.
  */
-export function volumesAttached(listed: readonly AttachedVolume[] | undefined, attached: readonly string[]): AttachedVolume[] | undefined {
+export function volumesAttached(
+  listed: readonly AttachedVolume[] | undefined,
+  attached: readonly string[],
+): AttachedVolume[] | undefined {
   const before = listed ?? [];
   const kept = before.filter(({ name }) => attached.includes(name));
   const added = attached.filter((name) => !before.some((v) => v.name === name));

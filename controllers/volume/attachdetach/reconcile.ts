@@ -1,18 +1,28 @@
-/** Makes and deletes VolumeAttachments, writes Events about them, and keeps the list of attached volumes in the Nodes' status. */
+/**
+ * Makes and deletes VolumeAttachments, writes Events about them, and keeps the list of attached volumes in the Nodes'
+ * status.
+ */
 import type { Client, Informer } from "../../../client/client.js";
 import { controllerClient } from "../../../client/component/context.js";
-import { isAlreadyExists, isNotFound, ignoreErrors } from "../../../client/errors.js";
+import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
+import { ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import { parseTime } from "../../../client/helpers/time.js";
-import type { ControllerContext, ReconcileResult, EventRecorder } from "../../../client/component/types.js";
-import { NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS_BY_CLAIM, type Pod } from "../api.js";
+import {
+  NODES,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS_BY_CLAIM,
+  type Pod,
+} from "../api.js";
 import {
   type AttachableVolume,
-  getAttachableVolume,
   BY_NODE,
   BY_VOLUME,
   type CSIDriver,
-  translateToCsi,
+  getAttachableVolume,
   isControllerAttached,
+  translateToCsi,
   VOLUME_ATTACHMENTS,
   type VolumeAttachment,
 } from "./api.js";
@@ -31,7 +41,8 @@ const nameOf = (object: { metadata: { name?: string } }): string => object.metad
 
 /** Attachments that other clients made under other names are not changed. */
 const isOurs = (attachment: VolumeAttachment, attachable: AttachableVolume): boolean =>
-  nameOf(attachment) === attachmentName(attachable, attachment.spec.nodeName) && attachment.spec.attacher === attachable.driver;
+  nameOf(attachment) === attachmentName(attachable, attachment.spec.nodeName) &&
+  attachment.spec.attacher === attachable.driver;
 
 export class AttachDetach {
   private readonly client: Client;
@@ -54,16 +65,24 @@ export class AttachDetach {
   }
 
   /**
-   * Pods that need the volume on nodes where the controller attaches volumes. Only a claim that is bound to this volume counts. Source: util.go
-   * getPVCFromPVCExtractPV.
+   * Pods that need the volume on nodes where the controller attaches volumes. Only a claim that is bound to this volume
+   * counts. Source: util.go getPVCFromPVCExtractPV.
    */
   private usersOf(volume: PersistentVolume): Pod[] {
     const ref = volume.spec.claimRef;
     const claim = ref && this.informers.claims.get(ref.namespace ?? "", ref.name ?? "");
-    if (!claim || claim.metadata.uid !== ref.uid || claim.spec.volumeName !== nameOf(volume) || claim.status?.phase !== "Bound") return [];
+    if (
+      !claim ||
+      claim.metadata.uid !== ref.uid ||
+      claim.spec.volumeName !== nameOf(volume) ||
+      claim.status?.phase !== "Bound"
+    )
+      return [];
     return this.informers.pods
       .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
-      .filter((pod) => needsVolumes(pod) && isControllerAttached(this.informers.nodes.get("", pod.spec.nodeName ?? "")));
+      .filter(
+        (pod) => needsVolumes(pod) && isControllerAttached(this.informers.nodes.get("", pod.spec.nodeName ?? "")),
+      );
   }
 
   private tell(pod: Pod, type: "Normal" | "Warning", reason: string, text: string): void {
@@ -89,11 +108,21 @@ export class AttachDetach {
       else if (!this.unneeded.has(nameOf(a))) this.unneeded.set(nameOf(a), now);
     }
     const unneededSince = (a: VolumeAttachment): number => this.unneeded.get(nameOf(a)) ?? now;
-    const plan = planAttachments({ volume, attachable: known, pods, attachments: ours, node: (n) => nodes.get("", n), unneededSince, now });
+    const plan = planAttachments({
+      volume,
+      attachable: known,
+      pods,
+      attachments: ours,
+      node: (n) => nodes.get("", n),
+      unneededSince,
+      now,
+    });
     for (const attachment of plan.detach) await this.detach(attachment, known);
     for (const node of plan.attach) await this.attach(volume, known, node);
     // The Event is written once, for as long as the node's pods wait.
-    const told = new Set([...(this.refused.get(name) ?? [])].filter((node) => pods.some((pod) => pod.spec.nodeName === node)));
+    const told = new Set(
+      [...(this.refused.get(name) ?? [])].filter((node) => pods.some((pod) => pod.spec.nodeName === node)),
+    );
     for (const { node, texts } of plan.refuse) {
       if (!told.has(node)) for (const [pod, text] of texts) this.tell(pod, "Warning", "FailedAttachVolume", text);
       told.add(node);
@@ -103,7 +132,9 @@ export class AttachDetach {
     else this.refused.delete(name);
     const waits = ours.map((a) => this.watchAttempt(a, volume, known, pods));
     const again = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...waits);
-    return Number.isFinite(again) ? { requeueAfterMs: again, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) } : undefined;
+    return Number.isFinite(again)
+      ? { requeueAfterMs: again, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
+      : undefined;
   }
 
   private async attach(volume: PersistentVolume, attachable: AttachableVolume, node: string): Promise<void> {
@@ -113,7 +144,10 @@ export class AttachDetach {
       metadata: { name: attachmentName(attachable, node) },
       spec: { attacher: attachable.driver, nodeName: node, source: { persistentVolumeName: nameOf(volume) } },
     };
-    await this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS).create("", attachment).catch(ignoreErrors(isAlreadyExists));
+    await this.client
+      .resource<VolumeAttachment>(VOLUME_ATTACHMENTS)
+      .create("", attachment)
+      .catch(ignoreErrors(isAlreadyExists));
   }
 
   /** Removes the volume from the node's status first, so that the kubelet stops using it. */
@@ -121,16 +155,28 @@ export class AttachDetach {
     const name = nameOf(attachment);
     this.leaving.add(name);
     try {
-      await this.list(attachment.spec.nodeName, (attached) => attached.filter((other) => other !== attachable.uniqueName));
-      await this.client.resource(VOLUME_ATTACHMENTS).delete("", name, { preconditions: { uid: attachment.metadata.uid } });
+      await this.list(attachment.spec.nodeName, (attached) =>
+        attached.filter((other) => other !== attachable.uniqueName),
+      );
+      await this.client
+        .resource(VOLUME_ATTACHMENTS)
+        .delete("", name, { preconditions: { uid: attachment.metadata.uid } });
     } catch (error) {
       this.leaving.delete(name);
       if (!isNotFound(error)) throw error;
     }
   }
 
-  /** Writes Events about an attachment that fails, or that its driver does not answer. Returns the milliseconds until the next Event. */
-  private watchAttempt(attachment: VolumeAttachment, volume: PersistentVolume, { driver, handle }: AttachableVolume, pods: readonly Pod[]): number {
+  /**
+   * Writes Events about an attachment that fails, or that its driver does not answer. Returns the milliseconds until
+   * the next Event.
+   */
+  private watchAttempt(
+    attachment: VolumeAttachment,
+    volume: PersistentVolume,
+    { driver, handle }: AttachableVolume,
+    pods: readonly Pod[],
+  ): number {
     const name = nameOf(attachment);
     const users = pods.filter((pod) => pod.spec.nodeName === attachment.spec.nodeName);
     if (attachment.status?.attached || attachment.metadata.deletionTimestamp || users.length === 0) {
@@ -139,7 +185,13 @@ export class AttachDetach {
       return Number.POSITIVE_INFINITY;
     }
     const fail = (why: string): void => {
-      for (const pod of users) this.tell(pod, "Warning", "FailedAttachVolume", `AttachVolume.Attach failed for volume "${nameOf(volume)}" : ${why}`);
+      for (const pod of users)
+        this.tell(
+          pod,
+          "Warning",
+          "FailedAttachVolume",
+          `AttachVolume.Attach failed for volume "${nameOf(volume)}" : ${why}`,
+        );
     };
     const error = attachment.status?.attachError;
     const failure = `${error?.time} ${error?.message}`;
@@ -183,14 +235,27 @@ export class AttachDetach {
     for (const a of this.informers.attachments.byIndex(BY_NODE, name)) {
       const volume = this.informers.volumes.get("", a.spec.source.persistentVolumeName ?? "");
       const attachable = volume && translateToCsi(volume);
-      if (!volume || !attachable || !isOurs(a, attachable) || !a.status?.attached || a.metadata.deletionTimestamp || this.leaving.has(nameOf(a))) continue;
+      if (
+        !volume ||
+        !attachable ||
+        !isOurs(a, attachable) ||
+        !a.status?.attached ||
+        a.metadata.deletionTimestamp ||
+        this.leaving.has(nameOf(a))
+      )
+        continue;
       attached.set(attachable.uniqueName, volume);
     }
     if (!node || !volumesAttached(node.status?.volumesAttached, [...attached.keys()])) return;
     for (const [uniqueName, volume] of attached) {
       if (node.status?.volumesAttached?.some((v) => v.name === uniqueName)) continue;
       for (const pod of this.usersOf(volume).filter((p) => p.spec.nodeName === name))
-        this.tell(pod, "Normal", "SuccessfulAttachVolume", `AttachVolume.Attach succeeded for volume "${nameOf(volume)}" `);
+        this.tell(
+          pod,
+          "Normal",
+          "SuccessfulAttachVolume",
+          `AttachVolume.Attach succeeded for volume "${nameOf(volume)}" `,
+        );
     }
     await this.list(name, () => [...attached.keys()]);
   }

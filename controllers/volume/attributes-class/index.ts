@@ -1,19 +1,32 @@
 /** Protects a VolumeAttributesClass while a claim or a volume names it. Source: pkg/controller/volume/vacprotection. */
-import { isNotFound, ignoreErrors } from "../../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+
 import type { Controller } from "../../../client/component/types.js";
-import { ATTRIBUTES_CLASSES, type AttributesClass, CLAIMS, type PersistentVolume, type PersistentVolumeClaim, VOLUMES } from "../api.js";
+import { ignoreErrors, isNotFound } from "../../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import {
+  ATTRIBUTES_CLASSES,
+  type AttributesClass,
+  CLAIMS,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  VOLUMES,
+} from "../api.js";
 
 const FINALIZER = "kubernetes.io/vac-protection";
 const INDEX = "volume.attributesclass";
 
 /** Names of the classes that a claim has, had, or asks for. */
 export function claimClasses({ spec, status }: Pick<PersistentVolumeClaim, "spec" | "status">): string[] {
-  const names = [spec?.volumeAttributesClassName, status?.currentVolumeAttributesClassName, status?.modifyVolumeStatus?.targetVolumeAttributesClassName];
+  const names = [
+    spec?.volumeAttributesClassName,
+    status?.currentVolumeAttributesClassName,
+    status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
+  ];
   return [...new Set(names.flatMap((name) => name || []))];
 }
 
-const volumeClasses = ({ spec }: PersistentVolume): string[] => (spec?.volumeAttributesClassName ? [spec.volumeAttributesClassName] : []);
+const volumeClasses = ({ spec }: PersistentVolume): string[] =>
+  spec?.volumeAttributesClassName ? [spec.volumeAttributesClassName] : [];
 
 /** The finalizers that a class needs; undefined when they are right. */
 export function planFinalizers(attributesClass: AttributesClass, used: boolean): string[] | undefined {
@@ -26,13 +39,17 @@ export function planFinalizers(attributesClass: AttributesClass, used: boolean):
 export const attributesClassProtectionController: Controller = {
   name: "volumeattributesclass-protection-controller",
   start(ctx) {
-    const client = ctx.client.as("system:serviceaccount:kube-system:volumeattributesclass-protection-controller", "kube-controller-manager");
+    const client = ctx.client.as(
+      "system:serviceaccount:kube-system:volumeattributesclass-protection-controller",
+      "kube-controller-manager",
+    );
     const classes = ctx.informers.informer<AttributesClass>(ATTRIBUTES_CLASSES);
     const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
     const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
     claims.addIndex(INDEX, claimClasses);
     volumes.addIndex(INDEX, volumeClasses);
-    const inUse = (name: string): boolean => claims.byIndex(INDEX, name).length > 0 || volumes.byIndex(INDEX, name).length > 0;
+    const inUse = (name: string): boolean =>
+      claims.byIndex(INDEX, name).length > 0 || volumes.byIndex(INDEX, name).length > 0;
     const queue = createWorkQueue(ctx, {
       name: "vacprotection",
       reconcile: async (name) => {

@@ -1,4 +1,7 @@
-/** What the binder does with one claim or one volume. Pure. Source: pkg/controller/volume/persistentvolume/pv_controller.go. */
+/**
+ * What the binder does with one claim or one volume. Pure. Source:
+ * pkg/controller/volume/persistentvolume/pv_controller.go.
+ */
 import {
   annotation,
   BETA_CLASS,
@@ -53,22 +56,41 @@ export type ClaimAction =
   | { readonly do: "fail"; readonly note: BinderEvent; readonly error: string };
 
 /** Whether the claim's class binds volumes only once a pod uses the claim. False for a missing class. */
-const delaysBinding = (claim: PersistentVolumeClaim, storageClass: (name: string) => StorageClass | undefined): boolean => {
+const delaysBinding = (
+  claim: PersistentVolumeClaim,
+  storageClass: (name: string) => StorageClass | undefined,
+): boolean => {
   const name = claimClass(claim);
   return name !== "" && storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
 };
 
-/** The class for claims that name none: the newest with the default annotation, by name among equals. Source: pkg/volume/util GetDefaultClass. */
+/**
+ * The class for claims that name none: the newest with the default annotation, by name among equals. Source:
+ * pkg/volume/util GetDefaultClass.
+ */
 export function defaultClass(classes: readonly StorageClass[]): StorageClass | undefined {
-  const marked = classes.filter((c) => annotation(c, DEFAULT_CLASS) === "true" || annotation(c, BETA_DEFAULT_CLASS) === "true");
+  const marked = classes.filter(
+    (c) => annotation(c, DEFAULT_CLASS) === "true" || annotation(c, BETA_DEFAULT_CLASS) === "true",
+  );
   const made = (c: StorageClass): string => c.metadata.creationTimestamp ?? "";
   const name = (c: StorageClass): string => c.metadata.name ?? "";
-  return [...marked].sort((a, b) => (made(a) === made(b) ? (name(a) < name(b) ? -1 : 1) : made(a) > made(b) ? -1 : 1))[0];
+  return [...marked].sort((a, b) =>
+    made(a) === made(b) ? (name(a) < name(b) ? -1 : 1) : made(a) > made(b) ? -1 : 1,
+  )[0];
 }
 
 const waitNote = (pods: readonly string[]): BinderEvent => {
-  if (pods.length === 0) return { type: "Normal", reason: "WaitForFirstConsumer", message: "waiting for first consumer to be created before binding" };
-  return { type: "Normal", reason: "WaitForPodScheduled", message: `waiting for pod${pods.length > 1 ? "s" : ""} ${pods.join(",")} to be scheduled` };
+  if (pods.length === 0)
+    return {
+      type: "Normal",
+      reason: "WaitForFirstConsumer",
+      message: "waiting for first consumer to be created before binding",
+    };
+  return {
+    type: "Normal",
+    reason: "WaitForPodScheduled",
+    message: `waiting for pod${pods.length > 1 ? "s" : ""} ${pods.join(",")} to be scheduled`,
+  };
 };
 
 function planUnbound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimAction {
@@ -86,7 +108,11 @@ function planUnbound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimActi
     if (className !== "") return { do: "provision", storageClass: facts.storageClass(className), className };
     return {
       do: "pending",
-      note: { type: "Normal", reason: "FailedBinding", message: "no persistent volumes available for this claim and no storage class is set" },
+      note: {
+        type: "Normal",
+        reason: "FailedBinding",
+        message: "no persistent volumes available for this claim and no storage class is set",
+      },
     };
   }
   const volume = facts.volume(wanted);
@@ -94,21 +120,40 @@ function planUnbound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimActi
   if (!volume.spec.claimRef) {
     const why = volumeMismatch(volume, claim);
     if (why === undefined) return { do: "bind", volume };
-    return { do: "pending", note: { type: "Warning", reason: "VolumeMismatch", message: `Cannot bind to requested volume "${volume.metadata.name}": ${why}` } };
+    return {
+      do: "pending",
+      note: {
+        type: "Warning",
+        reason: "VolumeMismatch",
+        message: `Cannot bind to requested volume "${volume.metadata.name}": ${why}`,
+      },
+    };
   }
   if (isVolumeBoundToClaim(volume, claim)) return { do: "bind", volume };
-  const note: BinderEvent = { type: "Warning", reason: "FailedBinding", message: `volume "${volume.metadata.name}" already bound to a different claim.` };
+  const note: BinderEvent = {
+    type: "Warning",
+    reason: "FailedBinding",
+    message: `volume "${volume.metadata.name}" already bound to a different claim.`,
+  };
   // When the controller had bound the claim, a client has removed bind-completed from it, which is an error.
   if (!hasAnnotation(claim, BOUND_BY_CONTROLLER)) return { do: "pending", note };
   const { namespace, name } = volume.spec.claimRef;
   const key = `${claim.metadata.namespace}/${claim.metadata.name}`;
-  return { do: "fail", note, error: `invalid binding of claim "${key}" to volume "${wanted}": volume already claimed by "${namespace}/${name}"` };
+  return {
+    do: "fail",
+    note,
+    error: `invalid binding of claim "${key}" to volume "${wanted}": volume already claimed by "${namespace}/${name}"`,
+  };
 }
 
-const lost = (reason: string, message: string): ClaimAction => ({ do: "lost", note: { type: "Warning", reason, message } });
+const lost = (reason: string, message: string): ClaimAction => ({
+  do: "lost",
+  note: { type: "Warning", reason, message },
+});
 
 function planBound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimAction {
-  if (!claim.spec.volumeName) return lost("ClaimLost", "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
+  if (!claim.spec.volumeName)
+    return lost("ClaimLost", "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
   const volume = facts.volume(claim.spec.volumeName);
   if (!volume) return lost("ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
   if (!volume.spec.claimRef || volume.spec.claimRef.uid === claim.metadata.uid) return { do: "bind", volume };
@@ -152,11 +197,15 @@ export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClai
     };
   }
   if (claim.spec.volumeName === volumeName) return { do: "phase", phase: "Bound" };
-  if (hasAnnotation(volume, PROVISIONED_BY) && volume.spec.persistentVolumeReclaimPolicy === "Delete") return { do: "reclaim" };
+  if (hasAnnotation(volume, PROVISIONED_BY) && volume.spec.persistentVolumeReclaimPolicy === "Delete")
+    return { do: "reclaim" };
   return { do: "unbind" };
 }
 
-/** Whether the volume may be reclaimed: its claim is gone, was replaced, or is bound to another volume. Source: isVolumeReleased. */
+/**
+ * Whether the volume may be reclaimed: its claim is gone, was replaced, or is bound to another volume. Source:
+ * isVolumeReleased.
+ */
 export function isVolumeReleased(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): boolean {
   const ref = volume.spec.claimRef;
   if (!ref?.uid) return false;
@@ -164,23 +213,33 @@ export function isVolumeReleased(volume: PersistentVolume, claim: PersistentVolu
   return !!claim.spec.volumeName && claim.spec.volumeName !== volume.metadata.name;
 }
 
-/** The annotations of a claim or volume with the right migrated-to; undefined when nothing changes. Source: updateMigrationAnnotations. */
+/**
+ * The annotations of a claim or volume with the right migrated-to; undefined when nothing changes. Source:
+ * updateMigrationAnnotations.
+ */
 export function migrationAnnotations(
   object: { metadata: { annotations?: Record<string, string> } },
   of: "claim" | "volume",
 ): Record<string, string> | undefined {
   const annotations = object.metadata.annotations;
   if (!annotations) return undefined;
-  const provisioner = of === "claim" ? (annotations[STORAGE_PROVISIONER] ?? annotations[BETA_STORAGE_PROVISIONER]) : annotations[PROVISIONED_BY];
+  const provisioner =
+    of === "claim"
+      ? (annotations[STORAGE_PROVISIONER] ?? annotations[BETA_STORAGE_PROVISIONER])
+      : annotations[PROVISIONED_BY];
   if (provisioner === undefined) return undefined;
   const driver = migratedDriver(provisioner);
-  if (driver !== undefined) return annotations[MIGRATED_TO] === driver ? undefined : { ...annotations, [MIGRATED_TO]: driver };
+  if (driver !== undefined)
+    return annotations[MIGRATED_TO] === driver ? undefined : { ...annotations, [MIGRATED_TO]: driver };
   if (!annotations[MIGRATED_TO]) return undefined;
   const { [MIGRATED_TO]: _, ...rest } = annotations;
   return rest;
 }
 
-/** The finalizers that a provisioned volume needs for its reclaim policy; undefined when they are right. Source: modifyDeletionFinalizers. */
+/**
+ * The finalizers that a provisioned volume needs for its reclaim policy; undefined when they are right. Source:
+ * modifyDeletionFinalizers.
+ */
 export function deletionFinalizers(volume: PersistentVolume): string[] | undefined {
   const provisioner = annotation(volume, PROVISIONED_BY);
   if (provisioner === undefined) return undefined;
@@ -201,5 +260,7 @@ export function deletionFinalizers(volume: PersistentVolume): string[] | undefin
 export const waitingKeys = (claim: PersistentVolumeClaim): string[] => {
   if (hasAnnotation(claim, BIND_COMPLETED)) return [];
   if (claim.spec.volumeName) return [`volume:${claim.spec.volumeName}`];
-  return claimHasClass(claim) ? [`class:${annotation(claim, BETA_CLASS) ?? claim.spec.storageClassName ?? ""}`] : ["class:", "no-class"];
+  return claimHasClass(claim)
+    ? [`class:${annotation(claim, BETA_CLASS) ?? claim.spec.storageClassName ?? ""}`]
+    : ["class:", "no-class"];
 };

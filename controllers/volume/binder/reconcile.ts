@@ -1,10 +1,10 @@
 /** Carries out the binder's plans: syncClaim, syncVolume, reclaiming, and the in-tree provisioner. */
 
 import type { Client, Informer } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, errorMessage } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
-import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
+import { errorMessage, isAlreadyExists, isNotFound } from "../../../client/errors.js";
+import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import {
   annotation,
   asClaim,
@@ -33,7 +33,14 @@ import type { Directories } from "../provisioner/directory.js";
 import { deleteHostPath, HOST_PATH, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
 import { aboutClaim, aboutVolume, failedFor, waitsForProvisioner } from "../words.js";
 import { createWriter, type VolumeWriter } from "../write.js";
-import { type ClaimFacts, deletionFinalizers, isVolumeReleased, migrationAnnotations, planClaim, planVolume } from "./plan.js";
+import {
+  type ClaimFacts,
+  deletionFinalizers,
+  isVolumeReleased,
+  migrationAnnotations,
+  planClaim,
+  planVolume,
+} from "./plan.js";
 
 interface BinderInformers {
   readonly claims: Informer<PersistentVolumeClaim>;
@@ -59,7 +66,10 @@ export class Binder {
     /** Puts a claim into the queue again. */
     private readonly enqueueClaim: (key: string) => void,
   ) {
-    this.client = ctx.client.as("system:serviceaccount:kube-system:persistent-volume-binder", "kube-controller-manager");
+    this.client = ctx.client.as(
+      "system:serviceaccount:kube-system:persistent-volume-binder",
+      "kube-controller-manager",
+    );
     this.write = createWriter(this.client);
     this.events = ctx.recorder("persistentvolume-controller");
     this.claimNotes = ctx.journal.notes("persistentvolume-controller", "PersistentVolumeClaim");
@@ -86,7 +96,8 @@ export class Binder {
       });
     const facts = this.facts(claim);
     const action = planClaim(claim, facts);
-    const held = action.do === "bind" ? undefined : aboutClaim(claim, action, action.do === "pending" ? facts.waitingPods() : []);
+    const held =
+      action.do === "bind" ? undefined : aboutClaim(claim, action, action.do === "pending" ? facts.waitingPods() : []);
     this.claimNotes.state(key, held && [held]);
     switch (action.do) {
       case "bind":
@@ -104,7 +115,9 @@ export class Binder {
       }
       case "assign-class":
         await this.write.claim(claim, (now) =>
-          now.spec.storageClassName === undefined ? { ...now, spec: { ...now.spec, storageClassName: action.storageClass } } : undefined,
+          now.spec.storageClassName === undefined
+            ? { ...now, spec: { ...now.spec, storageClassName: action.storageClass } }
+            : undefined,
         );
         return;
       case "provision":
@@ -126,7 +139,10 @@ export class Binder {
         const annotations = migrationAnnotations(now, "volume");
         const finalizers = deletionFinalizers(now);
         return annotations || finalizers
-          ? { ...now, metadata: { ...now.metadata, ...(annotations && { annotations }), ...(finalizers && { finalizers }) } }
+          ? {
+              ...now,
+              metadata: { ...now.metadata, ...(annotations && { annotations }), ...(finalizers && { finalizers }) },
+            }
           : undefined;
       });
     const claim = this.claimOf(volume);
@@ -149,7 +165,8 @@ export class Binder {
         return;
       case "reclaim":
         // The phase Failed stays visible while the controller tries to reclaim the volume again.
-        if (volume.status?.phase !== "Released" && volume.status?.phase !== "Failed") volume = (await this.write.volumePhase(volume, "Released")).volume;
+        if (volume.status?.phase !== "Released" && volume.status?.phase !== "Failed")
+          volume = (await this.write.volumePhase(volume, "Released")).volume;
         return this.reclaim(volume).finally(() => {
           const now = this.informers.volumes.get("", name);
           const left = now && aboutVolume(now, action);
@@ -158,7 +175,10 @@ export class Binder {
     }
   }
 
-  /** Writes volume and claim, each with spec before status. After an error, the next sync completes the binding. Source: pv_controller.go bind. */
+  /**
+   * Writes volume and claim, each with spec before status. After an error, the next sync completes the binding. Source:
+   * pv_controller.go bind.
+   */
   private async bind(planned: PersistentVolume, plannedClaim: PersistentVolumeClaim): Promise<void> {
     const bound = await this.write.bindVolume(planned, plannedClaim);
     const { volume } = await this.write.volumePhase(bound, "Bound");
@@ -187,17 +207,27 @@ export class Binder {
     return ref?.namespace && ref.name ? this.informers.claims.get(ref.namespace, ref.name) : undefined;
   }
 
-  private note(claim: PersistentVolumeClaim, note: { type: "Normal" | "Warning"; reason: string; message: string }): void {
+  private note(
+    claim: PersistentVolumeClaim,
+    note: { type: "Normal" | "Warning"; reason: string; message: string },
+  ): void {
     this.events.event(asClaim(claim), note.type, note.reason, note.message);
   }
-  private noteVolume(volume: PersistentVolume, note: { type: "Normal" | "Warning"; reason: string; message: string }): void {
+  private noteVolume(
+    volume: PersistentVolume,
+    note: { type: "Normal" | "Warning"; reason: string; message: string },
+  ): void {
     this.events.event(asVolume(volume), note.type, note.reason, note.message);
   }
   private failed(claim: PersistentVolumeClaim, message: string): void {
     this.note(claim, { type: "Warning", reason: "ProvisioningFailed", message });
   }
 
-  private async provision(claim: PersistentVolumeClaim, storageClass: StorageClass | undefined, className: string): Promise<void> {
+  private async provision(
+    claim: PersistentVolumeClaim,
+    storageClass: StorageClass | undefined,
+    className: string,
+  ): Promise<void> {
     if (!storageClass) return this.failed(claim, `storageclass.storage.k8s.io "${className}" not found`);
     const { provisioner } = storageClass;
     if (provisioner === HOST_PATH) return this.provisionHostPath(claim, storageClass);
@@ -220,8 +250,18 @@ export class Binder {
   private setProvisioner(claim: PersistentVolumeClaim, provisioner: string): Promise<PersistentVolumeClaim> {
     if (annotation(claim, STORAGE_PROVISIONER) === provisioner) return Promise.resolve(claim);
     return this.write.claim(claim, (now) => {
-      const annotations: Record<string, string> = { ...now.metadata.annotations, [BETA_STORAGE_PROVISIONER]: provisioner, [STORAGE_PROVISIONER]: provisioner };
-      return { ...now, metadata: { ...now.metadata, annotations: migrationAnnotations({ metadata: { annotations } }, "claim") ?? annotations } };
+      const annotations: Record<string, string> = {
+        ...now.metadata.annotations,
+        [BETA_STORAGE_PROVISIONER]: provisioner,
+        [STORAGE_PROVISIONER]: provisioner,
+      };
+      return {
+        ...now,
+        metadata: {
+          ...now.metadata,
+          annotations: migrationAnnotations({ metadata: { annotations } }, "claim") ?? annotations,
+        },
+      };
     });
   }
 
@@ -236,7 +276,10 @@ export class Binder {
     if (this.informers.volumes.get("", name)) return;
     if (storageClass.mountOptions?.length) {
       const options = storageClass.mountOptions.join(" ");
-      this.failed(claim, `Mount options are not supported by the provisioner but StorageClass "${storageClass.metadata.name}" has mount options [${options}]`);
+      this.failed(
+        claim,
+        `Mount options are not supported by the provisioner but StorageClass "${storageClass.metadata.name}" has mount options [${options}]`,
+      );
       throw new Error(`provisioner "${HOST_PATH}" doesn't support mount options`);
     }
     const node = annotation(claim, SELECTED_NODE);
@@ -260,11 +303,18 @@ export class Binder {
       await this.client.resource<PersistentVolume>(VOLUMES).create("", hostPathVolume(claim, storageClass, name, path));
     } catch (error) {
       if (isAlreadyExists(error)) return;
-      this.failed(claim, `Error creating provisioned PV object for claim ${keyOf(claim)}: ${errorMessage(error)}. Deleting the volume.`);
+      this.failed(
+        claim,
+        `Error creating provisioned PV object for claim ${keyOf(claim)}: ${errorMessage(error)}. Deleting the volume.`,
+      );
       await this.directories.remove(name);
       throw error;
     }
-    this.note(claim, { type: "Normal", reason: "ProvisioningSucceeded", message: `Successfully provisioned volume ${name} using ${HOST_PATH}` });
+    this.note(claim, {
+      type: "Normal",
+      reason: "ProvisioningSucceeded",
+      message: `Successfully provisioned volume ${name} using ${HOST_PATH}`,
+    });
   }
 
   private async reclaim(volume: PersistentVolume): Promise<void> {
@@ -294,8 +344,16 @@ export class Binder {
     if (!by && volume.spec.csi) return;
     const plugin = by ? (by === HOST_PATH ? { deletes: true } : undefined) : inTreePlugin(volume);
     if (!plugin?.deletes) {
-      const why = by ? `no volume plugin matched name: ${by}` : plugin ? "no deletable volume plugin matched" : "no volume plugin matched";
-      return this.fail(volume, "VolumeFailedDelete", by ? why : `error getting deleter volume plugin for volume "${name}": ${why}`);
+      const why = by
+        ? `no volume plugin matched name: ${by}`
+        : plugin
+          ? "no deletable volume plugin matched"
+          : "no volume plugin matched";
+      return this.fail(
+        volume,
+        "VolumeFailedDelete",
+        by ? why : `error getting deleter volume plugin for volume "${name}": ${why}`,
+      );
     }
     // Decides again from the latest objects, as a claim may have come back meanwhile.
     const now = this.informers.volumes.get("", name);
@@ -307,7 +365,8 @@ export class Binder {
       throw error;
     }
     try {
-      if (hasFinalizer(now, IN_TREE_FINALIZER)) await this.write.volume(now, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
+      if (hasFinalizer(now, IN_TREE_FINALIZER))
+        await this.write.volume(now, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
       await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: now.metadata.uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
@@ -318,13 +377,21 @@ export class Binder {
     const now = this.informers.volumes.get("", volume.metadata.name ?? "");
     const ref = now?.spec.claimRef;
     if (!now || !ref || !isVolumeReleased(now, this.claimOf(now))) return;
-    const users = this.informers.pods.byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`).filter((pod) => !isPodTerminal(pod));
+    const users = this.informers.pods
+      .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
+      .filter((pod) => !isPodTerminal(pod));
     if (users.length > 0 && !this.claimOf(now)) {
       const names = [...new Set(users.map(keyOf))].sort().join(",");
-      return this.noteVolume(now, { type: "Normal", reason: "VolumeFailedRecycle", message: `Volume is used by pods: ${names}` });
+      return this.noteVolume(now, {
+        type: "Normal",
+        reason: "VolumeFailedRecycle",
+        message: `Volume is used by pods: ${names}`,
+      });
     }
-    if (!inTreePlugin(now)?.recycles) return this.fail(now, "VolumeFailedRecycle", "No recycler plugin found for the volume!");
-    if (now.spec.hostPath && this.directories.contains(now.spec.hostPath.path)) await this.directories.scrub(now.metadata.name ?? "");
+    if (!inTreePlugin(now)?.recycles)
+      return this.fail(now, "VolumeFailedRecycle", "No recycler plugin found for the volume!");
+    if (now.spec.hostPath && this.directories.contains(now.spec.hostPath.path))
+      await this.directories.scrub(now.metadata.name ?? "");
     this.noteVolume(now, { type: "Normal", reason: "VolumeRecycled", message: "Volume recycled" });
     await this.write.unbindVolume(now);
   }

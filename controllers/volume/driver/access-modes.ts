@@ -4,7 +4,10 @@ import type { ProvisionRequest } from "./driver.js";
 type CsiAccessMode = "SINGLE_NODE_WRITER" | "MULTI_NODE_READER_ONLY" | "MULTI_NODE_MULTI_WRITER";
 
 /** Source: csi-translation of PVC access modes, external-provisioner pkg/controller getVolumeCapability. */
-const CSI_MODES: Readonly<Record<string, CsiAccessMode>> = { ReadOnlyMany: "MULTI_NODE_READER_ONLY", ReadWriteMany: "MULTI_NODE_MULTI_WRITER" };
+const CSI_MODES: Readonly<Record<string, CsiAccessMode>> = {
+  ReadOnlyMany: "MULTI_NODE_READER_ONLY",
+  ReadWriteMany: "MULTI_NODE_MULTI_WRITER",
+};
 
 interface VolumeCapability {
   readonly mode: CsiAccessMode;
@@ -21,7 +24,10 @@ export type AccessRule = (capability: VolumeCapability, request: ProvisionReques
 export function refusedAccess(rule: AccessRule, request: ProvisionRequest): string | undefined {
   const { accessModes = [], volumeMode } = request.claim.spec;
   for (const [index, name] of accessModes.entries()) {
-    const why = rule({ mode: CSI_MODES[name] ?? "SINGLE_NODE_WRITER", isBlock: volumeMode === "Block", index }, request);
+    const why = rule(
+      { mode: CSI_MODES[name] ?? "SINGLE_NODE_WRITER", isBlock: volumeMode === "Block", index },
+      request,
+    );
     if (why !== undefined) return why;
   }
   return undefined;
@@ -31,7 +37,9 @@ const isForOneNode = (mode: CsiAccessMode): boolean => mode === "SINGLE_NODE_WRI
 
 /** Source: aws-ebs-csi-driver pkg/driver/controller.go isValidCapability. */
 export const ebsAccess: AccessRule = ({ mode, isBlock }) =>
-  isForOneNode(mode) || (isBlock && mode === "MULTI_NODE_MULTI_WRITER") ? undefined : "Volume capabilities not supported";
+  isForOneNode(mode) || (isBlock && mode === "MULTI_NODE_MULTI_WRITER")
+    ? undefined
+    : "Volume capabilities not supported";
 
 /** Source: azuredisk-csi-driver pkg/azureutils IsValidVolumeCapabilities. */
 export const azureDiskAccess: AccessRule = ({ mode, isBlock }, { storageClass: { parameters = {} } }) => {
@@ -41,19 +49,27 @@ export const azureDiskAccess: AccessRule = ({ mode, isBlock }, { storageClass: {
   return Number(shares ?? 1) < 2 ? `access mode: ${mode} is not supported for non-shared disk` : undefined;
 };
 
-/** Source: gcp-compute-persistent-disk-csi-driver pkg/gce-pd-csi-driver validateVolumeCapability, createVolumeInternal. */
+/**
+ * Source: gcp-compute-persistent-disk-csi-driver pkg/gce-pd-csi-driver validateVolumeCapability, createVolumeInternal.
+ */
 export const gceDiskAccess: AccessRule = ({ mode, isBlock }, { source }) => {
-  if (mode === "MULTI_NODE_MULTI_WRITER" && !isBlock) return "VolumeCapabilities is invalid: specified multi writer with mount access type";
-  return mode === "MULTI_NODE_READER_ONLY" && !source ? "VolumeContentSource must be provided when AccessMode is set to read only" : undefined;
+  if (mode === "MULTI_NODE_MULTI_WRITER" && !isBlock)
+    return "VolumeCapabilities is invalid: specified multi writer with mount access type";
+  return mode === "MULTI_NODE_READER_ONLY" && !source
+    ? "VolumeContentSource must be provided when AccessMode is set to read only"
+    : undefined;
 };
 
 /** Source: ceph-csi internal/rbd/controllerserver.go parseVolCreateRequest. */
 export const rbdAccess: AccessRule = ({ mode, isBlock }) =>
-  mode === "MULTI_NODE_MULTI_WRITER" && !isBlock ? "multi node access modes are only supported on rbd `block` type volumes" : undefined;
+  mode === "MULTI_NODE_MULTI_WRITER" && !isBlock
+    ? "multi node access modes are only supported on rbd `block` type volumes"
+    : undefined;
 
 /** Source: csi-digitalocean driver/controller.go validateCapabilities. */
 export const digitalOceanAccess: AccessRule = ({ mode }) =>
   isForOneNode(mode) ? undefined : `volume capabilities cannot be satisified: unsupported access mode ${mode}`;
 
 /** Source: hetznercloud/csi-driver internal/driver/controller.go CreateVolume. */
-export const hetznerAccess: AccessRule = ({ mode, index }) => (isForOneNode(mode) ? undefined : `capability at index ${index} is not supported`);
+export const hetznerAccess: AccessRule = ({ mode, index }) =>
+  isForOneNode(mode) ? undefined : `capability at index ${index} is not supported`;

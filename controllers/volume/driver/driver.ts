@@ -1,6 +1,7 @@
 /**
- * The interface between drivers and provisioner, attacher and resizer: the calls of CSI's controller service. models.ts has the simulated drivers. After a
- * restart, calls may be repeated. A call that fails throws a DriverError (errors.ts).
+ * The interface between drivers and provisioner, attacher and resizer: the calls of CSI's controller service. models.ts
+ * has the simulated drivers. After a restart, calls may be repeated. A call that fails throws a DriverError
+ * (errors.ts).
  */
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../api.js";

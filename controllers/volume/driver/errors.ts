@@ -1,4 +1,6 @@
-/** The gRPC code and text of a driver's error. Source: google.golang.org/grpc/status, external-resizer pkg/util/util.go. */
+/**
+ * The gRPC code and text of a driver's error. Source: google.golang.org/grpc/status, external-resizer pkg/util/util.go.
+ */
 
 export type GrpcCode =
   | "Canceled"
@@ -13,7 +15,13 @@ export type GrpcCode =
   | "Unavailable";
 
 /** After these codes, the operation may still run. */
-const UNCERTAIN: ReadonlySet<GrpcCode> = new Set<GrpcCode>(["Canceled", "DeadlineExceeded", "Unavailable", "ResourceExhausted", "Aborted"]);
+const UNCERTAIN: ReadonlySet<GrpcCode> = new Set<GrpcCode>([
+  "Canceled",
+  "DeadlineExceeded",
+  "Unavailable",
+  "ResourceExhausted",
+  "Aborted",
+]);
 const INFEASIBLE: ReadonlySet<GrpcCode> = new Set<GrpcCode>(["InvalidArgument", "OutOfRange", "NotFound"]);
 
 /** A failed call of a driver, with a message in gRPC's format. */

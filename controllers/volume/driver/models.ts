@@ -1,16 +1,30 @@
 /**
- * The simulated external drivers, as data: the source of their Events, their volumes and their abilities. Pure. As in a cluster without the driver, claims for
- * a name that is not listed wait.
+ * The simulated external drivers, as data: the source of their Events, their volumes and their abilities. Pure. As in a
+ * cluster without the driver, claims for a name that is not listed wait.
  */
 import { createHash } from "node:crypto";
+import { HOSTNAME, REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { amount, quantityOf } from "../amount.js";
 import type { Node, PersistentVolumeClaim, StorageClass } from "../api.js";
-import { HOSTNAME, REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
-import { type AccessRule, azureDiskAccess, digitalOceanAccess, ebsAccess, gceDiskAccess, hetznerAccess, rbdAccess, refusedAccess } from "./access-modes.js";
-import type { VolumeDriver, Expanded, ExpandRequest, Parameters, Provisioned, ProvisionRequest } from "./driver.js";
+import {
+  type AccessRule,
+  azureDiskAccess,
+  digitalOceanAccess,
+  ebsAccess,
+  gceDiskAccess,
+  hetznerAccess,
+  rbdAccess,
+  refusedAccess,
+} from "./access-modes.js";
+import type { Expanded, ExpandRequest, Parameters, Provisioned, ProvisionRequest, VolumeDriver } from "./driver.js";
 import { DriverError } from "./errors.js";
-import { AZURE_DISK_SNAPSHOTS, checkSnapshotParameters, EBS_SNAPSHOTS, GCE_DISK_SNAPSHOTS } from "./snapshot-parameters.js";
+import {
+  AZURE_DISK_SNAPSHOTS,
+  checkSnapshotParameters,
+  EBS_SNAPSHOTS,
+  GCE_DISK_SNAPSHOTS,
+} from "./snapshot-parameters.js";
 
 /** A driver's answers, without the storage behind them. */
 export interface Model extends Pick<VolumeDriver, "name" | "pod" | "finalizer" | "clones"> {
@@ -26,7 +40,8 @@ export interface Model extends Pick<VolumeDriver, "name" | "pod" | "finalizer" |
 
 const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
 /** A name in the format of a uid, always the same for the same text. */
-const uidOf = (text: string): string => digest(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-a$4-$5");
+const uidOf = (text: string): string =>
+  digest(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-a$4-$5");
 
 const GiB = 2 ** 30;
 const TiB = 2 ** 40;
@@ -60,13 +75,22 @@ interface CsiOptions {
   readonly snapshotHandle?: Model["snapshotHandle"];
   /** The largest volume, in bytes. */
   readonly largest?: number;
-  /** The parameters that it accepts from a VolumeAttributesClass, each with the name for a value that is no number; undefined for text. */
+  /**
+   * The parameters that it accepts from a VolumeAttributesClass, each with the name for a value that is no number;
+   * undefined for text.
+   */
   readonly mutable?: Readonly<Record<string, string | undefined>>;
   /** The in-tree plugin that this driver replaces: volumes of its classes keep the in-tree source. */
-  readonly inTree?: { readonly plugin: string; source(handle: string, fsType: string | undefined, request: ProvisionRequest): Partial<PersistentVolumeSpec> };
+  readonly inTree?: {
+    readonly plugin: string;
+    source(handle: string, fsType: string | undefined, request: ProvisionRequest): Partial<PersistentVolumeSpec>;
+  };
 }
 
-/** A CSI driver with its csi-provisioner sidecar. Source: kubernetes-csi/external-provisioner pkg/controller, csi-translation-lib. */
+/**
+ * A CSI driver with its csi-provisioner sidecar. Source: kubernetes-csi/external-provisioner pkg/controller,
+ * csi-translation-lib.
+ */
 function csi(name: string, options: CsiOptions = {}): Model {
   const { mutable } = options;
   const rounded = (size: string): string => (options.rounds === false ? size : inGiB(size));
@@ -84,13 +108,18 @@ function csi(name: string, options: CsiOptions = {}): Model {
       withinLimit(size);
       const capacity = rounded(size);
       // A driver answers in bytes. A device without a file system needs no expansion on a node.
-      return { capacity: quantityOf(Math.ceil(amount(capacity))), nodeExpansion: !options.expandsAlone && volume.spec.volumeMode !== "Block" };
+      return {
+        capacity: quantityOf(Math.ceil(amount(capacity))),
+        nodeExpansion: !options.expandsAlone && volume.spec.volumeMode !== "Block",
+      };
     },
     // Volumes with a device must be attached; others are reached over the network.
     attaches: options.fsType !== "",
     ...(mutable && { modify: (parameters) => checkParameters(mutable, parameters) }),
     clones: options.copies?.includes("clones"),
-    ...(options.copies?.includes("snapshots") && { snapshotHandle: options.snapshotHandle ?? ((snapshot) => uidOf(`${name}/${snapshot}`)) }),
+    ...(options.copies?.includes("snapshots") && {
+      snapshotHandle: options.snapshotHandle ?? ((snapshot) => uidOf(`${name}/${snapshot}`)),
+    }),
     provision(request) {
       const { claim, storageClass, node, mutableParameters } = request;
       if (mutableParameters) checkParameters(mutable ?? {}, mutableParameters);
@@ -100,12 +129,19 @@ function csi(name: string, options: CsiOptions = {}): Model {
       const handle = options.handle?.(request) ?? uidOf(`${name}/${request.name}`);
       const parameters = storageClass.parameters ?? {};
       const block = claim.spec.volumeMode === "Block";
-      const fsType = block || options.fsType === "" ? undefined : (parameters["csi.storage.k8s.io/fstype"] ?? parameters.fsType ?? options.fsType ?? "ext4");
+      const fsType =
+        block || options.fsType === ""
+          ? undefined
+          : (parameters["csi.storage.k8s.io/fstype"] ?? parameters.fsType ?? options.fsType ?? "ext4");
       const capacity = rounded(asAsked(claim));
-      const annotations = { "volume.kubernetes.io/provisioner-deletion-secret-name": "", "volume.kubernetes.io/provisioner-deletion-secret-namespace": "" };
+      const annotations = {
+        "volume.kubernetes.io/provisioner-deletion-secret-name": "",
+        "volume.kubernetes.io/provisioner-deletion-secret-namespace": "",
+      };
       const at = options.topology ? label(node, ...options.topology, ZONE) : undefined;
       if (options.inTree && storageClass.provisioner === options.inTree.plugin) {
-        // As csi-translation-lib does, sets the zone under its Kubernetes name, with the region where the node has one, and as a label.
+        // As csi-translation-lib does, sets the zone under its Kubernetes name, with the region where the node has one,
+        // and as a label.
         const zone = label(node, ZONE);
         const region = label(node, REGION);
         return {
@@ -124,7 +160,10 @@ function csi(name: string, options: CsiOptions = {}): Model {
           csi: {
             driver: name,
             ...(fsType && { fsType }),
-            volumeAttributes: { ...options.attributes?.(request), "storage.kubernetes.io/csiProvisionerIdentity": identity },
+            volumeAttributes: {
+              ...options.attributes?.(request),
+              "storage.kubernetes.io/csiProvisionerIdentity": identity,
+            },
             volumeHandle: handle,
           },
         },
@@ -142,7 +181,8 @@ function checkParameters(known: Readonly<Record<string, string | undefined>>, pa
   if (unknown.length) throw new DriverError("InvalidArgument", `invalid parameters: [${unknown.sort().join(" ")}]`);
   for (const [key, value] of Object.entries(parameters)) {
     const called = known[key];
-    if (called && !/^[+-]?\d+$/.test(value)) throw new DriverError("InvalidArgument", `Could not parse ${called}: ${JSON.stringify(value)}`);
+    if (called && !/^[+-]?\d+$/.test(value))
+      throw new DriverError("InvalidArgument", `Could not parse ${called}: ${JSON.stringify(value)}`);
   }
 }
 
@@ -234,7 +274,14 @@ const MODELS: readonly Model[] = [
     inTree: {
       plugin: "kubernetes.io/azure-disk",
       source: (diskURI, fsType, { name }) => ({
-        azureDisk: { diskName: name, diskURI, cachingMode: "ReadOnly", fsType: fsType ?? "ext4", readOnly: false, kind: "Managed" },
+        azureDisk: {
+          diskName: name,
+          diskURI,
+          cachingMode: "ReadOnly",
+          fsType: fsType ?? "ext4",
+          readOnly: false,
+          kind: "Managed",
+        },
       }),
     },
   }),
@@ -289,7 +336,9 @@ const MODELS: readonly Model[] = [
     finalizer: false,
     attaches: false,
     provision: ({ claim }) => ({
-      source: { hostPath: { path: `/tmp/hostpath-provisioner/${claim.metadata.namespace}/${claim.metadata.name}`, type: "" } },
+      source: {
+        hostPath: { path: `/tmp/hostpath-provisioner/${claim.metadata.namespace}/${claim.metadata.name}`, type: "" },
+      },
       capacity: asAsked(claim),
       annotations: { hostPathProvisionerIdentity: uidOf("minikube-hostpath") },
     }),
@@ -304,7 +353,9 @@ function localVolumeType(claim: PersistentVolumeClaim, storageClass: StorageClas
 const BY_NAME: ReadonlyMap<string, Model> = new Map(MODELS.map((model) => [model.name, model]));
 
 /** The model with this name; undefined for a driver that is not simulated. */
-export const modelOf = (name: string | undefined): Model | undefined => (name === undefined ? undefined : BY_NAME.get(name));
+export const modelOf = (name: string | undefined): Model | undefined =>
+  name === undefined ? undefined : BY_NAME.get(name);
 
 /** A driver's name as the source of Events: `<driver>_<pod>_<uid>`. */
-export const driverComponent = (driver: Pick<VolumeDriver, "name" | "pod">): string => `${driver.name}_${driver.pod}_${uidOf(`${driver.name}/identity`)}`;
+export const driverComponent = (driver: Pick<VolumeDriver, "name" | "pod">): string =>
+  `${driver.name}_${driver.pod}_${uidOf(`${driver.name}/identity`)}`;

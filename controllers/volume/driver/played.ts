@@ -2,7 +2,7 @@
 import { amount } from "../amount.js";
 import { volumeCapacity } from "../match.js";
 import type { Directories } from "../provisioner/directory.js";
-import type { ContentSource, VolumeDriver, Drivers, SnapshotStorage, TakenSnapshot } from "./driver.js";
+import type { ContentSource, Drivers, SnapshotStorage, TakenSnapshot, VolumeDriver } from "./driver.js";
 import { DriverError } from "./errors.js";
 import { type Model, modelOf } from "./models.js";
 

@@ -12,8 +12,13 @@ interface SnapshotParameters {
 }
 
 /** Throws for the first parameter that the driver does not know. */
-export function checkSnapshotParameters({ known, prefix, code, text }: SnapshotParameters, parameters: Parameters): void {
-  const unknown = Object.keys(parameters).find((name) => !known.includes(name.toLowerCase()) && !(prefix !== undefined && name.startsWith(prefix)));
+export function checkSnapshotParameters(
+  { known, prefix, code, text }: SnapshotParameters,
+  parameters: Parameters,
+): void {
+  const unknown = Object.keys(parameters).find(
+    (name) => !known.includes(name.toLowerCase()) && !(prefix !== undefined && name.startsWith(prefix)),
+  );
   if (unknown !== undefined) throw new DriverError(code, text(unknown));
 }
 
@@ -21,7 +26,9 @@ const listed = (names: string): string[] => names.split(" ");
 
 /** Source: aws-ebs-csi-driver pkg/driver/controller.go CreateSnapshot. */
 export const EBS_SNAPSHOTS: SnapshotParameters = {
-  known: listed("fastsnapshotrestoreavailabilityzones outpostarn lockmode lockduration lockexpirationdate lockcooloffperiod"),
+  known: listed(
+    "fastsnapshotrestoreavailabilityzones outpostarn lockmode lockduration lockexpirationdate lockcooloffperiod",
+  ),
   prefix: "tagSpecification",
   code: "InvalidArgument",
   text: (name) => `Invalid parameter key ${name} for CreateSnapshot`,

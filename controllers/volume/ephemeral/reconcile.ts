@@ -1,8 +1,12 @@
-/** Makes the claims of generic ephemeral volumes, owned by their pod. Source: pkg/controller/volume/ephemeral/controller.go. */
-import type { Informer, ResourceClient } from "../../../client/client.js";
+/**
+ * Makes the claims of generic ephemeral volumes, owned by their pod. Source:
+ * pkg/controller/volume/ephemeral/controller.go.
+ */
+
 import { withGvk } from "../../../client/api.js";
-import { errorMessage } from "../../../client/errors.js";
+import type { Informer, ResourceClient } from "../../../client/client.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
+import { errorMessage } from "../../../client/errors.js";
 import { CLAIMS, claimIsForPod, claimNameOf, type PersistentVolumeClaim, type Pod, splitKey } from "../api.js";
 
 export class EphemeralVolumes {
@@ -31,7 +35,10 @@ export class EphemeralVolumes {
       try {
         const claim = this.claims.get(namespace, claimName);
         if (claim) {
-          if (!claimIsForPod(pod, claim)) throw new Error(`PVC ${namespace}/${claimName} was not created for pod ${namespace}/${name} (pod is not owner)`);
+          if (!claimIsForPod(pod, claim))
+            throw new Error(
+              `PVC ${namespace}/${claimName} was not created for pod ${namespace}/${name} (pod is not owner)`,
+            );
           continue;
         }
         try {
@@ -43,7 +50,16 @@ export class EphemeralVolumes {
               namespace,
               ...(template.metadata?.labels && { labels: template.metadata.labels }),
               ...(template.metadata?.annotations && { annotations: template.metadata.annotations }),
-              ownerReferences: [{ apiVersion: "v1", kind: "Pod", name, uid: pod.metadata.uid ?? "", controller: true, blockOwnerDeletion: true }],
+              ownerReferences: [
+                {
+                  apiVersion: "v1",
+                  kind: "Pod",
+                  name,
+                  uid: pod.metadata.uid ?? "",
+                  controller: true,
+                  blockOwnerDeletion: true,
+                },
+              ],
             },
             spec: template.spec,
           });
@@ -51,7 +67,12 @@ export class EphemeralVolumes {
           throw new Error(`create PVC ${claimName}: ${errorMessage(error)}`, { cause: error });
         }
       } catch (error) {
-        this.events.event(withGvk(pod, { apiVersion: "v1", kind: "Pod" }), "Warning", "FailedBinding", `ephemeral volume ${volume.name}: ${errorMessage(error)}`);
+        this.events.event(
+          withGvk(pod, { apiVersion: "v1", kind: "Pod" }),
+          "Warning",
+          "FailedBinding",
+          `ephemeral volume ${volume.name}: ${errorMessage(error)}`,
+        );
         throw error;
       }
     }

@@ -1,10 +1,16 @@
 import type { Clock } from "../../../client/component/types.js";
 
-/** --retry-interval-start and --retry-interval-max, in milliseconds. The latter is also the pause after an infeasible request. */
+/**
+ * --retry-interval-start and --retry-interval-max, in milliseconds. The latter is also the pause after an infeasible
+ * request.
+ */
 export const RETRY_START_MS = 1_000;
 export const RETRY_MAX_MS = 300_000;
 
-/** Claims with an infeasible request, each with its pause before the next try. Source: external-resizer pkg/util slowset. */
+/**
+ * Claims with an infeasible request, each with its pause before the next try. Source: external-resizer pkg/util
+ * slowset.
+ */
 export class Pauses {
   private readonly since = new Map<string, number>();
 

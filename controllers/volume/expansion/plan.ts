@@ -1,9 +1,16 @@
 /**
- * What the resizer of a CSI driver does when a claim asks for more, and how the claim's status shows it. Pure. Sources: kubernetes-csi/external-resizer
- * pkg/controller/expand_and_recover.go, resize_status.go.
+ * What the resizer of a CSI driver does when a claim asks for more, and how the claim's status shows it. Pure. Sources:
+ * kubernetes-csi/external-resizer pkg/controller/expand_and_recover.go, resize_status.go.
  */
 import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
-import { mergeResizeConditions, NODE_EXPANSION_NOT_REQUIRED, markResizeFinished, resizeState, resizeStates, withClaimStatus } from "../../../client/helpers/claim-resize.js";
+import {
+  markResizeFinished,
+  mergeResizeConditions,
+  NODE_EXPANSION_NOT_REQUIRED,
+  resizeState,
+  resizeStates,
+  withClaimStatus,
+} from "../../../client/helpers/claim-resize.js";
 import { amount } from "../amount.js";
 import { hasAnnotation, type PersistentVolume, type PersistentVolumeClaim, PRE_RESIZE_CAPACITY } from "../api.js";
 import { requestedStorage, volumeCapacity } from "../match.js";
@@ -31,7 +38,10 @@ export type ResizePlan =
   /** `fresh`: the size differs from the last try, so the status starts again. */
   | { readonly do: "resize"; readonly size: string; readonly fresh: boolean };
 
-/** An expansion that has begun is finished before a newer request is read, unless it has failed for good: so a user can reduce a request that was too large. */
+/**
+ * An expansion that has begun is finished before a newer request is read, unless it has failed for good: so a user can
+ * reduce a request that was too large.
+ */
 export function planResize(claim: PersistentVolumeClaim, volume: PersistentVolume, memory: ResizeMemory): ResizePlan {
   const wanted = requestedStorage(claim);
   const allocated = claim.status?.allocatedResources?.storage;
@@ -71,7 +81,11 @@ const condition = (type: string, at: string, message?: string): PersistentVolume
 });
 
 /** The status before the driver is asked for `size`. */
-export function resizeBegun(claim: PersistentVolumeClaim, plan: ResizePlan & { do: "resize" }, at: string): PersistentVolumeClaim {
+export function resizeBegun(
+  claim: PersistentVolumeClaim,
+  plan: ResizePlan & { do: "resize" },
+  at: string,
+): PersistentVolumeClaim {
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
     conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", at)], !plan.fresh),
     allocatedResources: { ...claim.status?.allocatedResources, storage: plan.size },
@@ -81,7 +95,11 @@ export function resizeBegun(claim: PersistentVolumeClaim, plan: ResizePlan & { d
 
 /** The volume has grown, and a node must expand its file system. */
 export function nodeResizePending(claim: PersistentVolumeClaim, at: string): PersistentVolumeClaim {
-  const pending = condition("FileSystemResizePending", at, "Waiting for user to (re-)start a pod to finish file system resize of volume on node.");
+  const pending = condition(
+    "FileSystemResizePending",
+    at,
+    "Waiting for user to (re-)start a pod to finish file system resize of volume on node.",
+  );
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
     conditions: mergeResizeConditions(claim.status?.conditions, [pending], true),
     allocatedResourceStatuses: resizeStates(claim, "NodeResizePending"),
@@ -91,26 +109,57 @@ export function nodeResizePending(claim: PersistentVolumeClaim, at: string): Per
 /** The driver has completed the expansion. The annotation tells this to the kubelets. */
 export function resizeDone(claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim {
   const done = markResizeFinished(claim, size);
-  return { ...done, metadata: { ...done.metadata, annotations: { ...done.metadata.annotations, [NODE_EXPANSION_NOT_REQUIRED]: "true" } } };
+  return {
+    ...done,
+    metadata: {
+      ...done.metadata,
+      annotations: { ...done.metadata.annotations, [NODE_EXPANSION_NOT_REQUIRED]: "true" },
+    },
+  };
 }
 
 /** The driver has refused, for now or (`infeasible`) for good. */
-export function resizeFailed(claim: PersistentVolumeClaim, error: string, infeasible: boolean, at: string): PersistentVolumeClaim {
+export function resizeFailed(
+  claim: PersistentVolumeClaim,
+  error: string,
+  infeasible: boolean,
+  at: string,
+): PersistentVolumeClaim {
   return withClaimStatus(claim, {
-    conditions: mergeResizeConditions(claim.status?.conditions, [condition("ControllerResizeError", at, `failed to expand pvc with ${error}`)], true),
+    conditions: mergeResizeConditions(
+      claim.status?.conditions,
+      [condition("ControllerResizeError", at, `failed to expand pvc with ${error}`)],
+      true,
+    ),
     ...(infeasible && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInfeasible") }),
   });
 }
 
-/** The volume with its new size. While a file system must still be expanded, an annotation keeps the claim's old capacity. */
-export function grownVolume(volume: PersistentVolume, size: string, before: string, nodeExpansion: boolean): PersistentVolume {
+/**
+ * The volume with its new size. While a file system must still be expanded, an annotation keeps the claim's old
+ * capacity.
+ */
+export function grownVolume(
+  volume: PersistentVolume,
+  size: string,
+  before: string,
+  nodeExpansion: boolean,
+): PersistentVolume {
   const grown = { ...volume, spec: { ...volume.spec, capacity: { ...volume.spec.capacity, storage: size } } };
   if (!nodeExpansion || hasAnnotation(volume, PRE_RESIZE_CAPACITY)) return grown;
-  return { ...grown, metadata: { ...grown.metadata, annotations: { ...grown.metadata.annotations, [PRE_RESIZE_CAPACITY]: before } } };
+  return {
+    ...grown,
+    metadata: { ...grown.metadata, annotations: { ...grown.metadata.annotations, [PRE_RESIZE_CAPACITY]: before } },
+  };
 }
 
 /** The volume without that annotation, once the claim has the volume's capacity; undefined where nothing changes. */
-export function clearPreResizeCapacity(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume | undefined {
+export function clearPreResizeCapacity(
+  volume: PersistentVolume,
+  claim: PersistentVolumeClaim,
+): PersistentVolume | undefined {
   const complete = amount(claimCapacity(claim)) >= amount(volumeCapacity(volume));
-  return complete && hasAnnotation(volume, PRE_RESIZE_CAPACITY) ? withoutAnnotation(volume, PRE_RESIZE_CAPACITY) : undefined;
+  return complete && hasAnnotation(volume, PRE_RESIZE_CAPACITY)
+    ? withoutAnnotation(volume, PRE_RESIZE_CAPACITY)
+    : undefined;
 }

@@ -1,17 +1,32 @@
 /**
- * As upstream, the expand controller only reports that an external resizer must expand the volume. Source: pkg/controller/volume/expand/expand_controller.go.
+ * As upstream, the expand controller only reports that an external resizer must expand the volume. Source:
+ * pkg/controller/volume/expand/expand_controller.go.
  */
 import type { Informer } from "../../../client/client.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
 import { amount } from "../amount.js";
-import { annotation, asClaim, MIGRATED_TO, type PersistentVolume, type PersistentVolumeClaim, PROVISIONED_BY, STORAGE_RESIZER, splitKey } from "../api.js";
+import {
+  annotation,
+  asClaim,
+  MIGRATED_TO,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PROVISIONED_BY,
+  STORAGE_RESIZER,
+  splitKey,
+} from "../api.js";
 import { requestedStorage } from "../match.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import { claimCapacity, wantsExpansion } from "./plan.js";
 
-/** Whether the controller handles a change of a claim: a new claim, a larger request, or more capacity. Source: NewExpandController. */
+/**
+ * Whether the controller handles a change of a claim: a new claim, a larger request, or more capacity. Source:
+ * NewExpandController.
+ */
 export const isExpansionNews = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
-  !old || amount(requestedStorage(claim)) > amount(requestedStorage(old)) || amount(claimCapacity(claim)) > amount(claimCapacity(old));
+  !old ||
+  amount(requestedStorage(claim)) > amount(requestedStorage(old)) ||
+  amount(claimCapacity(claim)) > amount(claimCapacity(old));
 
 /** The text of the expand controller's Event. */
 export function expansionMessage(volume: PersistentVolume): string {
@@ -31,7 +46,9 @@ export class ExpandController {
     private readonly volumes: Informer<PersistentVolume>,
   ) {
     this.events = ctx.recorder("volume_expand");
-    this.write = createWriter(ctx.client.as("system:serviceaccount:kube-system:expand-controller", "kube-controller-manager"));
+    this.write = createWriter(
+      ctx.client.as("system:serviceaccount:kube-system:expand-controller", "kube-controller-manager"),
+    );
   }
 
   async syncClaim(key: string): Promise<void> {

@@ -1,11 +1,14 @@
-/** The external resizer of all drivers. Each step of plan.ts is written to the API. Source: kubernetes-csi/external-resizer pkg/controller. */
+/**
+ * The external resizer of all drivers. Each step of plan.ts is written to the API. Source:
+ * kubernetes-csi/external-resizer pkg/controller.
+ */
 import type { Informer } from "../../../client/client.js";
-import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
-import { resizeState } from "../../../client/helpers/claim-resize.js";
+import type { ControllerContext, ReconcileResult } from "../../../client/component/types.js";
 import { errorMessage } from "../../../client/errors.js";
+import { resizeState } from "../../../client/helpers/claim-resize.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import { timestamp } from "../../../client/helpers/time.js";
-import type { ControllerContext, ReconcileResult } from "../../../client/component/types.js";
+import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
 import { amount } from "../amount.js";
 import {
   annotation,
@@ -19,7 +22,7 @@ import {
   STORAGE_RESIZER,
   splitKey,
 } from "../api.js";
-import type { VolumeDriver, Drivers, Expanded } from "../driver/driver.js";
+import type { Drivers, Expanded, VolumeDriver } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { requestedStorage } from "../match.js";
 import { createWriter, type VolumeWriter } from "../write.js";
@@ -37,7 +40,10 @@ import {
   wantsExpansion,
 } from "./plan.js";
 
-/** Whether a resizer handles a change of a claim: its request, its resizer, its capacity or its resize status. Source: resizeController.updatePVC. */
+/**
+ * Whether a resizer handles a change of a claim: its request, its resizer, its capacity or its resize status. Source:
+ * resizeController.updatePVC.
+ */
 export const isResizeNews = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   !old ||
   amount(requestedStorage(claim)) !== amount(requestedStorage(old)) ||
@@ -49,9 +55,15 @@ export const isResizeNews = (claim: PersistentVolumeClaim, old?: PersistentVolum
 export const concernsResizer = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
   wantsExpansion(claim, volume) || hasAnnotation(volume, PRE_RESIZE_CAPACITY);
 
-/** The driver that resizes a volume: its own, or for a migrated plugin the one that the expand controller has named. Source: csiResizer.CanSupport. */
-const resizerOf = (drivers: Drivers, claim: PersistentVolumeClaim, volume: PersistentVolume): VolumeDriver | undefined =>
-  drivers(volume.spec.csi?.driver ?? annotation(claim, STORAGE_RESIZER));
+/**
+ * The driver that resizes a volume: its own, or for a migrated plugin the one that the expand controller has named.
+ * Source: csiResizer.CanSupport.
+ */
+const resizerOf = (
+  drivers: Drivers,
+  claim: PersistentVolumeClaim,
+  volume: PersistentVolume,
+): VolumeDriver | undefined => drivers(volume.spec.csi?.driver ?? annotation(claim, STORAGE_RESIZER));
 
 type Expander = VolumeDriver & Required<Pick<VolumeDriver, "expand">>;
 const canExpand = (driver: VolumeDriver): driver is Expander => driver.expand !== undefined;
@@ -94,7 +106,8 @@ export class Resizer {
     const volume = claim?.spec.volumeName ? this.informers.volumes.get("", claim.spec.volumeName) : undefined;
     const driver = claim && volume && resizerOf(this.drivers, claim, volume);
     if (!claim || !volume || !driver || !canExpand(driver)) return undefined;
-    if (clearPreResizeCapacity(volume, claim)) await this.write.volume(volume, (now) => clearPreResizeCapacity(now, claim));
+    if (clearPreResizeCapacity(volume, claim))
+      await this.write.volume(volume, (now) => clearPreResizeCapacity(now, claim));
     if (!wantsExpansion(claim, volume)) return undefined;
     const slowFor = this.pauses.left(key);
     if (resizeState(claim) === "ControllerResizeInfeasible") this.pauses.begin(key);
@@ -138,10 +151,17 @@ export class Resizer {
     this.finalErrors.delete(key);
     this.pauses.end(key);
     // The volume is written first: after a restart, the resizer asks the driver again for what it has already done.
-    await this.write.volume(volume, (now) => grownVolume(now, grown.capacity, claimCapacity(planned), grown.nodeExpansion));
+    await this.write.volume(volume, (now) =>
+      grownVolume(now, grown.capacity, claimCapacity(planned), grown.nodeExpansion),
+    );
     if (grown.nodeExpansion) {
       await this.write.claimStatusAs(claim, (now) => nodeResizePending(now, this.at()));
-      events.event(asClaim(claim), "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node");
+      events.event(
+        asClaim(claim),
+        "Normal",
+        "FileSystemResizeRequired",
+        "Require file system resize of volume on node",
+      );
     } else {
       await this.write.claimStatusAs(claim, (now) => resizeDone(now, grown.capacity));
       events.event(asClaim(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
@@ -162,5 +182,6 @@ export class Resizer {
     await this.write.claimStatusAs(claim, (now) => resizeFailed(now, errorMessage(error), infeasible, this.at()));
   }
 
-  private isInUse = (key: string): boolean => this.informers.pods.byIndex(PODS_BY_CLAIM, key).some((pod) => !isPodTerminal(pod));
+  private isInUse = (key: string): boolean =>
+    this.informers.pods.byIndex(PODS_BY_CLAIM, key).some((pod) => !isPodTerminal(pod));
 }

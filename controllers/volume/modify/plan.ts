@@ -1,6 +1,6 @@
 /**
- * What the resizer of a CSI driver does when a claim names another VolumeAttributesClass, and how the claim's status shows it. Pure. Source:
- * kubernetes-csi/external-resizer pkg/modifycontroller.
+ * What the resizer of a CSI driver does when a claim names another VolumeAttributesClass, and how the claim's status
+ * shows it. Pure. Source: kubernetes-csi/external-resizer pkg/modifycontroller.
  */
 import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
 import { withClaimStatus } from "../../../client/helpers/claim-resize.js";
@@ -29,11 +29,13 @@ export const wantedClass = (claim: PersistentVolumeClaim): string => claim.spec.
 
 /** Whether the claim names another class than the one that it has or is changing to. */
 export const differs = (claim: PersistentVolumeClaim): boolean =>
-  claim.status?.modifyVolumeStatus !== undefined || wantedClass(claim) !== (claim.status?.currentVolumeAttributesClassName ?? "");
+  claim.status?.modifyVolumeStatus !== undefined ||
+  wantedClass(claim) !== (claim.status?.currentVolumeAttributesClassName ?? "");
 
 /** Whether the claim still asks for the class that failed last: only then must it wait. */
 export const isSameClassRequested = (claim: PersistentVolumeClaim): boolean =>
-  claim.status?.modifyVolumeStatus !== undefined && claim.status.modifyVolumeStatus.targetVolumeAttributesClassName === claim.spec.volumeAttributesClassName;
+  claim.status?.modifyVolumeStatus !== undefined &&
+  claim.status.modifyVolumeStatus.targetVolumeAttributesClassName === claim.spec.volumeAttributesClassName;
 
 export function planModify(claim: PersistentVolumeClaim, memory: ModifyMemory): ModifyPlan {
   if (claim.status?.phase !== "Bound") return { do: "nothing" };
@@ -42,17 +44,28 @@ export function planModify(claim: PersistentVolumeClaim, memory: ModifyMemory): 
   const wanted = wantedClass(claim);
   const status = claim.status.modifyVolumeStatus;
   const inProgress = status?.status === "InProgress";
-  if (!wanted && !inProgress) return claim.status.conditions?.some(isModifying) ? { do: "roll-back" } : { do: "nothing" };
-  if (inProgress && (memory.uncertain || !wanted)) return { do: "go-on", target: status.targetVolumeAttributesClassName ?? "" };
+  if (!wanted && !inProgress)
+    return claim.status.conditions?.some(isModifying) ? { do: "roll-back" } : { do: "nothing" };
+  if (inProgress && (memory.uncertain || !wanted))
+    return { do: "go-on", target: status.targetVolumeAttributesClassName ?? "" };
   return { do: "begin", target: wanted };
 }
 
 const isModifying = (c: PersistentVolumeClaimCondition): boolean => c.type === "ModifyingVolume";
 const isOfModifying = (c: PersistentVolumeClaimCondition): boolean => isModifying(c) || c.type === "ModifyVolumeError";
 
-/** Replaces conditions of the same type; their transition time is the last change of status or reason. Source: MergePVCConditions. */
-function merge(old: readonly PersistentVolumeClaimCondition[] = [], fresh: readonly PersistentVolumeClaimCondition[]): PersistentVolumeClaimCondition[] {
-  const turned = (c: PersistentVolumeClaimCondition, before?: PersistentVolumeClaimCondition): PersistentVolumeClaimCondition => {
+/**
+ * Replaces conditions of the same type; their transition time is the last change of status or reason. Source:
+ * MergePVCConditions.
+ */
+function merge(
+  old: readonly PersistentVolumeClaimCondition[] = [],
+  fresh: readonly PersistentVolumeClaimCondition[],
+): PersistentVolumeClaimCondition[] {
+  const turned = (
+    c: PersistentVolumeClaimCondition,
+    before?: PersistentVolumeClaimCondition,
+  ): PersistentVolumeClaimCondition => {
     const same = before && (before.reason ?? "") === (c.reason ?? "") && before.status === c.status;
     return { ...c, lastTransitionTime: same ? before.lastTransitionTime : c.lastProbeTime };
   };
@@ -63,7 +76,12 @@ function merge(old: readonly PersistentVolumeClaimCondition[] = [], fresh: reado
   return [...kept, ...fresh.filter((c) => !old.some((before) => before.type === c.type)).map((c) => turned(c))];
 }
 
-const modifying = (at: string, message: string): PersistentVolumeClaimCondition => ({ type: "ModifyingVolume", status: "True", lastProbeTime: at, message });
+const modifying = (at: string, message: string): PersistentVolumeClaimCondition => ({
+  type: "ModifyingVolume",
+  status: "True",
+  lastProbeTime: at,
+  message,
+});
 
 /** The class does not exist: the conditions stay as they are. */
 export const modifyPending = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
@@ -81,7 +99,10 @@ export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, a
   const target = claim.status?.modifyVolumeStatus?.targetVolumeAttributesClassName ?? "";
   const how = DriverError.isFinal(error) ? "failed. Waiting for retry." : "is still in progress.";
   return withClaimStatus(claim, {
-    modifyVolumeStatus: { ...claim.status?.modifyVolumeStatus, status: error.code === "InvalidArgument" ? "Infeasible" : "InProgress" },
+    modifyVolumeStatus: {
+      ...claim.status?.modifyVolumeStatus,
+      status: error.code === "InvalidArgument" ? "Infeasible" : "InProgress",
+    },
     conditions: merge(claim.status?.conditions, [
       modifying(at, `Modifying volume to "${target}" ${how}`),
       { type: "ModifyVolumeError", status: "True", lastProbeTime: at, reason: error.code, message: error.description },

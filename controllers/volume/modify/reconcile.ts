@@ -1,18 +1,39 @@
 /**
- * The other half of the external resizer: sets the parameters of the VolumeAttributesClass that a claim names. Source: external-resizer pkg/modifycontroller.
+ * The other half of the external resizer: sets the parameters of the VolumeAttributesClass that a claim names. Source:
+ * external-resizer pkg/modifycontroller.
  */
 import type { Informer } from "../../../client/client.js";
-import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
+import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
 import { timestamp } from "../../../client/helpers/time.js";
-import type { ControllerContext, ReconcileResult, EventRecorder } from "../../../client/component/types.js";
-import { keyOf, type AttributesClass, asClaim, type PersistentVolume, type PersistentVolumeClaim, splitKey } from "../api.js";
-import type { VolumeDriver, Drivers } from "../driver/driver.js";
+import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
+import {
+  type AttributesClass,
+  asClaim,
+  keyOf,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  splitKey,
+} from "../api.js";
+import type { Drivers, VolumeDriver } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { Pauses, RETRY_MAX_MS, RETRY_START_MS } from "../expansion/pauses.js";
 import { createWriter, type VolumeWriter } from "../write.js";
-import { differs, modifyBegun, modifyDone, modifyFailed, modifyPending, planModify, clearModifyStatus, wantedClass, isSameClassRequested } from "./plan.js";
+import {
+  clearModifyStatus,
+  differs,
+  isSameClassRequested,
+  modifyBegun,
+  modifyDone,
+  modifyFailed,
+  modifyPending,
+  planModify,
+  wantedClass,
+} from "./plan.js";
 
-/** Whether the controller handles a change of a claim: another class, or the end of a change. Source: modifyController.updatePVC. */
+/**
+ * Whether the controller handles a change of a claim: another class, or the end of a change. Source:
+ * modifyController.updatePVC.
+ */
 export const isModifyNews = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   differs(claim) && (!old || wantedClass(claim) !== wantedClass(old) || claim.status?.modifyVolumeStatus === undefined);
 
@@ -43,7 +64,9 @@ export class VolumeModifier {
   /** It is not known how calls from before a restart have ended. They are looked for before the first new call. */
   private get uncertain(): Set<string> {
     this.#uncertain ??= new Set(
-      this.informers.claims.list().flatMap((claim) => (claim.status?.modifyVolumeStatus?.status === "InProgress" ? [keyOf(claim)] : [])),
+      this.informers.claims
+        .list()
+        .flatMap((claim) => (claim.status?.modifyVolumeStatus?.status === "InProgress" ? [keyOf(claim)] : [])),
     );
     return this.#uncertain;
   }
@@ -86,7 +109,12 @@ export class VolumeModifier {
         let planned = claim;
         if (plan.do === "begin") {
           planned = await this.write.claimStatusAs(claim, (now) => modifyBegun(now, plan.target, this.at()));
-          events.event(asClaim(planned), "Normal", "VolumeModify", `external resizer is modifying volume ${name} with vac ${plan.target}`);
+          events.event(
+            asClaim(planned),
+            "Normal",
+            "VolumeModify",
+            `external resizer is modifying volume ${name} with vac ${plan.target}`,
+          );
         }
         return this.modify(key, planned, { volume, driver, attributes }, events);
       }
@@ -96,7 +124,11 @@ export class VolumeModifier {
   private async modify(
     key: string,
     claim: PersistentVolumeClaim,
-    { volume, driver, attributes }: { readonly volume: PersistentVolume; readonly driver: Modifier; readonly attributes: AttributesClass },
+    {
+      volume,
+      driver,
+      attributes,
+    }: { readonly volume: PersistentVolume; readonly driver: Modifier; readonly attributes: AttributesClass },
     events: EventRecorder,
   ): Promise<ReconcileResult> {
     const target = attributes.metadata.name ?? "";
@@ -109,14 +141,24 @@ export class VolumeModifier {
       else this.uncertain.add(key);
       const failed = await this.write.claimStatusAs(claim, (now) => modifyFailed(now, error, this.at()));
       if (failed.status?.modifyVolumeStatus?.status === "Infeasible") this.pauses.begin(key);
-      events.event(asClaim(failed), "Warning", "VolumeModifyFailed", final ? error.message : `${error.message}. Still modifying to VAC ${target}`);
+      events.event(
+        asClaim(failed),
+        "Warning",
+        "VolumeModifyFailed",
+        final ? error.message : `${error.message}. Still modifying to VAC ${target}`,
+      );
       return { requeueAfterMs: this.backoff.next(key) };
     }
     this.forget(key);
     // The volume is written first, so that it has the class before its claim does.
     await this.write.volume(volume, (now) => ({ ...now, spec: { ...now.spec, volumeAttributesClassName: target } }));
     await this.write.claimStatusAs(claim, (now) => modifyDone(now, target));
-    events.event(asClaim(claim), "Normal", "VolumeModifySuccessful", `external resizer modified volume ${claim.metadata.name} with vac ${target} successfully`);
+    events.event(
+      asClaim(claim),
+      "Normal",
+      "VolumeModifySuccessful",
+      `external resizer modified volume ${claim.metadata.name} with vac ${target} successfully`,
+    );
     return undefined;
   }
 

@@ -1,28 +1,44 @@
-/** When the protecting finalizers are removed. Pure. Sources: pkg/controller/volume/pvcprotection, pkg/controller/volume/pvprotection. */
-import { CLAIM_PROTECTION, claimIsForPod, claimNameOf, type PersistentVolume, type PersistentVolumeClaim, type Pod, VOLUME_PROTECTION } from "../api.js";
+/**
+ * When the protecting finalizers are removed. Pure. Sources: pkg/controller/volume/pvcprotection,
+ * pkg/controller/volume/pvprotection.
+ */
+import {
+  CLAIM_PROTECTION,
+  claimIsForPod,
+  claimNameOf,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  VOLUME_PROTECTION,
+} from "../api.js";
 
 export type ProtectionAction = "add" | "remove" | "leave";
 
 /** Whether no container runs any more and the volumes are unpublished, so that only garbage collection is left. */
-const isShutDown = (pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0;
+const isShutDown = (pod: Pod): boolean =>
+  pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0;
 
 /**
- * Whether a pod with a node uses the claim, even if it has finished. A claim that was made for the pod itself is free as soon as the pod is shut down:
- * otherwise each would wait for the other.
+ * Whether a pod with a node uses the claim, even if it has finished. A claim that was made for the pod itself is free
+ * as soon as the pod is shut down: otherwise each would wait for the other.
  */
 export function podHoldsClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (!pod.spec.nodeName) return false;
   return (pod.spec.volumes ?? []).some((volume) =>
     volume.persistentVolumeClaim
       ? volume.persistentVolumeClaim.claimName === claim.metadata.name
-      : volume.ephemeral !== undefined && !isShutDown(pod) && claimNameOf(pod, volume) === claim.metadata.name && claimIsForPod(pod, claim),
+      : volume.ephemeral !== undefined &&
+        !isShutDown(pod) &&
+        claimNameOf(pod, volume) === claim.metadata.name &&
+        claimIsForPod(pod, claim),
   );
 }
 
 /** `pods`: those that name the claim. */
 export function planClaimProtection(claim: PersistentVolumeClaim, pods: readonly Pod[]): ProtectionAction {
   const has = claim.metadata.finalizers?.includes(CLAIM_PROTECTION) ?? false;
-  if (claim.metadata.deletionTimestamp) return has && !pods.some((pod) => podHoldsClaim(pod, claim)) ? "remove" : "leave";
+  if (claim.metadata.deletionTimestamp)
+    return has && !pods.some((pod) => podHoldsClaim(pod, claim)) ? "remove" : "leave";
   return has ? "leave" : "add";
 }
 

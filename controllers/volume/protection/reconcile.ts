@@ -1,8 +1,8 @@
 /** Adds and removes the protecting finalizers. */
 import type { Informer } from "../../../client/client.js";
-import { isNotFound, ignoreErrors } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import type { ControllerContext } from "../../../client/component/types.js";
+import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import {
   CLAIM_PROTECTION,
   hasFinalizer,
@@ -39,8 +39,12 @@ export class Protection {
   ) {
     this.claimNotes = ctx.journal.notes("pvc-protection-controller", "PersistentVolumeClaim");
     this.volumeNotes = ctx.journal.notes("pv-protection-controller", "PersistentVolume");
-    this.claimWriter = createWriter(ctx.client.as("system:serviceaccount:kube-system:pvc-protection-controller", "kube-controller-manager"));
-    this.volumeWriter = createWriter(ctx.client.as("system:serviceaccount:kube-system:pv-protection-controller", "kube-controller-manager"));
+    this.claimWriter = createWriter(
+      ctx.client.as("system:serviceaccount:kube-system:pvc-protection-controller", "kube-controller-manager"),
+    );
+    this.volumeWriter = createWriter(
+      ctx.client.as("system:serviceaccount:kube-system:pv-protection-controller", "kube-controller-manager"),
+    );
   }
 
   async syncClaim(key: string): Promise<void> {
@@ -69,6 +73,8 @@ export class Protection {
       return;
     }
     this.volumeNotes.state(name);
-    await this.volumeWriter.volume(volume, (now) => apply(now, planVolumeProtection(now), VOLUME_PROTECTION)).catch(ignoreErrors(isNotFound));
+    await this.volumeWriter
+      .volume(volume, (now) => apply(now, planVolumeProtection(now), VOLUME_PROTECTION))
+      .catch(ignoreErrors(isNotFound));
   }
 }

@@ -17,7 +17,10 @@ export interface Directories {
   readonly snapshots: SnapshotFolders;
 }
 
-/** `root` is made when it is needed first. Volume names are DNS subdomains, so none can lead out of it; other names are refused. */
+/**
+ * `root` is made when it is needed first. Volume names are DNS subdomains, so none can lead out of it; other names are
+ * refused.
+ */
 export function createDirectories(root: string): Directories {
   const path = (name: string): string => {
     if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new Error(`"${name}" is no name of a volume`);
@@ -29,7 +32,8 @@ export function createDirectories(root: string): Directories {
     return directory;
   };
   const remove = async (name: string): Promise<void> => {
-    // The rename comes first: a container that still writes could replace a folder with a link, and `rm` would follow it elsewhere.
+    // The rename comes first: a container that still writes could replace a folder with a link, and `rm` would follow
+    // it elsewhere.
     const gone = join(root, `.${name}.gone`);
     await rm(gone, { recursive: true, force: true });
     await rename(path(name), gone).catch((error: NodeJS.ErrnoException) => {

@@ -1,6 +1,6 @@
 /**
- * The in-tree host-path provisioner and deleter of kube-controller-manager. Source: pkg/volume/hostpath/host_path.go. Unlike upstream, it removes nothing
- * outside the cluster's own volumes directory.
+ * The in-tree host-path provisioner and deleter of kube-controller-manager. Source: pkg/volume/hostpath/host_path.go.
+ * Unlike upstream, it removes nothing outside the cluster's own volumes directory.
  */
 import {
   BOUND_BY_CONTROLLER,
@@ -15,8 +15,13 @@ import type { Directories } from "./directory.js";
 
 export const HOST_PATH = "kubernetes.io/host-path";
 
-/** Whether the plugins of kube-controller-manager can delete or recycle a volume, by its source. Source: cmd/kube-controller-manager/app/plugins.go. */
-export function inTreePlugin(volume: PersistentVolume): { readonly deletes: boolean; readonly recycles: boolean } | undefined {
+/**
+ * Whether the plugins of kube-controller-manager can delete or recycle a volume, by its source. Source:
+ * cmd/kube-controller-manager/app/plugins.go.
+ */
+export function inTreePlugin(
+  volume: PersistentVolume,
+): { readonly deletes: boolean; readonly recycles: boolean } | undefined {
   const spec = volume.spec;
   if (spec.hostPath) return { deletes: true, recycles: true };
   if (spec.nfs) return { deletes: false, recycles: true };
@@ -24,15 +29,27 @@ export function inTreePlugin(volume: PersistentVolume): { readonly deletes: bool
   return undefined;
 }
 
-/** The PV for a claim, with a reference to it. `path` is its directory. Throws the provisioner's error when it cannot serve the claim. */
-export function hostPathVolume(claim: PersistentVolumeClaim, storageClass: StorageClass, name: string, path: string): PersistentVolume {
+/**
+ * The PV for a claim, with a reference to it. `path` is its directory. Throws the provisioner's error when it cannot
+ * serve the claim.
+ */
+export function hostPathVolume(
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass,
+  name: string,
+  path: string,
+): PersistentVolume {
   const policy = storageClass.reclaimPolicy ?? "Delete";
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
     metadata: {
       name,
-      annotations: { "kubernetes.io/createdby": "hostpath-dynamic-provisioner", [BOUND_BY_CONTROLLER]: "yes", [PROVISIONED_BY]: HOST_PATH },
+      annotations: {
+        "kubernetes.io/createdby": "hostpath-dynamic-provisioner",
+        [BOUND_BY_CONTROLLER]: "yes",
+        [PROVISIONED_BY]: HOST_PATH,
+      },
       ...(policy === "Delete" ? { finalizers: [IN_TREE_FINALIZER] } : {}),
     },
     spec: {
@@ -51,6 +68,7 @@ export function hostPathVolume(claim: PersistentVolumeClaim, storageClass: Stora
 export async function deleteHostPath(volume: PersistentVolume, directories: Directories): Promise<void> {
   const path = volume.spec.hostPath?.path ?? "";
   if (directories.contains(path)) await directories.remove(volume.metadata.name ?? "");
-  else if (!/\/tmp\/.+/.test(path)) throw new Error(`host_path deleter only supports /tmp/.+ but received provided ${path}`);
+  else if (!/\/tmp\/.+/.test(path))
+    throw new Error(`host_path deleter only supports /tmp/.+ but received provided ${path}`);
   // A path under /tmp that a user wrote by hand is on the user's own machine: it counts as deleted, but stays.
 }

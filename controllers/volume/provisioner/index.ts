@@ -1,13 +1,14 @@
 /**
- * A provisioner alone, for clusters whose other volume controllers run elsewhere. It serves the nodes of this process, as a CSI driver does that is deployed on
- * each node. Source: external-provisioner, `--node-deployment`.
+ * A provisioner alone, for clusters whose other volume controllers run elsewhere. It serves the nodes of this process,
+ * as a CSI driver does that is deployed on each node. Source: external-provisioner, `--node-deployment`.
  */
-import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+
 import type { Controller, Timer } from "../../../client/component/types.js";
+import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
 import {
-  annotation,
   ATTRIBUTES_CLASSES,
   type AttributesClass,
+  annotation,
   CLAIMS,
   CLASSES,
   keyOf,
@@ -40,15 +41,24 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
     const nodes = ctx.informers.informer<Node>(NODES);
     claims.addIndex(CLAIMS_BY_SOURCE, sourceKeys);
     const provisioner = new ExternalProvisioner(ctx, { claims, volumes, classes, attributesClasses, nodes }, drivers);
-    const provision = createWorkQueue(ctx, { name: "node-provisioner claims", workers: WORKERS, reconcile: (key) => provisioner.syncClaim(key) });
-    const remove = createWorkQueue(ctx, { name: "node-provisioner volumes", workers: WORKERS, reconcile: (name) => provisioner.syncVolume(name) });
+    const provision = createWorkQueue(ctx, {
+      name: "node-provisioner claims",
+      workers: WORKERS,
+      reconcile: (key) => provisioner.syncClaim(key),
+    });
+    const remove = createWorkQueue(ctx, {
+      name: "node-provisioner volumes",
+      workers: WORKERS,
+      reconcile: (name) => provisioner.syncVolume(name),
+    });
 
     const onClaim = (claim: PersistentVolumeClaim): void => {
       if (!claim.spec.volumeName && nodes.get("", annotation(claim, SELECTED_NODE) ?? "")) provision.add(keyOf(claim));
     };
     const onVolume = (volume: PersistentVolume): void => {
       if (volume.status?.phase !== "Released" || !driverForVolume(drivers, volume)) return;
-      if (nodes.list().some(({ metadata }) => volumeFitsNode(volume, metadata.labels ?? {}))) remove.add(volume.metadata.name ?? "");
+      if (nodes.list().some(({ metadata }) => volumeFitsNode(volume, metadata.labels ?? {})))
+        remove.add(volume.metadata.name ?? "");
     };
     let looking: Timer;
     const look = (): void => {
@@ -57,7 +67,12 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
       for (const volume of volumes.list()) onVolume(volume);
     };
     return stoppable(
-      claims.handle({ canWait: true, add: onClaim, update: onClaim, delete: (claim) => provisioner.forgetClaim(keyOf(claim)) }),
+      claims.handle({
+        canWait: true,
+        add: onClaim,
+        update: onClaim,
+        delete: (claim) => provisioner.forgetClaim(keyOf(claim)),
+      }),
       volumes.handle({ canWait: true, add: onVolume, update: onVolume }),
       nodes.handle({
         add() {

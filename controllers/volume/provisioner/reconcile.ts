@@ -1,11 +1,11 @@
 /**
- * The external provisioners: they make volumes for the claims that the binder hands to them, and delete released ones. Source:
- * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
+ * The external provisioners: they make volumes for the claims that the binder hands to them, and delete released ones.
+ * Source: sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
 import type { Client, Informer } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, errorMessage, ignoreErrors } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
+import { errorMessage, ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import {
   type AttributesClass,
   annotation,
@@ -16,8 +16,6 @@ import {
   claimReference,
   EXTERNAL_FINALIZER,
   hasFinalizer,
-  withFinalizer,
-  withoutFinalizer,
   keyOf,
   MIGRATED_TO,
   type Node,
@@ -29,15 +27,33 @@ import {
   type StorageClass,
   splitKey,
   VOLUMES,
+  withFinalizer,
+  withoutFinalizer,
 } from "../api.js";
-import type { ContentSource, VolumeDriver, Drivers, Parameters, Provisioned, ProvisionRequest } from "../driver/driver.js";
+import type {
+  ContentSource,
+  Drivers,
+  Parameters,
+  Provisioned,
+  ProvisionRequest,
+  VolumeDriver,
+} from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { driverComponent } from "../driver/models.js";
 import { volumeFitsNode } from "../match.js";
 import { SNAPSHOT_CONTENTS, SNAPSHOTS, type VolumeSnapshot, type VolumeSnapshotContent } from "../snapshots/api.js";
 import { failedFor, waitsForPopulator } from "../words.js";
 import { createWriter, type VolumeWriter } from "../write.js";
-import { CLAIMS_BY_SOURCE, claimSource, CLONING_PROTECTION, dataSourceOf, hasPopulator, snapshotSource, sourceKey, unsupportedClaim } from "./source.js";
+import {
+  CLAIMS_BY_SOURCE,
+  CLONING_PROTECTION,
+  claimSource,
+  dataSourceOf,
+  hasPopulator,
+  snapshotSource,
+  sourceKey,
+  unsupportedClaim,
+} from "./source.js";
 
 interface ProvisionerInformers {
   readonly claims: Informer<PersistentVolumeClaim>;
@@ -50,10 +66,18 @@ interface ProvisionerInformers {
 const UNSERVED = "the server could not find the requested resource";
 
 /** The driver that must make the claim's volume now; undefined while none must. */
-export function driverForClaim(drivers: Drivers, claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): VolumeDriver | undefined {
+export function driverForClaim(
+  drivers: Drivers,
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass | undefined,
+): VolumeDriver | undefined {
   if (claim.spec.volumeName || claim.metadata.deletionTimestamp || !storageClass) return undefined;
-  const asked = annotation(claim, MIGRATED_TO) ?? annotation(claim, STORAGE_PROVISIONER) ?? annotation(claim, BETA_STORAGE_PROVISIONER);
-  if (storageClass.volumeBindingMode === "WaitForFirstConsumer" && annotation(claim, SELECTED_NODE) === undefined) return undefined;
+  const asked =
+    annotation(claim, MIGRATED_TO) ??
+    annotation(claim, STORAGE_PROVISIONER) ??
+    annotation(claim, BETA_STORAGE_PROVISIONER);
+  if (storageClass.volumeBindingMode === "WaitForFirstConsumer" && annotation(claim, SELECTED_NODE) === undefined)
+    return undefined;
   return drivers(asked);
 }
 
@@ -83,8 +107,12 @@ function provisionedVolume(request: ProvisionRequest, driver: VolumeDriver, made
       storageClassName: storageClass.metadata.name,
       ...(storageClass.mountOptions?.length ? { mountOptions: storageClass.mountOptions } : {}),
       volumeMode: claim.spec.volumeMode ?? "Filesystem",
-      ...(claim.spec.volumeAttributesClassName && made.source.csi ? { volumeAttributesClassName: claim.spec.volumeAttributesClassName } : {}),
-      ...(made.topology?.length ? { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [...made.topology] }] } } } : {}),
+      ...(claim.spec.volumeAttributesClassName && made.source.csi
+        ? { volumeAttributesClassName: claim.spec.volumeAttributesClassName }
+        : {}),
+      ...(made.topology?.length
+        ? { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [...made.topology] }] } } }
+        : {}),
     },
   };
 }
@@ -129,10 +157,20 @@ export class ExternalProvisioner {
     const volumeName = `pvc-${claim.metadata.uid}`;
     if (this.informers.volumes.get("", volumeName)) return;
     const recorder = this.recorder(driver);
-    recorder.event(asClaim(claim), "Normal", "Provisioning", `External provisioner is provisioning volume for claim "${key}"`);
+    recorder.event(
+      asClaim(claim),
+      "Normal",
+      "Provisioning",
+      `External provisioner is provisioning volume for claim "${key}"`,
+    );
     const from = dataSourceOf(claim);
     if (from && hasPopulator(claim)) {
-      recorder.event(asClaim(claim), "Normal", "Provisioning", "Assuming an external populator will provision the volume");
+      recorder.event(
+        asClaim(claim),
+        "Normal",
+        "Provisioning",
+        "Assuming an external populator will provision the volume",
+      );
       this.notes.state(key, [waitsForPopulator(claim, from)]);
       return;
     }
@@ -170,21 +208,34 @@ export class ExternalProvisioner {
     const wanted = dataSourceOf(claim);
     if (!wanted) return undefined;
     const { claims, volumes } = this.informers;
-    const copied = wanted.kind === "VolumeSnapshot" ? undefined : claims.get(claim.metadata.namespace ?? "", wanted.name);
+    const copied =
+      wanted.kind === "VolumeSnapshot" ? undefined : claims.get(claim.metadata.namespace ?? "", wanted.name);
     let source: ContentSource;
     try {
       source =
         wanted.kind === "VolumeSnapshot"
           ? await this.restored(claim, storageClass, wanted.name)
-          : claimSource(claim, storageClass, { claim: copied, volume: copied?.spec.volumeName ? volumes.get("", copied.spec.volumeName) : undefined });
+          : claimSource(claim, storageClass, {
+              claim: copied,
+              volume: copied?.spec.volumeName ? volumes.get("", copied.spec.volumeName) : undefined,
+            });
     } catch (error) {
-      throw new Error(`error getting handle for DataSource Type ${wanted.kind} by Name ${wanted.name}: ${errorMessage(error)}`);
+      throw new Error(
+        `error getting handle for DataSource Type ${wanted.kind} by Name ${wanted.name}: ${errorMessage(error)}`,
+      );
     }
-    if (copied) await this.write.claim(copied, (now) => (hasFinalizer(now, CLONING_PROTECTION) ? undefined : withFinalizer(now, CLONING_PROTECTION)));
+    if (copied)
+      await this.write.claim(copied, (now) =>
+        hasFinalizer(now, CLONING_PROTECTION) ? undefined : withFinalizer(now, CLONING_PROTECTION),
+      );
     return source;
   }
 
-  private async restored(claim: PersistentVolumeClaim, storageClass: StorageClass, name: string): Promise<ContentSource> {
+  private async restored(
+    claim: PersistentVolumeClaim,
+    storageClass: StorageClass,
+    name: string,
+  ): Promise<ContentSource> {
     const snapshots = this.client.resource<VolumeSnapshot>(SNAPSHOTS);
     const snapshot = await snapshots.get(claim.metadata.namespace ?? "", name).catch((error: unknown) => {
       // client-go names the request where the kind itself is not served
@@ -204,18 +255,25 @@ export class ExternalProvisioner {
     const [copy] = this.informers.claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", keyOf(claim)));
     if (copy) throw new Error(`PVC '${copy.metadata.name}' is in 'Pending' state, cloning in progress`);
     await this.write
-      .claim(claim, (now) => (hasFinalizer(now, CLONING_PROTECTION) ? withoutFinalizer(now, CLONING_PROTECTION) : undefined))
+      .claim(claim, (now) =>
+        hasFinalizer(now, CLONING_PROTECTION) ? withoutFinalizer(now, CLONING_PROTECTION) : undefined,
+      )
       .catch(ignoreErrors(isNotFound));
   }
 
-  /** The parameters from the claim's VolumeAttributesClass. Only the sidecars of CSI drivers read them. Source: external-provisioner prepareProvision. */
+  /**
+   * The parameters from the claim's VolumeAttributesClass. Only the sidecars of CSI drivers read them. Source:
+   * external-provisioner prepareProvision.
+   */
   private mutableParameters(claim: PersistentVolumeClaim, driver: VolumeDriver): Parameters | undefined {
     const name = claim.spec.volumeAttributesClassName;
     if (!name || !driver.finalizer) return undefined;
     const found = this.informers.attributesClasses.get("", name);
     if (!found) throw new Error(`volumeattributesclasses.storage.k8s.io "${name}" not found`);
     if (found.driverName !== driver.name)
-      throw new Error(`VAC ${name} referenced in PVC is for driver ${found.driverName} which does not match driver name ${driver.name}`);
+      throw new Error(
+        `VAC ${name} referenced in PVC is for driver ${found.driverName} which does not match driver name ${driver.name}`,
+      );
     return found.parameters ?? {};
   }
 
@@ -234,7 +292,10 @@ export class ExternalProvisioner {
     return nodes[hash % nodes.length];
   }
 
-  /** A copy lies where its source does: the pod then has to run there. Source: aws-ebs-csi-driver checkSourceTopology, gce-pd cloningLocationRequirements. */
+  /**
+   * A copy lies where its source does: the pod then has to run there. Source: aws-ebs-csi-driver checkSourceTopology,
+   * gce-pd cloningLocationRequirements.
+   */
   private nodeNear(source: ContentSource | undefined, chosen: Node | undefined): Node | undefined {
     if (!source || !("volume" in source) || !chosen) return chosen;
     const fits = ({ metadata }: Node): boolean => volumeFitsNode(source.volume, metadata.labels ?? {});
@@ -268,7 +329,9 @@ export class ExternalProvisioner {
     const should = volume.spec.persistentVolumeReclaimPolicy === "Delete";
     if (has && !should) await this.write.volume(volume, released);
     else if (!has && should && !volume.metadata.deletionTimestamp)
-      await this.write.volume(volume, (now) => (hasFinalizer(now, EXTERNAL_FINALIZER) ? undefined : withFinalizer(now, EXTERNAL_FINALIZER)));
+      await this.write.volume(volume, (now) =>
+        hasFinalizer(now, EXTERNAL_FINALIZER) ? undefined : withFinalizer(now, EXTERNAL_FINALIZER),
+      );
   }
 }
 

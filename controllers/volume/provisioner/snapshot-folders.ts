@@ -1,6 +1,7 @@
 /**
- * The files of snapshots, beside the directories of volumes. Each snapshot is a folder `snapshot_<hash of its handle>`; no PersistentVolume can have such a
- * name. Files are copied in one turn of the event loop: programs run in this process, so nothing changes meanwhile.
+ * The files of snapshots, beside the directories of volumes. Each snapshot is a folder `snapshot_<hash of its handle>`;
+ * no PersistentVolume can have such a name. Files are copied in one turn of the event loop: programs run in this
+ * process, so nothing changes meanwhile.
  */
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -35,10 +36,14 @@ function copyRecorded(from: RecordedFolder, to: RecordedFolder): void {
 /** `path`: the directory of a volume, which is in `root`. */
 export function createSnapshotFolders(root: string, path: (volumeName: string) => string): SnapshotFolders {
   const ofVolume = (name: string): RecordedFolder => ({ files: path(name), owners: join(root, `.${name}.owners`) });
-  const nameOf = (handle: string): string => `snapshot_${createHash("sha256").update(handle).digest("hex").slice(0, 32)}`;
+  const nameOf = (handle: string): string =>
+    `snapshot_${createHash("sha256").update(handle).digest("hex").slice(0, 32)}`;
   const within = (folder: string): RecordedFolder => ({ files: join(folder, "files"), owners: join(folder, "owners") });
   const aboutIn = (folder: string): string => join(folder, "about.json");
-  /** Makes a folder whole or not at all. A name such as `.pvc-1.gone` is swept at the next start (kubelet/inside/folders.ts). */
+  /**
+   * Makes a folder whole or not at all. A name such as `.pvc-1.gone` is swept at the next start
+   * (kubelet/inside/folders.ts).
+   */
   const build = (name: string, fill: (folder: string) => void): void => {
     const [begun, done] = [join(root, `.${name}.gone`), join(root, name)];
     for (const old of [begun, done]) rmSync(old, { recursive: true, force: true });
@@ -46,7 +51,8 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
     fill(begun);
     renameSync(begun, done);
   };
-  const fillVolume = (from: RecordedFolder, to: string): void => build(to, (files) => copyRecorded(from, { ...ofVolume(to), files }));
+  const fillVolume = (from: RecordedFolder, to: string): void =>
+    build(to, (files) => copyRecorded(from, { ...ofVolume(to), files }));
   return {
     copy: (from, to) => fillVolume(ofVolume(from), to),
     take: (handle, volumeName, about) =>

@@ -1,4 +1,7 @@
-/** What a new volume's files are copied from. Pure. Source: external-provisioner pkg/controller/controller.go, prepareProvision. */
+/**
+ * What a new volume's files are copied from. Pure. Source: external-provisioner pkg/controller/controller.go,
+ * prepareProvision.
+ */
 import type { TypedLocalObjectReference } from "../../../api/kinds/schema/api/core.v1.js";
 import { amount } from "../amount.js";
 import { keyOf, type PersistentVolume, type PersistentVolumeClaim, type StorageClass } from "../api.js";
@@ -11,7 +14,8 @@ export const CLONING_PROTECTION = "provisioner.storage.kubernetes.io/cloning-pro
 /** On a content: a claim may ask for a device where a file system was, and the other way round. */
 const ALLOW_MODE_CHANGE = "snapshot.storage.kubernetes.io/allow-volume-mode-change";
 
-export const dataSourceOf = ({ spec }: PersistentVolumeClaim): TypedLocalObjectReference | undefined => spec.dataSource ?? spec.dataSourceRef;
+export const dataSourceOf = ({ spec }: PersistentVolumeClaim): TypedLocalObjectReference | undefined =>
+  spec.dataSource ?? spec.dataSourceRef;
 
 /** The index of Pending claims by what their files come from. */
 export const CLAIMS_BY_SOURCE = "volume.source";
@@ -33,13 +37,18 @@ export const hasPopulator = (claim: PersistentVolumeClaim): boolean => {
 export function unsupportedClaim(claim: PersistentVolumeClaim, driver: VolumeDriver): string | undefined {
   const source = dataSourceOf(claim);
   if (!driver.finalizer)
-    // The real provisioners without CSI ignore the source, and make an empty volume that looks like a copy. The text is that of pv_controller.go.
-    return source && `plugin "${driver.name}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
+    // The real provisioners without CSI ignore the source, and make an empty volume that looks like a copy. The text is
+    // that of pv_controller.go.
+    return (
+      source && `plugin "${driver.name}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`
+    );
   if (source?.kind === "VolumeSnapshot") {
     if (source.apiGroup !== SNAPSHOT_GROUP)
       return `the PVC source does not belong to the right APIGroup. Expected ${SNAPSHOT_GROUP}, Got ${source.apiGroup ?? ""}`;
-    if (!driver.snapshots) return "CSI driver does not support snapshot restore: controller CREATE_DELETE_SNAPSHOT capability is not reported";
-  } else if (source && !driver.clones) return "CSI driver does not support clone operations: controller CLONE_VOLUME capability is not reported";
+    if (!driver.snapshots)
+      return "CSI driver does not support snapshot restore: controller CREATE_DELETE_SNAPSHOT capability is not reported";
+  } else if (source && !driver.clones)
+    return "CSI driver does not support clone operations: controller CLONE_VOLUME capability is not reported";
   if (claim.spec.volumeAttributesClassName && !driver.modify)
     return "CSI driver does not support VolumeAttributesClass: controller MODIFY_VOLUME capability is not reported";
   return claim.spec.selector ? "claim Selector is not supported" : undefined;
@@ -55,19 +64,29 @@ const bytesOf = (claim: PersistentVolumeClaim): number => Math.ceil(amount(reque
 const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Filesystem";
 
 /** The volume to copy. Throws the provisioner's error. Source: getPVCSource. */
-export function claimSource(claim: PersistentVolumeClaim, { provisioner }: StorageClass, copied: CopiedClaim): ContentSource {
+export function claimSource(
+  claim: PersistentVolumeClaim,
+  { provisioner }: StorageClass,
+  copied: CopiedClaim,
+): ContentSource {
   const { claim: from, volume } = copied;
   const name = dataSourceOf(claim)?.name;
-  if (!from) throw new Error(`error getting PVC ${name} (namespace "${claim.metadata.namespace}") from api server: persistentvolumeclaim "${name}" not found`);
-  if (from.status?.phase !== "Bound") throw new Error(`the PVC DataSource ${name} must have a status of Bound.  Got ${goStatus(from)}`);
+  if (!from)
+    throw new Error(
+      `error getting PVC ${name} (namespace "${claim.metadata.namespace}") from api server: persistentvolumeclaim "${name}" not found`,
+    );
+  if (from.status?.phase !== "Bound")
+    throw new Error(`the PVC DataSource ${name} must have a status of Bound.  Got ${goStatus(from)}`);
   if (from.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
-  if (from.spec.storageClassName === undefined) throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
+  if (from.spec.storageClassName === undefined)
+    throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
   const [wanted, least] = [bytesOf(claim), bytesOf(from)];
   if (wanted < least)
     throw new Error(
       `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${wanted} but source is ${least}`,
     );
-  const isUsable = volume?.spec.csi?.driver === provisioner && volume.status?.phase === "Bound" && isVolumeBoundToClaim(volume, from);
+  const isUsable =
+    volume?.spec.csi?.driver === provisioner && volume.status?.phase === "Bound" && isVolumeBoundToClaim(volume, from);
   if (!volume || !isUsable) throw new Error("claim in dataSource not bound or invalid");
   if (modeOf(volume.spec) !== modeOf(claim.spec))
     throw new Error(
@@ -77,7 +96,8 @@ export function claimSource(claim: PersistentVolumeClaim, { provisioner }: Stora
 }
 
 /** A claim's status that is not Bound, as Go prints the struct. */
-const goStatus = ({ status }: PersistentVolumeClaim): string => `{${status?.phase ?? ""} [] map[] [] map[] map[] <nil> <nil>}`;
+const goStatus = ({ status }: PersistentVolumeClaim): string =>
+  `{${status?.phase ?? ""} [] map[] [] map[] map[] <nil> <nil>}`;
 
 /** The snapshot to restore. Throws the provisioner's error. Source: getSnapshotSource. */
 export function snapshotSource(
@@ -91,26 +111,37 @@ export function snapshotSource(
   const bound = snapshot.status?.boundVolumeSnapshotContentName;
   if (bound === undefined) throw new Error(`snapshot ${name} not bound`);
   if (!content) throw new Error(`error getting snapshotcontent ${bound} for snapshot ${name}`);
-  if (!isContentOf(content, snapshot)) throw new Error(`snapshotcontent ${bound} for snapshot ${name} is bound to a different snapshot`);
+  if (!isContentOf(content, snapshot))
+    throw new Error(`snapshotcontent ${bound} for snapshot ${name} is bound to a different snapshot`);
   if (content.spec.driver !== provisioner)
-    throw new Error(`snapshotcontent ${bound} for snapshot ${name} is not handled by CSI driver of StorageClass ${metadata.name}`);
+    throw new Error(
+      `snapshotcontent ${bound} for snapshot ${name} is not handled by CSI driver of StorageClass ${metadata.name}`,
+    );
   if (!snapshot.status?.readyToUse) throw new Error(`snapshot ${name} is not Ready`);
   const handle = content.status?.snapshotHandle;
   if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
   const [wanted, least] = [bytesOf(claim), Math.ceil(amount(snapshot.status.restoreSize))];
-  if (wanted < least) throw new Error(`requested volume size ${wanted} is less than the size ${least} for the source snapshot ${name}`);
+  if (wanted < least)
+    throw new Error(`requested volume size ${wanted} is less than the size ${least} for the source snapshot ${name}`);
   const refused = refusedMode(claim, content);
   if (refused !== undefined)
-    throw new Error(`requested volume ${keyOf(claim)} modifies the mode of the source volume but does not have permission to do so. ${refused}`);
+    throw new Error(
+      `requested volume ${keyOf(claim)} modifies the mode of the source volume but does not have permission to do so. ${refused}`,
+    );
   return { snapshot: handle };
 }
 
 /** Why the claim may not change the mode of the volume; undefined if it does not, or may. */
-function refusedMode(claim: PersistentVolumeClaim, { metadata, spec: { sourceVolumeMode } }: VolumeSnapshotContent): string | undefined {
+function refusedMode(
+  claim: PersistentVolumeClaim,
+  { metadata, spec: { sourceVolumeMode } }: VolumeSnapshotContent,
+): string | undefined {
   if (!sourceVolumeMode || sourceVolumeMode === modeOf(claim.spec)) return undefined;
   const allowed = metadata.annotations?.[ALLOW_MODE_CHANGE];
-  if (allowed === undefined) return `${ALLOW_MODE_CHANGE} annotation is not present on snapshotcontent ${metadata.name}`;
+  if (allowed === undefined)
+    return `${ALLOW_MODE_CHANGE} annotation is not present on snapshotcontent ${metadata.name}`;
   if (/^(1|t|T|TRUE|true|True)$/.test(allowed)) return undefined;
-  if (/^(0|f|F|FALSE|false|False)$/.test(allowed)) return `${ALLOW_MODE_CHANGE} is set to false on snapshotcontent ${metadata.name}`;
+  if (/^(0|f|F|FALSE|false|False)$/.test(allowed))
+    return `${ALLOW_MODE_CHANGE} is set to false on snapshotcontent ${metadata.name}`;
   return `failed to convert ${ALLOW_MODE_CHANGE} annotation value to boolean with error: strconv.ParseBool: parsing ${JSON.stringify(allowed)}: invalid syntax`;
 }

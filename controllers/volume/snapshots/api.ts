@@ -1,6 +1,10 @@
-/** The kinds of external-snapshotter as the controllers use them. Source: client/apis/volumesnapshot/v1/types.go, pkg/utils/util.go. */
-import type { ResourceRef } from "../../../client/client.js";
+/**
+ * The kinds of external-snapshotter as the controllers use them. Source: client/apis/volumesnapshot/v1/types.go,
+ * pkg/utils/util.go.
+ */
+
 import type { ObjectMeta } from "../../../api/kinds/object.js";
+import type { ResourceRef } from "../../../client/client.js";
 import type { ObjectReference } from "../api.js";
 
 export const SNAPSHOT_GROUP = "snapshot.storage.k8s.io";
@@ -75,5 +79,7 @@ export const CLAIM_AS_SOURCE_PROTECTION = `${PREFIX}/pvc-as-source-protection`;
 export const BEING_DELETED = `${PREFIX}/volumesnapshot-being-deleted`;
 
 /** Whether snapshot and content refer to each other. */
-export const isContentOf = ({ spec: { volumeSnapshotRef: to } }: VolumeSnapshotContent, { metadata }: VolumeSnapshot): boolean =>
-  to.name === metadata.name && to.namespace === metadata.namespace && to.uid === metadata.uid;
+export const isContentOf = (
+  { spec: { volumeSnapshotRef: to } }: VolumeSnapshotContent,
+  { metadata }: VolumeSnapshot,
+): boolean => to.name === metadata.name && to.namespace === metadata.namespace && to.uid === metadata.uid;

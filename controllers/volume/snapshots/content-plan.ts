@@ -1,10 +1,16 @@
 /**
- * The next step for a VolumeSnapshotContent, which stands for a snapshot on the storage system. Pure. Sources: external-snapshotter pkg/common-controller
- * syncContent, pkg/sidecar-controller/snapshot_controller.go.
+ * The next step for a VolumeSnapshotContent, which stands for a snapshot on the storage system. Pure. Sources:
+ * external-snapshotter pkg/common-controller syncContent, pkg/sidecar-controller/snapshot_controller.go.
  */
 import { hasFinalizer } from "../api.js";
 import type { TakenSnapshot } from "../driver/driver.js";
-import { BEING_DELETED, CONTENT_PROTECTION, SNAPSHOT_GROUP, type VolumeSnapshotClass, type VolumeSnapshotContent } from "./api.js";
+import {
+  BEING_DELETED,
+  CONTENT_PROTECTION,
+  SNAPSHOT_GROUP,
+  type VolumeSnapshotClass,
+  type VolumeSnapshotContent,
+} from "./api.js";
 
 type ContentStatus = NonNullable<VolumeSnapshotContent["status"]>;
 
@@ -23,32 +29,46 @@ interface ContentFacts {
   readonly snapshotClass: VolumeSnapshotClass | undefined;
 }
 
-export function planContentStep(content: VolumeSnapshotContent, { hasDriver, snapshotClass }: ContentFacts): ContentAction {
+export function planContentStep(
+  content: VolumeSnapshotContent,
+  { hasDriver, snapshotClass }: ContentFacts,
+): ContentAction {
   const { metadata, spec, status } = content;
   const { volumeHandle, snapshotHandle } = spec.source;
   const isProtected = hasFinalizer(content, CONTENT_PROTECTION);
   if (!metadata.deletionTimestamp && spec.volumeSnapshotRef.uid && !isProtected) return { do: "protect" };
   if (!hasDriver || (snapshotClass && snapshotClass.driver !== spec.driver)) return { do: "nothing" };
   if (isAbandoned(content)) {
-    if (spec.deletionPolicy === "Delete" && status?.snapshotHandle !== undefined) return { do: "delete", snapshotHandle: status.snapshotHandle };
+    if (spec.deletionPolicy === "Delete" && status?.snapshotHandle !== undefined)
+      return { do: "delete", snapshotHandle: status.snapshotHandle };
     return { do: isProtected ? "release" : "nothing" };
   }
   if (status?.readyToUse) return { do: "nothing" };
   const { volumeSnapshotClassName: className } = spec;
-  const unknown = className !== undefined && !snapshotClass ? `volumesnapshotclass.${SNAPSHOT_GROUP} "${className}" not found` : undefined;
+  const unknown =
+    className !== undefined && !snapshotClass
+      ? `volumesnapshotclass.${SNAPSHOT_GROUP} "${className}" not found`
+      : undefined;
   if (snapshotHandle !== undefined) {
     if (unknown === undefined) return { do: "find", snapshotHandle };
-    return { do: "fail", error: `failed to get snapshot class ${className} for snapshot content ${metadata.name}: ${unknown}` };
+    return {
+      do: "fail",
+      error: `failed to get snapshot class ${className} for snapshot content ${metadata.name}: ${unknown}`,
+    };
   }
   if (volumeHandle === undefined) return { do: "nothing" };
   if (snapshotClass) return planTaking(volumeHandle, snapshotClass.parameters ?? {});
   const why = unknown ?? `failed to take snapshot ${metadata.name} without a snapshot class`;
-  return { do: "fail", error: `failed to get input parameters to create snapshot for content ${metadata.name}: ${JSON.stringify(why)}` };
+  return {
+    do: "fail",
+    error: `failed to get input parameters to create snapshot for content ${metadata.name}: ${JSON.stringify(why)}`,
+  };
 }
 
 const CSI_PREFIX = "csi.storage.k8s.io/";
 /** Parameters for the sidecar itself: the Secrets that a driver needs. */
-const OWN_PARAMETER = /^csi\.storage\.k8s\.io\/(snapshotter|snapshotter-list|group-snapshotter|group-snapshotter-get)-secret-(name|namespace)$/;
+const OWN_PARAMETER =
+  /^csi\.storage\.k8s\.io\/(snapshotter|snapshotter-list|group-snapshotter|group-snapshotter-get)-secret-(name|namespace)$/;
 
 /** Source: createSnapshotWrapper, pkg/utils RemovePrefixedParameters. */
 function planTaking(volumeHandle: string, parameters: Readonly<Record<string, string>>): ContentAction {
@@ -58,13 +78,18 @@ function planTaking(volumeHandle: string, parameters: Readonly<Record<string, st
     const why = `found unknown parameter key "${unknown}" with reserved namespace ${CSI_PREFIX}`;
     return { do: "fail", error: `failed to remove CSI Parameters of prefixed keys: ${why}` };
   }
-  return { do: "take", volumeHandle, parameters: Object.fromEntries(Object.entries(parameters).filter(([name]) => !prefixed.includes(name))) };
+  return {
+    do: "take",
+    volumeHandle,
+    parameters: Object.fromEntries(Object.entries(parameters).filter(([name]) => !prefixed.includes(name))),
+  };
 }
 
 /** Whether a deleted content may go: its snapshot is being deleted, or it never had one. Source: shouldDelete. */
 const isAbandoned = ({ metadata, spec }: VolumeSnapshotContent): boolean =>
   metadata.deletionTimestamp !== undefined &&
-  (metadata.annotations?.[BEING_DELETED] !== undefined || (spec.source.snapshotHandle !== undefined && !spec.volumeSnapshotRef.uid));
+  (metadata.annotations?.[BEING_DELETED] !== undefined ||
+    (spec.source.snapshotHandle !== undefined && !spec.volumeSnapshotRef.uid));
 
 /** Source: updateSnapshotContentStatus. */
 export const readyStatus = ({ handle, size, created }: TakenSnapshot): ContentStatus => ({
@@ -77,8 +102,17 @@ export const readyStatus = ({ handle, size, created }: TakenSnapshot): ContentSt
 /** The driver has deleted the snapshot. Source: clearVolumeContentStatus. */
 export const clearedStatus = ({ error }: ContentStatus = {}): ContentStatus => (error ? { error } : {});
 
-/** Reason and message of a failure: the first one has another reason. Source: createSnapshot, checkandUpdateContentStatus. */
-export const failureOf = ({ spec, status }: VolumeSnapshotContent, error: string): { readonly reason: string; readonly message: string } =>
+/**
+ * Reason and message of a failure: the first one has another reason. Source: createSnapshot,
+ * checkandUpdateContentStatus.
+ */
+export const failureOf = (
+  { spec, status }: VolumeSnapshotContent,
+  error: string,
+): { readonly reason: string; readonly message: string } =>
   spec.source.volumeHandle !== undefined && !status
     ? { reason: "SnapshotCreationFailed", message: `Failed to create snapshot: ${error}` }
-    : { reason: "SnapshotContentCheckandUpdateFailed", message: `Failed to check and update snapshot content: ${error}` };
+    : {
+        reason: "SnapshotContentCheckandUpdateFailed",
+        message: `Failed to check and update snapshot content: ${error}`,
+      };

@@ -1,6 +1,7 @@
 /**
- * The definitions of the snapshot kinds, for environments that ship them. In others, users apply those of the external-snapshotter project, as they would on a
- * real cluster. Source: external-snapshotter client/config/crd; the descriptions are our own.
+ * The definitions of the snapshot kinds, for environments that ship them. In others, users apply those of the
+ * external-snapshotter project, as they would on a real cluster. Source: external-snapshotter client/config/crd; the
+ * descriptions are our own.
  */
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ClusterEnvironment } from "../classes.js";
@@ -14,11 +15,20 @@ const text = (description: string, ...rules: readonly object[]): JsonSchema => (
   description,
   ...(rules.length > 0 && { "x-kubernetes-validations": rules }),
 });
-const fixed = (name: string, description: string): JsonSchema => text(description, rule(`${name} is immutable`, "self == oldSelf"));
-const kept = (name: string): object => rule(`${name} is required once set`, `!has(oldSelf.${name}) || has(self.${name})`);
+const fixed = (name: string, description: string): JsonSchema =>
+  text(description, rule(`${name} is immutable`, "self == oldSelf"));
+const kept = (name: string): object =>
+  rule(`${name} is required once set`, `!has(oldSelf.${name}) || has(self.${name})`);
 const oneOf = (a: string, b: string): object =>
-  rule(`exactly one of ${a} and ${b} must be set`, `(has(self.${a}) && !has(self.${b})) || (!has(self.${a}) && has(self.${b}))`);
-const object = (description: string, properties: Readonly<Record<string, JsonSchema>>, more: JsonSchema = {}): JsonSchema => ({
+  rule(
+    `exactly one of ${a} and ${b} must be set`,
+    `(has(self.${a}) && !has(self.${b})) || (!has(self.${a}) && has(self.${b}))`,
+  );
+const object = (
+  description: string,
+  properties: Readonly<Record<string, JsonSchema>>,
+  more: JsonSchema = {},
+): JsonSchema => ({
   type: "object",
   description,
   properties,
@@ -29,10 +39,15 @@ const ERROR = object("The last error; absent after a success.", {
   message: text("What went wrong."),
   time: { type: "string", format: "date-time", description: "When it went wrong." },
 });
-const POLICY = { type: "string", enum: ["Delete", "Retain"], description: "Whether the snapshot on the storage system is deleted with its VolumeSnapshot." };
+const POLICY = {
+  type: "string",
+  enum: ["Delete", "Retain"],
+  description: "Whether the snapshot on the storage system is deleted with its VolumeSnapshot.",
+};
 const READY = { type: "boolean", description: "Whether a volume can be restored from the snapshot." };
 const DRIVER = text("The CSI driver that takes and deletes the snapshots.");
-const QUANTITY = "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
+const QUANTITY =
+  "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
 
 const SNAPSHOT = {
   spec: object(
@@ -41,8 +56,14 @@ const SNAPSHOT = {
       source: object(
         "Where the snapshot comes from.",
         {
-          persistentVolumeClaimName: fixed("persistentVolumeClaimName", "The claim to take a snapshot of, in the same namespace."),
-          volumeSnapshotContentName: fixed("volumeSnapshotContentName", "The VolumeSnapshotContent of a snapshot that exists already."),
+          persistentVolumeClaimName: fixed(
+            "persistentVolumeClaimName",
+            "The claim to take a snapshot of, in the same namespace.",
+          ),
+          volumeSnapshotContentName: fixed(
+            "volumeSnapshotContentName",
+            "The VolumeSnapshotContent of a snapshot that exists already.",
+          ),
         },
         {
           "x-kubernetes-validations": [
@@ -64,7 +85,12 @@ const SNAPSHOT = {
     creationTime: { type: "string", format: "date-time", description: "When the storage system took the snapshot." },
     error: ERROR,
     readyToUse: READY,
-    restoreSize: { type: "string", pattern: QUANTITY, "x-kubernetes-int-or-string": true, description: "The smallest volume that can be restored from it." },
+    restoreSize: {
+      type: "string",
+      pattern: QUANTITY,
+      "x-kubernetes-int-or-string": true,
+      description: "The smallest volume that can be restored from it.",
+    },
     volumeGroupSnapshotName: text("The group snapshot that it belongs to."),
   }),
 };
@@ -81,25 +107,46 @@ const CONTENT = {
           snapshotHandle: fixed("snapshotHandle", "The driver's name for an existing snapshot."),
           volumeHandle: fixed("volumeHandle", "The driver's name for the volume."),
         },
-        { "x-kubernetes-validations": [kept("volumeHandle"), kept("snapshotHandle"), oneOf("volumeHandle", "snapshotHandle")] },
+        {
+          "x-kubernetes-validations": [
+            kept("volumeHandle"),
+            kept("snapshotHandle"),
+            oneOf("volumeHandle", "snapshotHandle"),
+          ],
+        },
       ),
       sourceVolumeMode: fixed("sourceVolumeMode", "The volumeMode of the volume that the snapshot was taken of."),
       volumeSnapshotClassName: text("The VolumeSnapshotClass that it was made with."),
       volumeSnapshotRef: object(
         "The VolumeSnapshot that it is bound to.",
-        Object.fromEntries(["apiVersion", "fieldPath", "kind", "name", "namespace", "resourceVersion", "uid"].map((name) => [name, { type: "string" }])),
+        Object.fromEntries(
+          ["apiVersion", "fieldPath", "kind", "name", "namespace", "resourceVersion", "uid"].map((name) => [
+            name,
+            { type: "string" },
+          ]),
+        ),
         {
           "x-kubernetes-map-type": "atomic",
           "x-kubernetes-validations": [
-            rule("both spec.volumeSnapshotRef.name and spec.volumeSnapshotRef.namespace must be set", "has(self.name) && has(self.__namespace__)"),
+            rule(
+              "both spec.volumeSnapshotRef.name and spec.volumeSnapshotRef.namespace must be set",
+              "has(self.name) && has(self.__namespace__)",
+            ),
           ],
         },
       ),
     },
-    { required: ["deletionPolicy", "driver", "source", "volumeSnapshotRef"], "x-kubernetes-validations": [kept("sourceVolumeMode")] },
+    {
+      required: ["deletionPolicy", "driver", "source", "volumeSnapshotRef"],
+      "x-kubernetes-validations": [kept("sourceVolumeMode")],
+    },
   ),
   status: object("What the driver has reported.", {
-    creationTime: { type: "integer", format: "int64", description: "When the snapshot was taken, in nanoseconds since 1970." },
+    creationTime: {
+      type: "integer",
+      format: "int64",
+      description: "When the snapshot was taken, in nanoseconds since 1970.",
+    },
     error: ERROR,
     readyToUse: READY,
     restoreSize: { type: "integer", format: "int64", minimum: 0, description: "Its size in bytes." },
@@ -111,7 +158,11 @@ const CONTENT = {
 const CLASS = {
   deletionPolicy: POLICY,
   driver: DRIVER,
-  parameters: { type: "object", additionalProperties: { type: "string" }, description: "What the driver wants to know." },
+  parameters: {
+    type: "object",
+    additionalProperties: { type: "string" },
+    description: "What the driver wants to know.",
+  },
 };
 
 interface SnapshotKind {
@@ -178,7 +229,16 @@ const KINDS: readonly SnapshotKind[] = [
   },
 ];
 
-function define({ kind, description, shortNames, scope, properties, required, columns, approved }: SnapshotKind): KubeObject {
+function define({
+  kind,
+  description,
+  shortNames,
+  scope,
+  properties,
+  required,
+  columns,
+  approved,
+}: SnapshotKind): KubeObject {
   const singular = kind.toLowerCase();
   const plural = singular.endsWith("s") ? `${singular}es` : `${singular}s`;
   const typed = { apiVersion: { type: "string" }, kind: { type: "string" }, metadata: { type: "object" } };
@@ -188,22 +248,34 @@ function define({ kind, description, shortNames, scope, properties, required, co
     storage: true,
     schema: { openAPIV3Schema: object(description, { ...typed, ...properties }, { required }) },
     subresources: properties.status ? { status: {} } : {},
-    additionalPrinterColumns: [...columns, ["Age", "date", ".metadata.creationTimestamp"]].map(([name, type, jsonPath]) => ({ name, type, jsonPath })),
+    additionalPrinterColumns: [...columns, ["Age", "date", ".metadata.creationTimestamp"]].map(
+      ([name, type, jsonPath]) => ({ name, type, jsonPath }),
+    ),
   };
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
     metadata: {
       name: `${plural}.${SNAPSHOT_GROUP}`,
-      annotations: { "api-approved.kubernetes.io": `https://github.com/kubernetes-csi/external-snapshotter/pull/${approved}` },
+      annotations: {
+        "api-approved.kubernetes.io": `https://github.com/kubernetes-csi/external-snapshotter/pull/${approved}`,
+      },
     },
-    spec: { group: SNAPSHOT_GROUP, names: { kind, listKind: `${kind}List`, plural, singular, shortNames }, scope, versions: [version] },
+    spec: {
+      group: SNAPSHOT_GROUP,
+      names: { kind, listKind: `${kind}List`, plural, singular, shortNames },
+      scope,
+      versions: [version],
+    },
   };
 }
 
 /** New objects each time. */
 export const snapshotDefinitions = (): KubeObject[] => structuredClone(KINDS.map(define));
 
-/** Managed clusters of Google and Azure come with the snapshot controller; EKS has it as an add-on that is off by default. */
+/**
+ * Managed clusters of Google and Azure come with the snapshot controller; EKS has it as an add-on that is off by
+ * default.
+ */
 export const snapshotDefinitionsFor = (environment: ClusterEnvironment): KubeObject[] =>
   environment === "gke" || environment === "aks" ? snapshotDefinitions() : [];

@@ -1,14 +1,23 @@
-/** Volume snapshots: they are custom resources, so everything here begins with their definitions, and ends with them. */
+/**
+ * Volume snapshots: they are custom resources, so everything here begins with their definitions, and ends with them.
+ */
 import type { ResourceRef } from "../../../client/client.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
+import type { ControllerContext, RunningController } from "../../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../../runtime/served-resources.js";
-import type { ControllerContext, RunningController } from "../../../client/component/types.js";
 import { keyOf, type PersistentVolumeClaim } from "../api.js";
 import type { Drivers } from "../driver/driver.js";
-import { SNAPSHOT_CLASSES, SNAPSHOT_CONTENTS, SNAPSHOT_GROUP, SNAPSHOTS, type VolumeSnapshot, type VolumeSnapshotContent } from "./api.js";
 import { CLAIMS_BY_SOURCE, dataSourceOf, sourceKey } from "../provisioner/source.js";
-import { SnapshotBinder, type SnapshotInformers, SNAPSHOTS_BY_CLAIM } from "./reconcile.js";
+import {
+  SNAPSHOT_CLASSES,
+  SNAPSHOT_CONTENTS,
+  SNAPSHOT_GROUP,
+  SNAPSHOTS,
+  type VolumeSnapshot,
+  type VolumeSnapshotContent,
+} from "./api.js";
+import { SNAPSHOTS_BY_CLAIM, SnapshotBinder, type SnapshotInformers } from "./reconcile.js";
 import { Snapshotter } from "./snapshotter.js";
 
 interface SnapshotOptions extends Pick<SnapshotInformers, "claims" | "volumes"> {
@@ -18,11 +27,17 @@ interface SnapshotOptions extends Pick<SnapshotInformers, "claims" | "volumes"> 
 }
 
 /** Runs the snapshot controller while its kinds are served. */
-export function followSnapshots(ctx: ControllerContext, served: ServedResources, options: SnapshotOptions): RunningController {
+export function followSnapshots(
+  ctx: ControllerContext,
+  served: ServedResources,
+  options: SnapshotOptions,
+): RunningController {
   let running: RunningController | undefined;
   const notes = ctx.journal.notes("snapshot-controller", "VolumeSnapshot");
   const look = (): void => {
-    const versions = new Set(served.list().flatMap((one) => (one.group === SNAPSHOT_GROUP ? [`${one.resource}/${one.version}`] : [])));
+    const versions = new Set(
+      served.list().flatMap((one) => (one.group === SNAPSHOT_GROUP ? [`${one.resource}/${one.version}`] : [])),
+    );
     const isServed = ({ resource, version }: ResourceRef): boolean => versions.has(`${resource}/${version}`);
     if (!isServed(SNAPSHOTS) || !isServed(SNAPSHOT_CONTENTS)) {
       running?.stop();
@@ -38,7 +53,11 @@ export function followSnapshots(ctx: ControllerContext, served: ServedResources,
   );
 }
 
-function start(ctx: ControllerContext, { claims, volumes, drivers, provision }: SnapshotOptions, notes: DecisionNotes): RunningController {
+function start(
+  ctx: ControllerContext,
+  { claims, volumes, drivers, provision }: SnapshotOptions,
+  notes: DecisionNotes,
+): RunningController {
   const informers: SnapshotInformers = {
     claims,
     volumes,
@@ -48,8 +67,16 @@ function start(ctx: ControllerContext, { claims, volumes, drivers, provision }: 
   };
   const binder = new SnapshotBinder(ctx, informers, notes);
   const snapshotter = new Snapshotter(ctx, informers, drivers);
-  const snapshots = createWorkQueue(ctx, { name: "snapshot-controller", workers: 8, reconcile: (key) => binder.sync(key) });
-  const contents = createWorkQueue(ctx, { name: "csi-snapshotter", workers: 8, reconcile: (key) => snapshotter.sync(key) });
+  const snapshots = createWorkQueue(ctx, {
+    name: "snapshot-controller",
+    workers: 8,
+    reconcile: (key) => binder.sync(key),
+  });
+  const contents = createWorkQueue(ctx, {
+    name: "csi-snapshotter",
+    workers: 8,
+    reconcile: (key) => snapshotter.sync(key),
+  });
   // Informers must not throw, and a definition of the user's own may allow objects without a spec.
   informers.snapshots.addIndex(SNAPSHOTS_BY_CLAIM, ({ metadata, spec }) => {
     const claim = spec?.source?.persistentVolumeClaimName;
@@ -63,23 +90,33 @@ function start(ctx: ControllerContext, { claims, volumes, drivers, provision }: 
   const onSnapshot = (snapshot: VolumeSnapshot, old?: VolumeSnapshot): void => {
     snapshots.add(keyOf(snapshot));
     if (!snapshot.status?.readyToUse || old?.status?.readyToUse) return;
-    for (const claim of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", keyOf(snapshot)))) provision(keyOf(claim));
+    for (const claim of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", keyOf(snapshot))))
+      provision(keyOf(claim));
   };
   /** A claim has its volume, or is gone: snapshots may wait for either. */
   const onClaim = (claim: PersistentVolumeClaim): void => {
-    for (const snapshot of informers.snapshots.byIndex(SNAPSHOTS_BY_CLAIM, keyOf(claim))) if (!snapshot.status?.readyToUse) snapshots.add(keyOf(snapshot));
+    for (const snapshot of informers.snapshots.byIndex(SNAPSHOTS_BY_CLAIM, keyOf(claim)))
+      if (!snapshot.status?.readyToUse) snapshots.add(keyOf(snapshot));
     const source = dataSourceOf(claim);
     if (source?.kind === "VolumeSnapshot") snapshots.add(`${claim.metadata.namespace}/${source.name}`);
   };
   return stoppable(
-    claims.handle({ update: (claim, old) => claim.status?.phase !== old.status?.phase && onClaim(claim), delete: onClaim }),
-    informers.snapshots.handle({ add: (one) => onSnapshot(one), update: onSnapshot, delete: (one) => snapshots.add(keyOf(one)) }),
+    claims.handle({
+      update: (claim, old) => claim.status?.phase !== old.status?.phase && onClaim(claim),
+      delete: onClaim,
+    }),
+    informers.snapshots.handle({
+      add: (one) => onSnapshot(one),
+      update: onSnapshot,
+      delete: (one) => snapshots.add(keyOf(one)),
+    }),
     informers.contents.handle({ add: onContent, update: onContent, delete: onContent }),
     // snapshots and contents may name a class before it exists
     informers.classes.handle({
       add() {
         for (const one of informers.snapshots.list()) if (!one.status?.readyToUse) snapshots.add(keyOf(one));
-        for (const { metadata, status } of informers.contents.list()) if (!status?.readyToUse) contents.add(metadata.name ?? "");
+        for (const { metadata, status } of informers.contents.list())
+          if (!status?.readyToUse) contents.add(metadata.name ?? "");
       },
     }),
     snapshots.stop,

@@ -1,4 +1,6 @@
-/** The next step for a VolumeSnapshot. Pure. Source: external-snapshotter pkg/common-controller/snapshot_controller.go. */
+/**
+ * The next step for a VolumeSnapshot. Pure. Source: external-snapshotter pkg/common-controller/snapshot_controller.go.
+ */
 import { quote } from "../../../api/machinery/field.js";
 import { quantityOf } from "../amount.js";
 import { hasFinalizer, keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../api.js";
@@ -50,25 +52,37 @@ export type SnapshotAction =
   | { readonly do: "bind-content" | "mark-content" | "delete-content"; readonly content: VolumeSnapshotContent }
   | { readonly do: "set-status"; readonly status: SnapshotStatus; readonly events: readonly SnapshotEvent[] };
 
-const fail = (reason: string, message: string, isReady = false): SnapshotAction => ({ do: "fail", event: { type: "Warning", reason, message }, isReady });
+const fail = (reason: string, message: string, isReady = false): SnapshotAction => ({
+  do: "fail",
+  event: { type: "Warning", reason, message },
+  isReady,
+});
 
 export function planSnapshot(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction {
   const { metadata, spec } = snapshot;
-  const claim = spec.source.persistentVolumeClaimName === undefined ? undefined : facts.claim(spec.source.persistentVolumeClaimName);
-  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !facts.isBeingTaken(claim.metadata.name ?? "")) return { do: "release-claim", claim };
+  const claim =
+    spec.source.persistentVolumeClaimName === undefined
+      ? undefined
+      : facts.claim(spec.source.persistentVolumeClaimName);
+  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !facts.isBeingTaken(claim.metadata.name ?? ""))
+    return { do: "release-claim", claim };
   if (metadata.deletionTimestamp) return planDeletion(snapshot, facts);
   const classless = planClass(snapshot, facts);
   if (classless) return classless;
-  const found = spec.source.volumeSnapshotContentName === undefined ? takenContent(snapshot, facts) : givenContent(snapshot, facts);
+  const found =
+    spec.source.volumeSnapshotContentName === undefined ? takenContent(snapshot, facts) : givenContent(snapshot, facts);
   if (found && "do" in found) return found;
   const missing = [
     AS_SOURCE_PROTECTION,
-    ...(found?.spec.deletionPolicy === "Delete" && snapshot.status?.boundVolumeSnapshotContentName ? [BOUND_PROTECTION] : []),
+    ...(found?.spec.deletionPolicy === "Delete" && snapshot.status?.boundVolumeSnapshotContentName
+      ? [BOUND_PROTECTION]
+      : []),
   ].filter((finalizer) => !hasFinalizer(snapshot, finalizer));
   if (missing.length > 0) return { do: "set-finalizers", finalizers: [...(metadata.finalizers ?? []), ...missing] };
   if (snapshot.status?.readyToUse && snapshot.status.boundVolumeSnapshotContentName) return planReady(snapshot, facts);
   if (found) return planBinding(snapshot, found);
-  if (spec.source.volumeSnapshotContentName !== undefined) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
+  if (spec.source.volumeSnapshotContentName !== undefined)
+    return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
   return planContent(snapshot, claim, facts);
 }
 
@@ -80,15 +94,22 @@ function planClass(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotActi
   const { volumeSnapshotClassName: name, source } = snapshot.spec;
   if (name !== undefined) {
     if (facts.classes().some(({ metadata }) => metadata.name === name)) return undefined;
-    return fail("GetSnapshotClassFailed", `Failed to get snapshot class with error volumesnapshotclass.${SNAPSHOT_GROUP} "${name}" not found`, true);
+    return fail(
+      "GetSnapshotClassFailed",
+      `Failed to get snapshot class with error volumesnapshotclass.${SNAPSHOT_GROUP} "${name}" not found`,
+      true,
+    );
   }
   if (source.volumeSnapshotContentName !== undefined) return undefined;
-  const failed = (why: string): SnapshotAction => fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${why}`, true);
+  const failed = (why: string): SnapshotAction =>
+    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${why}`, true);
   const volume = volumeOf(snapshot, facts);
   if (typeof volume === "string") return failed(volume);
   const driver = volume.spec.csi?.driver;
   if (driver === undefined) return failed(`snapshotting non-CSI volumes is not supported, snapshot:${keyOf(snapshot)}`);
-  const defaults = facts.classes().filter((one) => one.metadata.annotations?.[DEFAULT_SNAPSHOT_CLASS] === "true" && one.driver === driver);
+  const defaults = facts
+    .classes()
+    .filter((one) => one.metadata.annotations?.[DEFAULT_SNAPSHOT_CLASS] === "true" && one.driver === driver);
   if (defaults.length === 0) return failed("cannot find default snapshot class");
   if (defaults.length > 1) return failed(`${defaults.length} default snapshot classes were found`);
   return { do: "set-class", className: defaults[0].metadata.name ?? "" };
@@ -98,11 +119,14 @@ function planClass(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotActi
 function volumeOf(snapshot: VolumeSnapshot, facts: SnapshotFacts): PersistentVolume | string {
   const name = snapshot.spec.source.persistentVolumeClaimName ?? "";
   const claim = facts.claim(name);
-  if (!claim) return `failed to retrieve PVC ${name} from the lister: ${quote(`persistentvolumeclaim "${name}" not found`)}`;
-  if (claim.status?.phase !== "Bound") return `the PVC ${name} is not yet bound to a PV, will not attempt to take a snapshot`;
+  if (!claim)
+    return `failed to retrieve PVC ${name} from the lister: ${quote(`persistentvolumeclaim "${name}" not found`)}`;
+  if (claim.status?.phase !== "Bound")
+    return `the PVC ${name} is not yet bound to a PV, will not attempt to take a snapshot`;
   const volumeName = claim.spec.volumeName ?? "";
   const volume = facts.volume(volumeName);
-  if (!volume) return `failed to retrieve PV ${volumeName} from the API server: ${quote(`persistentvolumes "${volumeName}" not found`)}`;
+  if (!volume)
+    return `failed to retrieve PV ${volumeName} from the API server: ${quote(`persistentvolumes "${volumeName}" not found`)}`;
   return isVolumeBoundToClaim(volume, claim) ? volume : "claim in dataSource not bound or invalid";
 }
 
@@ -110,30 +134,51 @@ const misbound = (name: string | undefined): SnapshotAction =>
   fail("SnapshotContentMisbound", `VolumeSnapshotContent [${name}] is bound to a different snapshot`);
 
 /** The content that was made for the snapshot. Source: getDynamicallyProvisionedContentFromStore. */
-function takenContent(snapshot: VolumeSnapshot, facts: SnapshotFacts): VolumeSnapshotContent | SnapshotAction | undefined {
+function takenContent(
+  snapshot: VolumeSnapshot,
+  facts: SnapshotFacts,
+): VolumeSnapshotContent | SnapshotAction | undefined {
   const content = facts.content(contentNameOf(snapshot));
   if (!content) return undefined;
   const { name } = content.metadata;
   if (content.spec.source.volumeHandle === undefined)
-    return fail("SnapshotContentMismatch", `VolumeSnapshotContent ${name} is pre-provisioned while expecting a dynamically provisioned one`);
+    return fail(
+      "SnapshotContentMismatch",
+      `VolumeSnapshotContent ${name} is pre-provisioned while expecting a dynamically provisioned one`,
+    );
   return isContentOf(content, snapshot) ? content : misbound(name);
 }
 
 /** The content that the user has made by hand. Source: getPreprovisionedContentFromStore. */
-function givenContent(snapshot: VolumeSnapshot, facts: SnapshotFacts): VolumeSnapshotContent | SnapshotAction | undefined {
+function givenContent(
+  snapshot: VolumeSnapshot,
+  facts: SnapshotFacts,
+): VolumeSnapshotContent | SnapshotAction | undefined {
   const content = facts.content(snapshot.spec.source.volumeSnapshotContentName ?? "");
   if (!content) return undefined;
   if (content.spec.source.snapshotHandle === undefined)
-    return fail("SnapshotContentMismatch", "VolumeSnapshotContent is dynamically provisioned while expecting a pre-provisioned one");
+    return fail(
+      "SnapshotContentMismatch",
+      "VolumeSnapshotContent is dynamically provisioned while expecting a pre-provisioned one",
+    );
   const to = content.spec.volumeSnapshotRef;
-  const isOurs = to.name === snapshot.metadata.name && to.namespace === snapshot.metadata.namespace && (!to.uid || to.uid === snapshot.metadata.uid);
+  const isOurs =
+    to.name === snapshot.metadata.name &&
+    to.namespace === snapshot.metadata.namespace &&
+    (!to.uid || to.uid === snapshot.metadata.uid);
   return isOurs ? content : misbound(content.metadata.name);
 }
 
 /** Makes the content, from which the driver's sidecar takes the snapshot. Source: createSnapshotContent. */
-function planContent(snapshot: VolumeSnapshot, claim: PersistentVolumeClaim | undefined, facts: SnapshotFacts): SnapshotAction {
-  const failed = (why: string): SnapshotAction => fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
-  const unwritten = (name: string | undefined, why: string): SnapshotAction => failed(`snapshot controller failed to update ${name} on API server: ${why}`);
+function planContent(
+  snapshot: VolumeSnapshot,
+  claim: PersistentVolumeClaim | undefined,
+  facts: SnapshotFacts,
+): SnapshotAction {
+  const failed = (why: string): SnapshotAction =>
+    fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
+  const unwritten = (name: string | undefined, why: string): SnapshotAction =>
+    failed(`snapshot controller failed to update ${name} on API server: ${why}`);
   const { name, namespace, uid, resourceVersion } = snapshot.metadata;
   if (!claim) return unwritten(name, "cannot get claim from snapshot");
   if (!hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION)) {
@@ -141,14 +186,22 @@ function planContent(snapshot: VolumeSnapshot, claim: PersistentVolumeClaim | un
     return unwritten(claim.metadata.name, "cannot add finalizer on claim because it is being deleted");
   }
   const volume = volumeOf(snapshot, facts);
-  if (typeof volume === "string") return failed(`failed to get input parameters to create snapshot ${name}: ${quote(volume)}`);
+  if (typeof volume === "string")
+    return failed(`failed to get input parameters to create snapshot ${name}: ${quote(volume)}`);
   const { csi, volumeMode: sourceVolumeMode } = volume.spec;
   if (!csi) return failed(`cannot find CSI PersistentVolumeSource for volume ${volume.metadata.name}`);
   const { volumeSnapshotClassName } = snapshot.spec;
   const found = facts.classes().find(({ metadata }) => metadata.name === volumeSnapshotClassName);
   if (!found) return { do: "nothing" };
   const spec = {
-    volumeSnapshotRef: { kind: "VolumeSnapshot", namespace, name, uid, apiVersion: `${SNAPSHOT_GROUP}/v1`, resourceVersion },
+    volumeSnapshotRef: {
+      kind: "VolumeSnapshot",
+      namespace,
+      name,
+      uid,
+      apiVersion: `${SNAPSHOT_GROUP}/v1`,
+      resourceVersion,
+    },
     source: { volumeHandle: csi.volumeHandle },
     volumeSnapshotClassName,
     deletionPolicy: found.deletionPolicy,
@@ -161,7 +214,8 @@ function planContent(snapshot: VolumeSnapshot, claim: PersistentVolumeClaim | un
 /** Binds both objects, and shows the content's status on the snapshot. */
 function planBinding(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): SnapshotAction {
   const { volumeSnapshotRef: to, volumeSnapshotClassName } = content.spec;
-  if (!to.uid || (snapshot.spec.volumeSnapshotClassName !== undefined && volumeSnapshotClassName === undefined)) return { do: "bind-content", content };
+  if (!to.uid || (snapshot.spec.volumeSnapshotClassName !== undefined && volumeSnapshotClassName === undefined))
+    return { do: "bind-content", content };
   return planStatus(snapshot, content);
 }
 
@@ -187,19 +241,24 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
     ...(status.creationTime && !before.creationTime
       ? [note("SnapshotCreated", `Snapshot ${keyOf(snapshot)} was successfully created by the CSI driver.`)]
       : []),
-    ...(readyToUse && !before.readyToUse ? [note("SnapshotReady", `Snapshot ${keyOf(snapshot)} is ready to use.`)] : []),
+    ...(readyToUse && !before.readyToUse
+      ? [note("SnapshotReady", `Snapshot ${keyOf(snapshot)} is ready to use.`)]
+      : []),
   ];
   return { do: "set-status", status, events };
 }
 
 /** Nanoseconds since the epoch as metav1.Time. */
-const timeOf = (nanoseconds: number | bigint): string => `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, 19)}Z`;
+const timeOf = (nanoseconds: number | bigint): string =>
+  `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, 19)}Z`;
 
 /** Source: syncReadySnapshot. */
 function planReady(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction {
   const content = facts.content(snapshot.status?.boundVolumeSnapshotContentName ?? "");
   if (!content) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
-  return isContentOf(content, snapshot) ? { do: "nothing" } : fail("SnapshotMisbound", "VolumeSnapshotContent is not bound to the VolumeSnapshot correctly");
+  return isContentOf(content, snapshot)
+    ? { do: "nothing" }
+    : fail("SnapshotMisbound", "VolumeSnapshotContent is not bound to the VolumeSnapshot correctly");
 }
 
 /** With the policy Delete, the content goes first. Source: checkandRemoveSnapshotFinalizersAndCheckandDeleteContent. */
@@ -211,7 +270,10 @@ function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotA
   const goesFirst = content?.spec.deletionPolicy === "Delete";
   if (content) {
     if (facts.isBeingRestored())
-      return { do: "wait", event: { type: "Warning", reason: "SnapshotDeletePending", message: "Snapshot is being used to restore a PVC" } };
+      return {
+        do: "wait",
+        event: { type: "Warning", reason: "SnapshotDeletePending", message: "Snapshot is being used to restore a PVC" },
+      };
     if (!content.metadata.annotations?.[BEING_DELETED]) return { do: "mark-content", content };
     if (goesFirst && !content.metadata.deletionTimestamp) return { do: "delete-content", content };
   }

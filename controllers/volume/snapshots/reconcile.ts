@@ -1,12 +1,23 @@
-/** The snapshot controller: binds VolumeSnapshots to their contents. Each step of plan.ts is written to the API, and followed by another look. */
+/**
+ * The snapshot controller: binds VolumeSnapshots to their contents. Each step of plan.ts is written to the API, and
+ * followed by another look.
+ */
 import type { Client, Informer, ResourceClient } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, ignoreErrors } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
-import { verbatim, say } from "../../../client/component/phrase.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { say, verbatim } from "../../../client/component/phrase.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
+import { ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
-import { CLAIMS, hasFinalizer, type PersistentVolume, type PersistentVolumeClaim, splitKey, withFinalizer, withoutFinalizer } from "../api.js";
+import {
+  CLAIMS,
+  hasFinalizer,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  splitKey,
+  withFinalizer,
+  withoutFinalizer,
+} from "../api.js";
 import { CLAIMS_BY_SOURCE, sourceKey } from "../provisioner/source.js";
 import {
   BEING_DELETED,
@@ -52,7 +63,10 @@ export class SnapshotBinder {
     const snapshot = this.informers.snapshots.get(namespace, name);
     const action = snapshot && planSnapshot(snapshot, this.facts(snapshot));
     const because = action && (action.do === "fail" || action.do === "wait") ? action.event.message : undefined;
-    const held = because === undefined ? undefined : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: verbatim(because) };
+    const held =
+      because === undefined
+        ? undefined
+        : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: verbatim(because) };
     this.notes.state(key, held && [held]);
     if (!snapshot || !action || action.do === "nothing") return undefined;
     await this.act(snapshot, action).catch(ignoreErrors(isNotFound));
@@ -69,13 +83,21 @@ export class SnapshotBinder {
       content: (content) => (content === "" ? undefined : contents.get("", content)),
       classes: () => classes.list(),
       isBeingTaken: (claim) =>
-        snapshots.byIndex(SNAPSHOTS_BY_CLAIM, `${namespace}/${claim}`).some(({ metadata, status }) => !status?.readyToUse && !metadata.deletionTimestamp),
-      isBeingRestored: () => claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", `${namespace}/${name}`)).length > 0,
+        snapshots
+          .byIndex(SNAPSHOTS_BY_CLAIM, `${namespace}/${claim}`)
+          .some(({ metadata, status }) => !status?.readyToUse && !metadata.deletionTimestamp),
+      isBeingRestored: () =>
+        claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", `${namespace}/${name}`)).length > 0,
     };
   }
 
   private note(snapshot: VolumeSnapshot, { type, reason, message }: SnapshotEvent): void {
-    this.events.event({ ...snapshot, apiVersion: `${SNAPSHOT_GROUP}/v1`, kind: "VolumeSnapshot" }, type, reason, message);
+    this.events.event(
+      { ...snapshot, apiVersion: `${SNAPSHOT_GROUP}/v1`, kind: "VolumeSnapshot" },
+      type,
+      reason,
+      message,
+    );
   }
 
   private async act(snapshot: VolumeSnapshot, action: SnapshotAction): Promise<unknown> {
@@ -87,9 +109,15 @@ export class SnapshotBinder {
       case "fail":
         return this.fail(snapshot, action.event, action.isReady);
       case "set-class":
-        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, spec: { ...now.spec, volumeSnapshotClassName: action.className } }));
+        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({
+          ...now,
+          spec: { ...now.spec, volumeSnapshotClassName: action.className },
+        }));
       case "set-finalizers":
-        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, metadata: { ...now.metadata, finalizers: [...action.finalizers] } }));
+        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({
+          ...now,
+          metadata: { ...now.metadata, finalizers: [...action.finalizers] },
+        }));
       case "protect-claim":
       case "release-claim":
         return this.protect(action.claim, action.do === "protect-claim");
@@ -108,7 +136,9 @@ export class SnapshotBinder {
           metadata: { ...metadata, annotations: { ...metadata.annotations, [BEING_DELETED]: "yes" } },
         }));
       case "delete-content":
-        return this.contents.delete("", action.content.metadata.name ?? "", { preconditions: { uid: action.content.metadata.uid } });
+        return this.contents.delete("", action.content.metadata.name ?? "", {
+          preconditions: { uid: action.content.metadata.uid },
+        });
       case "set-status":
         for (const event of action.events) this.note(snapshot, event);
         return modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, status: action.status }), "status");
@@ -127,7 +157,9 @@ export class SnapshotBinder {
   private protect(claim: PersistentVolumeClaim, isProtected: boolean): Promise<unknown> {
     const change = isProtected ? withFinalizer : withoutFinalizer;
     return modifyIfSameUid(this.client.resource<PersistentVolumeClaim>(CLAIMS), claim, (now) =>
-      hasFinalizer(now, CLAIM_AS_SOURCE_PROTECTION) === isProtected ? undefined : change(now, CLAIM_AS_SOURCE_PROTECTION),
+      hasFinalizer(now, CLAIM_AS_SOURCE_PROTECTION) === isProtected
+        ? undefined
+        : change(now, CLAIM_AS_SOURCE_PROTECTION),
     );
   }
 }

@@ -1,15 +1,15 @@
 /** The csi-snapshotter sidecars of all drivers: they take, look up and delete what the contents stand for. */
 import { quote } from "../../../api/machinery/field.js";
 import type { ResourceClient } from "../../../client/client.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../../client/errors.js";
-import { timestamp } from "../../../client/helpers/time.js";
 import type { ControllerContext } from "../../../client/component/types.js";
+import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import { withFinalizer, withoutFinalizer } from "../api.js";
 import type { Drivers, SnapshotStorage, TakenSnapshot } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { CONTENT_PROTECTION, SNAPSHOT_CONTENTS, SNAPSHOT_GROUP, type VolumeSnapshotContent } from "./api.js";
-import { clearedStatus, type ContentAction, failureOf, planContentStep, readyStatus } from "./content-plan.js";
+import { type ContentAction, clearedStatus, failureOf, planContentStep, readyStatus } from "./content-plan.js";
 import type { SnapshotInformers } from "./reconcile.js";
 
 export class Snapshotter {
@@ -20,7 +20,9 @@ export class Snapshotter {
     private readonly informers: SnapshotInformers,
     private readonly drivers: Drivers,
   ) {
-    this.contents = ctx.client.as("system:serviceaccount:kube-system:csi-snapshotter", "csi-snapshotter").resource(SNAPSHOT_CONTENTS);
+    this.contents = ctx.client
+      .as("system:serviceaccount:kube-system:csi-snapshotter", "csi-snapshotter")
+      .resource(SNAPSHOT_CONTENTS);
   }
 
   async sync(name: string): Promise<void> {
@@ -41,7 +43,11 @@ export class Snapshotter {
     }
   }
 
-  private async act(content: VolumeSnapshotContent, action: ContentAction, storage: SnapshotStorage | undefined): Promise<void> {
+  private async act(
+    content: VolumeSnapshotContent,
+    action: ContentAction,
+    storage: SnapshotStorage | undefined,
+  ): Promise<void> {
     switch (action.do) {
       case "protect":
         await modifyIfSameUid(this.contents, content, (now) => withFinalizer(now, CONTENT_PROTECTION));
@@ -61,7 +67,12 @@ export class Snapshotter {
       }
       case "delete":
         await storage?.delete(action.snapshotHandle);
-        await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status: clearedStatus(now.status) }), "status");
+        await modifyIfSameUid(
+          this.contents,
+          content,
+          (now) => ({ ...now, status: clearedStatus(now.status) }),
+          "status",
+        );
     }
   }
 
@@ -72,16 +83,24 @@ export class Snapshotter {
     storage: SnapshotStorage | undefined,
   ): Promise<TakenSnapshot | undefined> {
     try {
-      const volume = this.informers.volumes.list().find(({ spec: { csi } }) => csi?.driver === spec.driver && csi.volumeHandle === volumeHandle);
+      const volume = this.informers.volumes
+        .list()
+        .find(({ spec: { csi } }) => csi?.driver === spec.driver && csi.volumeHandle === volumeHandle);
       if (!volume) throw new DriverError("NotFound", `volume ${quote(volumeHandle)} does not exist`);
-      return await storage?.take({ name: `snapshot-${spec.volumeSnapshotRef.uid}`, volume, parameters, now: this.ctx.clock.now() });
+      return await storage?.take({
+        name: `snapshot-${spec.volumeSnapshotRef.uid}`,
+        volume,
+        parameters,
+        now: this.ctx.clock.now(),
+      });
     } catch (error) {
       throw new Error(`failed to take snapshot of the volume ${volumeHandle}: ${quote(errorMessage(error))}`);
     }
   }
 
   private async show(content: VolumeSnapshotContent, taken: TakenSnapshot | undefined): Promise<void> {
-    if (taken) await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status: readyStatus(taken) }), "status");
+    if (taken)
+      await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status: readyStatus(taken) }), "status");
   }
 
   /** An error that the status has already is not written again. Source: updateContentErrorStatusWithEvent. */
@@ -89,7 +108,9 @@ export class Snapshotter {
     const { reason, message } = failureOf(content, error);
     if (content.status?.error?.message === message) return;
     const status = { ...content.status, readyToUse: false, error: { time: timestamp(this.ctx.clock.now()), message } };
-    await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status }), "status").catch(ignoreErrors(isNotFound));
+    await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status }), "status").catch(
+      ignoreErrors(isNotFound),
+    );
     this.note(content, reason, message);
   }
 

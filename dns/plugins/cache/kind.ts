@@ -1,6 +1,19 @@
-import { type DnsAnswer, CLASS_ANY, CLASS_IN, OPAQUE, type DnsQuestion, RCODE, type ResourceRecord, TYPE, typeOf } from "../../wire/records.js";
+import {
+  CLASS_ANY,
+  CLASS_IN,
+  type DnsAnswer,
+  type DnsQuestion,
+  OPAQUE,
+  RCODE,
+  type ResourceRecord,
+  TYPE,
+  typeOf,
+} from "../../wire/records.js";
 
-/** How a cache classifies an answer. `other` is never cached. Source: CoreDNS plugin/pkg/response/typify.go, and plugin/cache cacheResponseType, key. */
+/**
+ * How a cache classifies an answer. `other` is never cached. Source: CoreDNS plugin/pkg/response/typify.go, and
+ * plugin/cache cacheResponseType, key.
+ */
 export type ResponseKind = "success" | "delegation" | "nxdomain" | "nodata" | "failure" | "other";
 
 const RRSIG = 46;
@@ -11,7 +24,10 @@ const INCEPTION = 12;
 /** The TTL in seconds for answers without one. Source: CoreDNS plugin/pkg/dnsutil MinimalDefaultTTL. */
 export const MIN_TTL = 5;
 
-/** Whether a signature is not valid yet, or not any more; `now` in seconds. Times are compared as serial numbers (RFC 1982). */
+/**
+ * Whether a signature is not valid yet, or not any more; `now` in seconds. Times are compared as serial numbers (RFC
+ * 1982).
+ */
 function isExpired({ data }: ResourceRecord, now: number): boolean {
   if (data.type !== OPAQUE || data.of !== RRSIG || data.bytes.length < INCEPTION + 4) return false;
   const view = Buffer.from(data.bytes);
@@ -19,7 +35,8 @@ function isExpired({ data }: ResourceRecord, now: number): boolean {
   return !(after(view.readUInt32BE(INCEPTION), now) && after(now, view.readUInt32BE(EXPIRATION)));
 }
 
-const hasType = (records: readonly ResourceRecord[], type: number): boolean => records.some(({ data }) => typeOf(data) === type);
+const hasType = (records: readonly ResourceRecord[], type: number): boolean =>
+  records.some(({ data }) => typeOf(data) === type);
 
 /** The name at the end of the aliases, in lower case; undefined if they do not lead to a single name. */
 function terminal(answers: readonly ResourceRecord[], from: string): string | undefined {
@@ -28,7 +45,9 @@ function terminal(answers: readonly ResourceRecord[], from: string): string | un
     if (seen.has(name)) return undefined;
     seen.add(name);
     const targets = new Set<string>();
-    for (const record of answers) if (record.data.type === TYPE.CNAME && record.name.toLowerCase() === name) targets.add(record.data.target.toLowerCase());
+    for (const record of answers)
+      if (record.data.type === TYPE.CNAME && record.name.toLowerCase() === name)
+        targets.add(record.data.target.toLowerCase());
     if (targets.size > 1) return undefined;
     const [target] = targets;
     if (target === undefined) return name;
@@ -36,7 +55,10 @@ function terminal(answers: readonly ResourceRecord[], from: string): string | un
   }
 }
 
-/** Whether the answers contain the requested type, at the end of the aliases (RFC 1034, section 3.6.2). `name`: lower case. */
+/**
+ * Whether the answers contain the requested type, at the end of the aliases (RFC 1034, section 3.6.2). `name`: lower
+ * case.
+ */
 function answersQuestion({ rcode, answers: all }: DnsAnswer, name: string, { type, class: of }: DnsQuestion): boolean {
   if (rcode !== RCODE.NOERROR) return false;
   const answers = all.filter((record) => of === CLASS_ANY || (record.class ?? CLASS_IN) === of);
@@ -49,7 +71,13 @@ function answersQuestion({ rcode, answers: all }: DnsAnswer, name: string, { typ
 }
 
 /** `now` in seconds; `signed`: the client asks for signatures, so their times are checked. */
-export function kindOf(answer: DnsAnswer, name: string, question: DnsQuestion, now: number, signed: boolean): ResponseKind {
+export function kindOf(
+  answer: DnsAnswer,
+  name: string,
+  question: DnsQuestion,
+  now: number,
+  signed: boolean,
+): ResponseKind {
   const { rcode, answers, authorities, additionals } = answer;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return "other";
   if (signed && [...answers, ...authorities, ...additionals].some((record) => isExpired(record, now))) return "other";
@@ -76,7 +104,10 @@ export function isKeepable(answer: DnsAnswer, kind: ResponseKind, name: string, 
   return kind !== "success" || answer.answers.length === 0 || answersQuestion(answer, name, question);
 }
 
-/** The smallest TTL in an answer, in seconds, and at most `most`. Source: CoreDNS plugin/pkg/dnsutil MinimalTTLWithMaximum. */
+/**
+ * The smallest TTL in an answer, in seconds, and at most `most`. Source: CoreDNS plugin/pkg/dnsutil
+ * MinimalTTLWithMaximum.
+ */
 export function leastTtl({ answers, authorities, additionals }: DnsAnswer, kind: ResponseKind, most: number): number {
   if (kind !== "success" && kind !== "nxdomain" && kind !== "nodata") return MIN_TTL;
   const records = [...answers, ...authorities, ...additionals];

@@ -1,5 +1,14 @@
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
-import { argError, argsOf, durationOf, flagOf, intOf, optionsOf, type PropertyReaders, someArgs } from "../../corefile/read.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
+import {
+  argError,
+  argsOf,
+  durationOf,
+  flagOf,
+  intOf,
+  optionsOf,
+  type PropertyReaders,
+  someArgs,
+} from "../../corefile/read.js";
 import { originsOf, zoneOf } from "../../corefile/zones.js";
 
 /** The settings of one of the two caches. TTLs in seconds. */
@@ -19,11 +28,14 @@ export interface CacheOptions {
   /** The TTL of failures in seconds. */
   readonly failureTtl: number;
   /**
-   * A popular answer is requested again before it expires, when `percentage` of its TTL is left. It is popular after `amount` queries that were at most
-   * `within` milliseconds apart. 0: never.
+   * A popular answer is requested again before it expires, when `percentage` of its TTL is left. It is popular after
+   * `amount` queries that were at most `within` milliseconds apart. 0: never.
    */
   readonly prefetch: { readonly amount: number; readonly within: number; readonly percentage: number };
-  /** How long expired answers are still used, in milliseconds, and whether a new answer is requested first; 0: they are not used. */
+  /**
+   * How long expired answers are still used, in milliseconds, and whether a new answer is requested first; 0: they are
+   * not used.
+   */
   readonly stale: { readonly upTo: number; readonly verify: boolean };
   /** Sends the original TTL, not the remaining one. */
   readonly keepTtl: boolean;
@@ -66,9 +78,11 @@ function keepingOf(property: CorefileDirective, before: CacheLimits): CacheLimit
 }
 
 function percentageOf(text: string, line: number): number {
-  if (!text.endsWith("%")) throw new CorefileError(line, `last character of percentage should be \`%\`, but is: '${text.at(-1)}'`);
+  if (!text.endsWith("%"))
+    throw new CorefileError(line, `last character of percentage should be \`%\`, but is: '${text.at(-1)}'`);
   const percentage = intOf(text.slice(0, -1), line);
-  if (percentage < 10 || percentage > 90) throw new CorefileError(line, `percentage should fall in range [10, 90]: ${percentage}`);
+  if (percentage < 10 || percentage > 90)
+    throw new CorefileError(line, `percentage should fall in range [10, 90]: ${percentage}`);
   return percentage;
 }
 
@@ -94,8 +108,10 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
     const upTo = duration === undefined ? HOUR_MS : durationOf(duration, line);
     if (upTo < 0) throw new CorefileError(line, "invalid negative duration for serve_stale");
     const refresh = mode.toLowerCase();
-    if (refresh !== "immediate" && refresh !== "verify") throw new CorefileError(line, `invalid value for serve_stale refresh mode: ${refresh}`);
-    if (more.length > 0) throw new CorefileError(line, "serve_stale is supported with a duration and a mode, and no more");
+    if (refresh !== "immediate" && refresh !== "verify")
+      throw new CorefileError(line, `invalid value for serve_stale refresh mode: ${refresh}`);
+    if (more.length > 0)
+      throw new CorefileError(line, "serve_stale is supported with a duration and a mode, and no more");
     return { stale: { upTo, verify: refresh === "verify" } };
   },
   serve_stale_policy({ line }) {
@@ -105,13 +121,15 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
     const { line } = property;
     const ms = durationOf(argsOf(property, 1)[0], line);
     if (ms < 0) throw new CorefileError(line, "invalid negative ttl for servfail");
-    if (ms > MAX_FAILURE_MS) throw new CorefileError(line, "caching SERVFAIL responses over 5 minutes is not permitted");
+    if (ms > MAX_FAILURE_MS)
+      throw new CorefileError(line, "caching SERVFAIL responses over 5 minutes is not permitted");
     return { failureTtl: ms / 1000 };
   },
   keepttl: (property) => ({ keepTtl: flagOf(property) }),
   disable(property, before) {
     const [which, ...zones] = someArgs(property);
-    if (which !== "success" && which !== "denial") throw new CorefileError(property.line, 'cache type for disable must be "success" or "denial"');
+    if (which !== "success" && which !== "denial")
+      throw new CorefileError(property.line, 'cache type for disable must be "success" or "denial"');
     return { [which]: { ...before[which], except: zones.length > 0 ? zones.map(zoneOf) : [""] } };
   },
 };

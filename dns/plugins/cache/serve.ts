@@ -1,10 +1,17 @@
 import { isBelow } from "../../corefile/zones.js";
-import { mapAnswer, type DnsHandler, isOnlyCode, type DnsPlugin, type DnsRequest, preventCaching } from "../../plugin.js";
+import {
+  type DnsHandler,
+  type DnsPlugin,
+  type DnsRequest,
+  isOnlyCode,
+  mapAnswer,
+  preventCaching,
+} from "../../plugin.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type Aging, type DnsAnswer, emptyAnswer, FLAG, RCODE, type ResourceRecord } from "../../wire/records.js";
-import { isKeepable, type ResponseKind, kindOf, leastTtl } from "./kind.js";
-import type { CacheOptions, CacheLimits } from "./options.js";
-import { count, type DnsCacheItem, leftOf, DnsCache } from "./store.js";
+import { isKeepable, kindOf, leastTtl, type ResponseKind } from "./kind.js";
+import type { CacheLimits, CacheOptions } from "./options.js";
+import { count, DnsCache, type DnsCacheItem, leftOf } from "./store.js";
 
 /** An answer that the cache may keep. */
 interface CacheableAnswer {
@@ -23,9 +30,13 @@ export interface CacheCounters {
   entries(success: number, denial: number): void;
 }
 
-const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecord[] => records.map((record) => ({ ...record, ttl }));
+const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecord[] =>
+  records.map((record) => ({ ...record, ttl }));
 
-/** The answer with this TTL on all records. EDNS options from another server are removed, because they are not meant for the client. */
+/**
+ * The answer with this TTL on all records. EDNS options from another server are removed, because they are not meant for
+ * the client.
+ */
 const aged = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
   // cached records get older without a change that the server would notice
   ...preventCaching(answer),
@@ -38,7 +49,10 @@ const aged = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
 const isDenial = (kind: ResponseKind): boolean => kind === "nxdomain" || kind === "nodata" || kind === "failure";
 const within = ({ maxTtl, minTtl }: CacheLimits, ttl: number): number => Math.min(Math.max(ttl, minTtl), maxTtl);
 
-/** Caches answers for their TTL, and sends them with the remaining TTL. `now`: milliseconds of the cluster's clock. Source: CoreDNS plugin/cache. */
+/**
+ * Caches answers for their TTL, and sends them with the remaining TTL. `now`: milliseconds of the cluster's clock.
+ * Source: CoreDNS plugin/cache.
+ */
 export function cache(options: CacheOptions, now: () => number, counters: CacheCounters): DnsPlugin {
   const { success, denial, prefetch, stale } = options;
   const positive = new DnsCache(success.capacity);
@@ -69,7 +83,12 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     return within(keeping, leastTtl(answer, kind, keeping.maxTtl));
   };
   /** Caches an answer, and returns the item if it was cached. */
-  const keep = (key: string, name: string, { kind, answer, ttl }: CacheableAnswer, refreshed: boolean): DnsCacheItem | undefined => {
+  const keep = (
+    key: string,
+    name: string,
+    { kind, answer, ttl }: CacheableAnswer,
+    refreshed: boolean,
+  ): DnsCacheItem | undefined => {
     const type = isDenial(kind) ? "denial" : "success";
     const keeping = type === "denial" ? denial : success;
     if (keeping.except.some((zone) => isBelow(name, zone))) return undefined;
@@ -92,11 +111,22 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   };
 
   /** The client's answer when a new one has arrived, which is also cached. */
-  const take = (key: string, request: DnsRequest, answer: DnsAnswer, signed: boolean, refreshed: boolean): DnsAnswer => {
+  const take = (
+    key: string,
+    request: DnsRequest,
+    answer: DnsAnswer,
+    signed: boolean,
+    refreshed: boolean,
+  ): DnsAnswer => {
     if (isOnlyCode(answer)) {
       // if a plugin failed, the failure is cached, but not its message
       if (answer.error !== undefined && answer.rcode === RCODE.SERVFAIL && options.failureTtl > 0) {
-        keep(key, request.name, { kind: "failure", answer: emptyAnswer(answer.rcode), ttl: options.failureTtl }, refreshed);
+        keep(
+          key,
+          request.name,
+          { kind: "failure", answer: emptyAnswer(answer.rcode), ttl: options.failureTtl },
+          refreshed,
+        );
       }
       return preventCaching(answer);
     }
@@ -146,7 +176,10 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       const item = counted(key, look(key, time));
       // the cached answer must also serve clients that ask whether it was verified
       const asking: DnsRequest = { ...request, flags: flags | FLAG.ad };
-      if (!item) return mapAnswer(next(asking), (answer) => forClient(take(key, request, answer, signed, false), request, signed));
+      if (!item)
+        return mapAnswer(next(asking), (answer) =>
+          forClient(take(key, request, answer, signed, false), request, signed),
+        );
       const left = leftOf(item, time);
       if (left <= 0) {
         if (stale.verify) {
@@ -161,7 +194,8 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
         counters.stale();
       } else if (prefetch.amount > 0) {
         count(item, prefetch.within, time);
-        if (item.hits >= prefetch.amount && left <= Math.ceil((prefetch.percentage / 100) * item.ttl)) refresh(item, key, asking, signed, next);
+        if (item.hits >= prefetch.amount && left <= Math.ceil((prefetch.percentage / 100) * item.ttl))
+          refresh(item, key, asking, signed, next);
       }
       const answer = again(item, request, signed, time);
       return left > 0 ? { ...answer, aging: agingOf(item, key) } : answer;

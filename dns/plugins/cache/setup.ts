@@ -8,7 +8,10 @@ import { type CacheCounters, cache } from "./serve.js";
 function countersOf({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
   const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
   const typed = (type: string): Readonly<Record<string, string>> => ({ server, type, zones: labels.zones, view: "" });
-  /** Finds a series at its first count and keeps it, because the search by labels takes longer than the rest of an answer. */
+  /**
+   * Finds a series at its first count and keeps it, because the search by labels takes longer than the rest of an
+   * answer.
+   */
   const lazily = (make: () => Counter): (() => Counter) => {
     let series: Counter | undefined;
     return () => (series ??= make());
@@ -19,14 +22,22 @@ function countersOf({ metrics, server }: SetupContext, zones: readonly string[])
       series().value++;
     };
   };
-  const both = <T>(of: (type: "success" | "denial") => T): Readonly<Record<"success" | "denial", T>> => ({ success: of("success"), denial: of("denial") });
+  const both = <T>(of: (type: "success" | "denial") => T): Readonly<Record<"success" | "denial", T>> => ({
+    success: of("success"),
+    denial: of("denial"),
+  });
   const hits = both((type) => counter("hits", "The count of cache hits.", typed(type)));
   const evictions = both((type) => counter("evictions", "The count of cache evictions.", typed(type)));
-  const entries = both((type) => lazily(() => metrics.gauge("coredns_cache_entries", "The number of elements in the cache.", typed(type))));
+  const entries = both((type) =>
+    lazily(() => metrics.gauge("coredns_cache_entries", "The number of elements in the cache.", typed(type))),
+  );
   return {
     requests: counter("requests", "The count of cache requests."),
     hits: (type) => hits[type](),
-    misses: counter("misses", "The count of cache misses. Deprecated, derive misses from cache hits/requests counters."),
+    misses: counter(
+      "misses",
+      "The count of cache misses. Deprecated, derive misses from cache hits/requests counters.",
+    ),
     prefetches: counter("prefetch", "The number of times the cache has prefetched a cached item."),
     stale: counter("served_stale", "The number of requests served from stale cache entries."),
     evictions: (type) => evictions[type](),

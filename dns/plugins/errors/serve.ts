@@ -1,4 +1,4 @@
-import { mapAnswer, type DnsPlugin, type Print, preventCaching } from "../../plugin.js";
+import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { typeName } from "../../wire/types.js";
 
 /** Matching errors are counted and reported together after `period`, a duration as in the Corefile. */
@@ -26,7 +26,8 @@ export function errors(consolidations: readonly Consolidation[], print: Print, l
     counts[i] = 0;
     ends.delete(i);
     const { level, written, period, showFirst } = consolidations[i];
-    if (count > 1 || !showFirst) print(level, `plugin/errors: ${count} errors like '${written}' occurred in last ${period.text}`);
+    if (count > 1 || !showFirst)
+      print(level, `plugin/errors: ${count} errors like '${written}' occurred in last ${period.text}`);
   };
   /** Whether the error was only counted. */
   const consolidated = (i: number): boolean => {
@@ -46,7 +47,10 @@ export function errors(consolidations: readonly Consolidation[], print: Print, l
         if (error === undefined) return answer;
         const i = consolidations.findIndex(({ pattern }) => pattern.test(error));
         if (i < 0 || !consolidated(i)) {
-          print(i < 0 ? "error" : consolidations[i].level, `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`);
+          print(
+            i < 0 ? "error" : consolidations[i].level,
+            `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`,
+          );
         }
         // every failed question must be reported, so its answer is not sent again directly
         return preventCaching(answer);

@@ -1,8 +1,8 @@
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { argsOf, durationOf, linesOf, once } from "../../corefile/read.js";
 import { regexpOf } from "../../corefile/regexp.js";
 import type { PluginSetup } from "../../plugin.js";
-import { type Consolidation, errors, type Later, type DnsLogLevel } from "./serve.js";
+import { type Consolidation, type DnsLogLevel, errors, type Later } from "./serve.js";
 
 const LEVELS: readonly string[] = ["warning", "error", "info", "debug"] satisfies DnsLogLevel[];
 const MAX_REGEXP = 10_000;
@@ -12,7 +12,8 @@ function consolidationOf(property: CorefileDirective): Consolidation {
   const { line } = property;
   const [duration, written, ...options] = argsOf(property, 2, 4);
   const ms = durationOf(duration, line);
-  if (written.length > MAX_REGEXP) throw new CorefileError(line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
+  if (written.length > MAX_REGEXP)
+    throw new CorefileError(line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
   let level: DnsLogLevel | undefined;
   let showFirst = false;
   for (const option of options) {
@@ -23,7 +24,13 @@ function consolidationOf(property: CorefileDirective): Consolidation {
     } else if (option === "show_first") showFirst = true;
     else throw new CorefileError(line, `unknown option in consolidate: ${option}`);
   }
-  return { pattern: regexpOf(written, line), written, period: { ms, text: duration }, level: level ?? "error", showFirst };
+  return {
+    pattern: regexpOf(written, line),
+    written,
+    period: { ms, text: duration },
+    level: level ?? "error",
+    showFirst,
+  };
 }
 
 const later: Later = (run, ms) => {
@@ -35,7 +42,9 @@ const later: Later = (run, ms) => {
   };
 };
 
-/** `errors [stdout] { stacktrace; consolidate … }`; `stacktrace` has no effect. Source: CoreDNS plugin/errors/setup.go. */
+/**
+ * `errors [stdout] { stacktrace; consolidate … }`; `stacktrace` has no effect. Source: CoreDNS plugin/errors/setup.go.
+ */
 export const setup: PluginSetup = (directive, { print }, all) => {
   once(all);
   const [file = "stdout"] = argsOf(directive, 0, 1);
@@ -43,7 +52,10 @@ export const setup: PluginSetup = (directive, { print }, all) => {
   const consolidations = linesOf(directive).flatMap((line) => {
     if (line.name === "stacktrace") return [];
     if (line.name === "consolidate") return [consolidationOf(line)];
-    throw new CorefileError(line.line, `Syntax error: Unexpected token '${line.name}', expecting 'Unknown field ${line.name}'`);
+    throw new CorefileError(
+      line.line,
+      `Syntax error: Unexpected token '${line.name}', expecting 'Unknown field ${line.name}'`,
+    );
   });
   return errors(consolidations, print, later);
 };

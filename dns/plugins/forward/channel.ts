@@ -2,12 +2,17 @@ import { createSocket } from "node:dgram";
 import { connect, isIPv6 } from "node:net";
 import { framed, readFrames } from "../../wire/frames.js";
 
-/** A connection to another server, for one question at a time. Its times are real ones, because it uses the real network. */
+/**
+ * A connection to another server, for one question at a time. Its times are real ones, because it uses the real
+ * network.
+ */
 export interface Channel {
   send(message: Buffer): void;
   /** Called with each message; the code that waits for an answer sets it. */
   onMessage: (message: Buffer) => void;
-  /** Called when the channel cannot be used any more: with the reason, or without one if the other side has closed it. */
+  /**
+   * Called when the channel cannot be used any more: with the reason, or without one if the other side has closed it.
+   */
   onEnd: (error?: Error) => void;
   close(): void;
 }

@@ -14,7 +14,12 @@ export interface UpstreamHealth {
 const NONE = 0;
 
 /** Checks the health of a server; any answer counts. Source: CoreDNS plugin/pkg/up and plugin/pkg/proxy/health.go. */
-export function createHealth(upstream: Upstream, { health, forceTcp }: ForwardOptions, random: () => number, failed: () => void): UpstreamHealth {
+export function createHealth(
+  upstream: Upstream,
+  { health, forceTcp }: ForwardOptions,
+  random: () => number,
+  failed: () => void,
+): UpstreamHealth {
   let fails = NONE;
   let checking = false;
   let stopped = false;

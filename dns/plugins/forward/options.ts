@@ -1,8 +1,18 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import path from "node:path";
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
-import { argError, at, durationOf, flagOf, intOf, optionsOf, type PropertyReaders, someArgs, unknownProperty } from "../../corefile/read.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
+import {
+  argError,
+  at,
+  durationOf,
+  flagOf,
+  intOf,
+  optionsOf,
+  type PropertyReaders,
+  someArgs,
+  unknownProperty,
+} from "../../corefile/read.js";
 import { splitHostPort, splitTransport, zoneOf, zonesOf } from "../../corefile/zones.js";
 import { rcodeOf } from "../../wire/rcodes.js";
 import { addressOf, type UpstreamAddress } from "./channel.js";
@@ -59,8 +69,10 @@ const LEFT_OUT: readonly string[] = ["tls", "tls_servername", "doh_method", "res
 
 /** Go's strconv.ParseUint with 32 bits. */
 function uintOf(text: string, line: number): number {
-  if (!/^\d+$/.test(text)) throw new CorefileError(line, `strconv.ParseUint: parsing ${JSON.stringify(text)}: invalid syntax`);
-  if (Number(text) > 0xffffffff) throw new CorefileError(line, `strconv.ParseUint: parsing ${JSON.stringify(text)}: value out of range`);
+  if (!/^\d+$/.test(text))
+    throw new CorefileError(line, `strconv.ParseUint: parsing ${JSON.stringify(text)}: invalid syntax`);
+  if (Number(text) > 0xffffffff)
+    throw new CorefileError(line, `strconv.ParseUint: parsing ${JSON.stringify(text)}: value out of range`);
   return Number(text);
 }
 
@@ -88,7 +100,8 @@ function readTimeoutOf(property: CorefileDirective): number {
 
 function policyOf(property: CorefileDirective): ForwardOptions["policy"] {
   const policy = one(property);
-  if (policy !== "random" && policy !== "round_robin" && policy !== "sequential") throw new CorefileError(property.line, `unknown policy '${policy}'`);
+  if (policy !== "random" && policy !== "round_robin" && policy !== "sequential")
+    throw new CorefileError(property.line, `unknown policy '${policy}'`);
   return policy;
 }
 
@@ -96,7 +109,8 @@ const rcodesOf = (property: CorefileDirective): number[] =>
   someArgs(property).map((text) => {
     const rcode = rcodeOf(text.toUpperCase());
     if (rcode === undefined) throw new CorefileError(property.line, `${text} is not a valid rcode`);
-    if (rcode === 0 && property.name === "failover") throw new CorefileError(property.line, "NoError cannot be used in failover");
+    if (rcode === 0 && property.name === "failover")
+      throw new CorefileError(property.line, "NoError cannot be used in failover");
     return rcode;
   });
 
@@ -123,7 +137,9 @@ function healthOf(property: CorefileDirective): ForwardOptions["health"] {
 }
 
 const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
-  except: (property, { except }) => ({ except: [...except, ...someArgs(property).flatMap((name) => at(property.line, () => zonesOf(name)))] }),
+  except: (property, { except }) => ({
+    except: [...except, ...someArgs(property).flatMap((name) => at(property.line, () => zonesOf(name)))],
+  }),
   next: (property, { next }) => ({ next: [...next, ...rcodesOf(property)] }),
   failover: (property, { failover }) => ({ failover: [...failover, ...rcodesOf(property)] }),
   max_fails: (property) => ({ maxFails: uintOf(one(property), property.line) }),
@@ -153,16 +169,21 @@ function serversOf(file: string): UpstreamAddress[] {
     text = readFileSync(file, "utf8");
   } catch (error) {
     const missing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    throw new Error(missing ? `failed to open file "${file}": "open ${file}: no such file or directory"` : (error as Error).message);
+    throw new Error(
+      missing ? `failed to open file "${file}": "open ${file}: no such file or directory"` : (error as Error).message,
+    );
   }
   const lines = text.split("\n").map((line) => line.trim().split(/\s+/));
-  return lines.flatMap(([word, host]) => (word === "nameserver" && host !== undefined ? [{ host: host.replace(/%.*/, ""), port: PORT }] : []));
+  return lines.flatMap(([word, host]) =>
+    word === "nameserver" && host !== undefined ? [{ host: host.replace(/%.*/, ""), port: PORT }] : [],
+  );
 }
 
 /** One argument: an address with or without a port, or a file. Source: CoreDNS plugin/pkg/parse HostPortOrFile. */
 function endpointsOf(text: string, folder: string): UpstreamAddress[] {
   const { transport, rest } = splitTransport(text);
-  if (transport !== "dns") throw new Error(`'${transport}' is not supported as a destination protocol in forward: ${text}`);
+  if (transport !== "dns")
+    throw new Error(`'${transport}' is not supported as a destination protocol in forward: ${text}`);
   if (rest === "") throw new Error(`invalid address: ${JSON.stringify(text)}`);
   const [, bracketed, plain, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(rest) ?? [];
   const host = bracketed ?? plain ?? rest.replace(/^\[|\]$/g, "");
@@ -171,7 +192,8 @@ function endpointsOf(text: string, folder: string): UpstreamAddress[] {
   try {
     return serversOf(file);
   } catch (error) {
-    if (!/[/\\]/.test(rest) && /^[\w.-]+$/.test(host)) throw new Error(`names of servers are not supported: write the address of ${JSON.stringify(host)}`);
+    if (!/[/\\]/.test(rest) && /^[\w.-]+$/.test(host))
+      throw new Error(`names of servers are not supported: write the address of ${JSON.stringify(host)}`);
     throw new Error(`not an IP address or file ${JSON.stringify(rest)}: ${(error as Error).message}`);
   }
 }
@@ -184,7 +206,10 @@ function upstreamsOf(args: readonly string[], folder: string): UpstreamAddress[]
   return [...seen.values()];
 }
 
-/** Reads a `forward` directive; relative file names start from `folder`. Errors: CorefileError. Source: CoreDNS plugin/forward/setup.go. */
+/**
+ * Reads a `forward` directive; relative file names start from `folder`. Errors: CorefileError. Source: CoreDNS
+ * plugin/forward/setup.go.
+ */
 export function forwardOptions(directive: CorefileDirective, folder: string): ForwardOptions {
   const { args, line } = directive;
   const [from, ...to] = args;
@@ -197,6 +222,7 @@ export function forwardOptions(directive: CorefileDirective, folder: string): Fo
     }
   });
   const options = optionsOf(directive, DEFAULTS, PROPERTIES, unknown);
-  if (options.maxAge > 0 && options.maxAge < options.expire) throw new CorefileError(line, "max_age must not be less than expire");
+  if (options.maxAge > 0 && options.maxAge < options.expire)
+    throw new CorefileError(line, "max_age must not be less than expire");
   return { ...options, from: zone, to: at(line, () => upstreamsOf(to, folder)) };
 }

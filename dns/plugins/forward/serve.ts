@@ -5,7 +5,7 @@ import { type DnsAnswer, emptyAnswer, FLAG, nameOf, RCODE } from "../../wire/rec
 import { encode } from "../../wire/write.js";
 import type { UpstreamHealth } from "./health.js";
 import type { ForwardOptions } from "./options.js";
-import type { UpstreamProtocol, Upstream } from "./upstream.js";
+import type { Upstream, UpstreamProtocol } from "./upstream.js";
 
 /** What one `forward` uses: servers, random numbers, a clock and counters. */
 export interface ForwardContext {
@@ -43,7 +43,11 @@ function permuted(servers: readonly ForwardServer[], random: () => number): Forw
 }
 
 /** The order in which servers are asked. Source: CoreDNS plugin/forward/policy.go. */
-export function policyOf(name: ForwardOptions["policy"], servers: readonly ForwardServer[], random: () => number): () => readonly ForwardServer[] {
+export function policyOf(
+  name: ForwardOptions["policy"],
+  servers: readonly ForwardServer[],
+  random: () => number,
+): () => readonly ForwardServer[] {
   if (name === "sequential" || servers.length === 1) return () => servers;
   if (name === "random") return () => permuted(servers, random);
   let turn = 0;
@@ -54,22 +58,31 @@ export function policyOf(name: ForwardOptions["policy"], servers: readonly Forwa
 }
 
 /** The question for the other server: the client's, with a new id. */
-const outgoing = ({ flags, question, edns }: DnsRequest, random: () => number): Buffer => encode({ id: Math.floor(random() * 0x10000), flags, question, edns });
+const outgoing = ({ flags, question, edns }: DnsRequest, random: () => number): Buffer =>
+  encode({ id: Math.floor(random() * 0x10000), flags, question, edns });
 
 /** Whether a message is the answer to this question. Source: CoreDNS request.Match. */
 function matches({ header, question }: DnsReply, request: DnsRequest): boolean {
   if (!(header.flags & FLAG.qr) || header.counts[0] !== 1 || !question) return false;
   const asked = request.question;
-  return nameOf(question.labels).toLowerCase() === request.name && question.type === asked.type && question.class === asked.class;
+  return (
+    nameOf(question.labels).toLowerCase() === request.name &&
+    question.type === asked.type &&
+    question.class === asked.class
+  );
 }
 
 /** The response code, whose upper bits are in EDNS. */
-const rcodeOf = ({ header, edns }: Pick<DnsReply, "header" | "edns">): number => (header.flags & 15) | (((edns?.ttl ?? 0) >>> 24) << 4);
+const rcodeOf = ({ header, edns }: Pick<DnsReply, "header" | "edns">): number =>
+  (header.flags & 15) | (((edns?.ttl ?? 0) >>> 24) << 4);
 
 /** Whether the question must be asked again over TCP, because the answer is marked as truncated or ends too early. */
 const isCut = ({ header, short }: DnsReply): boolean => short === true || (header.flags & FLAG.tc) !== 0;
 
-/** The answer of another server. If it came over UDP and ends too early, an empty truncated answer is passed on, so that the client asks again over TCP. */
+/**
+ * The answer of another server. If it came over UDP and ends too early, an empty truncated answer is passed on, so that
+ * the client asks again over TCP.
+ */
 function received({ header, answers, authorities, additionals, edns, short = false }: DnsReply): DnsAnswer {
   const has = (bit: number): boolean => (header.flags & bit) !== 0;
   const { options } = edns ?? {};
@@ -89,14 +102,20 @@ function received({ header, answers, authorities, additionals, edns, short = fal
 }
 
 /**
- * Asks other servers for names in a zone. `following` is the next `forward` of the same block, if there is one: it is asked for names of other zones, and when
- * an answer has one of the codes in `next`. Source: CoreDNS plugin/forward/forward.go.
+ * Asks other servers for names in a zone. `following` is the next `forward` of the same block, if there is one: it is
+ * asked for names of other zones, and when an answer has one of the codes in `next`. Source: CoreDNS
+ * plugin/forward/forward.go.
  */
-function one(options: ForwardOptions, servers: ForwardContext, following: DnsPlugin["serve"] | undefined): DnsPlugin["serve"] {
+function one(
+  options: ForwardOptions,
+  servers: ForwardContext,
+  following: DnsPlugin["serve"] | undefined,
+): DnsPlugin["serve"] {
   const { all, random, now } = servers;
   const list = policyOf(options.policy, all, random);
   const isDown = ({ health }: ForwardServer): boolean => options.maxFails > 0 && health.fails > options.maxFails;
-  const isOurs = (name: string): boolean => isBelow(name, options.from) && (name === options.from || !options.except.some((zone) => isBelow(name, zone)));
+  const isOurs = (name: string): boolean =>
+    isBelow(name, options.from) && (name === options.from || !options.except.some((zone) => isBelow(name, zone)));
   let concurrent = 0;
 
   const exchange = async (server: ForwardServer, request: DnsRequest): Promise<DnsReply> => {
@@ -141,7 +160,9 @@ function one(options: ForwardOptions, servers: ForwardContext, following: DnsPlu
       if (!matches(reading, request)) return failure(RCODE.FORMERR);
       const answer = received(reading);
       if (options.failover.includes(answer.rcode) && ++failovers < all.length) continue;
-      const poor = options.next.includes(answer.rcode) || (options.nextOnNodata && answer.rcode === RCODE.NOERROR && answer.answers.length === 0);
+      const poor =
+        options.next.includes(answer.rcode) ||
+        (options.nextOnNodata && answer.rcode === RCODE.NOERROR && answer.answers.length === 0);
       return poor && following ? following(request, next) : answer;
     }
     return failure(RCODE.SERVFAIL, error);
@@ -161,9 +182,14 @@ function one(options: ForwardOptions, servers: ForwardContext, following: DnsPlu
 }
 
 /** All `forward` directives of a block, in their order. */
-export function forward(parts: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[]): DnsPlugin {
+export function forward(
+  parts: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[],
+): DnsPlugin {
   const pass: DnsPlugin["serve"] = (request, next) => next(request);
-  const first = parts.reduceRight<DnsPlugin["serve"] | undefined>((following, { options, servers }) => one(options, servers, following), undefined);
+  const first = parts.reduceRight<DnsPlugin["serve"] | undefined>(
+    (following, { options, servers }) => one(options, servers, following),
+    undefined,
+  );
   return {
     name: "forward",
     serve: first ?? pass,

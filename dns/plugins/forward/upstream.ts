@@ -1,12 +1,15 @@
 import { type DnsReply, readMessage } from "../../wire/read.js";
-import { addressOf, type Channel, type UpstreamAddress, openTcp, openUdp } from "./channel.js";
+import { addressOf, type Channel, openTcp, openUdp, type UpstreamAddress } from "./channel.js";
 
 export type UpstreamProtocol = "udp" | "tcp";
 
 export interface Upstream {
   /** `127.0.0.1:53`. */
   readonly address: string;
-  /** The server's answer to a message: the first with the same id. Errors: the server cannot be reached, or does not answer in time. */
+  /**
+   * The server's answer to a message: the first with the same id. Errors: the server cannot be reached, or does not
+   * answer in time.
+   */
   ask(message: Buffer, protocol: UpstreamProtocol): Promise<DnsReply>;
   stop(): void;
 }
@@ -33,14 +36,22 @@ interface Idle {
   readonly timer: NodeJS.Timeout;
 }
 
-/** The time limit for opening a connection. Source: CoreDNS plugin/pkg/proxy maxDialTimeout, and the 5 s limit of a question. */
+/**
+ * The time limit for opening a connection. Source: CoreDNS plugin/pkg/proxy maxDialTimeout, and the 5 s limit of a
+ * question.
+ */
 const DIAL_MS = 5000;
 
 /** The other side closed a kept channel before it answered. */
 class Closed extends Error {}
 
 /** The answer to a message. The channel can be used again when this resolves. */
-function answerOf(channel: Channel, message: Buffer, what: string, { readTimeout }: UpstreamOptions): Promise<DnsReply> {
+function answerOf(
+  channel: Channel,
+  message: Buffer,
+  what: string,
+  { readTimeout }: UpstreamOptions,
+): Promise<DnsReply> {
   const id = message.readUInt16BE(0);
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => end(new Error(`${what}: i/o timeout`)), readTimeout);
@@ -67,7 +78,11 @@ function answerOf(channel: Channel, message: Buffer, what: string, { readTimeout
 }
 
 /** A server, and its unused channels, the oldest first. Source: CoreDNS plugin/pkg/proxy. */
-export function createUpstream(endpoint: UpstreamAddress, options: UpstreamOptions, counters: UpstreamCounters): Upstream {
+export function createUpstream(
+  endpoint: UpstreamAddress,
+  options: UpstreamOptions,
+  counters: UpstreamCounters,
+): Upstream {
   const address = addressOf(endpoint);
   const idle: Record<UpstreamProtocol, Idle[]> = { udp: [], tcp: [] };
   let stopped = false;

@@ -1,5 +1,5 @@
 import { parseDuration } from "../../../api/kinds/time.js";
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { argsOf, linesOf } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
@@ -13,11 +13,16 @@ function checkLameduck(property: CorefileDirective): void {
   try {
     parseDuration(text);
   } catch (error) {
-    throw new CorefileError(property.line, `unable to parse lameduck duration value: '${text}' : ${(error as Error).message}`);
+    throw new CorefileError(
+      property.line,
+      `unable to parse lameduck duration value: '${text}' : ${(error as Error).message}`,
+    );
   }
 }
 
-/** `health [ADDRESS] { lameduck DURATION }`: answers at /health while the process runs. Source: CoreDNS plugin/health. */
+/**
+ * `health [ADDRESS] { lameduck DURATION }`: answers at /health while the process runs. Source: CoreDNS plugin/health.
+ */
 export const setup: PluginSetup = (_directive, { cluster }, all) => {
   let address = webAddress(ADDRESS, all[0].line);
   for (const directive of all) {

@@ -47,10 +47,14 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
     file.changed();
   };
   const records = (name: string, family: 4 | 6): RecordData[] =>
-    tables.flatMap((table) => addressesOf(table, name, family)).map((address) => ({ type: family === 4 ? TYPE.A : TYPE.AAAA, address }));
+    tables
+      .flatMap((table) => addressesOf(table, name, family))
+      .map((address) => ({ type: family === 4 ? TYPE.A : TYPE.AAAA, address }));
   const pointers = (name: string): RecordData[] => {
     const address = reverseAddress(name.split("."));
-    return address === undefined ? [] : tables.flatMap((table) => table.names.get(address) ?? []).map((target) => ({ type: TYPE.PTR, target }));
+    return address === undefined
+      ? []
+      : tables.flatMap((table) => table.names.get(address) ?? []).map((target) => ({ type: TYPE.PTR, target }));
   };
   const falls = (name: string): boolean => fallthrough.some((zone) => isBelow(name, zone));
   const answer = ({ name }: DnsRequest, rcode: number, found: readonly RecordData[] = []): DnsAnswer => ({
@@ -77,7 +81,8 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       const [four, six] = [records(name, 4), records(name, 6)];
       const isAddress = type === TYPE.A || type === TYPE.AAAA;
       if (!isAddress && options.fallthroughUnsupported && falls(name)) return next(request);
-      if (four.length + six.length > 0) return answer(request, RCODE.NOERROR, type === TYPE.A ? four : type === TYPE.AAAA ? six : []);
+      if (four.length + six.length > 0)
+        return answer(request, RCODE.NOERROR, type === TYPE.A ? four : type === TYPE.AAAA ? six : []);
       // a hosts file has no SOA, which a negative answer would need
       return falls(name) ? next(request) : answer(request, RCODE.SERVFAIL);
     },

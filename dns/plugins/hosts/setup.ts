@@ -3,13 +3,21 @@ import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../../api/kinds/text.js";
 import { parseDuration } from "../../../api/kinds/time.js";
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { flagOf, linesOf, once, type PropertyReaders, unknownProperty } from "../../corefile/read.js";
 import { fallOf, originsOf } from "../../corefile/zones.js";
 import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { type HostsFile, type HostsOptions, hosts } from "./serve.js";
 
-const DEFAULTS = { ttl: 3600, reverse: true, reload: 5000, fallthrough: [], fallthroughUnsupported: false, file: "/etc/hosts", inline: "" };
+const DEFAULTS = {
+  ttl: 3600,
+  reverse: true,
+  reload: 5000,
+  fallthrough: [],
+  fallthroughUnsupported: false,
+  file: "/etc/hosts",
+  inline: "",
+};
 const MAX_TTL = 65535;
 
 function ttlOf({ args, line }: CorefileDirective): number {
@@ -40,13 +48,17 @@ const PROPERTIES: PropertyReaders<HostsOptions> = {
   reload: (property) => ({ reload: reloadOf(property) }),
 };
 
-/** Reads a `hosts` directive; relative file names start from `folder`. Errors: CorefileError. Source: CoreDNS plugin/hosts/setup.go. */
+/**
+ * Reads a `hosts` directive; relative file names start from `folder`. Errors: CorefileError. Source: CoreDNS
+ * plugin/hosts/setup.go.
+ */
 export function hostsOptions(directive: CorefileDirective, zones: readonly string[], folder: string): HostsOptions {
   const [file = DEFAULTS.file, ...own] = directive.args;
   let options: HostsOptions = { ...DEFAULTS, file: path.resolve(folder, file), zones: originsOf(own, zones) };
   const inline: string[] = [];
   for (const property of linesOf(directive)) {
-    if (Object.hasOwn(PROPERTIES, property.name)) options = { ...options, ...PROPERTIES[property.name](property, options) };
+    if (Object.hasOwn(PROPERTIES, property.name))
+      options = { ...options, ...PROPERTIES[property.name](property, options) };
     // no hosts are allowed after `fallthrough`
     else if (options.fallthrough.length > 0) throw unknownProperty(property);
     else inline.push([property.name, ...property.args].join(" "));

@@ -4,7 +4,9 @@ import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address
 /** Longer words cannot be names. */
 const MAX_WORD = 1024;
 
-/** The content of a hosts file: addresses by name (`*.` before a name is a wildcard), and names by address. Immutable. */
+/**
+ * The content of a hosts file: addresses by name (`*.` before a name is a wildcard), and names by address. Immutable.
+ */
 export interface Table {
   readonly addresses: ReadonlyMap<string, readonly DnsAddress[]>;
   /** The keys are addresses in their canonical form. */
@@ -20,8 +22,8 @@ function push<V>(map: Map<string, V[]>, key: string, value: V): void {
 }
 
 /**
- * Reads the names in `zones` from the text of a hosts file; with `reverse`, also names by address. Lines that do not begin with an address are ignored. Source:
- * CoreDNS plugin/hosts/hostsfile.go.
+ * Reads the names in `zones` from the text of a hosts file; with `reverse`, also names by address. Lines that do not
+ * begin with an address are ignored. Source: CoreDNS plugin/hosts/hostsfile.go.
  */
 export function parseHosts(text: string, zones: readonly string[], reverse: boolean): Table {
   const addresses = new Map<string, DnsAddress[]>();
@@ -45,7 +47,8 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
 }
 
 /** The wildcard that matches a name: `*` in place of its first label. */
-const wildcardOf = (name: string): string | undefined => (/^(?:\\.|[^.\\])+\./s.test(name) ? name.replace(/^(?:\\.|[^.\\])+/s, "*") : undefined);
+const wildcardOf = (name: string): string | undefined =>
+  /^(?:\\.|[^.\\])+\./s.test(name) ? name.replace(/^(?:\\.|[^.\\])+/s, "*") : undefined;
 
 /** The addresses of a name in one family: its own, or else those of its wildcard. */
 export function addressesOf({ addresses }: Table, name: string, family: 4 | 6): readonly DnsAddress[] {

@@ -1,8 +1,19 @@
 import { type DnsAddress, parseAddress, reverseAddress } from "../../wire/address.js";
-import { type DnsAnswer, emptyAnswer, nameOf, type DnsQuestion, RCODE, type RecordData, type ResourceRecord, TYPE } from "../../wire/records.js";
+import {
+  type DnsAnswer,
+  type DnsQuestion,
+  emptyAnswer,
+  nameOf,
+  RCODE,
+  type RecordData,
+  type ResourceRecord,
+  TYPE,
+} from "../../wire/records.js";
 import type { ZonePort, ZoneView } from "./zone.js";
 
-/** The settings for answers, as in CoreDNS's `kubernetes cluster.local in-addr.arpa ip6.arpa { pods insecure; ttl 5 }`. */
+/**
+ * The settings for answers, as in CoreDNS's `kubernetes cluster.local in-addr.arpa ip6.arpa { pods insecure; ttl 5 }`.
+ */
 export interface AnswerOptions {
   /** Lower case, without the last dot. PTR records point into the first zone that is not a reverse zone. */
   readonly zones: readonly string[];
@@ -15,7 +26,11 @@ export interface AnswerOptions {
 export const PODS_MODES = ["insecure", "verified", "disabled"] as const;
 export type PodsMode = (typeof PODS_MODES)[number];
 
-export const DEFAULT_OPTIONS: AnswerOptions = { zones: ["cluster.local", "in-addr.arpa", "ip6.arpa"], ttl: 5, pods: "insecure" };
+export const DEFAULT_OPTIONS: AnswerOptions = {
+  zones: ["cluster.local", "in-addr.arpa", "ip6.arpa"],
+  ttl: 5,
+  pods: "insecure",
+};
 
 /** The version of the Kubernetes DNS specification, and the TTL of the record with it. */
 const DNS_VERSION = "1.1.0";
@@ -32,8 +47,8 @@ type NameTarget =
 type NoSuchName = undefined;
 
 /**
- * A question in its zone: the labels before the zone in lower case, and the zone as the client wrote it. `reverse`: all labels, for names below in-addr.arpa or
- * ip6.arpa.
+ * A question in its zone: the labels before the zone in lower case, and the zone as the client wrote it. `reverse`: all
+ * labels, for names below in-addr.arpa or ip6.arpa.
  */
 interface ZoneQuery {
   readonly name: string;
@@ -96,18 +111,21 @@ function servicesAt(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | N
   const found = zone.service(namespace, service);
   if (!found) return undefined;
   const at = `${found.name}.${found.namespace}.svc.${query.zone}`;
-  if (found.kind === "ExternalName") return left.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
+  if (found.kind === "ExternalName")
+    return left.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
   const targets: NameTarget[] = [];
   if (found.kind === "Headless" || host !== "") {
     for (const e of zone.endpoints(namespace, service, host)) {
       for (const p of e.ports) {
-        if (wanted(p, port, protocol)) targets.push(e.address ? { address: e.address, host: `${e.host}.${at}`, port: p.port } : { alias: e.alias });
+        if (wanted(p, port, protocol))
+          targets.push(e.address ? { address: e.address, host: `${e.host}.${at}`, port: p.port } : { alias: e.alias });
       }
     }
     return targets.length ? targets : undefined;
   }
   for (const p of found.ports) {
-    if (wanted(p, port, protocol)) for (const address of found.addresses) targets.push({ address, host: at, port: p.port });
+    if (wanted(p, port, protocol))
+      for (const address of found.addresses) targets.push({ address, host: at, port: p.port });
   }
   return targets.length ? targets : undefined;
 }
@@ -125,8 +143,9 @@ function podsAt(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): reado
 }
 
 /**
- * The targets of a name. An empty list means that only the name exists (NODATA), undefined that it does not exist. The name has the form [endpoint |
- * port.protocol].service.namespace.(svc|pod). Source: CoreDNS plugin/kubernetes parse.go and kubernetes.go (Records, findServices, findPods).
+ * The targets of a name. An empty list means that only the name exists (NODATA), undefined that it does not exist. The
+ * name has the form [endpoint | port.protocol].service.namespace.(svc|pod). Source: CoreDNS plugin/kubernetes parse.go
+ * and kubernetes.go (Records, findServices, findPods).
  */
 function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName {
   const { base } = query;
@@ -139,16 +158,22 @@ function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): reado
   return base.length === 2 ? [] : servicesAt(query, zone);
 }
 
-/** Whether the name is `ns.dns.<zone>`, the name in the SOA, which has no address here. As in CoreDNS, the zone must be written in lower case. */
+/**
+ * Whether the name is `ns.dns.<zone>`, the name in the SOA, which has no address here. As in CoreDNS, the zone must be
+ * written in lower case.
+ */
 const isNameServer = (query: ZoneQuery): boolean =>
-  query.base.length === 2 && query.base[0] === "ns" && query.base[1] === "dns" && query.zone === query.zone.toLowerCase();
+  query.base.length === 2 &&
+  query.base[0] === "ns" &&
+  query.base[1] === "dns" &&
+  query.zone === query.zone.toLowerCase();
 
 const resolve = (query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName =>
   isNameServer(query) ? [] : lookup(query, zone, options);
 
 /**
- * The A or AAAA records of a name, through aliases that stay in the zone. An alias without a target in the zone is left out (CoreDNS plugin/backend_lookup.go
- * A, AAAA).
+ * The A or AAAA records of a name, through aliases that stay in the zone. An alias without a target in the zone is left
+ * out (CoreDNS plugin/backend_lookup.go A, AAAA).
  */
 function addresses(
   query: ZoneQuery,
@@ -165,13 +190,18 @@ function addresses(
     if (target.address) {
       if (target.address.family !== family || seen.has(target.address.text)) continue;
       seen.add(target.address.text);
-      records.push({ name: query.name, ttl: options.ttl, data: { type: family === 4 ? TYPE.A : TYPE.AAAA, address: target.address } });
+      records.push({
+        name: query.name,
+        ttl: options.ttl,
+        data: { type: family === 4 ? TYPE.A : TYPE.AAAA, address: target.address },
+      });
       continue;
     }
     const alias = target.alias.replace(/\.$/, "");
     const labels = alias.split(".");
     // an alias of itself or of a name below itself would never end
-    if (endsWith(lower(labels), lower(query.name.split("."))) || chain.length > MAX_CHAIN || chain.includes(alias)) continue;
+    if (endsWith(lower(labels), lower(query.name.split("."))) || chain.length > MAX_CHAIN || chain.includes(alias))
+      continue;
     const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
     const next = locate(labels, options);
     if (!next || next.zone.toLowerCase() !== query.zone.toLowerCase()) {
@@ -186,8 +216,8 @@ function addresses(
 }
 
 /**
- * The SRV records of a name, with the addresses of their targets. Each port of each endpoint counts for the weights, even duplicates (CoreDNS
- * plugin/backend_lookup.go SRV).
+ * The SRV records of a name, with the addresses of their targets. Each port of each endpoint counts for the weights,
+ * even duplicates (CoreDNS plugin/backend_lookup.go SRV).
  */
 function services(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   const targets = resolve(query, zone, options)?.filter((t) => t.address !== undefined);
@@ -199,9 +229,18 @@ function services(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): Ans
   const once = (key: string): boolean => !seen.has(key) && seen.add(key) !== undefined;
   for (const { address, host, port } of targets) {
     if (port === -1) continue;
-    if (once(`${host} ${port}`)) answers.push({ name: query.name, ttl: options.ttl, data: { type: TYPE.SRV, priority: 0, weight, port, target: host } });
+    if (once(`${host} ${port}`))
+      answers.push({
+        name: query.name,
+        ttl: options.ttl,
+        data: { type: TYPE.SRV, priority: 0, weight, port, target: host },
+      });
     if (once(`${host} @${address.text}`))
-      additionals.push({ name: host, ttl: options.ttl, data: { type: address.family === 4 ? TYPE.A : TYPE.AAAA, address } });
+      additionals.push({
+        name: host,
+        ttl: options.ttl,
+        data: { type: address.family === 4 ? TYPE.A : TYPE.AAAA, address },
+      });
   }
   return { answers, additionals };
 }
@@ -211,7 +250,9 @@ function pointers(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): Ans
   // a name that is not an address has no PTR record, but it may exist
   if (address === undefined) return lookup(query, zone, options) && { answers: [] };
   const [service] = zone.servicesAt(address);
-  const below = service ? [`${service.name}.${service.namespace}`] : zone.endpointsAt(address).map((e) => `${e.host}.${e.service}.${e.namespace}`);
+  const below = service
+    ? [`${service.name}.${service.namespace}`]
+    : zone.endpointsAt(address).map((e) => `${e.host}.${e.service}.${e.namespace}`);
   if (below.length === 0) return undefined;
   return {
     answers: Array.from(new Set(below), (name) => {
@@ -233,7 +274,10 @@ function aliases(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): Answ
   const targets = resolve(query, zone, options);
   if (!targets) return undefined;
   const alias = targets[0]?.alias?.replace(/\.$/, "");
-  return { answers: alias === undefined ? [] : [{ name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } }] };
+  return {
+    answers:
+      alias === undefined ? [] : [{ name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } }],
+  };
 }
 
 function soa(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): ResourceRecord {
@@ -276,16 +320,22 @@ function find(type: number, query: ZoneQuery, zone: ZoneView, options: AnswerOpt
 const REFUSED = emptyAnswer(RCODE.REFUSED);
 
 /**
- * Answers a question of class IN from the zone, like the kubernetes plugin of CoreDNS 1.15; undefined for names outside its zones. Pure. Zone transfers are
- * REFUSED.
+ * Answers a question of class IN from the zone, like the kubernetes plugin of CoreDNS 1.15; undefined for names outside
+ * its zones. Pure. Zone transfers are REFUSED.
  */
 export function answerIn(question: DnsQuestion, zone: ZoneView, options: AnswerOptions): DnsAnswer | undefined {
   const query = locate(question.labels, options);
   if (!query) return undefined;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return REFUSED;
   const found = find(question.type, query, zone, options);
-  if (found?.answers.length) return { ...REFUSED, rcode: RCODE.NOERROR, aa: true, answers: found.answers, additionals: found.additionals ?? [] };
-  return { ...REFUSED, rcode: found ? RCODE.NOERROR : RCODE.NXDOMAIN, aa: true, authorities: [soa(query, zone, options)] };
+  if (found?.answers.length)
+    return { ...REFUSED, rcode: RCODE.NOERROR, aa: true, answers: found.answers, additionals: found.additionals ?? [] };
+  return {
+    ...REFUSED,
+    rcode: found ? RCODE.NOERROR : RCODE.NXDOMAIN,
+    aa: true,
+    authorities: [soa(query, zone, options)],
+  };
 }
 
 /** The same for a server with no other names: everything outside the zones is REFUSED. */

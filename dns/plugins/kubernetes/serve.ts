@@ -1,5 +1,5 @@
 import { isBelow } from "../../corefile/zones.js";
-import { lookUpOf, type DnsPlugin, type DnsRequest, type SetupContext } from "../../plugin.js";
+import { type DnsPlugin, type DnsRequest, lookUpOf, type SetupContext } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../wire/records.js";
 import { answerIn } from "./answer.js";
 import type { KubernetesOptions } from "./options.js";
@@ -11,7 +11,8 @@ function dangling(request: DnsRequest, { answers }: DnsAnswer): ReadonlyMap<numb
   const found = new Map<number, string>();
   if (type !== TYPE.A && type !== TYPE.AAAA) return found;
   for (const [i, { data }] of answers.entries()) {
-    if (data.type === TYPE.CNAME && answers[i + 1]?.name.toLowerCase() !== data.target.toLowerCase()) found.set(i, data.target);
+    if (data.type === TYPE.CNAME && answers[i + 1]?.name.toLowerCase() !== data.target.toLowerCase())
+      found.set(i, data.target);
   }
   return found;
 }
@@ -20,7 +21,11 @@ function dangling(request: DnsRequest, { answers }: DnsAnswer): ReadonlyMap<numb
 export function kubernetes(options: KubernetesOptions, context: Pick<SetupContext, "cluster" | "resolve">): DnsPlugin {
   const view = viewOf(context.cluster, options);
   /** Asks the whole server for the targets of aliases. If it does not know one, the client can ask another server. */
-  const follow = (request: DnsRequest, found: DnsAnswer, targets: ReadonlyMap<number, string>): DnsAnswer | Promise<DnsAnswer> => {
+  const follow = (
+    request: DnsRequest,
+    found: DnsAnswer,
+    targets: ReadonlyMap<number, string>,
+  ): DnsAnswer | Promise<DnsAnswer> => {
     const places = [...targets.keys()];
     const whole = (all: readonly DnsAnswer[]): DnsAnswer => ({
       ...found,
@@ -29,7 +34,9 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
       fixed: found.fixed && all.every(({ fixed }) => fixed),
     });
     const asked = Array.from(targets.values(), (target) => context.resolve(lookUpOf(request, target)));
-    return asked.some((one) => one instanceof Promise) ? Promise.all(asked).then(whole) : whole(asked as readonly DnsAnswer[]);
+    return asked.some((one) => one instanceof Promise)
+      ? Promise.all(asked).then(whole)
+      : whole(asked as readonly DnsAnswer[]);
   };
   return {
     name: "kubernetes",

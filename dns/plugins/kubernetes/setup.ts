@@ -1,6 +1,17 @@
 import { parseLabelSelector, type Selector } from "../../../api/kinds/labels.js";
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
-import { argsOf, at, durationOf, flagOf, intOf, once, optionsOf, type PropertyReaders, someArgs, unknownProperty } from "../../corefile/read.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
+import {
+  argsOf,
+  at,
+  durationOf,
+  flagOf,
+  intOf,
+  once,
+  optionsOf,
+  type PropertyReaders,
+  someArgs,
+  unknownProperty,
+} from "../../corefile/read.js";
 import { fallOf, originsOf } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { isReverse, type PodsMode } from "./answer.js";
@@ -10,8 +21,17 @@ import type { ZoneLabels } from "./zone.js";
 
 const PODS: readonly string[] = ["disabled", "insecure", "verified"] satisfies PodsMode[];
 const MAX_TTL = 3600;
-/** Properties for CoreDNS's connection to the API server. They are refused, because this server runs inside its cluster. */
-const CONNECTION: readonly string[] = ["endpoint", "tls", "kubeconfig", "apiserver_qps", "apiserver_burst", "apiserver_max_inflight"];
+/**
+ * Properties for CoreDNS's connection to the API server. They are refused, because this server runs inside its cluster.
+ */
+const CONNECTION: readonly string[] = [
+  "endpoint",
+  "tls",
+  "kubeconfig",
+  "apiserver_qps",
+  "apiserver_burst",
+  "apiserver_max_inflight",
+];
 const LEFT_OUT: readonly string[] = ["zonal", "multicluster"];
 
 /** Reads a label selector, which has fewer forms here than elsewhere. Source: apimachinery ParseToLabelSelector. */
@@ -42,7 +62,11 @@ function labelsOf(property: CorefileDirective, what: string): (labels: ZoneLabel
 
 function podsOf(property: CorefileDirective): PodsMode {
   const [mode] = argsOf(property, 1);
-  if (!PODS.includes(mode)) throw new CorefileError(property.line, `wrong value for pods: ${mode},  must be one of: disabled, verified, insecure`);
+  if (!PODS.includes(mode))
+    throw new CorefileError(
+      property.line,
+      `wrong value for pods: ${mode},  must be one of: disabled, verified, insecure`,
+    );
   return mode as PodsMode;
 }
 
@@ -62,7 +86,8 @@ const PROPERTIES: PropertyReaders<KubernetesOptions> = {
   ttl: (property) => ({ ttl: ttlOf(property) }),
   noendpoints: (property) => ({ noEndpoints: flagOf(property) }),
   ignore({ args, line }) {
-    if (args.length > 0 && args[0] !== "empty_service") throw new CorefileError(line, `unable to parse ignore value: '${args[0]}'`);
+    if (args.length > 0 && args[0] !== "empty_service")
+      throw new CorefileError(line, `unable to parse ignore value: '${args[0]}'`);
     return args.length > 0 ? { ignoreEmpty: true } : {};
   },
   startup_timeout(property) {
@@ -74,16 +99,23 @@ const PROPERTIES: PropertyReaders<KubernetesOptions> = {
 
 function unknown(property: CorefileDirective): CorefileError {
   const { name, line } = property;
-  if (CONNECTION.includes(name)) return new CorefileError(line, `property '${name}' is not supported: this server stands inside of its cluster`);
-  return LEFT_OUT.includes(name) ? new CorefileError(line, `property '${name}' is not supported`) : unknownProperty(property);
+  if (CONNECTION.includes(name))
+    return new CorefileError(line, `property '${name}' is not supported: this server stands inside of its cluster`);
+  return LEFT_OUT.includes(name)
+    ? new CorefileError(line, `property '${name}' is not supported`)
+    : unknownProperty(property);
 }
 
-/** Reads a `kubernetes` directive; `zones` are those of its server block. Errors: CorefileError. Source: CoreDNS plugin/kubernetes/setup.go. */
+/**
+ * Reads a `kubernetes` directive; `zones` are those of its server block. Errors: CorefileError. Source: CoreDNS
+ * plugin/kubernetes/setup.go.
+ */
 export function kubernetesOptions(directive: CorefileDirective, zones: readonly string[]): KubernetesOptions {
   const own = originsOf(directive.args, zones);
   if (own.every(isReverse)) throw new CorefileError(directive.line, "non-reverse zone name must be used");
   const options = optionsOf(directive, { ...PLAIN, zones: own }, PROPERTIES, unknown);
-  if (options.namespaces.size > 0 && options.namespaceLabels) throw new CorefileError(directive.line, "namespaces and namespace_labels cannot both be set");
+  if (options.namespaces.size > 0 && options.namespaceLabels)
+    throw new CorefileError(directive.line, "namespaces and namespace_labels cannot both be set");
   return options;
 }
 

@@ -1,7 +1,10 @@
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { type DnsAddress, parseAddress } from "../../wire/address.js";
 
-/** A port of a service or a slice. `name` and `protocol` are in lower case; `port` -1 means that none is declared, as in CoreDNS. */
+/**
+ * A port of a service or a slice. `name` and `protocol` are in lower case; `port` -1 means that none is declared, as in
+ * CoreDNS.
+ */
 export interface ZonePort {
   readonly name: string;
   readonly protocol: string;
@@ -24,7 +27,10 @@ export type ZoneLabels = Readonly<Record<string, string>>;
 
 /** A ready address behind a service, or another name in slices of type FQDN. */
 export type ZoneEndpoint = EndpointName &
-  ({ readonly address: DnsAddress; readonly alias?: undefined } | { readonly address?: undefined; readonly alias: string });
+  (
+    | { readonly address: DnsAddress; readonly alias?: undefined }
+    | { readonly address?: undefined; readonly alias: string }
+  );
 
 interface EndpointName {
   /** Its label below the service: its hostname, or its address with dashes. */
@@ -88,10 +94,17 @@ interface PortObject {
 
 function portsOf(list: readonly PortObject[] | null | undefined): readonly ZonePort[] {
   if (!list?.length) return NO_PORT;
-  return list.map((p) => ({ name: (p.name ?? "").toLowerCase(), protocol: (p.protocol ?? "").toLowerCase(), port: p.port ?? -1 }));
+  return list.map((p) => ({
+    name: (p.name ?? "").toLowerCase(),
+    protocol: (p.protocol ?? "").toLowerCase(),
+    port: p.port ?? -1,
+  }));
 }
 
-/** The label of an endpoint without a hostname. Source: CoreDNS plugin/kubernetes endpointHostname (no label may end in a dash). */
+/**
+ * The label of an endpoint without a hostname. Source: CoreDNS plugin/kubernetes endpointHostname (no label may end in
+ * a dash).
+ */
 function dashed(address: string): string {
   const label = address.replaceAll(/[.:]/g, "-");
   return label.endsWith("-") ? `${label}0` : label;
@@ -119,7 +132,8 @@ interface EndpointObject {
 }
 
 /** The pod's name, if it can be a label. */
-const podLabel = ({ targetRef }: EndpointObject): string => (targetRef?.name && targetRef.name.length < 64 ? targetRef.name : "");
+const podLabel = ({ targetRef }: EndpointObject): string =>
+  targetRef?.name && targetRef.name.length < 64 ? targetRef.name : "";
 
 function sliceOf(object: KubeObject): Slice {
   const ports = portsOf(object.ports);
@@ -132,7 +146,9 @@ function sliceOf(object: KubeObject): Slice {
       const address = parseAddress(text);
       const host = endpoint.hostname || dashed(text);
       const podHost = endpoint.hostname || podLabel(endpoint) || host;
-      endpoints.push(address ? { host, podHost, ports, labels, address } : { host, podHost, ports, labels, alias: text });
+      endpoints.push(
+        address ? { host, podHost, ports, labels, address } : { host, podHost, ports, labels, alias: text },
+      );
     }
   }
   return {
@@ -192,11 +208,12 @@ const ownerOf = ({ namespace, service }: Slice): string => `${namespace}/${servi
 type Hosts = Map<string, ZoneEndpoint[]>;
 
 /**
- * The names of a cluster, with indexes. It is updated object by object, and `answer` reads it. It has no connections and no timers. Putting an object again
- * replaces the old one; removing an unknown object has no effect.
+ * The names of a cluster, with indexes. It is updated object by object, and `answer` reads it. It has no connections
+ * and no timers. Putting an object again replaces the old one; removing an unknown object has no effect.
  *
- * The serial changes as in CoreDNS (plugin/kubernetes controller.go detectChanges): with every new or removed object, and with an update only if it affects
- * answers: ports and external name of a service, ready endpoints and ports of a slice, addresses of a pod.
+ * The serial changes as in CoreDNS (plugin/kubernetes controller.go detectChanges): with every new or removed object,
+ * and with an update only if it affects answers: ports and external name of a service, ready endpoints and ports of a
+ * slice, addresses of a pod.
  */
 export class ClusterZone implements ZoneView {
   #modified: number;
@@ -207,10 +224,16 @@ export class ClusterZone implements ZoneView {
   /** Also by address. */
   readonly #services = new GroupedObjects<ZoneService>(({ addresses }) => addresses.map(({ text }) => text));
   /** Also by `namespace/service`, and by address. */
-  readonly #slices = new GroupedObjects<Slice>((slice) => [ownerOf(slice), ...slice.endpoints.flatMap(({ address }) => address?.text ?? [])]);
+  readonly #slices = new GroupedObjects<Slice>((slice) => [
+    ownerOf(slice),
+    ...slice.endpoints.flatMap(({ address }) => address?.text ?? []),
+  ]);
   /** Also by `namespace/address`. */
   readonly #pods = new GroupedObjects<ZonePod>(({ addresses }) => addresses);
-  /** The endpoints of `namespace/service` by label, computed at the first question after a change. The key "" has all endpoints, because no label is empty. */
+  /**
+   * The endpoints of `namespace/service` by label, computed at the first question after a change. The key "" has all
+   * endpoints, because no label is empty.
+   */
   readonly #hosts = { host: new Map<string, Hosts>(), podHost: new Map<string, Hosts>() };
 
   /** `now`: milliseconds since the epoch. */
@@ -243,7 +266,12 @@ export class ClusterZone implements ZoneView {
     const old = this.#services.get(key);
     this.#services.put(key, service);
     this.generation++;
-    if (!old || old.externalName !== service.externalName || JSON.stringify(old.ports) !== JSON.stringify(service.ports)) this.#touch();
+    if (
+      !old ||
+      old.externalName !== service.externalName ||
+      JSON.stringify(old.ports) !== JSON.stringify(service.ports)
+    )
+      this.#touch();
   }
 
   removeService(object: KubeObject): void {
@@ -346,7 +374,8 @@ export class ClusterZone implements ZoneView {
     for (const { namespace, service, labels, endpoints } of this.#slices.in(address)) {
       // a slice without a service has no name
       if (service === "") continue;
-      for (const e of endpoints) if (e.address?.text === address) placed.push({ namespace, service, host: e[by], labels });
+      for (const e of endpoints)
+        if (e.address?.text === address) placed.push({ namespace, service, host: e[by], labels });
     }
     return placed;
   }

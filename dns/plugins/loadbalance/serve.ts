@@ -1,4 +1,4 @@
-import { mapAnswer, type DnsPlugin } from "../../plugin.js";
+import { type DnsPlugin, mapAnswer } from "../../plugin.js";
 import { RCODE, type ResourceRecord, TYPE } from "../../wire/records.js";
 
 const isAddress = ({ data }: ResourceRecord): boolean => data.type === TYPE.A || data.type === TYPE.AAAA;
@@ -16,8 +16,8 @@ function mixed<T>(list: readonly T[], random: () => number): T[] {
 }
 
 /**
- * Sorts the records of a section as `loadbalance` does: aliases first, then the rest, then addresses and mail servers in a random order. Source: CoreDNS
- * plugin/loadbalance.
+ * Sorts the records of a section as `loadbalance` does: aliases first, then the rest, then addresses and mail servers
+ * in a random order. Source: CoreDNS plugin/loadbalance.
  */
 export function shuffled(records: readonly ResourceRecord[], random: () => number): readonly ResourceRecord[] {
   if (records.length < 2) return records;
@@ -29,11 +29,16 @@ export function shuffled(records: readonly ResourceRecord[], random: () => numbe
   return [...aliases, ...rest, ...mixed(addresses, random), ...mixed(mail, random)];
 }
 
-/** Marks answers to be shuffled when they are sent, so that a kept answer has another order each time. Refusals stay as they are. */
+/**
+ * Marks answers to be shuffled when they are sent, so that a kept answer has another order each time. Refusals stay as
+ * they are.
+ */
 export const loadbalance = (): DnsPlugin => ({
   name: "loadbalance",
   serve: (request, next) =>
     mapAnswer(next(request), (answer) =>
-      answer.rcode !== RCODE.NOERROR || request.question.type === TYPE.AXFR || request.question.type === TYPE.IXFR ? answer : { ...answer, shuffle: true },
+      answer.rcode !== RCODE.NOERROR || request.question.type === TYPE.AXFR || request.question.type === TYPE.IXFR
+        ? answer
+        : { ...answer, shuffle: true },
     ),
 });

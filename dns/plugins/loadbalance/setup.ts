@@ -7,7 +7,8 @@ import { loadbalance } from "./serve.js";
 export const setup: PluginSetup = (directive, _context, all) => {
   once(all);
   const [policy = "round_robin", ...more] = directive.args;
-  if (policy === "weighted") throw new CorefileError(directive.line, "the policy weighted is not supported; round_robin is");
+  if (policy === "weighted")
+    throw new CorefileError(directive.line, "the policy weighted is not supported; round_robin is");
   if (policy !== "round_robin") throw new CorefileError(directive.line, `unknown policy: ${policy}`);
   if (more.length > 0) throw new CorefileError(directive.line, `unknown property for ${policy}`);
   for (const line of linesOf(directive)) {

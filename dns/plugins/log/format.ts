@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { isOnlyCode, type DnsRequest } from "../../plugin.js";
+import { type DnsRequest, isOnlyCode } from "../../plugin.js";
 import { rcodeName } from "../../wire/rcodes.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type DnsAnswer, FLAG, opcodeOf } from "../../wire/records.js";
@@ -7,7 +7,8 @@ import { className, typeName } from "../../wire/types.js";
 import { encode, MAX_MESSAGE } from "../../wire/write.js";
 
 /** Source: CoreDNS plugin/log/log.go. */
-export const COMMON = '{remote}:{port} - {>id} "{type} {class} {name} {proto} {size} {>do} {>bufsize}" {rcode} {>rflags} {rsize} {duration}';
+export const COMMON =
+  '{remote}:{port} - {>id} "{type} {class} {name} {proto} {size} {>do} {>bufsize}" {rcode} {>rflags} {rsize} {duration}';
 export const COMBINED = `${COMMON} "{>opcode}"`;
 
 interface DnsLogEntry {
@@ -36,8 +37,12 @@ function sizeOf({ request, answer }: DnsLogEntry): number {
   return encode({ id: 0, flags: 0, question: request.question, answers, authorities, additionals }, UNBOUND).length;
 }
 
-/** The size of the query as CoreDNS counts it after the answer, when the query has lost its options (CoreDNS request.SizeAndDo). */
-const countedSize = ({ size, edns }: DnsRequest, answer: DnsAnswer): number => (isOnlyCode(answer) ? size : size - (edns?.options?.length ?? 0));
+/**
+ * The size of the query as CoreDNS counts it after the answer, when the query has lost its options (CoreDNS
+ * request.SizeAndDo).
+ */
+const countedSize = ({ size, edns }: DnsRequest, answer: DnsAnswer): number =>
+  isOnlyCode(answer) ? size : size - (edns?.options?.length ?? 0);
 
 /** The shortest form of the seconds without an exponent, to the nanosecond, as in Go. */
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(9).replace(/\.?0+$/, "")}s`;
@@ -58,7 +63,8 @@ const FIELDS: Readonly<Record<string, (exchanged: DnsLogEntry) => string>> = {
   "{>id}": ({ request }) => String(request.id),
   "{>opcode}": ({ request }) => String(opcodeOf(request)),
   "{>do}": ({ request }) => String(wantsSignatures(request.edns)),
-  "{>bufsize}": ({ request }) => String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_SIZE) : MAX_MESSAGE),
+  "{>bufsize}": ({ request }) =>
+    String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_SIZE) : MAX_MESSAGE),
   "{rcode}": ({ answer }) => rcodeName(answer.rcode),
   "{rsize}": (exchanged) => String(sizeOf(exchanged)),
   "{duration}": ({ took }) => seconds(took),

@@ -1,5 +1,5 @@
 import { isBelow } from "../../corefile/zones.js";
-import { mapAnswer, type DnsPlugin, type Print, preventCaching } from "../../plugin.js";
+import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE, typeOf } from "../../wire/records.js";
 import { lineOf } from "./format.js";
 
@@ -20,7 +20,9 @@ export function classOf({ rcode, answers, authorities }: DnsAnswer, type: number
   return answers.length === 0 && authorities.some(({ data }) => typeOf(data) === TYPE.SOA) ? "denial" : "success";
 }
 
-/** Logs questions; the first rule for a name decides. `now`: the real time in milliseconds. Source: CoreDNS plugin/log. */
+/**
+ * Logs questions; the first rule for a name decides. `now`: the real time in milliseconds. Source: CoreDNS plugin/log.
+ */
 export const log = (rules: readonly DnsLogRule[], print: Print, now: () => number): DnsPlugin => ({
   name: "log",
   serve(request, next) {

@@ -1,9 +1,9 @@
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { linesOf, someArgs } from "../../corefile/read.js";
 import { zoneOf } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { COMBINED, COMMON } from "./format.js";
-import { type ResponseClass, log, type DnsLogRule } from "./serve.js";
+import { type DnsLogRule, log, type ResponseClass } from "./serve.js";
 
 const CLASSES: readonly string[] = ["all", "success", "denial", "error"] satisfies ResponseClass[];
 
@@ -24,7 +24,12 @@ function rulesOf(directive: CorefileDirective): DnsLogRule[] {
   const format = own ? last.replaceAll("{common}", COMMON).replaceAll("{combined}", COMBINED) : COMMON;
   const names = own ? args.slice(0, -1) : args;
   const classes = linesOf(directive).flatMap(classesOf);
-  return (names.length > 0 ? names : ["."]).map((name) => ({ zone: zoneOf(name), format, classes: classes.length > 0 ? classes : ["all"] }));
+  return (names.length > 0 ? names : ["."]).map((name) => ({
+    zone: zoneOf(name),
+    format,
+    classes: classes.length > 0 ? classes : ["all"],
+  }));
 }
 
-export const setup: PluginSetup = (_directive, { print }, all) => log(all.flatMap(rulesOf), print, () => performance.now());
+export const setup: PluginSetup = (_directive, { print }, all) =>
+  log(all.flatMap(rulesOf), print, () => performance.now());

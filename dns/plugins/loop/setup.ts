@@ -2,7 +2,8 @@ import { argsOf, once } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
 /**
- * `loop` has no effect. It stops a CoreDNS that forwards to itself; here such a question ends with SERVFAIL after its time limit. Source: CoreDNS plugin/loop.
+ * `loop` has no effect. It stops a CoreDNS that forwards to itself; here such a question ends with SERVFAIL after its
+ * time limit. Source: CoreDNS plugin/loop.
  */
 export const setup: PluginSetup = (directive, _context, all) => {
   once(all);

@@ -1,4 +1,4 @@
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { argsOf, linesOf, once } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
@@ -12,11 +12,18 @@ function check(property: CorefileDirective): void {
   argsOf(property, 0);
 }
 
-/** `prometheus [ADDRESS]`: serves the metrics at /metrics; the API server shows them for the whole cluster, too. Source: CoreDNS plugin/metrics. */
+/**
+ * `prometheus [ADDRESS]`: serves the metrics at /metrics; the API server shows them for the whole cluster, too. Source:
+ * CoreDNS plugin/metrics.
+ */
 export const setup: PluginSetup = (directive, { cluster, metrics }, all) => {
   once(all);
   const [text = ADDRESS] = argsOf(directive, 0, 1);
   for (const line of linesOf(directive)) check(line);
-  const page = { path: "/metrics", type: "text/plain; version=0.0.4; charset=utf-8", respond: () => ({ text: metrics.text() }) };
+  const page = {
+    path: "/metrics",
+    type: "text/plain; version=0.0.4; charset=utf-8",
+    respond: () => ({ text: metrics.text() }),
+  };
   return pagePlugin("prometheus", cluster, webAddress(text, directive.line), page);
 };

@@ -1,4 +1,4 @@
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { argsOf, linesOf, once } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
@@ -6,14 +6,20 @@ import { pagePlugin, webAddress } from "../web.js";
 const ADDRESS = ":8181";
 const MONITOR: readonly string[] = ["until-ready", "continuously"];
 
-/** Checks `monitor`, whose two values have the same effect here: once the names of the cluster are known, they stay known. */
+/**
+ * Checks `monitor`, whose two values have the same effect here: once the names of the cluster are known, they stay
+ * known.
+ */
 function checkMonitor(property: CorefileDirective): void {
   if (property.name !== "monitor") throw new CorefileError(property.line, `unknown property '${property.name}'`);
   const [type] = argsOf(property, 1);
   if (!MONITOR.includes(type)) throw new CorefileError(property.line, `monitor type '${type}' not supported`);
 }
 
-/** `ready [ADDRESS] { monitor until-ready|continuously }`: answers at /ready whether all plugins are ready, or which are not. Source: CoreDNS plugin/ready. */
+/**
+ * `ready [ADDRESS] { monitor until-ready|continuously }`: answers at /ready whether all plugins are ready, or which are
+ * not. Source: CoreDNS plugin/ready.
+ */
 export const setup: PluginSetup = (directive, { cluster, block }, all) => {
   once(all);
   const [text = ADDRESS] = argsOf(directive, 0, 1);

@@ -1,4 +1,4 @@
-import { CorefileError, type CorefileDirective, type ServerBlock } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError, type ServerBlock } from "../../corefile/directive.js";
 import { argsOf, durationOf } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
@@ -13,7 +13,8 @@ function intervalOf(directive: CorefileDirective): number {
   const interval = every === undefined ? DEFAULT_INTERVAL : durationOf(every, line);
   if (interval < MIN_INTERVAL) throw new CorefileError(line, "interval value must be greater or equal to 2s");
   const spread = jitter === undefined ? 0 : durationOf(jitter, line);
-  if (spread !== 0 && spread < MIN_JITTER) throw new CorefileError(line, "jitter value must be 0 or greater or equal to 1s");
+  if (spread !== 0 && spread < MIN_JITTER)
+    throw new CorefileError(line, "jitter value must be 0 or greater or equal to 1s");
   return interval;
 }
 
@@ -23,7 +24,9 @@ export function reloadInterval(blocks: readonly ServerBlock[]): number | undefin
   return directive && intervalOf(directive);
 }
 
-/** `reload [INTERVAL] [JITTER]`. Changes of a ConfigMap are used at once anyway. Source: CoreDNS plugin/reload/setup.go. */
+/**
+ * `reload [INTERVAL] [JITTER]`. Changes of a ConfigMap are used at once anyway. Source: CoreDNS plugin/reload/setup.go.
+ */
 export const setup: PluginSetup = (directive) => {
   intervalOf(directive);
   return undefined;

@@ -25,7 +25,10 @@ export function patternOf(from: string, to: string, line: number): RegExp {
   if (from.length > MAX_REGEXP) throw new CorefileError(line, `regex pattern too long: ${from.length} > ${MAX_REGEXP}`);
   const pattern = regexpOf(from, line);
   if (usedBy(to) > groupsOf(pattern)) {
-    throw new CorefileError(line, `the rewrite regex pattern (${to}) uses more subexpressions than its corresponding matching regex pattern (${from})`);
+    throw new CorefileError(
+      line,
+      `the rewrite regex pattern (${to}) uses more subexpressions than its corresponding matching regex pattern (${from})`,
+    );
   }
   return pattern;
 }
@@ -53,9 +56,11 @@ export const bySuffix =
 
 const REPLACING = {
   exact: (from: string, to: string) => (name: string) => (name === from ? to : undefined),
-  prefix: (from: string, to: string) => (name: string) => (name.startsWith(from) ? to + name.slice(from.length) : undefined),
+  prefix: (from: string, to: string) => (name: string) =>
+    name.startsWith(from) ? to + name.slice(from.length) : undefined,
   suffix: bySuffix,
-  substring: (from: string, to: string) => (name: string) => (name.includes(from) ? name.replaceAll(from, to) : undefined),
+  substring: (from: string, to: string) => (name: string) =>
+    name.includes(from) ? name.replaceAll(from, to) : undefined,
 };
 
 export type NameMatch = keyof typeof REPLACING | "regex";
@@ -64,4 +69,6 @@ export const isMatch = (word: string): word is NameMatch => word === "regex" || 
 
 /** How a rule replaces the names that it applies to. Errors: CorefileError. */
 export const replaceOf = (match: NameMatch, from: string, to: string, line: number): Replace =>
-  match === "regex" ? byPattern(patternOf(from, to, line), normalized(to)) : REPLACING[match](normalized(from), normalized(to));
+  match === "regex"
+    ? byPattern(patternOf(from, to, line), normalized(to))
+    : REPLACING[match](normalized(from), normalized(to));

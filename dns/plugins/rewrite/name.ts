@@ -1,6 +1,6 @@
 import { CorefileError } from "../../corefile/directive.js";
 import { byPattern, bySuffix, byZone, isMatch, normalized, patternOf, type Replace, replaceOf } from "./match.js";
-import type { RewriteRule, ResponseRule } from "./rules.js";
+import type { ResponseRule, RewriteRule } from "./rules.js";
 
 interface AnswerRewrites {
   /** The original name is restored in the answer. */
@@ -8,14 +8,21 @@ interface AnswerRewrites {
   readonly undo: readonly ResponseRule[];
 }
 
-/** `answer auto`, `answer name FROM TO`, `answer value FROM TO`. Source: CoreDNS plugin/rewrite/name.go parseAnswerRules. */
+/**
+ * `answer auto`, `answer name FROM TO`, `answer value FROM TO`. Source: CoreDNS plugin/rewrite/name.go
+ * parseAnswerRules.
+ */
 function answersOf(match: string, args: readonly string[], line: number): AnswerRewrites {
   if (args.length < 2) throw new CorefileError(line, `invalid arguments for ${match} rule`);
   const undo: ResponseRule[] = [];
   let auto = false;
   let names = 0;
   for (let i = 0; i < args.length; ) {
-    if (i === 0 && args[i] !== "answer") throw new CorefileError(line, `exceeded the number of arguments for a non-answer rule argument for ${match} rule`);
+    if (i === 0 && args[i] !== "answer")
+      throw new CorefileError(
+        line,
+        `exceeded the number of arguments for a non-answer rule argument for ${match} rule`,
+      );
     if (args[i] === "answer") i++;
     const kind = args[i++];
     if (kind === undefined) throw new CorefileError(line, `type missing for answer rule for ${match} rule`);
@@ -23,14 +30,16 @@ function answersOf(match: string, args: readonly string[], line: number): Answer
       auto = true;
       continue;
     }
-    if (kind !== "name" && kind !== "value") throw new CorefileError(line, `invalid type ${JSON.stringify(kind)} for answer rule for ${match} rule`);
+    if (kind !== "name" && kind !== "value")
+      throw new CorefileError(line, `invalid type ${JSON.stringify(kind)} for answer rule for ${match} rule`);
     const [from, to] = args.slice(i, i + 2);
     if (to === undefined) throw new CorefileError(line, `${kind} answer rule for ${match} rule: 2 arguments required`);
     undo.push({ kind, replace: byPattern(patternOf(from, to, line), normalized(to)) });
     if (kind === "name") names++;
     i += 2;
   }
-  if (auto && names > 0) throw new CorefileError(line, "auto name answer rule cannot be combined with explicit name anwer rules");
+  if (auto && names > 0)
+    throw new CorefileError(line, "auto name answer rule cannot be combined with explicit name anwer rules");
   return { auto, undo };
 }
 
@@ -39,14 +48,20 @@ const both = (replace: Replace): ResponseRule[] => [
   { kind: "value", replace },
 ];
 
-/** A rule for names: `[MATCH] FROM TO [answer …]`. Errors: CorefileError. Source: CoreDNS plugin/rewrite/name.go newNameRule. */
+/**
+ * A rule for names: `[MATCH] FROM TO [answer …]`. Errors: CorefileError. Source: CoreDNS plugin/rewrite/name.go
+ * newNameRule.
+ */
 export function nameRule(stop: boolean, args: readonly string[], line: number): RewriteRule {
   if (args.length < 2) throw new CorefileError(line, "too few arguments for a name rule");
   const [match, from, to] = args.length === 2 ? ["exact", ...args] : [args[0].toLowerCase(), args[1], args[2]];
   if (args[3] === "metadata") throw new CorefileError(line, "metadata is not supported");
   const answers = args.length > 3 ? answersOf(match, args.slice(3), line) : { auto: false, undo: [] };
   if (!isMatch(match)) {
-    throw new CorefileError(line, `name rule supports only exact, prefix, suffix, substring, and regex name matching, received: ${match}`);
+    throw new CorefileError(
+      line,
+      `name rule supports only exact, prefix, suffix, substring, and regex name matching, received: ${match}`,
+    );
   }
   const replace = replaceOf(match, from, to, line);
   // an exact name is always restored; a suffix is restored by the reverse rule, for any question

@@ -52,9 +52,20 @@ function recordAfter(record: ResourceRecord, undo: ResponseRule): ResourceRecord
 /** The answer for the client. The last rule is undone first. */
 export function rewriteAnswer(answer: DnsAnswer, undo: readonly ResponseRule[]): DnsAnswer {
   const backwards = undo.toReversed();
-  const all = (records: readonly ResourceRecord[]): ResourceRecord[] => records.map((record) => backwards.reduce(recordAfter, record));
-  const rcode = backwards.reduce((code, rule) => (rule.kind === "rcode" && rule.from === code ? rule.to : code), answer.rcode);
+  const all = (records: readonly ResourceRecord[]): ResourceRecord[] =>
+    records.map((record) => backwards.reduce(recordAfter, record));
+  const rcode = backwards.reduce(
+    (code, rule) => (rule.kind === "rcode" && rule.from === code ? rule.to : code),
+    answer.rcode,
+  );
   // a cache cannot count down a TTL that the rule has limited
   const aging = undo.some(({ kind }) => kind === "ttl") ? undefined : answer.aging;
-  return { ...answer, rcode, aging, answers: all(answer.answers), authorities: all(answer.authorities), additionals: all(answer.additionals) };
+  return {
+    ...answer,
+    rcode,
+    aging,
+    answers: all(answer.answers),
+    authorities: all(answer.authorities),
+    additionals: all(answer.additionals),
+  };
 }

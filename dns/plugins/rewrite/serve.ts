@@ -1,7 +1,7 @@
 import { isDomainName } from "../../corefile/zones.js";
-import { mapAnswer, type DnsPlugin, type DnsRequest } from "../../plugin.js";
+import { type DnsPlugin, type DnsRequest, mapAnswer } from "../../plugin.js";
 import { emptyAnswer, labelsOf, RCODE, undotted } from "../../wire/records.js";
-import { type RewriteRule, type ResponseRule, rewriteAnswer } from "./rules.js";
+import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 
 /** Asks a changed question, and returns the answer as one to the original question. Source: CoreDNS plugin/rewrite. */
 export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
@@ -23,7 +23,11 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
     if (!renamed && asked.type === request.question.type && undo.length === 0) return next(request);
     const name = undotted(asked.name);
     // an unchanged name keeps its upper and lower case
-    const question = { ...request.question, labels: renamed ? labelsOf(name) : request.question.labels, type: asked.type };
+    const question = {
+      ...request.question,
+      labels: renamed ? labelsOf(name) : request.question.labels,
+      type: asked.type,
+    };
     const other: DnsRequest = { ...request, name: name.toLowerCase(), question };
     return mapAnswer(next(other), (answer) => (undo.length > 0 ? rewriteAnswer(answer, undo) : answer));
   },

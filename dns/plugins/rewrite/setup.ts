@@ -1,11 +1,11 @@
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { linesOf } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { rcodeOf } from "../../wire/rcodes.js";
 import { typeNumber } from "../../wire/types.js";
 import { isMatch, replaceOf } from "./match.js";
 import { nameRule } from "./name.js";
-import type { RewriteRule, ResponseRule } from "./rules.js";
+import type { ResponseRule, RewriteRule } from "./rules.js";
 import { rewrite } from "./serve.js";
 
 const LEFT_OUT: readonly string[] = ["class", "edns0", "cname"];
@@ -44,7 +44,11 @@ const answerRule =
     if (args.length > own + 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);
     const [match, name] = args.length === own + 2 ? [args[0].toLowerCase(), args[1]] : ["exact", args[0]];
     const what = undo(args.slice(-own), line);
-    if (!isMatch(match)) throw new CorefileError(line, `${kind} rule supports only exact, prefix, suffix, substring, and regex name matching`);
+    if (!isMatch(match))
+      throw new CorefileError(
+        line,
+        `${kind} rule supports only exact, prefix, suffix, substring, and regex name matching`,
+      );
     const replace = replaceOf(match, name, "", line);
     return { stop, rewrite: (asked) => (replace(asked.name) === undefined ? undefined : { undo: [what] }) };
   };
@@ -59,7 +63,11 @@ const RULES: Readonly<Record<string, RuleReader>> = {
   name: nameRule,
   type: typeRule,
   ttl: answerRule("ttl", 1, ([text], line) => ({ kind: "ttl", ...ttlsOf(text, line) })),
-  rcode: answerRule("rcode", 2, ([from, to], line) => ({ kind: "rcode", from: rcodeAt(from, "matching", line), to: rcodeAt(to, "replacement", line) })),
+  rcode: answerRule("rcode", 2, ([from, to], line) => ({
+    kind: "rcode",
+    from: rcodeAt(from, "matching", line),
+    to: rcodeAt(to, "replacement", line),
+  })),
   answer(_stop, _args, line) {
     throw new CorefileError(line, "response rewrites must begin with a name rule");
   },
@@ -68,7 +76,10 @@ const RULES: Readonly<Record<string, RuleReader>> = {
 /** One directive. Errors: CorefileError. Source: CoreDNS plugin/rewrite/rewrite.go newRule. */
 function ruleOf(directive: CorefileDirective): RewriteRule {
   const { line } = directive;
-  const args = directive.args.length < 2 ? [...directive.args, ...linesOf(directive).flatMap((one) => [one.name, ...one.args])] : directive.args;
+  const args =
+    directive.args.length < 2
+      ? [...directive.args, ...linesOf(directive).flatMap((one) => [one.name, ...one.args])]
+      : directive.args;
   if (args.length === 0) throw new CorefileError(line, "no rule type specified for rewrite");
   const mode = args[0].toLowerCase();
   const has = mode === "stop" || mode === "continue";
@@ -79,7 +90,9 @@ function ruleOf(directive: CorefileDirective): RewriteRule {
   const isKnown = LEFT_OUT.includes(kind);
   throw new CorefileError(
     line,
-    isKnown ? `${kind} rules are not supported; name, type, ttl and rcode rules are` : `invalid rule type ${JSON.stringify(args[0])}`,
+    isKnown
+      ? `${kind} rules are not supported; name, type, ttl and rcode rules are`
+      : `invalid rule type ${JSON.stringify(args[0])}`,
   );
 }
 

@@ -1,9 +1,17 @@
 import { isBelow } from "../../corefile/zones.js";
-import { type DnsHandler, lookUpOf, type DnsPlugin, type DnsRequest } from "../../plugin.js";
-import { type DnsAnswer, CLASS_ANY, emptyAnswer, type DnsQuestion, RCODE, type ResourceRecord, TYPE } from "../../wire/records.js";
+import { type DnsHandler, type DnsPlugin, type DnsRequest, lookUpOf } from "../../plugin.js";
+import {
+  CLASS_ANY,
+  type DnsAnswer,
+  type DnsQuestion,
+  emptyAnswer,
+  RCODE,
+  type ResourceRecord,
+  TYPE,
+} from "../../wire/records.js";
 import { className, typeName } from "../../wire/types.js";
 import { parseRecord } from "../../wire/zone-file.js";
-import type { TemplateContext, AnswerTemplate } from "./text.js";
+import type { AnswerTemplate, TemplateContext } from "./text.js";
 
 /** The settings of one `template`. Zones in lower case, without the last dot. */
 export interface Template {
@@ -33,7 +41,11 @@ const isFor = (one: Template, question: DnsQuestion): boolean =>
   (one.class === CLASS_ANY || question.class === CLASS_ANY || one.class === question.class);
 
 /** The data from the first pattern that matches the name. */
-function dataOf({ patterns, type, class: of }: Template, request: DnsRequest, zone: string): TemplateContext | undefined {
+function dataOf(
+  { patterns, type, class: of }: Template,
+  request: DnsRequest,
+  zone: string,
+): TemplateContext | undefined {
   const name = `${request.name}.`;
   const { type: asked, class: askedOf } = request.question;
   for (const { pattern, written } of patterns) {
@@ -57,7 +69,11 @@ function dataOf({ patterns, type, class: of }: Template, request: DnsRequest, zo
 }
 
 /** Adds the targets of aliases to the answer for an address question. */
-async function followed(records: readonly ResourceRecord[], request: DnsRequest, resolve: DnsHandler): Promise<Pick<DnsAnswer, "answers" | "tc">> {
+async function followed(
+  records: readonly ResourceRecord[],
+  request: DnsRequest,
+  resolve: DnsHandler,
+): Promise<Pick<DnsAnswer, "answers" | "tc">> {
   const answers: ResourceRecord[] = [];
   let tc = false;
   for (const record of records) {
@@ -70,14 +86,26 @@ async function followed(records: readonly ResourceRecord[], request: DnsRequest,
   return { answers, tc };
 }
 
-/** Answers with records made from templates and the name in the question. `matched` counts them. Source: CoreDNS plugin/template. */
-export function template(templates: readonly Template[], resolve: DnsHandler, matched: (data: TemplateContext) => void): DnsPlugin {
+/**
+ * Answers with records made from templates and the name in the question. `matched` counts them. Source: CoreDNS
+ * plugin/template.
+ */
+export function template(
+  templates: readonly Template[],
+  resolve: DnsHandler,
+  matched: (data: TemplateContext) => void,
+): DnsPlugin {
   const answer = (one: Template, data: TemplateContext, request: DnsRequest): DnsAnswer | Promise<DnsAnswer> => {
     if (one.rcode === RCODE.SERVFAIL) return failed();
-    const render = (texts: readonly AnswerTemplate[]): ResourceRecord[] => texts.map((text) => parseRecord(text.render(data)));
+    const render = (texts: readonly AnswerTemplate[]): ResourceRecord[] =>
+      texts.map((text) => parseRecord(text.render(data)));
     let made: DnsAnswer;
     try {
-      const [answers, additionals, authorities] = [render(one.answers), render(one.additionals), render(one.authorities)];
+      const [answers, additionals, authorities] = [
+        render(one.answers),
+        render(one.additionals),
+        render(one.authorities),
+      ];
       const personal = [...one.answers, ...one.additionals, ...one.authorities].some((text) => text.personal);
       made = { rcode: one.rcode, aa: true, answers, authorities, additionals, fixed: !personal, by: "template" };
     } catch (error) {

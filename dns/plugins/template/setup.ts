@@ -1,4 +1,4 @@
-import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { argError, argsOf, optionsOf, type PropertyReaders, someArgs } from "../../corefile/read.js";
 import { regexpOf } from "../../corefile/regexp.js";
 import { fallOf, originsOf } from "../../corefile/zones.js";
@@ -23,7 +23,8 @@ const textsOf = (property: CorefileDirective): AnswerTemplate[] =>
 
 const patternsOf = (property: CorefileDirective): Template["patterns"] =>
   someArgs(property).map((written) => {
-    if (written.length > MAX_REGEXP) throw new CorefileError(property.line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
+    if (written.length > MAX_REGEXP)
+      throw new CorefileError(property.line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
     try {
       return { pattern: regexpOf(written, property.line), written };
     } catch (error) {
@@ -49,7 +50,9 @@ const PROPERTIES: PropertyReaders<Template> = {
 };
 
 const unknown = (property: CorefileDirective): CorefileError =>
-  LEFT_OUT.includes(property.name) ? new CorefileError(property.line, `${property.name} is not supported`) : argError(property);
+  LEFT_OUT.includes(property.name)
+    ? new CorefileError(property.line, `${property.name} is not supported`)
+    : argError(property);
 
 /** `template CLASS TYPE [ZONES...] { … }`. Errors: CorefileError. Source: CoreDNS plugin/template/setup.go. */
 function templateOf(directive: CorefileDirective, blockZones: readonly string[]): Template {

@@ -31,7 +31,8 @@ function partOf(action: string): TemplatePart {
   const [, index] = /^index\s+\.Match\s+(\d+)$/.exec(action) ?? [];
   if (index !== undefined) {
     return ({ Match }) => {
-      if (Match[Number(index)] === undefined) throw new Error(`error calling index: reflect: slice index out of range: ${index}`);
+      if (Match[Number(index)] === undefined)
+        throw new Error(`error calling index: reflect: slice index out of range: ${index}`);
       return Match[Number(index)];
     };
   }
@@ -44,7 +45,10 @@ function partOf(action: string): TemplatePart {
   );
 }
 
-/** Reads a Go template that only inserts values. Throws for all other syntax. Source: text/template; CoreDNS plugin/template templateData. */
+/**
+ * Reads a Go template that only inserts values. Throws for all other syntax. Source: text/template; CoreDNS
+ * plugin/template templateData.
+ */
 export function parseTemplate(template: string): AnswerTemplate {
   const parts: TemplatePart[] = [];
   const actions: string[] = [];

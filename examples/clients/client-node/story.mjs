@@ -1,5 +1,12 @@
 // create → watch → patch → apply → delete with @kubernetes/client-node.
-import { CoreV1Api, KubeConfig, KubernetesObjectApi, PatchStrategy, setHeaderOptions, Watch } from "@kubernetes/client-node";
+import {
+  CoreV1Api,
+  KubeConfig,
+  KubernetesObjectApi,
+  PatchStrategy,
+  setHeaderOptions,
+  Watch,
+} from "@kubernetes/client-node";
 
 const config = new KubeConfig();
 config.loadFromDefault();
@@ -40,7 +47,10 @@ let event = await next();
 expect(event.type, "ADDED");
 console.log(`watch: ADDED ${text(event.object.data)}`);
 
-await core.patchNamespacedConfigMap({ name, namespace, body: { data: { a: "2" } } }, setHeaderOptions("Content-Type", PatchStrategy.StrategicMergePatch));
+await core.patchNamespacedConfigMap(
+  { name, namespace, body: { data: { a: "2" } } },
+  setHeaderOptions("Content-Type", PatchStrategy.StrategicMergePatch),
+);
 event = await next();
 expect(event.type, "MODIFIED");
 console.log(`patch: MODIFIED ${text(event.object.data)}`);

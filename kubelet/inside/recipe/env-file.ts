@@ -1,4 +1,7 @@
-/** Parses files of variables that a container writes for others of its pod: lines of `NAME='value'`. Source: pkg/kubelet/util/env ParseEnv. */
+/**
+ * Parses files of variables that a container writes for others of its pod: lines of `NAME='value'`. Source:
+ * pkg/kubelet/util/env ParseEnv.
+ */
 
 export interface EnvFileValue {
   /** The value; "" where the name is absent. */
@@ -9,7 +12,9 @@ export interface EnvFileValue {
 
 export function valueIn(content: string, key: string): EnvFileValue {
   const lines = content.replace(/\n$/, "").split(/\r?\n/);
-  const wrong = (line: number, why: string): EnvFileValue => ({ fault: `invalid environment variable format at line ${line}: ${why}` });
+  const wrong = (line: number, why: string): EnvFileValue => ({
+    fault: `invalid environment variable format at line ${line}: ${why}`,
+  });
   for (let i = 0; i < lines.length; i++) {
     const line = lines[i].replace(/^[ \t]+/, "");
     if (line === "" || line.startsWith("#")) continue;
@@ -28,7 +33,8 @@ export function valueIn(content: string, key: string): EnvFileValue {
     rest = rest.slice(1);
     const first = i + 1;
     while (!rest.includes("'")) {
-      if (++i === lines.length) return { fault: `invalid environment variable format starting at line ${first}: unclosed single quote` };
+      if (++i === lines.length)
+        return { fault: `invalid environment variable format starting at line ${first}: unclosed single quote` };
       rest += `\n${lines[i]}`;
     }
     const close = rest.indexOf("'");

@@ -1,21 +1,28 @@
 /** The environment variables of a container. Source: kubelet_pods.go makeEnvironmentVariables. */
-import type { Node, Pod } from "../../../client/api.js";
-import { isZeroQuantity } from "../../../api/machinery/quantity.js";
+
 import { amountOf, type ResourceList } from "../../../api/kinds/resource-list.js";
 import type { EnvVarSource, ResourceFieldSelector } from "../../../api/kinds/schema/api/core.v1.js";
+import { isZeroQuantity } from "../../../api/machinery/quantity.js";
+import type { Node, Pod } from "../../../client/api.js";
 import type { ConfigKind, Lookup } from "../../config.js";
 import { expand } from "./expand.js";
 import { podField, resourceField } from "./fields.js";
 import { serviceVariables } from "./services.js";
-import { found, type ContainerStart } from "./start.js";
+import { type ContainerStart, found } from "./start.js";
 
 const decoded = (value: string): string => Buffer.from(value, "base64").toString();
 
 /** All values of an object as text. The `binaryData` of a ConfigMap is left out. */
 const textsOf = (find: Lookup, kind: ConfigKind, name: string | undefined): [string, string][] =>
-  Object.entries<string>(find(kind, name ?? "")?.data ?? {}).map(([key, value]) => [key, kind === "Secret" ? decoded(value) : value]);
+  Object.entries<string>(find(kind, name ?? "")?.data ?? {}).map(([key, value]) => [
+    key,
+    kind === "Secret" ? decoded(value) : value,
+  ]);
 
-/** The default limits of a container: those of its pod, or what its node can allocate. Source: kubelet_resources.go defaultPodLimitsForDownwardAPI. */
+/**
+ * The default limits of a container: those of its pod, or what its node can allocate. Source: kubelet_resources.go
+ * defaultPodLimitsForDownwardAPI.
+ */
 function mostOf({ spec }: Pod, node: Node | undefined): ResourceList {
   const allocatable: ResourceList = node?.status?.allocatable ?? {};
   const limits = ["cpu", "memory"].flatMap((name) => {
@@ -37,7 +44,10 @@ function resourceValue({ around, container }: ContainerStart, ref: ResourceField
 }
 
 /** Undefined: the source is optional and does not exist. */
-function valueFrom(start: ContainerStart, { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef }: EnvVarSource): string | undefined {
+function valueFrom(
+  start: ContainerStart,
+  { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef }: EnvVarSource,
+): string | undefined {
   const pod = start.around.pod();
   if (fieldRef) return podField(start.metadata ?? pod.metadata, pod, fieldRef.fieldPath);
   if (resourceFieldRef) return resourceValue(start, resourceFieldRef);
@@ -57,7 +67,11 @@ export function environmentOf(start: ContainerStart): ReadonlyMap<string, string
     for (const [key, value] of texts) own.set(`${prefix}${key}`, value);
   }
   for (const { name, value, valueFrom: source } of env) {
-    const text = value ? expand(value, (other) => own.get(other) ?? told.get(other)) : source ? valueFrom(start, source) : "";
+    const text = value
+      ? expand(value, (other) => own.get(other) ?? told.get(other))
+      : source
+        ? valueFrom(start, source)
+        : "";
     if (text !== undefined) own.set(name, text);
   }
   return new Map([...own, ...[...told].filter(([name]) => !own.has(name))]);

@@ -13,4 +13,5 @@ export const emptyDirFolder = ({ folders }: FolderContext, { metadata }: Pod, vo
   join(folders.path("pod", metadata.uid ?? ""), "volumes", volume);
 
 /** The folder for a path on a node; `..` cannot leave the node's root. */
-export const nodeFolder = ({ folders }: FolderContext, node: string, path: string): string => join(folders.path("node", node), normalizePath(path));
+export const nodeFolder = ({ folders }: FolderContext, node: string, path: string): string =>
+  join(folders.path("node", node), normalizePath(path));

@@ -5,8 +5,8 @@ import type { VolumeFile } from "../../../containers/container.js";
 export type DependencyReader = <T>(ask: () => T) => T;
 
 /**
- * Updates the files of a volume when their sources change. `make` runs again only when one of its answers has changed. Where it returns undefined, as when an
- * object was deleted, the files stay as they are.
+ * Updates the files of a volume when their sources change. `make` runs again only when one of its answers has changed.
+ * Where it returns undefined, as when an object was deleted, the files stay as they are.
  */
 export function following(
   make: (read: DependencyReader) => readonly VolumeFile[] | undefined,

@@ -1,20 +1,32 @@
 /** Creates `/etc/hosts`. Source: kubelet_pods.go managedHostsFileContent, nodeHostsFileContent. */
-import type { Pod } from "../../../client/api.js";
+
 import type { HostAlias } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
 import type { PodHostname } from "./names.js";
 
 const LOCAL = ["127.0.0.1\tlocalhost", "::1\tlocalhost ip6-localhost ip6-loopback"];
 
 function aliasLines(aliases: readonly HostAlias[] = []): string[] {
   if (aliases.length === 0) return [];
-  return ["", "# Entries added by HostAliases.", ...aliases.map(({ ip, hostnames = [] }) => `${ip}\t${hostnames.join("\t")}`)];
+  return [
+    "",
+    "# Entries added by HostAliases.",
+    ...aliases.map(({ ip, hostnames = [] }) => `${ip}\t${hostnames.join("\t")}`),
+  ];
 }
 
 const text = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
 /** The file of a simulated node, as Docker writes it for kind's nodes. */
 export const nodeHosts = (name: string | undefined, address: string | undefined): string =>
-  text([...LOCAL, "fe00::\tip6-localnet", "ff00::\tip6-mcastprefix", "ff02::1\tip6-allnodes", "ff02::2\tip6-allrouters", `${address}\t${name}`]);
+  text([
+    ...LOCAL,
+    "fe00::\tip6-localnet",
+    "ff00::\tip6-mcastprefix",
+    "ff02::1\tip6-allnodes",
+    "ff02::2\tip6-allrouters",
+    `${address}\t${name}`,
+  ]);
 
 export function hostsOf(pod: Pod, { host, domain }: PodHostname): string {
   const { spec, status } = pod;

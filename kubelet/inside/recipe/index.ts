@@ -1,23 +1,34 @@
-/** All settings with which a container starts. Source: kubelet_pods.go GenerateRunContainerOptions, kuberuntime_container.go generateContainerConfig. */
-import type { Pod } from "../../../client/api.js";
+/**
+ * All settings with which a container starts. Source: kubelet_pods.go GenerateRunContainerOptions,
+ * kuberuntime_container.go generateContainerConfig.
+ */
+
 import type { Container, PodSecurityContext } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
 import { containerGPUs } from "../../devices/claimed.js";
 import { canonicalImage } from "../../identity.js";
 import type { ContainerRuntime } from "../../runtime-manager/runtime.js";
-import type { Recipe, PodEnvironment } from "../types.js";
+import type { PodEnvironment, Recipe } from "../types.js";
 import { environmentOf } from "./environment.js";
 import { expand } from "./expand.js";
 import { limitsOf } from "./limits.js";
 import { mountsOf } from "./mounts.js";
 import { hostnameOf, namesOf } from "./names.js";
 import { rightsOf } from "./rights.js";
-import type { StartSnapshot, ContainerStart } from "./start.js";
+import type { ContainerStart, StartSnapshot } from "./start.js";
 
 /** The user and the groups of a container. What the pod does not set follows from the image. */
-function userOf({ securityContext: own = {} }: Container, whole: PodSecurityContext = {}): Pick<Recipe, "uid" | "gid" | "groups"> {
+function userOf(
+  { securityContext: own = {} }: Container,
+  whole: PodSecurityContext = {},
+): Pick<Recipe, "uid" | "gid" | "groups"> {
   const [uid, gid] = [own.runAsUser ?? whole.runAsUser, own.runAsGroup ?? whole.runAsGroup];
   const groups = [...(whole.fsGroup === undefined ? [] : [whole.fsGroup]), ...(whole.supplementalGroups ?? [])];
-  return { ...(uid === undefined ? {} : { uid }), ...(gid === undefined ? {} : { gid }), ...(groups.length > 0 ? { groups } : {}) };
+  return {
+    ...(uid === undefined ? {} : { uid }),
+    ...(gid === undefined ? {} : { gid }),
+    ...(groups.length > 0 ? { groups } : {}),
+  };
 }
 
 function make(start: ContainerStart): Recipe {
@@ -25,7 +36,8 @@ function make(start: ContainerStart): Recipe {
   const pod = around.pod();
   const env = environmentOf(start);
   const names = namesOf(pod, around.dns.domain);
-  const expanded = (words: readonly string[] = []): readonly string[] => words.map((word) => expand(word, (name) => env.get(name)));
+  const expanded = (words: readonly string[] = []): readonly string[] =>
+    words.map((word) => expand(word, (name) => env.get(name)));
   const gpus = containerGPUs(pod, container, around.node(), around.deviceClaim);
   const sysctls = pod.spec.securityContext?.sysctls ?? [];
   const { command, args, workingDir, stdin, stdinOnce, tty, terminationMessagePath, ports } = container;
@@ -41,7 +53,9 @@ function make(start: ContainerStart): Recipe {
     ...(pod.spec.hostNetwork ? { ports: (ports ?? []).map(({ containerPort }) => containerPort) } : {}),
     mounts: mountsOf(start, env, names),
     ...rightsOf(container, pod.spec.securityContext),
-    ...(sysctls.length > 0 ? { sysctls: new Map(sysctls.map(({ name, value }) => [name.replaceAll("/", "."), value])) } : {}),
+    ...(sysctls.length > 0
+      ? { sysctls: new Map(sysctls.map(({ name, value }) => [name.replaceAll("/", "."), value])) }
+      : {}),
     ...(gpus.length > 0 ? { gpus } : {}),
     ...(stdin ? { stdin } : {}),
     ...(stdinOnce ? { stdinOnce } : {}),
@@ -50,15 +64,29 @@ function make(start: ContainerStart): Recipe {
   };
 }
 
-/** The containers whose processes this container sees. Source: kuberuntime_container_linux.go, pkg/kubelet/util PidNamespaceForPod. */
-function processesOf({ metadata, spec, status }: Pod, { id = "", role, spec: container }: ContainerRuntime): Recipe["processes"] {
+/**
+ * The containers whose processes this container sees. Source: kuberuntime_container_linux.go, pkg/kubelet/util
+ * PidNamespaceForPod.
+ */
+function processesOf(
+  { metadata, spec, status }: Pod,
+  { id = "", role, spec: container }: ContainerRuntime,
+): Recipe["processes"] {
   if (spec.shareProcessNamespace) return { name: metadata.uid ?? "", isPod: true };
   const target = role === "ephemeral" ? container.targetContainerName : undefined;
   return { name: status?.containerStatuses?.find(({ name }) => name === target)?.containerID ?? id, isPod: false };
 }
 
-/** Runs when the program starts, which can be long after the container's start. `container` and `kept` are from the container's start. */
-export function recipeOf(c: ContainerRuntime, container: Container, kept: StartSnapshot, around: PodEnvironment): Recipe {
+/**
+ * Runs when the program starts, which can be long after the container's start. `container` and `kept` are from the
+ * container's start.
+ */
+export function recipeOf(
+  c: ContainerRuntime,
+  container: Container,
+  kept: StartSnapshot,
+  around: PodEnvironment,
+): Recipe {
   return {
     ...make({ ...kept, around, container }),
     processes: processesOf(around.pod(), c),

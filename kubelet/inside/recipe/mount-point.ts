@@ -1,6 +1,9 @@
-/** Finds mounts that fail because the image has a file where a folder is to be mounted, or a folder in place of a file. */
-import type { Pod } from "../../../client/api.js";
+/**
+ * Finds mounts that fail because the image has a file where a folder is to be mounted, or a folder in place of a file.
+ */
+
 import type { Container, Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
 import type { Containers } from "../../../containers/container.js";
 import { notCreated } from "../../course.js";
 import { canonicalImage } from "../../identity.js";
@@ -10,13 +13,24 @@ import type { PodEnvironment } from "../types.js";
 import { normalizePath } from "./folders.js";
 import { filesOf } from "./payload.js";
 
-const PLUGINS = { configMap: "configmap", secret: "secret", projected: "projected", downwardAPI: "downward-api", emptyDir: "empty-dir" } as const;
+const PLUGINS = {
+  configMap: "configmap",
+  secret: "secret",
+  projected: "projected",
+  downwardAPI: "downward-api",
+  emptyDir: "empty-dir",
+} as const;
 const pluginOf = (volume: Volume): string | undefined => Object.entries(PLUGINS).find(([name]) => name in volume)?.[1];
 
 /** Undefined: the kind is known only when the program starts. */
-function kindOf(volume: Volume, { subPath = "", subPathExpr = "" }: VolumeMount, around: PodEnvironment): "file" | "directory" | undefined {
+function kindOf(
+  volume: Volume,
+  { subPath = "", subPathExpr = "" }: VolumeMount,
+  around: PodEnvironment,
+): "file" | "directory" | undefined {
   const { hostPath, emptyDir } = volume;
-  if (hostPath?.type) return subPath || subPathExpr ? undefined : hostPath.type.startsWith("Directory") ? "directory" : "file";
+  if (hostPath?.type)
+    return subPath || subPathExpr ? undefined : hostPath.type.startsWith("Directory") ? "directory" : "file";
   if (hostPath || subPathExpr) return undefined;
   if (subPath === "") return "directory";
   if (emptyDir || !pluginOf(volume)) return undefined;
@@ -27,9 +41,16 @@ function kindOf(volume: Volume, { subPath = "", subPathExpr = "" }: VolumeMount,
 }
 
 /** The path of a mount's source on the node. Sources: kubelet_getters.go, pkg/volume/util/subpath. */
-function sourceOf({ metadata: { uid } }: Pod, container: Container, index: number, volume: Volume, around: PodEnvironment): string {
+function sourceOf(
+  { metadata: { uid } }: Pod,
+  container: Container,
+  index: number,
+  volume: Volume,
+  around: PodEnvironment,
+): string {
   const folder = `/var/lib/kubelet/pods/${uid}`;
-  if (container.volumeMounts?.[index].subPath) return `${folder}/volume-subpaths/${volume.name}/${container.name}/${index}`;
+  if (container.volumeMounts?.[index].subPath)
+    return `${folder}/volume-subpaths/${volume.name}/${container.name}/${index}`;
   if (volume.hostPath) return volume.hostPath.path ?? "";
   const plugin = pluginOf(volume);
   if (plugin) return `${folder}/volumes/kubernetes.io~${plugin}/${volume.name}`;
@@ -47,7 +68,12 @@ export function notMounted(pod: Pod, container: Container, around: PodEnvironmen
 }
 
 /** Source: runc, libcontainer/rootfs_linux.go and mount_linux.go. */
-export function validateMountpoints(pod: Pod, container: Container, around: PodEnvironment, { kindAt }: Pick<Containers, "kindAt">): string | undefined {
+export function validateMountpoints(
+  pod: Pod,
+  container: Container,
+  around: PodEnvironment,
+  { kindAt }: Pick<Containers, "kindAt">,
+): string | undefined {
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
     // nearly every pod has this mount, and no image has files there
     if (mount.mountPath === TOKEN_MOUNT) continue;

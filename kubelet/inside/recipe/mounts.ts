@@ -1,7 +1,8 @@
 /** The mounts of a container. Source: kubelet_pods.go makeMounts. */
+
+import type { Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Pod } from "../../../client/api.js";
-import type { Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Mount } from "../../../containers/container.js";
 import { expand } from "./expand.js";
 import { normalizePath } from "./folders.js";
@@ -33,7 +34,11 @@ export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, strin
 }
 
 /** Why a `subPath` is invalid: a link in it leads out of the volume. */
-export function validateSubPath(start: ContainerStart, mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
+export function validateSubPath(
+  start: ContainerStart,
+  mount: VolumeMount,
+  env: ReadonlyMap<string, string>,
+): string | undefined {
   const path = subPathOf(mount, env);
   const volume = path === "" ? undefined : start.around.pod().spec.volumes?.find(({ name }) => name === mount.name);
   const source = volume && sourceOf(start, volume, true);
@@ -44,7 +49,10 @@ export function validateSubPath(start: ContainerStart, mount: VolumeMount, env: 
 /** Files that the kubelet and the runtime write for every container, unless a volume is mounted there. */
 function written(start: ContainerStart, names: PodHostname): Mount[] {
   const { around } = start;
-  const file = (path: string, content: (pod: Pod) => string): Mount => ({ path, source: { kind: "file", content: () => content(around.pod()) } });
+  const file = (path: string, content: (pod: Pod) => string): Mount => ({
+    path,
+    source: { kind: "file", content: () => content(around.pod()) },
+  });
   return [
     file("/etc/hosts", (pod) => hostsOf(pod, names)),
     file("/etc/hostname", (pod) => `${hostnameOf(pod, names)}\n`),
@@ -52,14 +60,20 @@ function written(start: ContainerStart, names: PodHostname): Mount[] {
   ];
 }
 
-/** The folders of a node's programs, with the images that they come from. Busybox has programs that Debian's image lacks, such as `ps`. */
+/**
+ * The folders of a node's programs, with the images that they come from. Busybox has programs that Debian's image
+ * lacks, such as `ps`.
+ */
 const PROGRAMS = [
   ["bin", "debian", "usr/bin"],
   ["usr/bin", "debian", "usr/bin"],
   ["sbin", "busybox", "bin"],
 ];
 
-/** The node's programs are not on its simulated disk. A container that mounts the whole disk needs them, as for `chroot /host`. */
+/**
+ * The node's programs are not on its simulated disk. A container that mounts the whole disk needs them, as for
+ * `chroot /host`.
+ */
 const nodePrograms = (at: string): Mount[] =>
   PROGRAMS.map(([folder, image, subPath]) => ({
     path: normalizePath(`${at}/${folder}`),
@@ -68,8 +82,14 @@ const nodePrograms = (at: string): Mount[] =>
     readOnly: true,
   }));
 
-export function mountsOf(start: ContainerStart, env: ReadonlyMap<string, string>, names: PodHostname): readonly Mount[] {
-  const volumes = new Map<string, Volume>((start.around.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]));
+export function mountsOf(
+  start: ContainerStart,
+  env: ReadonlyMap<string, string>,
+  names: PodHostname,
+): readonly Mount[] {
+  const volumes = new Map<string, Volume>(
+    (start.around.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]),
+  );
   const own = (start.container.volumeMounts ?? []).flatMap((mount): Mount[] => {
     const volume = volumes.get(mount.name);
     if (!volume) return [];
@@ -79,7 +99,11 @@ export function mountsOf(start: ContainerStart, env: ReadonlyMap<string, string>
     const path = normalizePath(mount.mountPath);
     const isWhole = volume.hostPath !== undefined && subPath === "" && normalizePath(volume.hostPath.path) === "/";
     const { mountPropagation: propagation = "None" } = mount;
-    const how = { ...(readOnly ? { readOnly } : {}), ...(subPath === "" ? {} : { subPath }), ...(propagation === "None" ? {} : { propagation }) };
+    const how = {
+      ...(readOnly ? { readOnly } : {}),
+      ...(subPath === "" ? {} : { subPath }),
+      ...(propagation === "None" ? {} : { propagation }),
+    };
     return [{ path, source, ...how } as Mount, ...(isWhole ? nodePrograms(path) : [])];
   });
   const taken = new Set(own.map(({ path }) => path));

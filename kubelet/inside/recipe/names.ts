@@ -1,4 +1,7 @@
-/** The host name and the domain of a pod. Sources: kubelet_pods.go GeneratePodHostNameAndDomain, pkg/kubelet/util GetNodenameForKernel. */
+/**
+ * The host name and the domain of a pod. Sources: kubelet_pods.go GeneratePodHostNameAndDomain, pkg/kubelet/util
+ * GetNodenameForKernel.
+ */
 import type { Pod } from "../../../client/api.js";
 
 const LONGEST_HOST = 63;
@@ -11,7 +14,8 @@ export interface PodHostname {
   readonly domain: string;
 }
 
-const shortened = (name: string): string => (name.length > LONGEST_HOST ? name.slice(0, LONGEST_HOST).replace(/[-.]+$/, "") : name);
+const shortened = (name: string): string =>
+  name.length > LONGEST_HOST ? name.slice(0, LONGEST_HOST).replace(/[-.]+$/, "") : name;
 
 /** `clusterDomain`: for example `cluster.local`. */
 export function namesOf({ metadata, spec }: Pod, clusterDomain: string): PodHostname {

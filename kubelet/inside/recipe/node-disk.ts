@@ -4,22 +4,64 @@ import type { FirstFile } from "../../../containers/container.js";
 import { nodeHosts } from "./hosts.js";
 import { nodeResolver } from "./resolver.js";
 
-const FOLDERS = ["bin", "boot", "dev", "etc", "home", "lib", "media", "mnt", "opt", "proc", "run", "sbin", "srv", "sys", "usr", "var"];
+const FOLDERS = [
+  "bin",
+  "boot",
+  "dev",
+  "etc",
+  "home",
+  "lib",
+  "media",
+  "mnt",
+  "opt",
+  "proc",
+  "run",
+  "sbin",
+  "srv",
+  "sys",
+  "usr",
+  "var",
+];
 /** Folders that only root may read, or that all users may write to. */
 const SPECIAL: Readonly<Record<string, number>> = { root: 0o700, tmp: 0o1777, "var/tmp": 0o1777 };
-const BELOW = ["usr/bin", "usr/lib", "usr/local", "usr/share", "var/cache", "var/lib", "var/log", "var/log/containers", "var/log/pods"];
+const BELOW = [
+  "usr/bin",
+  "usr/lib",
+  "usr/local",
+  "usr/share",
+  "var/cache",
+  "var/lib",
+  "var/log",
+  "var/log/containers",
+  "var/log/pods",
+];
 
 /** The content of `/etc/localtime` for UTC. Source: RFC 8536. */
 function utc(): Uint8Array {
   const counts = [0, 0, 0, 0, 1, 4].flatMap((count) => [0, 0, 0, count]);
-  const block = Buffer.from([...Buffer.from("TZif2"), ...Array(15).fill(0), ...counts, ...Array(6).fill(0), ...Buffer.from("UTC\0")]);
+  const block = Buffer.from([
+    ...Buffer.from("TZif2"),
+    ...Array(15).fill(0),
+    ...counts,
+    ...Array(6).fill(0),
+    ...Buffer.from("UTC\0"),
+  ]);
   return Buffer.concat([block, block, Buffer.from("\nUTC0\n")]);
 }
 
 /** The processes of a node that scripts look for, by their numbers. */
-const PROCESSES: Readonly<Record<number, string>> = { 1: "systemd", 104: "containerd", 221: "kubelet", 390: "kube-proxy" };
+const PROCESSES: Readonly<Record<number, string>> = {
+  1: "systemd",
+  104: "containerd",
+  221: "kubelet",
+  390: "kube-proxy",
+};
 
-export function nodeDisk(name: string | undefined, address: string | undefined, node: Node | undefined): readonly FirstFile[] {
+export function nodeDisk(
+  name: string | undefined,
+  address: string | undefined,
+  node: Node | undefined,
+): readonly FirstFile[] {
   const { machineID = "", osImage = "" } = node?.status?.nodeInfo ?? {};
   const files: Readonly<Record<string, string | Uint8Array>> = {
     group: "root:x:0:\n",

@@ -1,10 +1,15 @@
 /**
- * The files of configMap, secret, downwardAPI and projected volumes. Sources: pkg/volume/{configmap,secret,downwardapi,projected} MakePayload, CollectData,
- * collectData.
+ * The files of configMap, secret, downwardAPI and projected volumes. Sources:
+ * pkg/volume/{configmap,secret,downwardapi,projected} MakePayload, CollectData, collectData.
  */
 import { posix } from "node:path";
+import type {
+  ConfigMapProjection,
+  DownwardAPIVolumeFile,
+  Volume,
+  VolumeProjection,
+} from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../../client/api.js";
-import type { ConfigMapProjection, DownwardAPIVolumeFile, Volume, VolumeProjection } from "../../../api/kinds/schema/api/core.v1.js";
 import type { VolumeFile } from "../../../containers/container.js";
 import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
 import type { PodEnvironment } from "../types.js";
@@ -25,11 +30,17 @@ const TOKEN_SECONDS = 3600;
 const contentsOf = (kind: ConfigKind, { data = {}, binaryData = {} }: ConfigObject): Map<string, string | Uint8Array> =>
   new Map<string, string | Uint8Array>([
     ...Object.entries<string>(binaryData).map(([key, value]) => [key, Buffer.from(value, "base64")] as const),
-    ...Object.entries<string>(data).map(([key, value]) => [key, kind === "Secret" ? Buffer.from(value, "base64") : value] as const),
+    ...Object.entries<string>(data).map(
+      ([key, value]) => [key, kind === "Secret" ? Buffer.from(value, "base64") : value] as const,
+    ),
   ]);
 
 /** Undefined: one of the keys does not exist, and is not optional. */
-function objectFiles(contents: ReturnType<typeof contentsOf>, { items = [], optional }: ConfigMapProjection, mode: number): VolumeFile[] | undefined {
+function objectFiles(
+  contents: ReturnType<typeof contentsOf>,
+  { items = [], optional }: ConfigMapProjection,
+  mode: number,
+): VolumeFile[] | undefined {
   if (items.length === 0) return [...contents].map(([path, content]) => ({ path, content, mode }));
   const files: VolumeFile[] = [];
   for (const item of items) {
@@ -55,7 +66,10 @@ function toldFile(
   return file(resourceFieldRef && container ? resourceField(resourceFieldRef, container, allocatable) : "");
 }
 
-/** The owner of service account tokens; undefined where the pod's containers run as different users. Source: pkg/volume/util FsUserFrom. */
+/**
+ * The owner of service account tokens; undefined where the pod's containers run as different users. Source:
+ * pkg/volume/util FsUserFrom.
+ */
 function userOf({ spec }: Pod): number | undefined {
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   const users = new Set(containers.map((c) => c.securityContext?.runAsUser ?? spec.securityContext?.runAsUser));
@@ -72,7 +86,11 @@ export function filesOf(volume: Volume, sources: Sources, read: DependencyReader
     return object ? objectFiles(contentsOf(kind, object), source, mode) : source.optional ? [] : undefined;
   };
 
-  const tokenFiles = ({ path, audience, expirationSeconds = TOKEN_SECONDS }: NonNullable<VolumeProjection["serviceAccountToken"]>): VolumeFile[] => {
+  const tokenFiles = ({
+    path,
+    audience,
+    expirationSeconds = TOKEN_SECONDS,
+  }: NonNullable<VolumeProjection["serviceAccountToken"]>): VolumeFile[] => {
     const content = read(() => around.token?.(audience || undefined, expirationSeconds));
     if (content === undefined) return [];
     const pod = around.pod();

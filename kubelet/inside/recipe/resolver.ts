@@ -1,6 +1,10 @@
-/** Creates `/etc/resolv.conf`. Source: pkg/kubelet/network/dns/dns.go GetPodDNS; the format is containerd's, which writes the file. */
-import type { Pod } from "../../../client/api.js";
+/**
+ * Creates `/etc/resolv.conf`. Source: pkg/kubelet/network/dns/dns.go GetPodDNS; the format is containerd's, which
+ * writes the file.
+ */
+
 import type { PodDNSConfigOption } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
 import type { PodEnvironment } from "../types.js";
 
 const MOST = { servers: 3, searches: 32, searchLength: 2048, nameLength: 253 } as const;
@@ -19,7 +23,11 @@ function basis({ metadata, spec }: Pod, { address, domain }: PodEnvironment["dns
   const { dnsPolicy = "ClusterFirst", hostNetwork } = spec;
   if (dnsPolicy === "None") return NONE;
   if (dnsPolicy === "Default" || (dnsPolicy === "ClusterFirst" && hostNetwork)) return NODE;
-  return { servers: [address], searches: [`${metadata.namespace}.svc.${domain}`, `svc.${domain}`, domain], options: [{ name: "ndots", value: "5" }] };
+  return {
+    servers: [address],
+    searches: [`${metadata.namespace}.svc.${domain}`, `svc.${domain}`, domain],
+    options: [{ name: "ndots", value: "5" }],
+  };
 }
 
 function fitting(searches: readonly string[]): string[] {
@@ -32,7 +40,9 @@ function resolverText({ servers, searches, options }: DNSConfig): string {
   const lines = [
     ...(searches.length > 0 ? [`search ${searches.join(" ")}`] : []),
     ...servers.map((server) => `nameserver ${server}`),
-    ...(options.length > 0 ? [`options ${options.map(({ name, value }) => (value ? `${name}:${value}` : name)).join(" ")}`] : []),
+    ...(options.length > 0
+      ? [`options ${options.map(({ name, value }) => (value ? `${name}:${value}` : name)).join(" ")}`]
+      : []),
   ];
   return lines.map((line) => `${line}\n`).join("");
 }

@@ -1,4 +1,7 @@
-/** What the programs of a container may do. Sources: pkg/kubelet/kuberuntime/security_context.go, helpers.go getSeccompProfile. */
+/**
+ * What the programs of a container may do. Sources: pkg/kubelet/kuberuntime/security_context.go, helpers.go
+ * getSeccompProfile.
+ */
 import type { Container, PodSecurityContext } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Recipe } from "../types.js";
 

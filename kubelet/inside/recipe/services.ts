@@ -1,4 +1,7 @@
-/** The environment variables for the cluster's services. Sources: kubelet_pods.go getServiceEnvVarMap, pkg/kubelet/envvars. */
+/**
+ * The environment variables for the cluster's services. Sources: kubelet_pods.go getServiceEnvVarMap,
+ * pkg/kubelet/envvars.
+ */
 import type { StoredService } from "../../endpoints.js";
 
 /** The service that has variables in every pod, in any namespace. */
@@ -26,11 +29,21 @@ function* variablesOf({ metadata, spec }: StoredService): Generator<[string, str
   }
 }
 
-/** `links`: the pod has `enableServiceLinks`. A service `kubernetes` in the pod's namespace then replaces the cluster's. */
-export function serviceVariables(services: readonly StoredService[], namespace: string | undefined, links: boolean): Map<string, string> {
-  const isMaster = ({ metadata }: StoredService): boolean => metadata.namespace === MASTER.namespace && metadata.name === MASTER.name;
+/**
+ * `links`: the pod has `enableServiceLinks`. A service `kubernetes` in the pod's namespace then replaces the cluster's.
+ */
+export function serviceVariables(
+  services: readonly StoredService[],
+  namespace: string | undefined,
+  links: boolean,
+): Map<string, string> {
+  const isMaster = ({ metadata }: StoredService): boolean =>
+    metadata.namespace === MASTER.namespace && metadata.name === MASTER.name;
   const told = new Map<string | undefined, StoredService>();
-  for (const service of services) if (isMaster(service) && hasAddress(service)) told.set(service.metadata.name, service);
-  if (links) for (const service of services) if (service.metadata.namespace === namespace && hasAddress(service)) told.set(service.metadata.name, service);
+  for (const service of services)
+    if (isMaster(service) && hasAddress(service)) told.set(service.metadata.name, service);
+  if (links)
+    for (const service of services)
+      if (service.metadata.namespace === namespace && hasAddress(service)) told.set(service.metadata.name, service);
   return new Map([...told.values()].flatMap((service) => [...variablesOf(service)]));
 }

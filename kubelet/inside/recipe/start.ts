@@ -1,6 +1,7 @@
 /** What is fixed at a container's start. All else is read when its program starts. */
-import type { ObjectMeta, Pod } from "../../../client/api.js";
+
 import type { Container, FileKeySelector, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
+import type { ObjectMeta, Pod } from "../../../client/api.js";
 import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
 import type { StoredService } from "../../endpoints.js";
 import { ROOT_CA } from "../../volume-manager/volumes.js";
@@ -52,9 +53,14 @@ function* namesOf(container: Container, spec: PodSpec): Generator<ConfigReferenc
 }
 
 const tellsMetadata = ({ env = [], volumeMounts = [] }: Container): boolean =>
-  env.some(({ valueFrom }) => /^metadata\.[al]/.test(valueFrom?.fieldRef?.fieldPath ?? "")) || volumeMounts.some((m) => m.subPath || m.subPathExpr);
+  env.some(({ valueFrom }) => /^metadata\.[al]/.test(valueFrom?.fieldRef?.fieldPath ?? "")) ||
+  volumeMounts.some((m) => m.subPath || m.subPathExpr);
 
-function fileValuesOf({ env = [] }: Container, pod: Pod, around: PodEnvironment): ReadonlyMap<FileKeySelector, EnvFileValue> | undefined {
+function fileValuesOf(
+  { env = [] }: Container,
+  pod: Pod,
+  around: PodEnvironment,
+): ReadonlyMap<FileKeySelector, EnvFileValue> | undefined {
   const values = env.flatMap(({ valueFrom }): [FileKeySelector, EnvFileValue][] => {
     const ref = valueFrom?.fileKeyRef;
     const text = ref && around.folders.read(emptyDirFolder(around, pod, ref.volumeName), ref.path);

@@ -1,6 +1,6 @@
+import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Pod } from "../../../client/api.js";
-import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import type { PodEnvironment } from "../types.js";
 import { environmentOf } from "./environment.js";
 import { validateMount, validateSubPath } from "./mounts.js";
@@ -9,8 +9,8 @@ import { takeStartSnapshot } from "./start.js";
 const NONE: ReadonlyMap<string, string> = new Map();
 
 /**
- * Why a container cannot be created although its ConfigMaps and Secrets exist: an error in a `subPath`, or in a variable from a file. Sources: kubelet_pods.go
- * makeEnvironmentVariables, makeMounts.
+ * Why a container cannot be created although its ConfigMaps and Secrets exist: an error in a `subPath`, or in a
+ * variable from a file. Sources: kubelet_pods.go makeEnvironmentVariables, makeMounts.
  */
 export function validateContainerStart(pod: Pod, container: Container, around: PodEnvironment): string | undefined {
   const { env = [], volumeMounts = [] } = container;

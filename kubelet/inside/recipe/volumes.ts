@@ -1,7 +1,8 @@
 /** The folder of each volume of a pod, or the files in it. */
-import type { PersistentVolume } from "../../../client/api.js";
-import { quantityValue } from "../../../api/machinery/quantity.js";
+
 import type { HostPathVolumeSource, Volume } from "../../../api/kinds/schema/api/core.v1.js";
+import { quantityValue } from "../../../api/machinery/quantity.js";
+import type { PersistentVolume } from "../../../client/api.js";
 import type { VolumeSource } from "../../../containers/container.js";
 import { canonicalImage } from "../../identity.js";
 import { claimOf } from "../../volume-manager/volumes.js";
@@ -10,7 +11,7 @@ import { following } from "./following.js";
 import { tmpfsSize } from "./memory.js";
 import { nodeDisk } from "./node-disk.js";
 import { filesOf, type Sources } from "./payload.js";
-import { found, type ContainerStart } from "./start.js";
+import { type ContainerStart, found } from "./start.js";
 
 /** A provisioner gives the volume of each claim a folder of its own. */
 const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
@@ -21,13 +22,21 @@ const NEW_DEVICE = 0o755;
 const TMPFS = 0o1777;
 const FOLDERS = new Set(["", "Directory", "DirectoryOrCreate"]);
 
-function onNode({ around }: ContainerStart, { path, type = "" }: Pick<HostPathVolumeSource, "path" | "type">): VolumeSource {
+function onNode(
+  { around }: ContainerStart,
+  { path, type = "" }: Pick<HostPathVolumeSource, "path" | "type">,
+): VolumeSource {
   const {
     spec: { nodeName = "" },
     status,
   } = around.pod();
   const first = () => nodeDisk(nodeName, status?.hostIP, around.node());
-  return { kind: "folder", folder: nodeFolder(around, nodeName, path), ...(FOLDERS.has(type) ? {} : { isFile: true }), first };
+  return {
+    kind: "folder",
+    folder: nodeFolder(around, nodeName, path),
+    ...(FOLDERS.has(type) ? {} : { isFile: true }),
+    first,
+  };
 }
 
 /** The type of the file system on a volume's device; undefined for volumes without one, such as network volumes. */
@@ -42,8 +51,8 @@ function ofClaim(start: ContainerStart, claim: string, group: { readonly group?:
   if (path && !volume.metadata.annotations?.[PROVISIONED_BY]) return onNode(start, path);
   const folder = around.folders.path("volume", volume.metadata.name ?? "");
   const type = fileSystemOf(volume);
-  // The kubelet changes no owner in volumes that several nodes or pods may share. Sources: Managed in pkg/volume/{hostpath,nfs}, csi_mounter.go
-  // supportsFSGroup.
+  // The kubelet changes no owner in volumes that several nodes or pods may share. Sources: Managed in
+  // pkg/volume/{hostpath,nfs}, csi_mounter.go supportsFSGroup.
   if (!type) return { kind: "folder", folder, ...(volume.spec.local ? group : {}) };
   // Read each time, as the volume can grow while it is mounted.
   const size = (): number => quantityValue((around.volumeOf(claim) ?? volume).spec.capacity?.storage ?? "0");
@@ -58,11 +67,20 @@ export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean
   const group = fsGroup === undefined ? {} : { group: fsGroup };
   if (volume.configMap || volume.secret || volume.downwardAPI || volume.projected) {
     const before: Sources = { around, find: found(start), metadata: () => start.metadata ?? around.pod().metadata };
-    const now: Sources = { around, find: (kind, name) => around.mounted(kind, name), metadata: () => around.pod().metadata };
+    const now: Sources = {
+      around,
+      find: (kind, name) => around.mounted(kind, name),
+      metadata: () => around.pod().metadata,
+    };
     const beginning = () => filesOf(volume, before, (ask) => ask());
     // as the wrappedVolumeSpec of each plugin
     const medium = volume.configMap ? {} : { isInMemory: true };
-    return { kind: "files", files: following((read) => (isFixed ? undefined : filesOf(volume, now, read)), beginning), ...medium, ...group };
+    return {
+      kind: "files",
+      files: following((read) => (isFixed ? undefined : filesOf(volume, now, read)), beginning),
+      ...medium,
+      ...group,
+    };
   }
   if (volume.image) return { kind: "image", image: canonicalImage(volume.image.reference ?? "") };
   if (volume.hostPath) return onNode(start, volume.hostPath);
@@ -72,5 +90,13 @@ export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean
   const folder = emptyDirFolder(around, pod, volume.name);
   if (volume.emptyDir?.medium !== "Memory") return { kind: "folder", folder, ...group };
   const { emptyDir } = volume;
-  return { kind: "folder", folder, device: "tmpfs", type: "tmpfs", mode: TMPFS, size: () => tmpfsSize(around.pod(), around.node(), emptyDir), ...group };
+  return {
+    kind: "folder",
+    folder,
+    device: "tmpfs",
+    type: "tmpfs",
+    mode: TMPFS,
+    size: () => tmpfsSize(around.pod(), around.node(), emptyDir),
+    ...group,
+  };
 }

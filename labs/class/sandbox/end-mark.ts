@@ -7,7 +7,10 @@ export interface MarkedOutput {
   readonly code?: number;
 }
 
-/** Returns a function that takes each piece. It keeps back only what may be the beginning of the mark, which must have its first character once. */
+/**
+ * Returns a function that takes each piece. It keeps back only what may be the beginning of the mark, which must have
+ * its first character once.
+ */
 export function createEndFinder(mark: string): (piece: Uint8Array) => MarkedOutput {
   let kept = Buffer.alloc(0);
   return (piece) => {

@@ -1,6 +1,7 @@
 /** The command line with which kubectl begins in its sandbox, and what it may use there. Pure. */
-import type { SandboxNamespaces } from "./namespaces.js";
+
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
+import type { SandboxNamespaces } from "./namespaces.js";
 
 const MIB = 1024 ** 2;
 /** What one command may use; see setrlimit(2). */
@@ -24,22 +25,42 @@ export function countsThreads(release: string): boolean {
 }
 
 /**
- * A process may enter the namespaces only from within the owner's user namespace, and it leaves all rights when it enters the learner's. `unshare` waits for
- * kubectl outside, and Ctrl-C does not end it before kubectl. The last program begins in the folder in which the first one did.
+ * A process may enter the namespaces only from within the owner's user namespace, and it leaves all rights when it
+ * enters the learner's. `unshare` waits for kubectl outside, and Ctrl-C does not end it before kubectl. The last
+ * program begins in the folder in which the first one did.
  */
-export function wordsToEnter({ setpriv, prlimit, nsenter, unshare }: SandboxTools, { owner, learner }: SandboxNamespaces, release: string): readonly string[] {
-  const limits = Object.entries({ ...LIMITS, ...(countsThreads(release) ? { nproc: MOST_THREADS } : {}) }).map(([name, most]) => `--${name}=${most}`);
+export function wordsToEnter(
+  { setpriv, prlimit, nsenter, unshare }: SandboxTools,
+  { owner, learner }: SandboxNamespaces,
+  release: string,
+): readonly string[] {
+  const limits = Object.entries({ ...LIMITS, ...(countsThreads(release) ? { nproc: MOST_THREADS } : {}) }).map(
+    ([name, most]) => `--${name}=${most}`,
+  );
   return [
     ...[setpriv, "--no-new-privs"],
     ...[prlimit, ...limits],
     ...[nsenter, `--target=${owner}`, "--user", "--pid", "--no-fork", "--preserve-credentials"],
     ...[unshare, "--fork", "--kill-child"],
-    ...[nsenter, `--target=${learner}`, "--user", "--mount", "--net", "--ipc", "--uts", "--preserve-credentials", "--wd=."],
+    ...[
+      nsenter,
+      `--target=${learner}`,
+      "--user",
+      "--mount",
+      "--net",
+      "--ipc",
+      "--uts",
+      "--preserve-credentials",
+      "--wd=.",
+    ],
     "kubectl",
   ];
 }
 
-/** The variables that kubectl reads. Others could change the programs before it, which run outside: LD_PRELOAD, or a language that is the path of a file. */
+/**
+ * The variables that kubectl reads. Others could change the programs before it, which run outside: LD_PRELOAD, or a
+ * language that is the path of a file.
+ */
 const KNOWN = /^(?:HOME|TERM|TMPDIR|EDITOR|NO_COLOR|KUBE\w*)=|^(?:LANG|LC_\w+)=[\w.@-]*$/;
 
 export const variablesOf = (env: Readonly<Record<string, string>>): Record<string, string> => ({

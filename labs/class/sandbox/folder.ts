@@ -1,6 +1,7 @@
 /**
- * Opens folders of the sandbox from outside, where a learner's links could lead to files of the machine. For the shell, containers/files/disk.ts sees to this; it
- * can rely on kubectl, which makes no links (kubectl pkg/cmd/cp/cp.go untarAll).
+ * Opens folders of the sandbox from outside, where a learner's links could lead to files of the machine. For the shell,
+ * containers/files/disk.ts sees to this; it can rely on kubectl, which makes no links (kubectl pkg/cmd/cp/cp.go
+ * untarAll).
  */
 import { closeSync, constants, openSync, readlinkSync } from "node:fs";
 import path from "node:path";
@@ -41,8 +42,8 @@ function walk(root: string, folder: string): number | string {
 }
 
 /**
- * A descriptor of a folder, or of the sandbox's root when there is no such folder. The learner's links lead where they lead in the sandbox, never to a folder
- * of the machine, because the kernel follows none of them here.
+ * A descriptor of a folder, or of the sandbox's root when there is no such folder. The learner's links lead where they
+ * lead in the sandbox, never to a folder of the machine, because the kernel follows none of them here.
  */
 export function openFolder(root: string, folder: string): number {
   let found: number | string = path.posix.resolve("/", folder);

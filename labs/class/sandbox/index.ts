@@ -1,11 +1,14 @@
-/** Sandboxes for the kubectl of learners: each sees one folder and one API server, and nothing else of the machine. Only Linux can have them. */
+/**
+ * Sandboxes for the kubectl of learners: each sees one folder and one API server, and nothing else of the machine. Only
+ * Linux can have them.
+ */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
+import { findTools, type SandboxTools } from "../../../testing/namespaces/tools.js";
 import { createPlaces } from "./places.js";
 import { createSandbox } from "./sandbox.js";
-import { findTools, type SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { Sandbox, SandboxOptions } from "./types.js";
 
 export { SandboxBusy } from "./types.js";
@@ -13,17 +16,30 @@ export { SandboxBusy } from "./types.js";
 /** Runs kubectl once as a learner would. Returns why it cannot. */
 async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | undefined> {
   const folder = temporaryFolder();
-  const sandbox = createSandbox(tools, { kubectl, home: { source: folder, path: "/home" }, ports: {} }, createPlaces()());
+  const sandbox = createSandbox(
+    tools,
+    { kubectl, home: { source: folder, path: "/home" }, ports: {} },
+    createPlaces()(),
+  );
   try {
     const child = await sandbox.run({ args: ["version", "--client"], folder: "/", env: {} });
-    const [complaint, code] = await Promise.all([child.stderr ? text(child.stderr) : "", child.exited, child.stdout.resume()]);
+    const [complaint, code] = await Promise.all([
+      child.stderr ? text(child.stderr) : "",
+      child.exited,
+      child.stdout.resume(),
+    ]);
     // nsenter found the file, but the loader or the interpreter that it names is not there
-    if (code === 127) return `${kubectl} needs other files of the machine: get the kubectl that https://kubernetes.io/docs/tasks/tools/ offers`;
+    if (code === 127)
+      return `${kubectl} needs other files of the machine: get the kubectl that https://kubernetes.io/docs/tasks/tools/ offers`;
     return code === 0 ? undefined : `${kubectl} does not run in a sandbox: ${complaint.trim()}`;
   } catch (error) {
     // Ubuntu does so by default since 24.04
-    const isForbidden = (await readFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "utf8").catch(() => "")).startsWith("1");
-    const remedy = isForbidden ? "; `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0` allows it until the machine starts again" : "";
+    const isForbidden = (
+      await readFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "utf8").catch(() => "")
+    ).startsWith("1");
+    const remedy = isForbidden
+      ? "; `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0` allows it until the machine starts again"
+      : "";
     return `this machine lets you make no namespaces${remedy} (${(error as Error).message})`;
   } finally {
     await sandbox.close();
@@ -32,11 +48,14 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
 }
 
 /** Returns a function that makes the sandbox of a learner, or a sentence that says why this machine cannot have one. */
-export async function sandboxFor(kubectl: string): Promise<((options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>) | string> {
+export async function sandboxFor(
+  kubectl: string,
+): Promise<((options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>) | string> {
   if (process.platform !== "linux") return "only Linux can keep learners' commands away from your files";
   const tools = findTools(["setpriv", "prlimit", "umount", "ip"]);
   if (typeof tools === "string") return `these programs are missing: ${tools}. They are in util-linux and iproute2`;
-  if (!(await import("@lydell/node-pty").catch(() => undefined))) return "the optional package @lydell/node-pty is missing, or does not support this machine";
+  if (!(await import("@lydell/node-pty").catch(() => undefined)))
+    return "the optional package @lydell/node-pty is missing, or does not support this machine";
   const program = path.resolve(kubectl);
   const why = await tryOnce(tools, program);
   if (why !== undefined) return why;

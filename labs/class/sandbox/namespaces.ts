@@ -1,4 +1,7 @@
-/** The namespaces of one learner. Two processes that only wait keep them; when they end, the kernel ends all commands there and removes all mounts. */
+/**
+ * The namespaces of one learner. Two processes that only wait keep them; when they end, the kernel ends all commands
+ * there and removes all mounts.
+ */
 import { hold } from "../../../testing/namespaces/holder.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxOptions } from "./types.js";
@@ -13,10 +16,12 @@ export interface SandboxNamespaces {
 }
 
 /**
- * Runs as root of a new user namespace, which has no rights over anything else. $1 is kubectl, $2 the learner's folder, $3 its path in the sandbox.
+ * Runs as root of a new user namespace, which has no rights over anything else. $1 is kubectl, $2 the learner's folder,
+ * $3 its path in the sandbox.
  * - /sys is a folder on each machine in which none of the mounted files can be.
  * - The processes wait for the end of a pipe from mockube, so they also end when mockube is killed.
- * - After pivot_root there is no umount to start, so it comes from a copy of the mounts. Then no file of the machine is left but kubectl and the folder.
+ * - After pivot_root there is no umount to start, so it comes from a copy of the mounts. Then no file of the machine is
+ *   left but kubectl and the folder.
  * - The last check makes sure of that. /proc is in each Linux, and not in the sandbox.
  * - `mount` would change a path that goes through /proc/PID/cwd, hence --no-canonicalize.
  */
@@ -55,9 +60,22 @@ read -r _
 `;
 
 /** Errors: what the machine's programs say when it cannot have such namespaces. */
-export async function openNamespaces({ unshare }: SandboxTools, { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">): Promise<SandboxNamespaces> {
+export async function openNamespaces(
+  { unshare }: SandboxTools,
+  { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">,
+): Promise<SandboxNamespaces> {
   const namespaces = ["--map-root-user", "--mount", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child"];
-  const { line, ended, close } = await hold([unshare, ...namespaces, "sh", "-euc", SETUP, "sh", kubectl, home.source, home.path]);
+  const { line, ended, close } = await hold([
+    unshare,
+    ...namespaces,
+    "sh",
+    "-euc",
+    SETUP,
+    "sh",
+    kubectl,
+    home.source,
+    home.path,
+  ]);
   const [owner = 0, learner = 0] = line.split(" ").map(Number);
   return { owner, learner, ended, close };
 }

@@ -6,7 +6,11 @@ import { childrenOf, controlsOf, putLast, type SandboxStart } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
 /** Errors: the system's, such as E2BIG. */
-export async function startPiped({ words: [program = "", ...args], folder, env }: SandboxStart): Promise<SandboxedProcess> {
+export async function startPiped({
+  words: [program = "", ...args],
+  folder,
+  env,
+}: SandboxStart): Promise<SandboxedProcess> {
   const child = spawn(program, args, { cwd: folder, env, stdio: "pipe", detached: true });
   const { pid = 0, stdin, stdout, stderr } = child;
   // a command need not read all of its input
@@ -24,7 +28,10 @@ export async function startPiped({ words: [program = "", ...args], folder, env }
       stdin.end();
       return true;
     },
-    ready: () => (stdin.writableNeedDrain ? new Promise((resolve) => void stdin.once("drain", resolve).once("close", resolve)) : Promise.resolve()),
+    ready: () =>
+      stdin.writableNeedDrain
+        ? new Promise((resolve) => void stdin.once("drain", resolve).once("close", resolve))
+        : Promise.resolve(),
     resize() {},
     ...controlsOf(pid, () => childrenOf(pid), ended),
   };

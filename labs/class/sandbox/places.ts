@@ -15,22 +15,30 @@ export interface SandboxPlaces {
   /** Returns a function that gives the place back. Error: SandboxBusy. */
   take(): () => void;
   /**
-   * Starts a command in its turn. When a whole class presses Enter, few commands share the processors, so most learners see their output sooner, and mockube
-   * still answers others at once.
+   * Starts a command in its turn. When a whole class presses Enter, few commands share the processors, so most learners
+   * see their output sooner, and mockube still answers others at once.
    */
   inTurn(start: () => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
 }
 
 /** Returns a function that makes the places of one learner. */
-export function createPlaces(mostOfAll = Math.max(MOST_OF_LEARNER, Math.floor(totalmem() / 2 / USUAL_BYTES))): () => SandboxPlaces {
+export function createPlaces(
+  mostOfAll = Math.max(MOST_OF_LEARNER, Math.floor(totalmem() / 2 / USUAL_BYTES)),
+): () => SandboxPlaces {
   const inTurn = createLimiter(2 * availableParallelism());
   let all = 0;
   return () => {
     let own = 0;
     return {
       take() {
-        if (own >= MOST_OF_LEARNER) throw new SandboxBusy(`${own} kubectl commands of yours are still running: end one of them first, with Ctrl-C`);
-        if (all >= mostOfAll) throw new SandboxBusy(`the class runs ${all} kubectl commands now, and the machine has no room for more: try again soon`);
+        if (own >= MOST_OF_LEARNER)
+          throw new SandboxBusy(
+            `${own} kubectl commands of yours are still running: end one of them first, with Ctrl-C`,
+          );
+        if (all >= mostOfAll)
+          throw new SandboxBusy(
+            `the class runs ${all} kubectl commands now, and the machine has no room for more: try again soon`,
+          );
         own++;
         all++;
         return () => {

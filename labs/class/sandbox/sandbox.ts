@@ -3,14 +3,20 @@ import { closeSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release } from "node:os";
 import { createSocketBroker, type SocketBroker } from "../../../testing/namespaces/socket-broker.js";
+import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import { variablesOf, wordsToEnter } from "./entrance.js";
 import { openFolder } from "./folder.js";
 import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
 import { startPiped } from "./piped.js";
 import type { SandboxPlaces } from "./places.js";
 import { startOnTerminal } from "./terminal.js";
-import type { SandboxTools } from "../../../testing/namespaces/tools.js";
-import { type Sandbox, SandboxBusy, type SandboxedCommand, type SandboxedProcess, type SandboxOptions } from "./types.js";
+import {
+  type Sandbox,
+  SandboxBusy,
+  type SandboxedCommand,
+  type SandboxedProcess,
+  type SandboxOptions,
+} from "./types.js";
 
 /** The longest time for one command: `kubectl get --watch`, or a shell in a pod. */
 const LONGEST_MS = 60 * 60 * 1000;
@@ -30,7 +36,8 @@ async function open(tools: SandboxTools, { ports, ...options }: SandboxOptions):
   try {
     const wanted = Object.entries(ports);
     const servers = await Promise.all(wanted.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
-    for (const [i, [, enter]] of wanted.entries()) servers[i]?.on("connection", (connection) => enter(prepare(connection))).on("error", () => {});
+    for (const [i, [, enter]] of wanted.entries())
+      servers[i]?.on("connection", (connection) => enter(prepare(connection))).on("error", () => {});
     return { namespaces, broker, servers };
   } catch (error) {
     await namespaces.close();

@@ -30,26 +30,33 @@ export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void
     }
 }
 
-const autogroupOf = (pid: number | "self"): string => readFileSync(`/proc/${pid}/autogroup`, "utf8").split(" ")[0] ?? "";
+const autogroupOf = (pid: number | "self"): string =>
+  readFileSync(`/proc/${pid}/autogroup`, "utf8").split(" ")[0] ?? "";
 
 /**
- * Lets mockube go before a command when the processors are busy, so that it shows at once what others type. Linux shares them among sessions before it looks at
- * the priority of a process (autogroups, sched(7)). The command must have its session already.
+ * Lets mockube go before a command when the processors are busy, so that it shows at once what others type. Linux
+ * shares them among sessions before it looks at the priority of a process (autogroups, sched(7)). The command must have
+ * its session already.
  */
 export function putLast(pid: number): void {
   try {
     setPriority(pid, priority.PRIORITY_LOW);
-    if (autogroupOf(pid) !== autogroupOf("self")) writeFileSync(`/proc/${pid}/autogroup`, String(priority.PRIORITY_LOW));
+    if (autogroupOf(pid) !== autogroupOf("self"))
+      writeFileSync(`/proc/${pid}/autogroup`, String(priority.PRIORITY_LOW));
   } catch {
     // it has ended already, or this Linux has no autogroups
   }
 }
 
 /**
- * How to end kubectl, and how it ended. `group`: the process group of kubectl and those that wait for it outside. They must outlive it: the namespaces cannot
- * end before a parent has seen the end of all processes there.
+ * How to end kubectl, and how it ended. `group`: the process group of kubectl and those that wait for it outside. They
+ * must outlive it: the namespaces cannot end before a parent has seen the end of all processes there.
  */
-export function controlsOf(group: number, kubectl: () => readonly number[], ended: Promise<number>): Pick<SandboxedProcess, "signal" | "exited"> {
+export function controlsOf(
+  group: number,
+  kubectl: () => readonly number[],
+  ended: Promise<number>,
+): Pick<SandboxedProcess, "signal" | "exited"> {
   let isKilled = false;
   return {
     signal(name) {

@@ -10,16 +10,26 @@ import type { SandboxedProcess } from "./types.js";
 const MOST_UNREAD = 128 * 1024;
 
 /**
- * Keeps the terminal open after the command until mockube has read all: Node drops the rest when a terminal closes (libuv src/unix/stream.c uv__stream_io). $0
- * is the mark, $1 the folder. The traps let Ctrl-C end only the command.
+ * Keeps the terminal open after the command until mockube has read all: Node drops the rest when a terminal closes
+ * (libuv src/unix/stream.c uv__stream_io). $0 is the mark, $1 the folder. The traps let Ctrl-C end only the command.
  */
 const SCRIPT = `trap : INT QUIT TERM; cd "$1" || exit; shift; "$@"; printf '%s;' "$0$?"; kill -STOP $$`;
 
 /** Error: the library's, on machines that it does not support. */
-export async function startOnTerminal({ words, folder, env }: SandboxStart, size: WindowSize): Promise<SandboxedProcess> {
+export async function startOnTerminal(
+  { words, folder, env }: SandboxStart,
+  size: WindowSize,
+): Promise<SandboxedProcess> {
   const { spawn } = await import("@lydell/node-pty");
   const mark = `\u001e${randomUUID()}:`;
-  const shell = { name: env.TERM || "xterm-256color", cwd: "/", env, cols: size.columns, rows: size.rows, encoding: null };
+  const shell = {
+    name: env.TERM || "xterm-256color",
+    cwd: "/",
+    env,
+    cols: size.columns,
+    rows: size.rows,
+    encoding: null,
+  };
   const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, folder, ...words], shell);
   const kubectl = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
   let isHeld = false;

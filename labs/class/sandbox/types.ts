@@ -5,7 +5,10 @@ import type { WindowSize } from "../../../containers/container.js";
 export interface SandboxedCommand {
   /** The arguments of kubectl. */
   readonly args: readonly string[];
-  /** A path in the sandbox, which is the same in the learner's shell. Where the sandbox has no such folder, kubectl runs in `/`. */
+  /**
+   * A path in the sandbox, which is the same in the learner's shell. Where the sandbox has no such folder, kubectl runs
+   * in `/`.
+   */
   readonly folder: string;
   /** HOME, KUBECONFIG, TERM, KUBE_EDITOR, …: the sandbox leaves out what kubectl does not know. */
   readonly env: Readonly<Record<string, string>>;
@@ -17,7 +20,10 @@ export interface SandboxedProcess {
   /** What it writes; on a terminal, everything is in `stdout`. */
   readonly stdout: Readable;
   readonly stderr?: Readable;
-  /** Undefined is the end: of the input, or of the terminal and with it of kubectl. False: wait for `ready` before writing more. */
+  /**
+   * Undefined is the end: of the input, or of the terminal and with it of kubectl. False: wait for `ready` before
+   * writing more.
+   */
   write(bytes: Uint8Array | undefined): boolean;
   ready(): Promise<void>;
   resize(size: WindowSize): void;
@@ -36,7 +42,10 @@ export class SandboxBusy extends Error {
 export interface Sandbox {
   /** Error: SandboxBusy, when too many commands run already, or the arguments are too long. */
   run(command: SandboxedCommand): Promise<SandboxedProcess>;
-  /** Connects to a port on which a command in the sandbox listens, for `kubectl port-forward`. Errors: the system's, such as ECONNREFUSED. */
+  /**
+   * Connects to a port on which a command in the sandbox listens, for `kubectl port-forward`. Errors: the system's,
+   * such as ECONNREFUSED.
+   */
   connect(port: number): Promise<Duplex>;
   /** Ends all commands, and resolves when nothing of the sandbox is left on the machine. */
   close(): Promise<void>;

@@ -1,4 +1,7 @@
-/** `kubectl diff` starts a program `diff`, which the sandbox does not have. So the shell itself compares what is there with what would be. */
+/**
+ * `kubectl diff` starts a program `diff`, which the sandbox does not have. So the shell itself compares what is there
+ * with what would be.
+ */
 import type { Process } from "../../../containers/program.js";
 import { readsInput } from "./input.js";
 
@@ -22,5 +25,9 @@ diff -u -N LIVE MERGED`;
 /** The exit code is that of kubectl: 1 when there are differences, more after an error. */
 export function runDiff(process: Process, args: readonly string[]): Promise<number> {
   const toGet = args.filter((arg) => !OF_APPLY.test(arg));
-  return process.until(process.run({ args: ["bash", "-c", SCRIPT, "kubectl", String(readsInput(args)), String(toGet.length), ...toGet, ...args] }).exited);
+  return process.until(
+    process.run({
+      args: ["bash", "-c", SCRIPT, "kubectl", String(readsInput(args)), String(toGet.length), ...toGet, ...args],
+    }).exited,
+  );
 }

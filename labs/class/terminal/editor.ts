@@ -1,6 +1,7 @@
 /**
- * Editors for `kubectl edit`. kubectl starts `$KUBE_EDITOR FILE`, but has no other program than itself. So its editor is kubectl, too: it asks this server for
- * the path of the file, and gets an answer when the learner has edited the file in the shell. Source: kubectl pkg/cmd/util/editor/editor.go Launch.
+ * Editors for `kubectl edit`. kubectl starts `$KUBE_EDITOR FILE`, but has no other program than itself. So its editor
+ * is kubectl, too: it asks this server for the path of the file, and gets an answer when the learner has edited the
+ * file in the shell. Source: kubectl pkg/cmd/util/editor/editor.go Launch.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import path from "node:path";

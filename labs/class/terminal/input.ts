@@ -1,12 +1,19 @@
-/** What kubectl reads, as its arguments say. Pure. A program that reads more than kubectl does takes input away from the shell. */
-const before = (args: readonly string[]): readonly string[] => (args.includes("--") ? args.slice(0, args.indexOf("--")) : args);
+/**
+ * What kubectl reads, as its arguments say. Pure. A program that reads more than kubectl does takes input away from the
+ * shell.
+ */
+const before = (args: readonly string[]): readonly string[] =>
+  args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
 
 /** `-f -`, `--filename=-`, `-i`, `-it`, `--stdin`. */
 export const readsInput = (args: readonly string[]): boolean =>
-  before(args).some((arg) => /^(?:-|--[\w-]+=-|-f-|--stdin(?:=true)?|--interactive(?:=true)?|-[tq]*i.*)$|\/dev\/stdin$/.test(arg));
+  before(args).some((arg) =>
+    /^(?:-|--[\w-]+=-|-f-|--stdin(?:=true)?|--interactive(?:=true)?|-[tq]*i.*)$|\/dev\/stdin$/.test(arg),
+  );
 
 /** `-t`, `-it`, `--tty`: kubectl changes the mode of its terminal, and needs its size. */
-export const needsTerminal = (args: readonly string[]): boolean => before(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
+export const needsTerminal = (args: readonly string[]): boolean =>
+  before(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
 
 const FILES = /^(?:-[fk]|--(?:filename|kustomize|from-file|from-env-file|patch-file|kubeconfig))$/;
 

@@ -84,10 +84,13 @@ export const kubectlIn =
     const place = placeOf(process);
     const { home, editors } = place;
     const [, ...args] = process.args;
-    if (filesIn(args).some((file) => isOutside(process, home, file))) return fail(process, `only files in ${home} can be used`);
-    if (args[0] === "diff" && args.length > 1 && !args.some((arg) => /^(?:-h|--help)$/.test(arg))) return runDiff(process, args.slice(1));
+    if (filesIn(args).some((file) => isOutside(process, home, file)))
+      return fail(process, `only files in ${home} can be used`);
+    if (args[0] === "diff" && args.length > 1 && !args.some((arg) => /^(?:-h|--help)$/.test(arg)))
+      return runDiff(process, args.slice(1));
     const { terminal } = process.descriptors.get(0) ?? {};
-    const hasTerminal = terminal !== undefined && process.descriptors.get(1)?.terminal === terminal && needsTerminal(args);
+    const hasTerminal =
+      terminal !== undefined && process.descriptors.get(1)?.terminal === terminal && needsTerminal(args);
     const editing = editors.open(process);
     const started = place.sandbox().then((sandbox) =>
       sandbox.run({

@@ -1,8 +1,11 @@
-/** The machine of one learner: a container with the home folder, in which each terminal is a shell, and a sandbox for kubectl. */
+/**
+ * The machine of one learner: a container with the home folder, in which each terminal is a shell, and a sandbox for
+ * kubectl.
+ */
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
-import type { Cluster } from "../../../cluster/index.js";
 import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
+import type { Cluster } from "../../../cluster/index.js";
 import type { Containers, RunningContainer, Sink } from "../../../containers/container.js";
 import type { LearnerName } from "../names.js";
 import type { Sandbox, SandboxOptions } from "../sandbox/types.js";
@@ -78,7 +81,11 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
   let container: Promise<RunningContainer> | undefined;
 
   async function start(): Promise<RunningContainer> {
-    await makeHome({ folder, files: owner.files, kubeconfig: renderKubeconfig({ server, ca: cluster.ca, token: cluster.token }) });
+    await makeHome({
+      folder,
+      files: owner.files,
+      kubeconfig: renderKubeconfig({ server, ca: cluster.ca, token: cluster.token }),
+    });
     return containers.start({
       image: "laptop",
       env: new Map(Object.entries({ USER: learner.id, TERM: "xterm-256color", LANG: "C.UTF-8" })),
@@ -103,7 +110,10 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     sandbox() {
       sandbox ??= openSandbox({
         home: { source: folder, path: home },
-        ports: { [cluster.port]: (connection) => lead(connection, host, cluster.port), [EDITOR_PORT]: (connection) => editors.enter(connection) },
+        ports: {
+          [cluster.port]: (connection) => lead(connection, host, cluster.port),
+          [EDITOR_PORT]: (connection) => editors.enter(connection),
+        },
       });
       return sandbox;
     },

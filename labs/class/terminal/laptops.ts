@@ -1,14 +1,15 @@
 /**
- * The machines on which learners type: containers of a runtime of their own, which no cluster shows. As on a laptop, names of Services and addresses of pods lead
- * nowhere there. `localhost` has the learner's API server, and what `kubectl port-forward` opens.
+ * The machines on which learners type: containers of a runtime of their own, which no cluster shows. As on a laptop,
+ * names of Services and addresses of pods lead nowhere there. `localhost` has the learner's API server, and what
+ * `kubectl port-forward` opens.
  */
 import path from "node:path";
-import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
 import { systemClock } from "../../../client/clock/clock.js";
+import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
 import type { Process } from "../../../containers/program.js";
 import { createContainers } from "../../../containers/runtime.js";
-import type { Ran } from "../../engine/commands.js";
 import { joinPage, type Terminals } from "../../../ui/server/terminal.js";
+import type { Ran } from "../../engine/commands.js";
 import { kubectlIn } from "./kubectl.js";
 import { createLaptop, type Laptop, type LaptopOwner, type OpenSandbox } from "./laptop.js";
 import { openShell } from "./screen.js";
@@ -56,7 +57,12 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
     open(owner) {
       const number = laptops.size + 1;
       const address = `10.0.${number >> 8}.${number & 255}`;
-      const laptop = createLaptop(owner, { folder: path.join(folder, owner.learner.id), address, containers, openSandbox });
+      const laptop = createLaptop(owner, {
+        folder: path.join(folder, owner.learner.id),
+        address,
+        containers,
+        openSandbox,
+      });
       laptops.set(address, laptop);
       let open = 0;
       const terminals: Terminals = (socket) => {

@@ -9,7 +9,10 @@ const SIZE = { columns: 80, rows: 24 };
 /** How many characters are sent together at most. Many programs write a few at a time. */
 const MOST_TOGETHER = 16 * 1024;
 
-/** Collects what programs write in one turn of the event loop, and gives it to the page. A program waits when there is more, and while the page reads too slowly. */
+/**
+ * Collects what programs write in one turn of the event loop, and gives it to the page. A program waits when there is
+ * more, and while the page reads too slowly.
+ */
 function createOutput() {
   const decoder = new StringDecoder();
   let hear = (_: string): void => {};

@@ -19,7 +19,10 @@ function collector() {
   return { stream, text: () => text };
 }
 
-/** Runs a script in a learner's container until its first command that fails, as `run` of labs/engine/commands.ts does on this machine. */
+/**
+ * Runs a script in a learner's container until its first command that fails, as `run` of labs/engine/commands.ts does
+ * on this machine.
+ */
 export async function runScript(container: RunningContainer, script: string): Promise<Ran> {
   const [stdout, stderr] = [collector(), collector()];
   const command = container.exec(["sh", "-e", "-c", script], { stdout: stdout.stream, stderr: stderr.stream });

@@ -1,16 +1,19 @@
 /** `mockube` in a learner's shell. Labs tell learners to ask `mockube why`. */
 import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
+import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import type { Why } from "../../../cluster/calls/why.js";
 import type { Process, Program } from "../../../containers/program.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
-import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 
-const USAGE = "Here, `mockube why TYPE/NAME` explains what an object waits for. For the lab, use the buttons on the page.\n";
+const USAGE =
+  "Here, `mockube why TYPE/NAME` explains what an object waits for. For the lab, use the buttons on the page.\n";
 
 /** The namespace of the learner's current context. */
 async function namespaceOf({ env, files }: Process): Promise<string> {
   const file = env.get("KUBECONFIG") || `${env.get("HOME")}/.kube/config`;
-  const { contexts, "current-context": current } = decodeKubeconfig((await yamlToJson(Buffer.from(files.read(file)).toString())).value);
+  const { contexts, "current-context": current } = decodeKubeconfig(
+    (await yamlToJson(Buffer.from(files.read(file)).toString())).value,
+  );
   return contexts.find(({ name }) => name === current)?.context.namespace || "default";
 }
 

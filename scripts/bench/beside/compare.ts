@@ -54,7 +54,14 @@ export async function compareWithUpstream(options: CompareOptions): Promise<Upst
   const load = await buildGoLoad(options.sources);
   try {
     const pods = Math.max(16, Math.round(PODS * scale));
-    const size = (count: number): string[] => ["--pods", String(count), "--workers", String(workers), "--writes", String(Math.max(10, Math.round(count / 2)))];
+    const size = (count: number): string[] => [
+      "--pods",
+      String(count),
+      "--workers",
+      String(workers),
+      "--writes",
+      String(Math.max(10, Math.round(count / 2))),
+    ];
     const flags = size(pods);
     const both = [() => startMockube(options.cli), () => startUpstream(options.upstream)] as const;
     const starts: number[][] = [];
@@ -68,7 +75,13 @@ export async function compareWithUpstream(options: CompareOptions): Promise<Upst
     }
     const out = ratiosOf(...(await inTurns(both, load, size(pods * 2), size(Math.max(16, Math.round(pods / 8))), say)));
     const [fast, slow] = starts.map(median) as [number, number];
-    out.push({ name: "start to the first 200 on /readyz", unit: "ms", mockube: fast, upstream: slow, times: slow / fast });
+    out.push({
+      name: "start to the first 200 on /readyz",
+      unit: "ms",
+      mockube: fast,
+      upstream: slow,
+      times: slow / fast,
+    });
     const [small, large] = sizes.map((bytes) => bytes / 1e6) as [number, number];
     out.push({ name: `memory with ${pods} pods`, unit: "MB", mockube: small, upstream: large, times: large / small });
     return out;
@@ -85,8 +98,17 @@ export function ratiosOf(mockube: GoFigures, upstream: GoFigures, client: GoFigu
     if (!a || !b) continue;
     const cpuMs = a.cpuMs === undefined || b.cpuMs === undefined ? undefined : ([a.cpuMs, b.cpuMs] as const);
     if (a.perSecond && b.perSecond)
-      out.push({ name, unit: "/s", mockube: a.perSecond, upstream: b.perSecond, times: a.perSecond / b.perSecond, cpuMs, client: client[key]?.perSecond });
-    else if (a.ms && b.ms) out.push({ name, unit: "ms", mockube: a.ms, upstream: b.ms, times: b.ms / a.ms, cpuMs, client: client[key]?.ms });
+      out.push({
+        name,
+        unit: "/s",
+        mockube: a.perSecond,
+        upstream: b.perSecond,
+        times: a.perSecond / b.perSecond,
+        cpuMs,
+        client: client[key]?.perSecond,
+      });
+    else if (a.ms && b.ms)
+      out.push({ name, unit: "ms", mockube: a.ms, upstream: b.ms, times: b.ms / a.ms, cpuMs, client: client[key]?.ms });
   }
   return out;
 }
@@ -119,7 +141,10 @@ async function sizeWith(start: () => Promise<Compared>, load: GoLoad, flags: rea
   }
 }
 
-/** Measures mockube and upstream, then the client alone. Both servers are measured in every round, because the load of the machine changes over time. */
+/**
+ * Measures mockube and upstream, then the client alone. Both servers are measured in every round, because the load of
+ * the machine changes over time.
+ */
 async function inTurns(
   starts: readonly (() => Promise<Compared>)[],
   load: GoLoad,
@@ -152,5 +177,10 @@ export function mediansOf(rounds: readonly GoFigures[]): GoFigures {
     const values = rounds.flatMap((round) => round[key]?.[part] ?? []);
     return values.length > 0 ? median(values) : undefined;
   };
-  return Object.fromEntries(Object.keys(rounds[0] ?? {}).map((key) => [key, { perSecond: of(key, "perSecond"), ms: of(key, "ms"), cpuMs: of(key, "cpuMs") }]));
+  return Object.fromEntries(
+    Object.keys(rounds[0] ?? {}).map((key) => [
+      key,
+      { perSecond: of(key, "perSecond"), ms: of(key, "ms"), cpuMs: of(key, "cpuMs") },
+    ]),
+  );
 }

@@ -21,7 +21,10 @@ export async function needProgram(program: string): Promise<void> {
 /** Sends one question over UDP; undefined if there is no answer in time. */
 export function ask(port: number, name: string, type: number, id: number): Promise<DnsReply | undefined> {
   const socket = createSocket("udp4");
-  const query = encode({ id, flags: 0x0100, question: { labels: labelsOf(name), type, class: 1 }, edns: { size: 4096, ttl: 0 } }, 65_535);
+  const query = encode(
+    { id, flags: 0x0100, question: { labels: labelsOf(name), type, class: 1 }, edns: { size: 4096, ttl: 0 } },
+    65_535,
+  );
   return new Promise((resolve) => {
     const done = (reading?: DnsReply): void => {
       clearTimeout(timer);
@@ -55,7 +58,14 @@ export interface CoreDnsStart {
 }
 
 /** Starts a CoreDNS on loopback with the names of an API server. Throws if it does not answer within half a minute. */
-export async function startCoreDns({ program, folder, kubeconfig, options, plugins = "", last }: CoreDnsStart): Promise<CoreDnsServer> {
+export async function startCoreDns({
+  program,
+  folder,
+  kubeconfig,
+  options,
+  plugins = "",
+  last,
+}: CoreDnsStart): Promise<CoreDnsServer> {
   const port = await freePort();
   const file = path.join(folder, "Corefile.coredns");
   const kubernetes = `kubernetes cluster.local in-addr.arpa ip6.arpa {\nkubeconfig ${kubeconfig}\n${options}\n}`;

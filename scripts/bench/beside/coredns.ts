@@ -41,34 +41,53 @@ const CASES: readonly string[] = [
 const MARKER = "marker.default.svc.cluster.local";
 
 /** Leaves out the serial, which is the time when each server last saw a change. */
-const lineOf = (record: ResourceRecord): string => recordText(record.data.type === TYPE.SOA ? { ...record, data: { ...record.data, serial: 0 } } : record);
+const lineOf = (record: ResourceRecord): string =>
+  recordText(record.data.type === TYPE.SOA ? { ...record, data: { ...record.data, serial: 0 } } : record);
 
 /** An answer in one line, with sorted records, because their order does not matter. */
 function shown(reading: DnsReply | undefined): string {
   if (!reading) return "no answer";
-  const sections = [reading.answers, reading.authorities, reading.additionals].map((records) => records.map(lineOf).sort().join(", "));
+  const sections = [reading.answers, reading.authorities, reading.additionals].map((records) =>
+    records.map(lineOf).sort().join(", "),
+  );
   return [reading.header.flags.toString(16), ...sections].join(" | ");
 }
 
-/** A cluster with services and slices of all kinds. One service is created last, to show that everything has arrived. */
+/**
+ * A cluster with services and slices of all kinds. One service is created last, to show that everything has arrived.
+ */
 async function startFilled(seed: number, count: number, corefile: string) {
   const names = namesOf(seededRandom(seed), count);
   const cluster = await startCluster({ environment: "none", nodes: 0, controllers: false, dns: { corefile } });
   const services = cluster.client.resource({ group: "", version: "v1", resource: "services" });
   const slices = cluster.client.resource({ group: "discovery.k8s.io", version: "v1", resource: "endpointslices" });
   const namespaces = cluster.client.resource({ group: "", version: "v1", resource: "namespaces" });
-  for (const name of NAMESPACES.slice(1)) await namespaces.create("", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
+  for (const name of NAMESPACES.slice(1))
+    await namespaces.create("", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
   for (const { namespace, body } of names.services) await services.create(namespace, body as never);
   for (const { namespace, body } of names.slices) await slices.create(namespace, body as never);
   const metadata = { name: "marker", labels: { team: "red" } };
-  await services.create("default", { apiVersion: "v1", kind: "Service", metadata, spec: { ports: [{ port: 1 }] } } as never);
+  await services.create("default", {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata,
+    spec: { ports: [{ port: 1 }] },
+  } as never);
   return { cluster, questions: names.questions };
 }
 
-async function compareOne(options: string, { program, questions, seed }: CoreDnsOptions, folder: string): Promise<Agreement> {
+async function compareOne(
+  options: string,
+  { program, questions, seed }: CoreDnsOptions,
+  folder: string,
+): Promise<Agreement> {
   const corefile = path.join(folder, "Corefile");
   await writeFile(corefile, `. {\nkubernetes cluster.local in-addr.arpa ip6.arpa {\n${options}\n}\n}\n`);
-  const filled: { cluster: Cluster; questions: readonly { name: string; type: number }[] } = await startFilled(seed, questions, corefile);
+  const filled: { cluster: Cluster; questions: readonly { name: string; type: number }[] } = await startFilled(
+    seed,
+    questions,
+    corefile,
+  );
   try {
     const kubeconfig = path.join(folder, "kubeconfig");
     await writeFile(kubeconfig, filled.cluster.kubeconfig);
@@ -76,7 +95,10 @@ async function compareOne(options: string, { program, questions, seed }: CoreDns
     try {
       const differences: string[] = [];
       for (const [i, { name, type }] of filled.questions.entries()) {
-        const [ours, theirs] = await Promise.all([ask(filled.cluster.dnsPort ?? 0, name, type, i & 0xffff), ask(coredns.port, name, type, i & 0xffff)]);
+        const [ours, theirs] = await Promise.all([
+          ask(filled.cluster.dnsPort ?? 0, name, type, i & 0xffff),
+          ask(coredns.port, name, type, i & 0xffff),
+        ]);
         const [mine, other] = [shown(ours), shown(theirs)];
         if (mine !== other) differences.push(`${name} ${typeName(type)}\n  mockube: ${mine}\n  CoreDNS: ${other}`);
       }
@@ -90,8 +112,8 @@ async function compareOne(options: string, { program, questions, seed }: CoreDns
 }
 
 /**
- * Starts a CoreDNS that reads from mockube's API, and sends the same questions to it and to mockube's own DNS, with one Corefile after the other. This tests
- * both the API and the DNS.
+ * Starts a CoreDNS that reads from mockube's API, and sends the same questions to it and to mockube's own DNS, with one
+ * Corefile after the other. This tests both the API and the DNS.
  */
 export async function compareWithCoreDns(options: CoreDnsOptions): Promise<Agreement[]> {
   await needProgram(options.program);

@@ -59,7 +59,10 @@ const PODS = 1000;
 const SECONDS = 5;
 const ROUNDS = 3;
 
-/** Reads the output of dnsperf: its statistics, and with `-v` a line for each answer, whose last field is the latency in seconds. */
+/**
+ * Reads the output of dnsperf: its statistics, and with `-v` a line for each answer, whose last field is the latency in
+ * seconds.
+ */
 export function readDnsperf(text: string): DnsperfRun {
   const figure = (name: string): number => {
     const found = new RegExp(`^\\s*${name}:\\s+([\\d.]+)`, "m").exec(text)?.[1];
@@ -78,7 +81,10 @@ export function readDnsperf(text: string): DnsperfRun {
 const reversed = (address: string): string => `${address.split(".").reverse().join(".")}.in-addr.arpa`;
 
 /** The questions of each kind, in dnsperf's format. */
-function questionsOf(namespace: string, pods: readonly { readonly name: string; readonly address: string }[]): Readonly<Record<string, readonly string[]>> {
+function questionsOf(
+  namespace: string,
+  pods: readonly { readonly name: string; readonly address: string }[],
+): Readonly<Record<string, readonly string[]>> {
   const search = `${namespace}.svc.cluster.local`;
   const nameOf = (name: string): string => `${name}.nginx.${search}`;
   return {
@@ -96,7 +102,10 @@ function questionsOf(namespace: string, pods: readonly { readonly name: string; 
   };
 }
 
-/** Returns the output of a program through a file, because reading it during the run would take processor time from the servers. */
+/**
+ * Returns the output of a program through a file, because reading it during the run would take processor time from the
+ * servers.
+ */
 async function outputOf(program: string, flags: readonly string[], file: string): Promise<string> {
   const output = await open(file, "w");
   try {
@@ -132,13 +141,22 @@ async function compareLoad(
     const [full, steady] = [await perf(server, ["-v"]), await perf(server, ["-v", "-Q", String(steadyRate)])];
     const all = [...rounds.map((round) => round[who]), full, steady];
     const none = { p50: Number.NaN, p99: Number.NaN };
-    return { perSecond: rates[who], lost: all.reduce((sum, { lost }) => sum + lost, 0), full: full.latency ?? none, steady: steady.latency ?? none };
+    return {
+      perSecond: rates[who],
+      lost: all.reduce((sum, { lost }) => sum + lost, 0),
+      full: full.latency ?? none,
+      steady: steady.latency ?? none,
+    };
   };
   return { name, mockube: await heard(mockube, 0), coredns: await heard(coredns, 1), steadyRate };
 }
 
 /** Compares with one Corefile: a mockube with this many pods, and a CoreDNS that reads them from its API. */
-async function compareOne([name, plugins]: readonly [string, string], options: LoadOptions, folder: string): Promise<UnderLoad[]> {
+async function compareOne(
+  [name, plugins]: readonly [string, string],
+  options: LoadOptions,
+  folder: string,
+): Promise<UnderLoad[]> {
   const corefile = path.join(folder, "Corefile");
   const inside = "kubernetes cluster.local in-addr.arpa ip6.arpa {\npods insecure\n}";
   await writeFile(corefile, `. {\n${inside}\n${plugins}\n}\n`);
@@ -154,9 +172,19 @@ async function compareOne([name, plugins]: readonly [string, string], options: L
       const ready = api.until(sets, "web", metadata.resourceVersion, (set) => set.status?.readyReplicas === replicas);
       await Promise.all([ready, api.must("POST", sets, statefulSet({ replicas, policy: "Parallel", claims: false }))]);
       const { items } = await api.json("GET", `/api/v1/namespaces/${namespace}/pods`);
-      const pods = items.map((pod: { metadata: { name: string }; status: { podIP: string } }) => ({ name: pod.metadata.name, address: pod.status.podIP }));
+      const pods = items.map((pod: { metadata: { name: string }; status: { podIP: string } }) => ({
+        name: pod.metadata.name,
+        address: pod.status.podIP,
+      }));
       const last = `web-${replicas - 1}.nginx.${namespace}.svc.cluster.local`;
-      const start = { program: options.coredns, folder, kubeconfig: server.kubeconfig, options: "pods insecure", plugins, last };
+      const start = {
+        program: options.coredns,
+        folder,
+        kubeconfig: server.kubeconfig,
+        options: "pods insecure",
+        plugins,
+        last,
+      };
       const coredns = await startCoreDns(start);
       try {
         const all: UnderLoad[] = [];
@@ -177,7 +205,9 @@ async function compareOne([name, plugins]: readonly [string, string], options: L
   }
 }
 
-/** Sends the same questions to mockube's DNS and to a CoreDNS that reads the same names from mockube's API, in one run. */
+/**
+ * Sends the same questions to mockube's DNS and to a CoreDNS that reads the same names from mockube's API, in one run.
+ */
 export async function compareUnderLoad(options: LoadOptions): Promise<UnderLoad[]> {
   for (const program of [options.coredns, options.dnsperf]) await needProgram(program);
   const folder = await mkdtemp(path.join(os.tmpdir(), "dnsperf-bench-"));

@@ -7,7 +7,10 @@ import { promisify } from "node:util";
 
 const exec = promisify(execFile);
 
-/** A figure of scripts/bench/go: a rate with latencies, or a duration. `cpuMs` is the servers' processor time for one request, list or delivery. */
+/**
+ * A figure of scripts/bench/go: a rate with latencies, or a duration. `cpuMs` is the servers' processor time for one
+ * request, list or delivery.
+ */
 export interface GoFigure {
   readonly perSecond?: number;
   readonly ms?: number;
@@ -26,17 +29,23 @@ export interface GoLoad {
   remove(): Promise<void>;
 }
 
-/** Builds scripts/bench/go from the sources in `folder`. Needs Go; the first build gets the modules from Go's module proxy. */
+/**
+ * Builds scripts/bench/go from the sources in `folder`. Needs Go; the first build gets the modules from Go's module
+ * proxy.
+ */
 export async function buildGoLoad(folder: string): Promise<GoLoad> {
   const home = await mkdtemp(path.join(os.tmpdir(), "mockube-bench-go-"));
   const file = path.join(home, "bench");
   await exec("go", ["build", "-o", file, "."], { cwd: folder });
-  const run = async (...flags: string[]): Promise<GoFigures> => JSON.parse((await exec(file, flags)).stdout) as GoFigures;
+  const run = async (...flags: string[]): Promise<GoFigures> =>
+    JSON.parse((await exec(file, flags)).stdout) as GoFigures;
   return {
     run,
     async ceiling(kubeconfig, flags) {
       // it serves until its input ends
-      const server = spawn(file, ["--canned", "--kubeconfig", kubeconfig, ...flags], { stdio: ["pipe", "pipe", "inherit"] });
+      const server = spawn(file, ["--canned", "--kubeconfig", kubeconfig, ...flags], {
+        stdio: ["pipe", "pipe", "inherit"],
+      });
       try {
         const line = await new Promise<string>((resolve, reject) => {
           createInterface({ input: server.stdout }).once("line", resolve);

@@ -30,8 +30,15 @@ export function namesOf(random: () => number, count: number): DnsWorkload {
       const labels = { team: pick(["red", "blue"]) };
       const spec =
         kind === "alias"
-          ? { type: "ExternalName", externalName: pick(["www.example.com", `svc-${below(8)}.${pick(NAMESPACES)}.svc.cluster.local`]) }
-          : { ports, ...(kind === "address" ? {} : { clusterIP: "None" }), publishNotReadyAddresses: kind === "unready" };
+          ? {
+              type: "ExternalName",
+              externalName: pick(["www.example.com", `svc-${below(8)}.${pick(NAMESPACES)}.svc.cluster.local`]),
+            }
+          : {
+              ports,
+              ...(kind === "address" ? {} : { clusterIP: "None" }),
+              publishNotReadyAddresses: kind === "unready",
+            };
       services.push({ namespace, body: { apiVersion: "v1", kind: "Service", metadata: { name, labels }, spec } });
       for (let part = 0; part < below(3); part++) {
         const endpoints = Array.from({ length: below(4) }, (_, e) => ({
@@ -41,7 +48,17 @@ export function namesOf(random: () => number, count: number): DnsWorkload {
           conditions: { ready: random() < 0.8 },
         }));
         const metadata = { name: `${name}-${part}`, labels: { ...labels, "kubernetes.io/service-name": name } };
-        slices.push({ namespace, body: { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", metadata, addressType: "IPv4", endpoints, ports } });
+        slices.push({
+          namespace,
+          body: {
+            apiVersion: "discovery.k8s.io/v1",
+            kind: "EndpointSlice",
+            metadata,
+            addressType: "IPv4",
+            endpoints,
+            ports,
+          },
+        });
       }
     }
   }

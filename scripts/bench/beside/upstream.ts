@@ -27,8 +27,8 @@ const kubeconfigOf = (port: number, token: string): string =>
   });
 
 /**
- * Starts etcd and kube-apiserver from `folder`, on loopback, with an empty data folder and only the flags that they need. The time is measured from the start
- * of both, because the API server waits for etcd.
+ * Starts etcd and kube-apiserver from `folder`, on loopback, with an empty data folder and only the flags that they
+ * need. The time is measured from the start of both, because the API server waits for etcd.
  */
 export async function startUpstream(folder: string): Promise<Compared> {
   for (const program of ["etcd", "kube-apiserver"])
@@ -79,7 +79,12 @@ export async function startUpstream(folder: string): Promise<Compared> {
       const gone = children.find((child) => child.exitCode !== null);
       if (gone) throw new Error(`${gone.spawnfile} ended with ${gone.exitCode} before it was ready`);
     });
-    return { kubeconfig: at("kubeconfig"), pids: children.map((child) => child.pid as number), startMs: performance.now() - started, stop };
+    return {
+      kubeconfig: at("kubeconfig"),
+      pids: children.map((child) => child.pid as number),
+      startMs: performance.now() - started,
+      stop,
+    };
   } catch (error) {
     await stop();
     throw error;

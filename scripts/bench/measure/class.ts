@@ -12,7 +12,10 @@ const PER_SECOND = 5;
 const PODS = "/api/v1/namespaces/default/pods";
 
 async function prepare(api: BenchApi): Promise<void> {
-  const { metadata } = await api.json("POST", PODS, { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx:1.27" }] } });
+  const { metadata } = await api.json("POST", PODS, {
+    metadata: { name: "web" },
+    spec: { containers: [{ name: "web", image: "nginx:1.27" }] },
+  });
   await api.until(PODS, "web", metadata.resourceVersion, ({ status }) => status.phase === "Running");
 }
 
@@ -38,11 +41,16 @@ export const classroom: Measurement = {
     const learners = scaled(30, bench);
     return withClass(learners, async ({ pid, startMs, folder }) => {
       const kubeconfigs = path.join(folder, "kubeconfigs");
-      const apis = await Promise.all((await readdir(kubeconfigs)).map(async (name) => new BenchApi(await readKubeconfig(path.join(kubeconfigs, name)))));
+      const apis = await Promise.all(
+        (await readdir(kubeconfigs)).map(
+          async (name) => new BenchApi(await readKubeconfig(path.join(kubeconfigs, name))),
+        ),
+      );
       await Promise.all(apis.map(prepare));
       const times: number[] = [];
       const requests = scaled(SECONDS * PER_SECOND, bench);
-      const work = () => Promise.all(apis.map((api, i) => learn(api, requests, (i * 1000) / PER_SECOND / learners, times)));
+      const work = () =>
+        Promise.all(apis.map((api, i) => learn(api, requests, (i * 1000) / PER_SECOND / learners, times)));
       const [, cpu] = await withCpu({ cpu: () => cpuOf(pid) }, work);
       const rss = await rssOf(pid);
       for (const api of apis) api.close();
@@ -50,7 +58,14 @@ export const classroom: Measurement = {
       const note = `${PER_SECOND} requests a second from each, and a watch`;
       return [
         { name: `${learners} learners: the class is ready`, unit: "ms", value: startMs },
-        { name: `${learners} learners: the slowest answer of 100`, unit: "ms", value: latency.p99, latency, cpuMs: cpu && cpu / times.length, note },
+        {
+          name: `${learners} learners: the slowest answer of 100`,
+          unit: "ms",
+          value: latency.p99,
+          latency,
+          cpuMs: cpu && cpu / times.length,
+          note,
+        },
         { name: `${learners} learners: memory`, unit: "MB", value: rss === undefined ? null : rss / 1e6 },
       ];
     });

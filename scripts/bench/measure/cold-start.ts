@@ -11,8 +11,8 @@ function node(...words: readonly string[]): number {
 }
 
 /**
- * The time from starting the process with an empty state folder to the first 200 on /readyz, and how much of it is not Node's own. Node, mockube and its
- * library are measured by turns, so that other load on the machine affects all.
+ * The time from starting the process with an empty state folder to the first 200 on /readyz, and how much of it is not
+ * Node's own. Node, mockube and its library are measured by turns, so that other load on the machine affects all.
  */
 export const coldStart: Measurement = {
   name: "coldstart",
@@ -26,7 +26,12 @@ export const coldStart: Measurement = {
       times.library.push(node("--input-type=module", "-e", `import ${JSON.stringify(library)}`));
     }
     // other programs can only make a run slower, so the fastest runs show the difference best
-    const more = (name: string, all: readonly number[]): Figure => ({ name, unit: "ms", value: Math.min(...all) - Math.min(...times.empty), runs: all });
+    const more = (name: string, all: readonly number[]): Figure => ({
+      name,
+      unit: "ms",
+      value: Math.min(...all) - Math.min(...times.empty),
+      runs: all,
+    });
     return [
       { name: "cold start to the first 200 on /readyz", unit: "ms", value: median(times.up), runs: times.up },
       more("the fastest of them, after the fastest `node -e 0`", times.up),

@@ -19,15 +19,24 @@ async function round(api: BenchApi, pods: string, name: string, count: number, w
   return rate * 5;
 }
 
-/** The speed of a server in its first 5,000 requests, compared with the same server later. Test suites usually end within that time. */
+/**
+ * The speed of a server in its first 5,000 requests, compared with the same server later. Test suites usually end
+ * within that time.
+ */
 export const cold: Measurement = {
   name: "cold",
   async run(bench) {
     const count = scaled(1000, bench);
-    const ratesOf = async (subject: MeasuredServer, ns: string, rounds: number): Promise<Pick<Figure, "value" | "cpuMs">[]> => {
+    const ratesOf = async (
+      subject: MeasuredServer,
+      ns: string,
+      rounds: number,
+    ): Promise<Pick<Figure, "value" | "cpuMs">[]> => {
       const found: Pick<Figure, "value" | "cpuMs">[] = [];
       for (let i = 0; i < rounds; i++) {
-        const [value, cpu] = await withCpu(subject, () => round(subject.api, `/api/v1/namespaces/${ns}/pods`, `r${i}`, count, bench.workers));
+        const [value, cpu] = await withCpu(subject, () =>
+          round(subject.api, `/api/v1/namespaces/${ns}/pods`, `r${i}`, count, bench.workers),
+        );
         found.push({ value, cpuMs: cpu && cpu / (count * 5) });
       }
       return found;
@@ -42,7 +51,12 @@ export const cold: Measurement = {
     const bare = ceiling && (await ratesOf(ceiling, "cold", ROUNDS).finally(() => ceiling.stop()));
     return [
       { name: `first ${count * 5} requests`, unit: "/s", ...own[0], ceiling: bare?.[0].value ?? undefined },
-      { name: "the same requests later", unit: "/s", ...own[ROUNDS - 1], ceiling: bare?.[ROUNDS - 1].value ?? undefined },
+      {
+        name: "the same requests later",
+        unit: "/s",
+        ...own[ROUNDS - 1],
+        ceiling: bare?.[ROUNDS - 1].value ?? undefined,
+      },
     ];
   },
 };

@@ -4,12 +4,15 @@ import { customObject, definitions, resourceOf, sameAsConfigMap } from "../defin
 import { load, withCpu } from "../load.js";
 import { inNamespace } from "../objects.js";
 import { pause } from "../server.js";
-import { type Bench, type Figure, type Measurement, scaled, type MeasuredServer } from "../types.js";
+import { type Bench, type Figure, type MeasuredServer, type Measurement, scaled } from "../types.js";
 import { settled } from "./statefulset.js";
 
 const DEFINITIONS = 300;
 const OBJECTS = 5000;
-/** Custom objects and config maps are measured by turns, because code that V8 compiles for one kind also helps the other. */
+/**
+ * Custom objects and config maps are measured by turns, because code that V8 compiles for one kind also helps the
+ * other.
+ */
 const TURNS = 10;
 
 const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -25,10 +28,15 @@ async function serve({ api }: MeasuredServer, all: readonly BenchDocument[], wor
 const remove = ({ api }: MeasuredServer, all: readonly BenchDocument[], workers: number): Promise<unknown> =>
   load(workers, all.length, (i) => api.ask("DELETE", `${CRDS}/${all[i].metadata.name}`));
 
-/** The requests of `api-resources` in clients without aggregated discovery: the groups, and the resources of each version. */
+/**
+ * The requests of `api-resources` in clients without aggregated discovery: the groups, and the resources of each
+ * version.
+ */
 async function discover(api: BenchApi, workers: number): Promise<void> {
   const { groups } = await api.json("GET", "/apis");
-  const versions: string[] = groups.flatMap((group: BenchDocument) => group.versions.map(({ groupVersion }: BenchDocument) => `/apis/${groupVersion}`));
+  const versions: string[] = groups.flatMap((group: BenchDocument) =>
+    group.versions.map(({ groupVersion }: BenchDocument) => `/apis/${groupVersion}`),
+  );
   await load(workers, versions.length, (i) => api.must("GET", versions[i]));
 }
 
@@ -48,10 +56,19 @@ export const manyDefinitions: Measurement = {
       const before = await settled(rss, bench.scale);
       const [value, cpuMs] = await withCpu(subject, () => timed(() => serve(subject, all, bench.workers)));
       const figures: Figure[] = [{ name: `${all.length} definitions to served`, unit: "ms", value, cpuMs }];
-      figures.push({ name: "discovery of all resources", unit: "ms", value: await timed(() => discover(api, bench.workers)) });
+      figures.push({
+        name: "discovery of all resources",
+        unit: "ms",
+        value: await timed(() => discover(api, bench.workers)),
+      });
       const after = await settled(rss, bench.scale);
       if (before && after)
-        figures.push({ name: `memory with ${all.length} definitions`, unit: "MB", value: after / 1e6, note: `${Math.round((after - before) / 1e6)} MB more` });
+        figures.push({
+          name: `memory with ${all.length} definitions`,
+          unit: "MB",
+          value: after / 1e6,
+          note: `${Math.round((after - before) / 1e6)} MB more`,
+        });
       await remove(subject, all, bench.workers);
       return figures;
     }),
@@ -67,8 +84,15 @@ export const customObjects: Measurement = {
         const [definition] = definitions(DEFINITIONS, 1);
         await serve(subject, [definition], 1);
         const maps = `/api/v1/namespaces/${namespace}/configmaps`;
-        const custom = { name: "create custom objects", path: resourceOf(definition, namespace), make: (name: string) => customObject(definition, name) };
-        const figures = await inTurns(subject, bench, [custom, { name: "create config maps of that size", path: maps, make: sameAsConfigMap }]);
+        const custom = {
+          name: "create custom objects",
+          path: resourceOf(definition, namespace),
+          make: (name: string) => customObject(definition, name),
+        };
+        const figures = await inTurns(subject, bench, [
+          custom,
+          { name: "create config maps of that size", path: maps, make: sameAsConfigMap },
+        ]);
         await remove(subject, [definition], 1);
         return figures;
       }),
@@ -87,11 +111,18 @@ async function inTurns(subject: MeasuredServer, bench: Bench, kinds: readonly Be
   for (let turn = 0; turn < TURNS; turn++)
     for (const [i, { path, make }] of kinds.entries()) {
       const bodies = Array.from({ length: count }, (_, at) => bytesOf(make(`object-${turn}-${at}`)));
-      const [ms, cpuMs = 0] = await withCpu(subject, () => timed(() => load(bench.workers, count, (at) => subject.api.must("POST", path, bodies[at]))));
+      const [ms, cpuMs = 0] = await withCpu(subject, () =>
+        timed(() => load(bench.workers, count, (at) => subject.api.must("POST", path, bodies[at]))),
+      );
       const sum = sums[i] as { ms: number; cpuMs: number };
       sum.ms += ms;
       sum.cpuMs += cpuMs;
     }
   const total = count * TURNS;
-  return kinds.map(({ name }, i) => ({ name, unit: "/s", value: (total / (sums[i]?.ms ?? 0)) * 1000, cpuMs: (sums[i]?.cpuMs ?? 0) / total || undefined }));
+  return kinds.map(({ name }, i) => ({
+    name,
+    unit: "/s",
+    value: (total / (sums[i]?.ms ?? 0)) * 1000,
+    cpuMs: (sums[i]?.cpuMs ?? 0) / total || undefined,
+  }));
 }

@@ -14,7 +14,9 @@ const ask = ({ url, ca, token }: Cluster): Promise<void> =>
   new Promise((resolve, reject) => {
     const agent = new https.Agent();
     https
-      .get(`${url}/api/v1/namespaces`, { agent, ca, headers: { authorization: `Bearer ${token}` } }, (response) => response.resume().on("end", resolve))
+      .get(`${url}/api/v1/namespaces`, { agent, ca, headers: { authorization: `Bearer ${token}` } }, (response) =>
+        response.resume().on("end", resolve),
+      )
       .on("error", reject);
   });
 
@@ -38,7 +40,12 @@ async function keepAlive(objects: number, forks: number): Promise<{ readonly eac
     const each = (inUse() - before) / ${forks};
     console.log(JSON.stringify({ each: each / 1e6, all: process.memoryUsage().rss / 1e6, alive: forks.length }));
     process.exit();`;
-  const { stdout } = await promisify(execFile)(process.execPath, ["--expose-gc", "--input-type=module", "--eval", code]);
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    "--expose-gc",
+    "--input-type=module",
+    "--eval",
+    code,
+  ]);
   return JSON.parse(stdout);
 }
 
@@ -50,7 +57,10 @@ export const forks: Measurement = {
     const origin = await startCluster();
     try {
       const maps = origin.client.resource(CONFIG_MAPS);
-      const objects = Array.from({ length: scaled(500, bench) }, (_, i) => ({ metadata: { name: `map-${i}` }, data: { text: "x".repeat(500) } }));
+      const objects = Array.from({ length: scaled(500, bench) }, (_, i) => ({
+        metadata: { name: `map-${i}` },
+        data: { text: "x".repeat(500) },
+      }));
       await Promise.all(objects.map((object) => maps.create("default", object)));
       const timed = async (use: (fork: Cluster) => Promise<unknown>): Promise<number> => {
         const from = performance.now();
@@ -68,7 +78,9 @@ export const forks: Measurement = {
       const count = scaled(100, bench);
       const alive = await keepAlive(objects.length, count);
       return [
-        await several("fork to the first read in the process", count, (fork) => fork.client.resource(CONFIG_MAPS).get("default", "map-0")),
+        await several("fork to the first read in the process", count, (fork) =>
+          fork.client.resource(CONFIG_MAPS).get("default", "map-0"),
+        ),
         await several("fork to the first answer over HTTPS", count, ask),
         await several("fork to 3 ready replicas of a StatefulSet", count, async (fork) => {
           await fork.client.resource(SETS).create("default", statefulSet({ replicas: 3, claims: false }));

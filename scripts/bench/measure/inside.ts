@@ -10,26 +10,36 @@ export const running = (name: string, script: string): BenchDocument => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name },
-  spec: { terminationGracePeriodSeconds: 0, restartPolicy: "Never", containers: [{ name: "main", image: "busybox:1.36", command: ["sh", "-c", script] }] },
+  spec: {
+    terminationGracePeriodSeconds: 0,
+    restartPolicy: "Never",
+    containers: [{ name: "main", image: "busybox:1.36", command: ["sh", "-c", script] }],
+  },
 });
 
 export async function start(api: BenchApi, pods: string, pod: BenchDocument): Promise<void> {
   const { metadata } = await api.json("POST", pods, pod);
-  await api.until(pods, pod.metadata.name, metadata.resourceVersion, ({ status }) => ["Running", "Succeeded"].includes(status?.phase));
+  await api.until(pods, pod.metadata.name, metadata.resourceVersion, ({ status }) =>
+    ["Running", "Succeeded"].includes(status?.phase),
+  );
 }
 
 /** Runs a command in a pod on its own connection, like kubectl; resolves to its output. */
 export function exec({ access }: BenchApi, pod: string, command: readonly string[]): Promise<string> {
   const query = command.map((word) => `command=${encodeURIComponent(word)}`).join("&");
   const { ca, cert, key, token, insecure } = access;
-  const socket = new WebSocket(`${access.url.replace(/^http/, "ws")}${pod}/exec?stdout=1&${query}`, "v5.channel.k8s.io", {
-    ca,
-    cert,
-    key,
-    rejectUnauthorized: !insecure,
-    perMessageDeflate: false,
-    headers: token ? { Authorization: `Bearer ${token}` } : {},
-  });
+  const socket = new WebSocket(
+    `${access.url.replace(/^http/, "ws")}${pod}/exec?stdout=1&${query}`,
+    "v5.channel.k8s.io",
+    {
+      ca,
+      cert,
+      key,
+      rejectUnauthorized: !insecure,
+      perMessageDeflate: false,
+      headers: token ? { Authorization: `Bearer ${token}` } : {},
+    },
+  );
   return new Promise((resolve, reject) => {
     let output = "";
     // the first byte names the channel: 1 is standard output
@@ -57,7 +67,9 @@ export const execs: Measurement = {
             if (output !== "hello\n") throw new Error(`echo said ${JSON.stringify(output)}`);
           }),
         );
-        return [{ name: "exec of echo in a pod", unit: "/s" as const, value: rate, latency, cpuMs: cpuMs && cpuMs / count }];
+        return [
+          { name: "exec of echo in a pod", unit: "/s" as const, value: rate, latency, cpuMs: cpuMs && cpuMs / count },
+        ];
       }),
     ),
 };

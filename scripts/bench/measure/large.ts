@@ -34,7 +34,10 @@ export const idleWatches: Measurement = {
         const agent = new Agent({ rejectUnauthorized: false });
         const open = (): Promise<void> =>
           new Promise((resolve, reject) => {
-            const asked = get(`${url}/api/v1/namespaces/${ns}/configmaps?watch=1`, { agent, headers: { authorization: `Bearer ${token}` } });
+            const asked = get(`${url}/api/v1/namespaces/${ns}/configmaps?watch=1`, {
+              agent,
+              headers: { authorization: `Bearer ${token}` },
+            });
             asked.on("response", (response) => {
               // the connection is closed at the end of the measurement
               response.on("error", () => {}).resume();
@@ -45,7 +48,9 @@ export const idleWatches: Measurement = {
         try {
           await load(bench.workers, count, open);
           const bytes = await settled(rss, bench.scale);
-          return bytes === undefined ? [] : [{ name: `memory with ${count} idle watches`, unit: "MB" as const, value: bytes / 1e6 }];
+          return bytes === undefined
+            ? []
+            : [{ name: `memory with ${count} idle watches`, unit: "MB" as const, value: bytes / 1e6 }];
         } finally {
           agent.destroy();
         }

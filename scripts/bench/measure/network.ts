@@ -3,7 +3,10 @@ import { inNamespace } from "../objects.js";
 import { type Measurement, scaled } from "../types.js";
 import { exec, running, start } from "./inside.js";
 
-/** Requests from one pod to another through a Service, one after the other. Each is a `wget` in a shell, answered by nginx. */
+/**
+ * Requests from one pod to another through a Service, one after the other. Each is a `wget` in a shell, answered by
+ * nginx.
+ */
 export const betweenPods: Measurement = {
   name: "network",
   run: (bench) =>
@@ -13,7 +16,12 @@ export const betweenPods: Measurement = {
         const pods = `/api/v1/namespaces/${ns}/pods`;
         await start(api, pods, running("client", "sleep 100000"));
         const labels = { app: "server" };
-        const service = { apiVersion: "v1", kind: "Service", metadata: { name: "server" }, spec: { selector: labels, ports: [{ port: 80 }] } };
+        const service = {
+          apiVersion: "v1",
+          kind: "Service",
+          metadata: { name: "server" },
+          spec: { selector: labels, ports: [{ port: 80 }] },
+        };
         const { spec } = await api.json("POST", `/api/v1/namespaces/${ns}/services`, service);
         await start(api, pods, {
           apiVersion: "v1",
@@ -33,7 +41,14 @@ export const betweenPods: Measurement = {
         const count = scaled(5000, bench);
         const from = performance.now();
         const [ms, cpuMs] = await withCpu(subject, () => repeat(count).then(() => performance.now() - from));
-        return [{ name: "requests of a pod to another", unit: "/s" as const, value: (count / ms) * 1000, cpuMs: cpuMs && cpuMs / count }];
+        return [
+          {
+            name: "requests of a pod to another",
+            unit: "/s" as const,
+            value: (count / ms) * 1000,
+            cpuMs: cpuMs && cpuMs / count,
+          },
+        ];
       }),
     ),
 };

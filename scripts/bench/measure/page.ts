@@ -47,8 +47,15 @@ export const page: Measurement = {
           await large.goto(url);
           await large.waitForSelector(".group");
           const frames = await framesWhile(large, async () => {
-            await api.must("PATCH", `${path}/web`, { spec: { template: { metadata: { labels: { release: "2" } } } } }, "application/merge-patch+json");
-            await until(api, path, (items) => items.every(({ status }) => status?.updatedReplicas === count && status.readyReplicas === count));
+            await api.must(
+              "PATCH",
+              `${path}/web`,
+              { spec: { template: { metadata: { labels: { release: "2" } } } } },
+              "application/merge-patch+json",
+            );
+            await until(api, path, (items) =>
+              items.every(({ status }) => status?.updatedReplicas === count && status.readyReplicas === count),
+            );
           });
           return [
             { name: "first picture of the page", unit: "ms", value: shown },

@@ -9,17 +9,28 @@ const NAME = "bench-images";
 
 /** Checks all containers of a pod, as most policies do. */
 const SPEC = {
-  matchConstraints: { resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pods"], operations: ["CREATE", "UPDATE"] }] },
+  matchConstraints: {
+    resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pods"], operations: ["CREATE", "UPDATE"] }],
+  },
   variables: [{ name: "images", expression: "object.spec.containers.map(c, c.image)" }],
   validations: [
-    { expression: "variables.images.all(image, !image.endsWith(':latest'))", messageExpression: "'latest is no version: ' + object.metadata.name" },
-    { expression: "object.spec.containers.all(c, !has(c.securityContext) || !has(c.securityContext.privileged))", message: "no privileged containers" },
+    {
+      expression: "variables.images.all(image, !image.endsWith(':latest'))",
+      messageExpression: "'latest is no version: ' + object.metadata.name",
+    },
+    {
+      expression: "object.spec.containers.all(c, !has(c.securityContext) || !has(c.securityContext.privileged))",
+      message: "no privileged containers",
+    },
   ],
 };
 
 async function withPolicy<T>(api: BenchApi, run: () => Promise<T>): Promise<T> {
   await api.must("POST", GROUP, { metadata: { name: NAME }, spec: SPEC });
-  await api.must("POST", BINDINGS, { metadata: { name: NAME }, spec: { policyName: NAME, validationActions: ["Deny"] } });
+  await api.must("POST", BINDINGS, {
+    metadata: { name: NAME },
+    spec: { policyName: NAME, validationActions: ["Deny"] },
+  });
   try {
     return await run();
   } finally {
@@ -37,7 +48,8 @@ export const policies: Measurement = {
         const count = scaled(500, bench);
         let made = 0;
         const create = async (): Promise<number> => {
-          const one = (): Promise<unknown> => subject.api.must("POST", `/api/v1/namespaces/${ns}/pods?dryRun=All`, pod(`policies-${made++}`));
+          const one = (): Promise<unknown> =>
+            subject.api.must("POST", `/api/v1/namespaces/${ns}/pods?dryRun=All`, pod(`policies-${made++}`));
           const [{ rate }, cpuMs] = await withCpu(subject, () => load(bench.workers, count, one));
           // for a few creations, the processor time is too short for its unit
           return cpuMs || (count / rate) * 1000;

@@ -1,7 +1,7 @@
 import { bytesOf } from "../api.js";
 import { load, median, withCpu } from "../load.js";
 import { configMap, inNamespace, pod } from "../objects.js";
-import { type Bench, type Figure, type Measurement, type MeasuredServer, scaled } from "../types.js";
+import { type Bench, type Figure, type MeasuredServer, type Measurement, scaled } from "../types.js";
 
 const PATCH = Buffer.from(JSON.stringify({ metadata: { labels: { patched: "yes" } } }));
 const LISTS = 5;
@@ -22,21 +22,42 @@ export const requests: Measurement = {
     const figures = await bench.withSubject((subject) =>
       inNamespace(subject.api, "requests", async (ns) => {
         const base = `/api/v1/namespaces/${ns}`;
-        return steps(subject, { pods: `${base}/pods`, configMaps: `${base}/configmaps`, list: `${base}/pods` }, count, bench, true);
+        return steps(
+          subject,
+          { pods: `${base}/pods`, configMaps: `${base}/configmaps`, list: `${base}/pods` },
+          count,
+          bench,
+          true,
+        );
       }),
     );
     const ceiling = await bench.ceiling?.();
     if (!ceiling) return figures;
     try {
-      const bare = await steps(ceiling, { pods: "/pods", configMaps: "/configmaps", list: "/pods/" }, count, bench, false);
-      return figures.map((figure) => ({ ...figure, ceiling: bare.find((b) => b.name === figure.name)?.value ?? undefined }));
+      const bare = await steps(
+        ceiling,
+        { pods: "/pods", configMaps: "/configmaps", list: "/pods/" },
+        count,
+        bench,
+        false,
+      );
+      return figures.map((figure) => ({
+        ...figure,
+        ceiling: bare.find((b) => b.name === figure.name)?.value ?? undefined,
+      }));
     } finally {
       await ceiling.stop();
     }
   },
 };
 
-async function steps(subject: MeasuredServer, paths: Paths, count: number, { workers, scale }: Bench, real: boolean): Promise<Figure[]> {
+async function steps(
+  subject: MeasuredServer,
+  paths: Paths,
+  count: number,
+  { workers, scale }: Bench,
+  real: boolean,
+): Promise<Figure[]> {
   const { api } = subject;
   const rate = async (name: string, total: number, one: (index: number) => Promise<unknown>): Promise<void> => {
     const [{ rate: value, latency }, cpu] = await withCpu(subject, () => load(workers, total, one));
@@ -51,7 +72,8 @@ async function steps(subject: MeasuredServer, paths: Paths, count: number, { wor
   const maps = names.map((name) => bytesOf(configMap(name)));
   if (real) stored = await api.must("POST", `${paths.pods}?dryRun=All`, bodies[0]);
   else stored = Buffer.concat([stored, Buffer.alloc(Math.max(0, CEILING_POD_BYTES - stored.length), 0x20)]);
-  const create = (i: number): Promise<Buffer> => (real ? api.must("POST", paths.pods, bodies[i]) : api.must("PUT", at(i), stored));
+  const create = (i: number): Promise<Buffer> =>
+    real ? api.must("POST", paths.pods, bodies[i]) : api.must("PUT", at(i), stored);
   const createMap = (i: number): Promise<Buffer> =>
     real ? api.must("POST", paths.configMaps, maps[i]) : api.must("PUT", `${paths.configMaps}/${names[i]}`, maps[i]);
   await rate("create pods", count, create);
@@ -65,7 +87,13 @@ async function steps(subject: MeasuredServer, paths: Paths, count: number, { wor
       lists.push(performance.now() - from);
     }
   });
-  figures.push({ name: `list 2,000 pods${scale === 1 ? "" : ` (x ${scale})`}`, unit: "ms", value: median(lists), runs: lists, cpuMs: cpu && cpu / LISTS });
+  figures.push({
+    name: `list 2,000 pods${scale === 1 ? "" : ` (x ${scale})`}`,
+    unit: "ms",
+    value: median(lists),
+    runs: lists,
+    cpuMs: cpu && cpu / LISTS,
+  });
   await rate("patch pods", count, (i) => api.must("PATCH", at(i), PATCH, "application/strategic-merge-patch+json"));
   const apply = (i: number): Promise<Buffer> => {
     const path = `${paths.configMaps}/applied-${i}`;

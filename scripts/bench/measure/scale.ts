@@ -1,15 +1,21 @@
 import { rm } from "node:fs/promises";
-import { BenchApi, byLine, type BenchDocument } from "../api.js";
+import { BenchApi, type BenchDocument, byLine } from "../api.js";
 import { latencyOf } from "../load.js";
 import { deploymentOf, madeNamespace, serviceOf, statefulSet } from "../objects.js";
 import { type BenchServer, cpuOf, pause, rssOf } from "../server.js";
 import { type Bench, type Figure, type MeasuredServer, type Measurement, scaled } from "../types.js";
 import { settled } from "./statefulset.js";
 
-/** Kubernetes is tested with 30 pods a node, up to 5,000 nodes and 150,000 pods: https://kubernetes.io/docs/setup/best-practices/cluster-large/ */
+/**
+ * Kubernetes is tested with 30 pods a node, up to 5,000 nodes and 150,000 pods:
+ * https://kubernetes.io/docs/setup/best-practices/cluster-large/
+ */
 const SIZES = [1500, 15_000, 150_000];
 const PODS_A_NODE = 30;
-/** The pods of a Deployment or StatefulSet, and the number of those in a namespace. One of them is a StatefulSet with volumes. */
+/**
+ * The pods of a Deployment or StatefulSet, and the number of those in a namespace. One of them is a StatefulSet with
+ * volumes.
+ */
 const REPLICAS = 30;
 const OWNERS = 10;
 /** The number of namespaces that are filled at a time. */
@@ -58,7 +64,9 @@ async function allReady(api: BenchApi, collection: string, count: number): Promi
 async function fill({ api, hasVolumes }: GrowingCluster, namespace: string, pods: number): Promise<void> {
   await madeNamespace(api, namespace);
   const owners = Math.ceil(pods / REPLICAS);
-  const [deployments, sets] = ["deployments", "statefulsets"].map((resource) => `/apis/apps/v1/namespaces/${namespace}/${resource}`);
+  const [deployments, sets] = ["deployments", "statefulsets"].map(
+    (resource) => `/apis/apps/v1/namespaces/${namespace}/${resource}`,
+  );
   const ready = [allReady(api, sets, 1), ...(owners > 1 ? [allReady(api, deployments, owners - 1)] : [])];
   for (let i = 0; i < owners; i++) {
     const name = `app-${i}`;
@@ -78,7 +86,11 @@ interface Looks {
 }
 
 const figuresOf = (when: string, { tables, lists, events }: Looks): Figure[] =>
-  Object.entries({ "kubectl's table of 300 pods": tables, "the same pods as JSON": lists, "a change until its watch event": events }).map(([what, times]) => ({
+  Object.entries({
+    "kubectl's table of 300 pods": tables,
+    "the same pods as JSON": lists,
+    "a change until its watch event": events,
+  }).map(([what, times]) => ({
     name: `  ${when}, ${what}`,
     unit: "ms",
     value: latencyOf(times).p50,
@@ -92,7 +104,13 @@ async function timed(times: number[], run: () => Promise<unknown>): Promise<void
 }
 
 /** Reads a namespace, and changes an object with this name that is watched, again and again until `isOver`. */
-async function look(api: BenchApi, namespace: string, name: string, isOver: (looks: number) => boolean, pauseMs: number): Promise<Looks> {
+async function look(
+  api: BenchApi,
+  namespace: string,
+  name: string,
+  isOver: (looks: number) => boolean,
+  pauseMs: number,
+): Promise<Looks> {
   const maps = `/api/v1/namespaces/${namespace}/configmaps`;
   const made = await api.json("POST", maps, { apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
   let seen = (): void => {};
@@ -109,7 +127,9 @@ async function look(api: BenchApi, namespace: string, name: string, isOver: (loo
       seen = resolve;
     });
     const change = { data: { at: String(looks.events.length) } };
-    await timed(looks.events, () => Promise.all([event, api.must("PATCH", `${maps}/${name}`, change, "application/merge-patch+json")]));
+    await timed(looks.events, () =>
+      Promise.all([event, api.must("PATCH", `${maps}/${name}`, change, "application/merge-patch+json")]),
+    );
     await pause(pauseMs);
   } while (!isOver(looks.events.length));
   stop();
@@ -177,15 +197,21 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
   }
 }
 
-const looksAt = ({ pid }: BenchServer): Pick<MeasuredServer, "cpu" | "rss"> => ({ cpu: () => cpuOf(pid), rss: () => rssOf(pid) });
+const looksAt = ({ pid }: BenchServer): Pick<MeasuredServer, "cpu" | "rss"> => ({
+  cpu: () => cpuOf(pid),
+  rss: () => rssOf(pid),
+});
 
-const spentOf = (seconds: number | undefined): Pick<Figure, "cpuMs"> => (seconds === undefined ? {} : { cpuMs: seconds * 1000 });
+const spentOf = (seconds: number | undefined): Pick<Figure, "cpuMs"> =>
+  seconds === undefined ? {} : { cpuMs: seconds * 1000 };
 
 /** Resolves when controllers, scheduler and kubelets have brought up a new pod. */
 async function scheduled({ access }: BenchServer): Promise<void> {
   const api = new BenchApi(access);
   const deployments = "/apis/apps/v1/namespaces/default/deployments";
-  await Promise.all([allReady(api, deployments, 1), api.must("POST", deployments, deploymentOf("new", 1))]).finally(() => api.close());
+  await Promise.all([allReady(api, deployments, 1), api.must("POST", deployments, deploymentOf("new", 1))]).finally(
+    () => api.close(),
+  );
 }
 
 async function measured({ start, scale, withSubject }: Bench, pods: number): Promise<Figure[]> {
@@ -202,13 +228,26 @@ async function measured({ start, scale, withSubject }: Bench, pods: number): Pro
         return first.stop();
       });
     const second = await start(nodes, first.state).catch((error: Error) => error);
-    if (second instanceof Error) return [...figures, { name: "  started again, to the first answer", unit: "ms", value: null, note: second.message }];
+    if (second instanceof Error)
+      return [
+        ...figures,
+        { name: "  started again, to the first answer", unit: "ms", value: null, note: second.message },
+      ];
     try {
       const from = performance.now();
       const spent = await cpuOf(second.pid);
-      figures.push({ name: "  started again, to the first answer", unit: "ms", value: second.startMs, ...spentOf(spent) });
+      figures.push({
+        name: "  started again, to the first answer",
+        unit: "ms",
+        value: second.startMs,
+        ...spentOf(spent),
+      });
       await scheduled(second);
-      figures.push({ name: "  started again, until a new pod runs", unit: "ms", value: second.startMs + performance.now() - from });
+      figures.push({
+        name: "  started again, until a new pod runs",
+        unit: "ms",
+        value: second.startMs + performance.now() - from,
+      });
       await rest(looksAt(second));
       figures.push({
         name: "  started again, until it rests",
@@ -226,13 +265,17 @@ async function measured({ start, scale, withSubject }: Bench, pods: number): Pro
   }
 }
 
-/** Clusters of several sizes, up to the largest that Kubernetes supports: what a pod costs in each, and how quick the API stays meanwhile. */
+/**
+ * Clusters of several sizes, up to the largest that Kubernetes supports: what a pod costs in each, and how quick the
+ * API stays meanwhile.
+ */
 export const scales: Measurement = {
   name: "scale",
   isLong: true,
   async run(bench) {
     const figures: Figure[] = [];
-    for (const pods of bench.pods ?? SIZES.map((size) => scaled(size, bench))) figures.push(...(await measured(bench, pods)));
+    for (const pods of bench.pods ?? SIZES.map((size) => scaled(size, bench)))
+      figures.push(...(await measured(bench, pods)));
     return figures;
   },
 };

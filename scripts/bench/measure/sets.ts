@@ -14,10 +14,16 @@ const NODES = 6;
 const replicasOf = (bench: Bench): number => Math.min(REPLICAS, scaled(SETS * REPLICAS, bench));
 
 /** Creates StatefulSets with their services at once; resolves when all their pods are ready. */
-async function ready(api: BenchApi, namespace: string, { names, replicas }: { readonly names: readonly string[]; readonly replicas: number }): Promise<void> {
+async function ready(
+  api: BenchApi,
+  namespace: string,
+  { names, replicas }: { readonly names: readonly string[]; readonly replicas: number },
+): Promise<void> {
   const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
   const { metadata } = await api.json("GET", sets);
-  const all = names.map((name) => api.until(sets, name, metadata.resourceVersion, (object) => object.status?.readyReplicas === replicas));
+  const all = names.map((name) =>
+    api.until(sets, name, metadata.resourceVersion, (object) => object.status?.readyReplicas === replicas),
+  );
   for (const one of all) one.catch(() => {});
   for (const name of names) {
     await api.must("POST", `/api/v1/namespaces/${namespace}/services`, serviceOf(name));

@@ -3,19 +3,24 @@ import path from "node:path";
 import type { BenchApi } from "../api.js";
 import { inNamespace } from "../objects.js";
 import { pause } from "../server.js";
-import type { Figure, Measurement, MeasuredServer } from "../types.js";
+import type { Figure, MeasuredServer, Measurement } from "../types.js";
 import { REQUESTS, simulateUser } from "../user.js";
 import { settled } from "./statefulset.js";
 
 /** The number of users: in two hours, they send as many requests as eight users with twelve a second. */
 const USERS = 8;
 const SAMPLES = 24;
-/** How long the server rests afterwards: as long as it worked, but at most until it has compacted twice, because only then are all deleted objects gone. */
+/**
+ * How long the server rests afterwards: as long as it worked, but at most until it has compacted twice, because only
+ * then are all deleted objects gone.
+ */
 const REST_MINUTES = 11;
 
 /** Lets the users work, each in a namespace that is deleted at the end. */
 const work = (api: BenchApi, isOver: () => boolean): Promise<number[]> =>
-  Promise.all(Array.from({ length: USERS }, (_, i) => inNamespace(api, `soak-${i}`, (ns) => simulateUser(api, ns, isOver))));
+  Promise.all(
+    Array.from({ length: USERS }, (_, i) => inNamespace(api, `soak-${i}`, (ns) => simulateUser(api, ns, isOver))),
+  );
 
 interface Taken {
   readonly memory: number;
@@ -38,7 +43,10 @@ async function sizeOf(folder: string): Promise<number> {
   return sizes.reduce((a, b) => a + b, 0);
 }
 
-/** Simulates a long day: users come, work and leave, and their objects must not leave anything behind. With `--minutes 120` it is the soak test. */
+/**
+ * Simulates a long day: users come, work and leave, and their objects must not leave anything behind. With
+ * `--minutes 120` it is the soak test.
+ */
 export const soak: Measurement = {
   name: "soak",
   run: (bench) =>
@@ -72,6 +80,9 @@ export const soak: Measurement = {
         note: `${value.toFixed(0)} MB against ${was.toFixed(0)} MB; ${note}`,
         ...(runs ? { runs } : {}),
       });
-      return [figure("memory after a long day", after.memory, before.memory, samples), figure("state folder after a long day", after.disk, before.disk)];
+      return [
+        figure("memory after a long day", after.memory, before.memory, samples),
+        figure("state folder after a long day", after.disk, before.disk),
+      ];
     }),
 };

@@ -4,13 +4,21 @@ import { headlessService, inNamespace, statefulSet } from "../objects.js";
 import { pause, REST_MS } from "../server.js";
 import { type Figure, type Measurement, scaled } from "../types.js";
 
-/** Creates a service and a StatefulSet. Returns the milliseconds from the answer to the set's creation until readyReplicas is `replicas`. */
+/**
+ * Creates a service and a StatefulSet. Returns the milliseconds from the answer to the set's creation until
+ * readyReplicas is `replicas`.
+ */
 async function toReady(api: BenchApi, set: BenchDocument, namespace: string): Promise<number> {
   await api.must("POST", `/api/v1/namespaces/${namespace}/services`, headlessService);
   const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
   // the watch is opened before the set is created, so that opening it is not measured
   const { metadata } = await api.json("GET", sets);
-  const ready = api.until(sets, "web", metadata.resourceVersion, (object) => object.status?.readyReplicas === set.spec.replicas);
+  const ready = api.until(
+    sets,
+    "web",
+    metadata.resourceVersion,
+    (object) => object.status?.readyReplicas === set.spec.replicas,
+  );
   ready.catch(() => {});
   await pause(50);
   await api.must("POST", sets, set);
@@ -25,8 +33,12 @@ export const corrected: Measurement = {
     bench.withSubject(async ({ api }) => {
       const times: number[] = [];
       for (let i = 0; i < bench.runs; i++)
-        times.push(await inNamespace(api, "corrected", (ns) => toReady(api, statefulSet({ replicas: 3, claims: true }), ns)));
-      return [{ name: "corrected manifest to readyReplicas 3", unit: "ms" as const, value: median(times), runs: times }];
+        times.push(
+          await inNamespace(api, "corrected", (ns) => toReady(api, statefulSet({ replicas: 3, claims: true }), ns)),
+        );
+      return [
+        { name: "corrected manifest to readyReplicas 3", unit: "ms" as const, value: median(times), runs: times },
+      ];
     }),
 };
 
@@ -38,8 +50,16 @@ const sized = (name: string, title: string, full: number, policy: "OrderedReady"
       const replicas = scaled(full, bench);
       return inNamespace(api, name, async (ns) => {
         const figures: Figure[] = [];
-        const [value, cpuMs] = await withCpu(subject, () => toReady(api, statefulSet({ replicas, policy, claims: false }), ns));
-        figures.push({ name: `${title} to ready`, unit: "ms", value, cpuMs, ...(replicas === full ? {} : { note: `${replicas} replicas` }) });
+        const [value, cpuMs] = await withCpu(subject, () =>
+          toReady(api, statefulSet({ replicas, policy, claims: false }), ns),
+        );
+        figures.push({
+          name: `${title} to ready`,
+          unit: "ms",
+          value,
+          cpuMs,
+          ...(replicas === full ? {} : { note: `${replicas} replicas` }),
+        });
         const memory = full >= 1000 ? await settled(rss, bench.scale) : undefined;
         if (memory) figures.push({ name: `memory with ${replicas} pods`, unit: "MB", value: memory / 1e6 });
         return figures;

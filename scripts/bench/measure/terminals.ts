@@ -24,7 +24,9 @@ interface TypedTimes {
 /** A learner's terminal, as the page opens it, with its first prompt. Error: the class has no terminals. */
 async function openTerminal(link: string) {
   const { origin, hash } = new URL(link);
-  const socket = new WebSocket(`${origin.replace("http", "ws")}/terminal`, [SOCKET_PROTOCOL, hash.slice(1)], { origin });
+  const socket = new WebSocket(`${origin.replace("http", "ws")}/terminal`, [SOCKET_PROTOCOL, hash.slice(1)], {
+    origin,
+  });
   const say = (said: TerminalMessage): void => socket.send(JSON.stringify(said));
   let hear = (_: string): void => {};
   socket.on("message", (data) => {
@@ -85,7 +87,8 @@ export const terminals: Measurement = {
       const links = (await readFile(path.join(folder, "links.txt"), "utf8")).match(/http\S+/g) ?? [];
       const times: TypedTimes = { keys: [], commands: [] };
       const cycle = LINE.length * KEY_MS + READ_MS;
-      const all = () => Promise.all(links.map((link, i) => work(link, (i * cycle) / learners, scaled(SECONDS * 1000, bench), times)));
+      const all = () =>
+        Promise.all(links.map((link, i) => work(link, (i * cycle) / learners, scaled(SECONDS * 1000, bench), times)));
       const [, cpu] = await withCpu({ cpu: () => cpuOf(pid) }, all);
       const rss = await rssOf(pid);
       const [keys, commands] = [latencyOf(times.keys), latencyOf(times.commands)];

@@ -50,14 +50,23 @@ export const tests: Measurement = {
       const one = testFile(library, Math.ceil(count / files));
       for (let i = 0; i < files; i++) await writeFile(path.join(folder, `${i}.test.mjs`), one);
       // Vitest does not transform packages in node_modules either
-      const test = { globals: true, maxWorkers: files, execArgv: ["--expose-gc"], server: { deps: { external: [path.dirname(path.dirname(library))] } } };
+      const test = {
+        globals: true,
+        maxWorkers: files,
+        execArgv: ["--expose-gc"],
+        server: { deps: { external: [path.dirname(path.dirname(library))] } },
+      };
       await writeFile(path.join(folder, "vitest.config.mjs"), `export default ${JSON.stringify({ test })};`);
-      const vitest = path.join(path.dirname(createRequire(import.meta.url).resolve("vitest/package.json")), "vitest.mjs");
+      const vitest = path.join(
+        path.dirname(createRequire(import.meta.url).resolve("vitest/package.json")),
+        "vitest.mjs",
+      );
       const from = performance.now();
       await promisify(execFile)(process.execPath, [vitest, "run", "--root", folder], { cwd: folder });
       const value = performance.now() - from;
       const told: { readonly before: number; readonly after: number; readonly cpuMs: number }[] = [];
-      for (const name of await readdir(folder)) if (name.endsWith(".test.mjs.json")) told.push(JSON.parse(await readFile(path.join(folder, name), "utf8")));
+      for (const name of await readdir(folder))
+        if (name.endsWith(".test.mjs.json")) told.push(JSON.parse(await readFile(path.join(folder, name), "utf8")));
       return [
         {
           name: `${count} Vitest tests, each with 3 ready replicas in a fork of its own`,
@@ -69,7 +78,9 @@ export const tests: Measurement = {
           name: `memory in use after them, against that after the first ${WARM}`,
           unit: "%",
           value: 100 * Math.max(...told.map(({ before, after }) => after / before)),
-          note: told.map(({ before, after }) => `${(after / 1e6).toFixed(1)} MB against ${(before / 1e6).toFixed(1)} MB`).join(", "),
+          note: told
+            .map(({ before, after }) => `${(after / 1e6).toFixed(1)} MB against ${(before / 1e6).toFixed(1)} MB`)
+            .join(", "),
         },
       ];
     } finally {

@@ -25,7 +25,10 @@ export const watch: Measurement = {
         let limit: NodeJS.Timeout | undefined;
         const all = new Promise<void>((resolve, reject) => {
           complete = resolve;
-          limit = setTimeout(() => reject(new Error(`${delivered} of ${expected} events came in ${LIMIT_MS / 1000} s`)), LIMIT_MS);
+          limit = setTimeout(
+            () => reject(new Error(`${delivered} of ${expected} events came in ${LIMIT_MS / 1000} s`)),
+            LIMIT_MS,
+          );
         });
         // each event is a line, and counting line ends is the fastest way
         const count = (chunk: Buffer): void => {
@@ -36,7 +39,9 @@ export const watch: Measurement = {
         const stops = await Promise.all(Array.from({ length: watchers }, () => api.stream(`${path}?${query}`, count)));
         try {
           const from = performance.now();
-          const [, cpu] = await withCpu(subject, () => Promise.all([load(bench.workers, writes, (i) => api.must("POST", path, bodies[i])), all]));
+          const [, cpu] = await withCpu(subject, () =>
+            Promise.all([load(bench.workers, writes, (i) => api.must("POST", path, bodies[i])), all]),
+          );
           const seconds = (performance.now() - from) / 1000;
           return [
             {

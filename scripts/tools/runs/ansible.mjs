@@ -8,6 +8,7 @@ export default {
   title: "Ansible",
   does: "The collection kubernetes.core, with the official Python client: it applies and waits, scales, copies a file into a pod, runs a command, reads a log, and drains a node. A second apply changes nothing.",
   needs: ["ansible-playbook", "ansible-galaxy"],
-  version: async (desk) => `kubernetes.core ${versionIn(/kubernetes\.core .*/.exec(await desk.run("ansible-galaxy collection list kubernetes.core"))[0])}`,
+  version: async (desk) =>
+    `kubernetes.core ${versionIn(/kubernetes\.core .*/.exec(await desk.run("ansible-galaxy collection list kubernetes.core"))[0])}`,
   round: async (desk) => must(await desk.run(`ansible-playbook ${PLAYBOOK} -e manifest=${EXAMPLE}`), /failed=0/),
 };

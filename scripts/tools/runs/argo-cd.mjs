@@ -3,7 +3,10 @@ import { must, until } from "../desk.mjs";
 import { object, versionIn } from "../objects.mjs";
 import { openRepository } from "../repository.mjs";
 
-const PARTS = { "deployment/argocd-repo-server": "argocd-repo-server", "statefulset/argocd-application-controller": "argocd-application-controller" };
+const PARTS = {
+  "deployment/argocd-repo-server": "argocd-repo-server",
+  "statefulset/argocd-application-controller": "argocd-application-controller",
+};
 
 export default {
   title: "Argo CD",
@@ -24,14 +27,21 @@ export default {
     for (const [workload, name] of Object.entries(PARTS)) {
       // the program is each of its parts, by the name under which it is started
       symlinkSync((await desk.run("which argocd")).trim(), desk.file(name));
-      await (await desk.operator("argocd", workload, desk.file(name), { env: { ARGOCD_GPG_ENABLED: "false" } })).ready();
+      await (
+        await desk.operator("argocd", workload, desk.file(name), { env: { ARGOCD_GPG_ENABLED: "false" } })
+      ).ready();
     }
     const [source, destination] = [
       { repoURL: repository.url, path: "web" },
       { server: "https://kubernetes.default.svc", namespace: "default" },
     ];
     await desk.apply([
-      object("argoproj.io/v1alpha1", "AppProject", { name: "default", namespace: "argocd" }, { spec: { sourceRepos: ["*"], destinations: [destination] } }),
+      object(
+        "argoproj.io/v1alpha1",
+        "AppProject",
+        { name: "default", namespace: "argocd" },
+        { spec: { sourceRepos: ["*"], destinations: [destination] } },
+      ),
       object(
         "argoproj.io/v1alpha1",
         "Application",

@@ -3,22 +3,38 @@ import { must, until } from "../desk.mjs";
 import { object, versionIn } from "../objects.mjs";
 
 const custom = (kind, name, spec) => object("cert-manager.io/v1", kind, name, { spec });
-const PARTS = { "cert-manager": "controller", "cert-manager-webhook": "webhook", "cert-manager-cainjector": "cainjector" };
+const PARTS = {
+  "cert-manager": "controller",
+  "cert-manager-webhook": "webhook",
+  "cert-manager-cainjector": "cainjector",
+};
 
 export default {
   title: "cert-manager",
   does: "Its chart, and `mockube run` for its three programs. It issues a certificate from its own authority, issues it again after its Secret is deleted, and makes one for an Ingress. Its webhook refuses a wrong one.",
   needs: ["helm", "charts/cert-manager", ...Object.values(PARTS).map((part) => `cert-manager-${part}`)],
-  version: async (desk) => versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/cert-manager")}`))[0]),
+  version: async (desk) =>
+    versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/cert-manager")}`))[0]),
 
   async prepare(desk) {
-    await desk.run(`helm install cert-manager ${desk.given("charts/cert-manager")} -n cert-manager --create-namespace --set crds.enabled=true --wait`);
-    const parts = await Promise.all(Object.entries(PARTS).map(([name, part]) => desk.operator("cert-manager", `deployment/${name}`, `cert-manager-${part}`)));
+    await desk.run(
+      `helm install cert-manager ${desk.given("charts/cert-manager")} -n cert-manager --create-namespace --set crds.enabled=true --wait`,
+    );
+    const parts = await Promise.all(
+      Object.entries(PARTS).map(([name, part]) =>
+        desk.operator("cert-manager", `deployment/${name}`, `cert-manager-${part}`),
+      ),
+    );
     await Promise.all(parts.map(({ ready }) => ready()));
     await until(() =>
       desk.apply([
         custom("ClusterIssuer", "self", { selfSigned: {} }),
-        custom("Certificate", "authority", { isCA: true, commonName: "shop", secretName: "authority", issuerRef: { name: "self", kind: "ClusterIssuer" } }),
+        custom("Certificate", "authority", {
+          isCA: true,
+          commonName: "shop",
+          secretName: "authority",
+          issuerRef: { name: "self", kind: "ClusterIssuer" },
+        }),
         custom("Issuer", "shop", { ca: { secretName: "authority" } }),
       ]),
     );
@@ -30,10 +46,13 @@ export default {
       const pem = await desk.shows(`kubectl get secret ${secret} -o jsonpath={.data.tls\\.crt}`, /./);
       return new X509Certificate(Buffer.from(pem, "base64"));
     };
-    await desk.apply(custom("Certificate", name, { secretName: name, dnsNames: [`${name}.example.com`], issuerRef: { name: "shop" } }));
+    await desk.apply(
+      custom("Certificate", name, { secretName: name, dnsNames: [`${name}.example.com`], issuerRef: { name: "shop" } }),
+    );
     await desk.run(`kubectl wait certificate/${name} --for=condition=Ready --timeout=280s`);
     const first = await issued(name);
-    if (!first.checkHost(`${name}.example.com`) || !first.verify((await issued("authority")).publicKey)) throw new Error("the certificate is not valid");
+    if (!first.checkHost(`${name}.example.com`) || !first.verify((await issued("authority")).publicKey))
+      throw new Error("the certificate is not valid");
     await desk.run(`kubectl delete secret ${name}`);
     if ((await issued(name)).serialNumber === first.serialNumber) throw new Error("the certificate is the old one");
 
@@ -41,9 +60,13 @@ export default {
       tls: [{ hosts: ["shop.example.com"], secretName: `ingress-${round}` }],
       defaultBackend: { service: { name: "shop", port: { number: 80 } } },
     };
-    await desk.apply(object("networking.k8s.io/v1", "Ingress", { name, annotations: { "cert-manager.io/issuer": "shop" } }, { spec }));
+    await desk.apply(
+      object("networking.k8s.io/v1", "Ingress", { name, annotations: { "cert-manager.io/issuer": "shop" } }, { spec }),
+    );
     must((await issued(`ingress-${round}`)).subjectAltName, /shop\.example\.com/);
-    await desk.apply(custom("Certificate", "wrong", { secretName: "wrong", issuerRef: { name: "shop" } }), { fails: /webhook.cert-manager.io" denied/ });
+    await desk.apply(custom("Certificate", "wrong", { secretName: "wrong", issuerRef: { name: "shop" } }), {
+      fails: /webhook.cert-manager.io" denied/,
+    });
     await desk.run(`kubectl delete ingress/${name} certificate/${name} --cascade=foreground`);
     await desk.run(`kubectl get certificate ingress-${round}`, { fails: /NotFound/ });
   },

@@ -8,16 +8,23 @@ export default {
   title: "Flux",
   does: "`mockube run` for its source and kustomize controllers, behind its NetworkPolicies. It synchronises `examples/statefulset` from a repository on loopback, follows a commit, and repairs drift.",
   needs: ["git", "manifests/flux.yaml", "source-controller", "kustomize-controller"],
-  version: async (desk) => `controllers ${versionIn(/image: .*source-controller.*/.exec(readFileSync(desk.given("manifests/flux.yaml"), "utf8"))[0])}`,
+  version: async (desk) =>
+    `controllers ${versionIn(/image: .*source-controller.*/.exec(readFileSync(desk.given("manifests/flux.yaml"), "utf8"))[0])}`,
 
   async prepare(desk) {
     const repository = await openRepository(desk);
     await desk.run(`kubectl apply --server-side -f ${desk.given("manifests/flux.yaml")}`);
-    const parts = await Promise.all(["source-controller", "kustomize-controller"].map((name) => desk.operator("flux-system", `deployment/${name}`, name)));
+    const parts = await Promise.all(
+      ["source-controller", "kustomize-controller"].map((name) =>
+        desk.operator("flux-system", `deployment/${name}`, name),
+      ),
+    );
     await Promise.all(parts.map(({ ready }) => ready()));
     const sourceRef = { kind: "GitRepository", name: "shop" };
     await desk.apply([
-      object("source.toolkit.fluxcd.io/v1", "GitRepository", metadata, { spec: { url: repository.url, ref: { branch: "main" }, interval: "10s" } }),
+      object("source.toolkit.fluxcd.io/v1", "GitRepository", metadata, {
+        spec: { url: repository.url, ref: { branch: "main" }, interval: "10s" },
+      }),
       object("kustomize.toolkit.fluxcd.io/v1", "Kustomization", metadata, {
         spec: { sourceRef, path: "web", targetNamespace: "default", interval: "15s", prune: true, wait: true },
       }),
@@ -29,7 +36,10 @@ export default {
     const replicas = 2 + (round % 3);
     const revision = await commit(replicas);
     const isWhole = () => desk.shows("kubectl get statefulset web", new RegExp(` ${replicas}/${replicas} `));
-    await desk.shows("kubectl get kustomization shop -n flux-system", new RegExp(`True +Applied revision: main@sha1:${revision}`));
+    await desk.shows(
+      "kubectl get kustomization shop -n flux-system",
+      new RegExp(`True +Applied revision: main@sha1:${revision}`),
+    );
     await isWhole();
     await desk.run("kubectl scale statefulset web --replicas=1");
     await desk.run("kubectl delete service nginx");

@@ -8,7 +8,12 @@ violation[{"msg": msg}] {
 }`;
 const TEMPLATE = object("templates.gatekeeper.sh/v1", "ConstraintTemplate", "labelled", {
   spec: {
-    crd: { spec: { names: { kind: "Labelled" }, validation: { openAPIV3Schema: { type: "object", properties: { label: { type: "string" } } } } } },
+    crd: {
+      spec: {
+        names: { kind: "Labelled" },
+        validation: { openAPIV3Schema: { type: "object", properties: { label: { type: "string" } } } },
+      },
+    },
     targets: [{ target: "admission.k8s.gatekeeper.sh", rego: REGO }],
   },
 });
@@ -18,7 +23,8 @@ export default {
   title: "Gatekeeper",
   does: "Its chart, and `mockube run` for its webhook (three replicas) and its audit. A constraint in Rego refuses a pod, the audit finds an older one, and a mutation adds an annotation.",
   needs: ["helm", "charts/gatekeeper", "gatekeeper"],
-  version: async (desk) => versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/gatekeeper")}`))[0]),
+  version: async (desk) =>
+    versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/gatekeeper")}`))[0]),
 
   async prepare(desk) {
     // the chart's last hook waits until the webhook answers
@@ -26,23 +32,38 @@ export default {
       "helm",
       `helm install gatekeeper ${desk.given("charts/gatekeeper")} -n gatekeeper-system --create-namespace --set auditInterval=15`,
     );
-    await until(() => desk.run("kubectl get -n gatekeeper-system deployment/gatekeeper-controller-manager deployment/gatekeeper-audit"));
+    await until(() =>
+      desk.run("kubectl get -n gatekeeper-system deployment/gatekeeper-controller-manager deployment/gatekeeper-audit"),
+    );
     const parts = await Promise.all(
-      ["controller-manager", "audit"].map((part) => desk.operator("gatekeeper-system", `deployment/gatekeeper-${part}`, "gatekeeper")),
+      ["controller-manager", "audit"].map((part) =>
+        desk.operator("gatekeeper-system", `deployment/gatekeeper-${part}`, "gatekeeper"),
+      ),
     );
     await Promise.all(parts.map(({ ready }) => ready()));
     await helm.ended;
     must(helm.output, /STATUS: deployed/);
     await helm.stop();
-    const mutation = { match: { ...match, scope: "Namespaced" }, location: "metadata.annotations.seen", parameters: { assign: { value: "by-gatekeeper" } } };
-    await until(() => desk.apply([TEMPLATE, object("mutations.gatekeeper.sh/v1", "AssignMetadata", "seen", { spec: mutation })]));
+    const mutation = {
+      match: { ...match, scope: "Namespaced" },
+      location: "metadata.annotations.seen",
+      parameters: { assign: { value: "by-gatekeeper" } },
+    };
+    await until(() =>
+      desk.apply([TEMPLATE, object("mutations.gatekeeper.sh/v1", "AssignMetadata", "seen", { spec: mutation })]),
+    );
   },
 
   async round(desk, round) {
     const label = `team-${round}`;
     await until(() => desk.apply(pod(`older-${round}`)));
-    await until(() => desk.apply(object("constraints.gatekeeper.sh/v1beta1", "Labelled", "team", { spec: { match, parameters: { label } } })));
-    const tryOut = (one, fails) => desk.run("kubectl create --dry-run=server -o yaml -f -", { input: JSON.stringify(one), fails });
+    await until(() =>
+      desk.apply(
+        object("constraints.gatekeeper.sh/v1beta1", "Labelled", "team", { spec: { match, parameters: { label } } }),
+      ),
+    );
+    const tryOut = (one, fails) =>
+      desk.run("kubectl create --dry-run=server -o yaml -f -", { input: JSON.stringify(one), fails });
     await until(() => tryOut(pod("nameless"), new RegExp(`${label} is missing`)));
     must(await tryOut(pod({ name: "named", labels: { [label]: "shop" } })), /seen: by-gatekeeper/);
     await desk.shows("kubectl get labelled team -o jsonpath={.status.violations}", new RegExp(`older-${round}`));

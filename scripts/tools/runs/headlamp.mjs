@@ -18,7 +18,14 @@ const PAGES = {
   roles: /cluster-admin/,
   map: /^default$/,
 };
-const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic", "--disable-gpu"];
+const QUIET = [
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+  "--no-first-run",
+  "--disable-quic",
+  "--disable-gpu",
+];
 
 export default {
   title: "Headlamp",
@@ -33,7 +40,10 @@ export default {
     const port = await freePort();
     // the server changes index.html
     await desk.run(`cp -rL ${desk.given("headlamp")} page`);
-    desk.background("headlamp", `headlamp-server -listen-addr 127.0.0.1 -port ${port} -html-static-dir page -kubeconfig ${desk.env.KUBECONFIG}`);
+    desk.background(
+      "headlamp",
+      `headlamp-server -listen-addr 127.0.0.1 -port ${port} -html-static-dir page -kubeconfig ${desk.env.KUBECONFIG}`,
+    );
     await until(() => fetch(`http://127.0.0.1:${port}/config`));
     const browser = await chromium.launch({ executablePath: (await desk.run("which chromium")).trim(), args: QUIET });
     desk.atEnd(() => browser.close());
@@ -42,8 +52,10 @@ export default {
     const failed = [];
     page.on("response", (response) => {
       // `me` is Headlamp's own path, for logins with OpenID Connect
-      const isOptional = (response.status() === 404 && response.url().includes("/apis/")) || response.url().endsWith("/me");
-      if (response.status() >= 400 && response.url().includes("/clusters/") && !isOptional) failed.push(`${response.status()} ${response.url()}`);
+      const isOptional =
+        (response.status() === 404 && response.url().includes("/apis/")) || response.url().endsWith("/me");
+      if (response.status() >= 400 && response.url().includes("/clusters/") && !isOptional)
+        failed.push(`${response.status()} ${response.url()}`);
     });
     const context = (await desk.run("kubectl config current-context")).trim();
     const base = `http://127.0.0.1:${port}/c/${context}/`;
@@ -52,7 +64,11 @@ export default {
   },
 
   async round(desk, round, { page, failed, base }) {
-    const picture = (name) => page.screenshot({ path: desk.file(`${name.replaceAll(path.posix.sep, "-") || "overview"}.png`), animations: "disabled" });
+    const picture = (name) =>
+      page.screenshot({
+        path: desk.file(`${name.replaceAll(path.posix.sep, "-") || "overview"}.png`),
+        animations: "disabled",
+      });
     const open = async (route, text) => {
       // as a link does, without loading the page again
       await page.evaluate((url) => {
@@ -91,7 +107,9 @@ export default {
     await page.keyboard.type("echo $HOSTNAME-$((6 * 7))\n");
     await terminalShows("terminal", /web-0-42/);
     await page.getByRole("button", { name: "Close" }).last().click();
-    const ticker = await desk.run("kubectl get pods -l app=ticker --sort-by=.metadata.creationTimestamp -o jsonpath={.items[0].metadata.name}");
+    const ticker = await desk.run(
+      "kubectl get pods -l app=ticker --sort-by=.metadata.creationTimestamp -o jsonpath={.items[0].metadata.name}",
+    );
     await open(`pods/default/${ticker}`, /busybox/);
     await page.getByRole("button", { name: "Show Logs" }).click();
     await terminalShows("log", /tick \d+/);

@@ -30,7 +30,10 @@ export default {
       const helm = (words) => desk.run(`helm ${words} -n ${name} --timeout=280s`);
       const chart = desk.given(`charts/${name}`);
       await desk.run(`kubectl create namespace ${name}`);
-      if (name === "ingress-nginx") await desk.run(`kubectl create secret generic ${name}-admission -n ${name} --from-literal=cert= --from-literal=key=`);
+      if (name === "ingress-nginx")
+        await desk.run(
+          `kubectl create secret generic ${name}-admission -n ${name} --from-literal=cert= --from-literal=key=`,
+        );
       await helm(`install ${name} ${chart} --wait`);
       await helm(`upgrade ${name} ${chart} --set ${values} --wait`);
       await helm(`rollback ${name} 1 --wait`);

@@ -1,7 +1,14 @@
 import { freePort, must, until } from "../desk.mjs";
 import { deployment, EXAMPLE, TICKER, versionIn } from "../objects.mjs";
 
-const VIEWS = { nodes: /node-0/, pvc: /data-web-0/, services: /nginx/, events: /pod\//, pulses: /Deployments/, "xray sts": /web-0/ };
+const VIEWS = {
+  nodes: /node-0/,
+  pvc: /data-web-0/,
+  services: /nginx/,
+  events: /pod\//,
+  pulses: /Deployments/,
+  "xray sts": /web-0/,
+};
 
 export default {
   title: "k9s",
@@ -41,19 +48,27 @@ export default {
     await press(["Escape"], /ticker +\d/);
     await press(["r"], /Restart deployment/i);
     await press(["Tab", "Enter"], /^(?![\s\S]*Restart deployment)/i);
-    await desk.shows("kubectl get deployment ticker -o jsonpath={.metadata.annotations}", new RegExp(`revision":"${round + 1}"`));
+    await desk.shows(
+      "kubectl get deployment ticker -o jsonpath={.metadata.annotations}",
+      new RegExp(`revision":"${round + 1}"`),
+    );
 
     // the columns of processor and memory have numbers
     await open("pods /web-0", /web-0 .*Running +0 +\d+ /);
     await press(["d"], /Controlled By: +StatefulSet\/web/);
     await press(["Escape"], /web-0 .*Running/);
     await press(["s"], /K9s-Shell[\s\S]*[#$]/);
-    await press([`echo round-$((${round} + 1000)) > /usr/share/nginx/html/index.html; echo written-$?`, "Enter"], /written-0/);
+    await press(
+      [`echo round-$((${round} + 1000)) > /usr/share/nginx/html/index.html; echo written-$?`, "Enter"],
+      /written-0/,
+    );
     await press(["exit", "Enter"], /web-0 .*Running/);
     const port = await freePort();
     await press(["F"], /Local Port:/);
     await press(["Tab", "C-u", String(port), "Tab", "Tab", "Enter"], /web-0 +Ⓕ/);
-    await until(async () => must(await (await fetch(`http://localhost:${port}`)).text(), new RegExp(`round-${round + 1000}`)));
+    await until(async () =>
+      must(await (await fetch(`http://localhost:${port}`)).text(), new RegExp(`round-${round + 1000}`)),
+    );
     await open("portforwards", new RegExp(String(port)));
     await press(["C-d"], /Delete/);
     await press(["Tab", "Enter"], new RegExp(`^(?![^]*localhost:${port})`));

@@ -3,7 +3,14 @@ import { deployment, object, versionIn } from "../objects.mjs";
 
 const OPERATOR = fileURLToPath(new URL("../files/greetings.py", import.meta.url));
 const RBAC = "rbac.authorization.k8s.io";
-const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } } }];
+const versions = [
+  {
+    name: "v1",
+    served: true,
+    storage: true,
+    schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+  },
+];
 const greeting = (text) => object("example.com/v1", "Greeting", "hello", { spec: { text } });
 
 export default {
@@ -13,7 +20,12 @@ export default {
   version: async (desk) => versionIn(await desk.run("kopf --version")),
 
   async prepare(desk) {
-    const spec = { group: "example.com", scope: "Namespaced", names: { kind: "Greeting", plural: "greetings" }, versions };
+    const spec = {
+      group: "example.com",
+      scope: "Namespaced",
+      names: { kind: "Greeting", plural: "greetings" },
+      versions,
+    };
     await desk.apply([
       object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "greetings.example.com", { spec }),
       object(`${RBAC}/v1`, "ClusterRoleBinding", "greetings", {
@@ -27,7 +39,11 @@ export default {
         readinessProbe: { httpGet: { path: "/healthz", port: 8080 } },
       }),
     ]);
-    await (await desk.operator("default", "deployment/greetings", `kopf run ${OPERATOR}`, { env: { PYTHONDONTWRITEBYTECODE: "1" } })).ready();
+    await (
+      await desk.operator("default", "deployment/greetings", `kopf run ${OPERATOR}`, {
+        env: { PYTHONDONTWRITEBYTECODE: "1" },
+      })
+    ).ready();
   },
 
   async round(desk, round) {

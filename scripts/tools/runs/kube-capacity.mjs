@@ -10,7 +10,13 @@ export default {
   async round(desk, round) {
     const replicas = 2 + (round % 7);
     await desk.apply(deployment("shop", replicas));
-    await desk.shows("kube-capacity --util", new RegExp(`^\\* +${replicas * 100}m .* [1-9]\\d*m .* ${replicas * 64}Mi `, "m"));
-    must(await desk.run("kube-capacity --util --containers --pod-count --sort cpu.util"), /node-\d +default +shop-\S+ +main +100m/);
+    await desk.shows(
+      "kube-capacity --util",
+      new RegExp(`^\\* +${replicas * 100}m .* [1-9]\\d*m .* ${replicas * 64}Mi `, "m"),
+    );
+    must(
+      await desk.run("kube-capacity --util --containers --pod-count --sort cpu.util"),
+      /node-\d +default +shop-\S+ +main +100m/,
+    );
   },
 };

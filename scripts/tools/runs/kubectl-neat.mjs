@@ -12,7 +12,10 @@ export default {
     await desk.run("kubectl rollout status deployment/shop");
     const [pod] = (await desk.run("kubectl get pods -l app=shop -o name")).split("\n");
     for (const object of [pod, "service/shop", "deployment/shop"]) {
-      const clean = must(await desk.run(`kubectl neat get -- ${object} -o yaml`), /^(?![\s\S]*(?:resourceVersion|\nstatus):)/);
+      const clean = must(
+        await desk.run(`kubectl neat get -- ${object} -o yaml`),
+        /^(?![\s\S]*(?:resourceVersion|\nstatus):)/,
+      );
       await desk.run(`kubectl delete ${object} --cascade=foreground`);
       await desk.run("kubectl create -f -", { input: clean });
     }

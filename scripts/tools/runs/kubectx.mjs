@@ -18,7 +18,10 @@ export default {
     await desk.run(`kubectl create namespace team-${round}`);
     must(await desk.run("kubens"), new RegExp(`^team-${round}$`, "m"));
     await desk.run(`kubens team-${round}`);
-    await desk.shows("kubectl get serviceaccount default -o jsonpath={.metadata.namespace}", new RegExp(`^team-${round}$`));
+    await desk.shows(
+      "kubectl get serviceaccount default -o jsonpath={.metadata.namespace}",
+      new RegExp(`^team-${round}$`),
+    );
     await desk.run("kubens missing", { fails: /no namespace exists/ });
     await desk.run(`kubectx ${jane}`);
     await desk.run("kubens", { fails: /User "jane" cannot list/ });

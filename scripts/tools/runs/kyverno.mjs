@@ -8,22 +8,30 @@ export default {
   title: "Kyverno",
   does: "Its manifests, and `mockube run` for its admission controller, which makes its own certificates and webhooks. Policies refuse pods and Deployments, and add a label. They stop counting when they are deleted.",
   needs: ["manifests/kyverno.yaml", "kyverno-admission-controller"],
-  version: async (desk) => versionIn(/image: .*kyverno\/kyverno:.*/.exec(readFileSync(desk.given("manifests/kyverno.yaml"), "utf8"))[0]),
+  version: async (desk) =>
+    versionIn(/image: .*kyverno\/kyverno:.*/.exec(readFileSync(desk.given("manifests/kyverno.yaml"), "utf8"))[0]),
 
   async prepare(desk) {
     await desk.run(`kubectl apply --server-side -f ${desk.given("manifests/kyverno.yaml")}`);
-    await (await desk.operator("kyverno", "deployment/kyverno-admission-controller", "kyverno-admission-controller")).ready();
+    await (
+      await desk.operator("kyverno", "deployment/kyverno-admission-controller", "kyverno-admission-controller")
+    ).ready();
   },
 
   async round(desk, round) {
     const label = `team-${round}`;
-    const validate = { failureAction: "Enforce", message: `${label} is missing`, pattern: { metadata: { labels: { [label]: "?*" } } } };
+    const validate = {
+      failureAction: "Enforce",
+      message: `${label} is missing`,
+      pattern: { metadata: { labels: { [label]: "?*" } } },
+    };
     const mutate = { patchStrategicMerge: { metadata: { labels: { round: `r${round}` } } } };
     const rules = [
       { name: "mark", match: PODS, mutate },
       { name: "team", match: PODS, validate },
     ];
-    const tryOut = (one, fails) => desk.run("kubectl create --dry-run=server -f -", { input: JSON.stringify(one), fails });
+    const tryOut = (one, fails) =>
+      desk.run("kubectl create --dry-run=server -f -", { input: JSON.stringify(one), fails });
     await until(() => desk.apply(object("kyverno.io/v1", "ClusterPolicy", "labels", { spec: { rules } })));
     await until(() => tryOut(pod("nameless"), new RegExp(`${label} is missing`)));
     await until(() => tryOut(deployment("nameless"), /autogen-team/));

@@ -15,8 +15,14 @@ export default {
   async round(desk, _round, stern) {
     await desk.run("kubectl rollout restart deployment/ticker");
     await desk.run("kubectl rollout status deployment/ticker");
-    const pods = await until(async () => must(await desk.run("kubectl get pods -o jsonpath={.items[*].metadata.name}"), /^\S+ \S+ \S+$/));
-    for (const pod of pods.split(" ")) await until(() => must(stern.output, new RegExp(`${pod} main tick 1\\n[^]*${pod} main tick 3\\n`)));
-    must(await desk.run("stern ticker --no-follow --since 1m --tail 2 --timestamps --color never"), /^(?:ticker-\S+ main \d{4}-\S+ tick \d+\n){6}$/);
+    const pods = await until(async () =>
+      must(await desk.run("kubectl get pods -o jsonpath={.items[*].metadata.name}"), /^\S+ \S+ \S+$/),
+    );
+    for (const pod of pods.split(" "))
+      await until(() => must(stern.output, new RegExp(`${pod} main tick 1\\n[^]*${pod} main tick 3\\n`)));
+    must(
+      await desk.run("stern ticker --no-follow --since 1m --tail 2 --timestamps --color never"),
+      /^(?:ticker-\S+ main \d{4}-\S+ tick \d+\n){6}$/,
+    );
   },
 };

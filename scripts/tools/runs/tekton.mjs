@@ -7,14 +7,18 @@ const custom = (kind, name, spec) => object("tekton.dev/v1", kind, name, { spec 
 export default {
   title: "Tekton",
   does: "Its manifests, and `mockube run` for its controller and its webhook. A pipeline of two tasks with a volume runs to its end, and the webhook refuses a wrong task.",
-  differs: "The steps are simulated: they succeed, but their scripts do not run, because mockube has no program for Tekton's entry point.",
+  differs:
+    "The steps are simulated: they succeed, but their scripts do not run, because mockube has no program for Tekton's entry point.",
   needs: ["manifests/tekton.yaml", "tekton-controller", "tekton-webhook"],
-  version: async (desk) => versionIn(/pipeline.tekton.dev\/release.*/.exec(readFileSync(desk.given("manifests/tekton.yaml"), "utf8"))[0]),
+  version: async (desk) =>
+    versionIn(/pipeline.tekton.dev\/release.*/.exec(readFileSync(desk.given("manifests/tekton.yaml"), "utf8"))[0]),
 
   async prepare(desk) {
     await desk.run(`kubectl apply --server-side -f ${desk.given("manifests/tekton.yaml")}`);
     const parts = await Promise.all(
-      ["webhook", "controller"].map((part) => desk.operator("tekton-pipelines", `deployment/tekton-pipelines-${part}`, `tekton-${part}`)),
+      ["webhook", "controller"].map((part) =>
+        desk.operator("tekton-pipelines", `deployment/tekton-pipelines-${part}`, `tekton-${part}`),
+      ),
     );
     await Promise.all(parts.map(({ ready }) => ready()));
     const steps = [{ name: "work", image: "busybox:1.36", script: "echo done >> $(workspaces.shared.path)/log" }];
@@ -29,10 +33,19 @@ export default {
   },
 
   async round(desk, round) {
-    const volumeClaimTemplate = { spec: { storageClassName: "gp2", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
-    await desk.apply(custom("PipelineRun", `build-${round}`, { pipelineRef: { name: "build" }, workspaces: [{ name: "shared", volumeClaimTemplate }] }));
+    const volumeClaimTemplate = {
+      spec: { storageClassName: "gp2", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+    };
+    await desk.apply(
+      custom("PipelineRun", `build-${round}`, {
+        pipelineRef: { name: "build" },
+        workspaces: [{ name: "shared", volumeClaimTemplate }],
+      }),
+    );
     await desk.shows(`kubectl get pipelinerun build-${round}`, /True +Succeeded/);
-    await desk.apply(custom("Task", "wrong", { steps: [{ name: "no-image" }] }), { fails: /webhook.pipeline.tekton.dev" denied/ });
+    await desk.apply(custom("Task", "wrong", { steps: [{ name: "no-image" }] }), {
+      fails: /webhook.pipeline.tekton.dev" denied/,
+    });
     await desk.run(`kubectl delete pipelinerun build-${round} --cascade=foreground`);
   },
 };

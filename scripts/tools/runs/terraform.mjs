@@ -9,7 +9,11 @@ export default {
 
   async version(desk) {
     cpSync(new URL("../files/main.tf", import.meta.url), desk.file("main.tf"));
-    Object.assign(desk.env, { KUBE_CONFIG_PATH: desk.env.KUBECONFIG, CHECKPOINT_DISABLE: "1", TF_CLI_ARGS: "-no-color" });
+    Object.assign(desk.env, {
+      KUBE_CONFIG_PATH: desk.env.KUBECONFIG,
+      CHECKPOINT_DISABLE: "1",
+      TF_CLI_ARGS: "-no-color",
+    });
     await desk.run(`terraform init -plugin-dir=${desk.given("terraform")}`);
     const [own, provider] = (await desk.run("terraform version")).split("+ provider");
     return `${versionIn(own)}, provider ${versionIn(provider)}`;

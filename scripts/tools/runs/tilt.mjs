@@ -2,7 +2,11 @@ import { freePort, must, until } from "../desk.mjs";
 import { deployment, NGINX, TICKER, versionIn } from "../objects.mjs";
 
 /** nginx with a page that its start writes. */
-const web = (text) => deployment("web", 1, { ...NGINX, command: ["sh", "-c", `echo ${text} > /usr/share/nginx/html/index.html; exec nginx -g 'daemon off;'`] });
+const web = (text) =>
+  deployment("web", 1, {
+    ...NGINX,
+    command: ["sh", "-c", `echo ${text} > /usr/share/nginx/html/index.html; exec nginx -g 'daemon off;'`],
+  });
 
 export default {
   title: "Tilt",
@@ -14,15 +18,23 @@ export default {
     const [own, port] = [await freePort(), await freePort()];
     desk.write("web.yaml", web("first"));
     desk.write("ticker.yaml", deployment("ticker", 1, TICKER));
-    desk.write("Tiltfile", `allow_k8s_contexts(k8s_context())\nk8s_yaml(["web.yaml", "ticker.yaml"])\nk8s_resource("web", port_forwards="${port}:80")\n`);
-    const tilt = desk.background("tilt", `tilt up --stream --port ${own}`, { TILT_DISABLE_ANALYTICS: "1", DO_NOT_TRACK: "1" });
+    desk.write(
+      "Tiltfile",
+      `allow_k8s_contexts(k8s_context())\nk8s_yaml(["web.yaml", "ticker.yaml"])\nk8s_resource("web", port_forwards="${port}:80")\n`,
+    );
+    const tilt = desk.background("tilt", `tilt up --stream --port ${own}`, {
+      TILT_DISABLE_ANALYTICS: "1",
+      DO_NOT_TRACK: "1",
+    });
     return { tilt, own, port };
   },
 
   async round(desk, round, { tilt, own, port }) {
     const from = tilt.output.length;
     desk.write("web.yaml", web(`round-${round}`));
-    await until(async () => must(await (await fetch(`http://localhost:${port}`)).text(), new RegExp(`round-${round}\\b`)));
+    await until(async () =>
+      must(await (await fetch(`http://localhost:${port}`)).text(), new RegExp(`round-${round}\\b`)),
+    );
     await desk.run(`tilt wait --port ${own} --for=condition=Ready uiresource/web uiresource/ticker --timeout=280s`);
     await until(() => must(tilt.output.slice(from), /tick \d+/));
   },

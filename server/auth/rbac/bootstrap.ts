@@ -17,13 +17,20 @@ const API_VERSION = `${RBAC_GROUP}/v1`;
 const CONTEXT = serverContext("kube-apiserver");
 
 /**
- * Creates missing roles and bindings of a new cluster, and updates existing ones. A new cluster gets all of them in one commit: creating them one by one would
- * take as long as the rest of the start. `aggregate`: aggregated roles get their rules here, not from the controller. `besides`: cluster roles that other parts
- * create at the same time. Source: pkg/registry/rbac/rest EnsureRBACPolicy.
+ * Creates missing roles and bindings of a new cluster, and updates existing ones. A new cluster gets all of them in one
+ * commit: creating them one by one would take as long as the rest of the start. `aggregate`: aggregated roles get their
+ * rules here, not from the controller. `besides`: cluster roles that other parts create at the same time. Source:
+ * pkg/registry/rbac/rest EnsureRBACPolicy.
  */
-export async function ensurePolicy(services: Services, aggregate: boolean, besides: readonly KubeObject[] = []): Promise<void> {
+export async function ensurePolicy(
+  services: Services,
+  aggregate: boolean,
+  besides: readonly KubeObject[] = [],
+): Promise<void> {
   const policy = bootstrapPolicy();
-  const roles = [...policy.filter((o) => o.kind === "ClusterRole"), ...besides].sort((a, b) => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1));
+  const roles = [...policy.filter((o) => o.kind === "ClusterRole"), ...besides].sort((a, b) =>
+    (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
+  );
   const work: Promise<unknown>[] = [];
   // an aggregated role may be part of another one, so the innermost come first
   for (const role of aggregate ? innermostFirst(roles) : []) role.rules = aggregatedRules(role, roles);
@@ -42,8 +49,11 @@ function innermostFirst(roles: readonly KubeObject[]): KubeObject[] {
   const out: KubeObject[] = [];
   const visit = (role: KubeObject): void => {
     if (!role.aggregationRule || out.includes(role)) return;
-    for (const { matchLabels } of role.aggregationRule.clusterRoleSelectors as { matchLabels: Record<string, string> }[])
-      for (const [label, value] of Object.entries(matchLabels)) for (const part of roles) if (part.metadata.labels?.[label] === value) visit(part);
+    for (const { matchLabels } of role.aggregationRule.clusterRoleSelectors as {
+      matchLabels: Record<string, string>;
+    }[])
+      for (const [label, value] of Object.entries(matchLabels))
+        for (const part of roles) if (part.metadata.labels?.[label] === value) visit(part);
     out.push(role);
   };
   for (const role of roles) visit(role);
@@ -65,31 +75,46 @@ function writeNew(services: Services, key: string, object: KubeObject, aggregate
       managedFields: bootstrapManagedFields(object, time, aggregate),
     },
     // an aggregated role has no rules until they are aggregated
-    ...(roleRef ? { ...(subjects ? { subjects } : {}), roleRef } : { rules: rules?.length ? rules : null, ...(aggregationRule ? { aggregationRule } : {}) }),
+    ...(roleRef
+      ? { ...(subjects ? { subjects } : {}), roleRef }
+      : { rules: rules?.length ? rules : null, ...(aggregationRule ? { aggregationRule } : {}) }),
   };
   return seed(services, key, stored);
 }
 
 /** The managed fields, as if the server had posted the object and the aggregation controller had applied the rules. */
 function bootstrapManagedFields(object: KubeObject, time: string, aggregate: boolean): ManagedFieldsEntry[] {
-  const names = (map: Readonly<Record<string, string>> = {}) => ({ ".": {}, ...Object.fromEntries(Object.keys(map).map((name) => [`f:${name}`, {}])) });
+  const names = (map: Readonly<Record<string, string>> = {}) => ({
+    ".": {},
+    ...Object.fromEntries(Object.keys(map).map((name) => [`f:${name}`, {}])),
+  });
   const own: Record<string, object> = {};
   if (object.aggregationRule) own["f:aggregationRule"] = { ".": {}, "f:clusterRoleSelectors": {} };
-  own["f:metadata"] = { "f:annotations": names(object.metadata.annotations), "f:labels": names(object.metadata.labels) };
+  own["f:metadata"] = {
+    "f:annotations": names(object.metadata.annotations),
+    "f:labels": names(object.metadata.labels),
+  };
   if (object.roleRef) own["f:roleRef"] = {};
   if (!object.roleRef && !object.aggregationRule) own["f:rules"] = {};
   if (object.subjects) own["f:subjects"] = {};
   const entry = (manager: string, operation: "Apply" | "Update", fieldsV1: object): ManagedFieldsEntry =>
     ({ manager, operation, apiVersion: API_VERSION, time, fieldsType: "FieldsV1", fieldsV1 }) as ManagedFieldsEntry;
   const server = entry("kube-apiserver", "Update", own);
-  return object.aggregationRule && aggregate ? [entry("clusterrole-aggregation-controller", "Apply", { "f:rules": {} }), server] : [server];
+  return object.aggregationRule && aggregate
+    ? [entry("clusterrole-aggregation-controller", "Apply", { "f:rules": {} }), server]
+    : [server];
 }
 
 async function reconcile(services: Services, kind: Kind, existing: KubeObject, expected: KubeObject): Promise<void> {
   // the controller owns the rules of aggregated roles
   const done = reconcilePolicy(existing, expected.aggregationRule ? { ...expected, rules: [] } : expected);
   if (done.action === "none") return;
-  const target = { kind, namespace: expected.metadata.namespace ?? "", name: expected.metadata.name as string, subresource: "" };
+  const target = {
+    kind,
+    namespace: expected.metadata.namespace ?? "",
+    name: expected.metadata.name as string,
+    subresource: "",
+  };
   if (done.action === "update") {
     await put(services, CONTEXT, target, done.object);
     return;

@@ -1,5 +1,5 @@
 /** Finds the rules that apply to a user. Source: pkg/registry/rbac/validation DefaultRuleResolver. */
-import { quote } from "../../../api/machinery/field.js";
+
 import { type Kind, storageKey, storagePrefix } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { clusterRole } from "../../../api/kinds/rbac/clusterrole/index.js";
@@ -7,6 +7,7 @@ import { clusterRoleBinding } from "../../../api/kinds/rbac/clusterrolebinding/i
 import { role } from "../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../api/kinds/rbac/rolebinding/index.js";
 import type { PolicyRule, RoleRef, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
+import { quote } from "../../../api/machinery/field.js";
 import type { StoreView } from "../../../storage/store.js";
 import { decodeEntry } from "../../pipeline/objects.js";
 import type { UserInfo } from "../../pipeline/types.js";
@@ -18,15 +19,19 @@ export interface MissingRole {
 }
 
 /** A rule that applies, with its binding; or a binding whose role does not exist. */
-export type ResolvedRule = { readonly rule: PolicyRule; readonly binding: KubeObject; readonly subject: Subject } | MissingRole;
+export type ResolvedRule =
+  | { readonly rule: PolicyRule; readonly binding: KubeObject; readonly subject: Subject }
+  | MissingRole;
 
 const ACCOUNT = "system:serviceaccount:";
 
 /** The rules of all ClusterRoleBindings, sorted by name. */
-export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] => resolveBindings(store, clusterRoleBinding, user, "");
+export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] =>
+  resolveBindings(store, clusterRoleBinding, user, "");
 
 /** The rules of all RoleBindings in a namespace. */
-export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): ResolvedRule[] => resolveBindings(store, roleBinding, user, namespace);
+export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): ResolvedRule[] =>
+  resolveBindings(store, roleBinding, user, namespace);
 
 function resolveBindings(store: StoreView, kind: Kind, user: UserInfo, namespace: string): ResolvedRule[] {
   const out: ResolvedRule[] = [];
@@ -49,14 +54,20 @@ function appliesTo(subject: Subject, user: UserInfo, namespace: string): boolean
       return user.groups.includes(subject.name);
     case "ServiceAccount":
       // an account without a namespace is in the binding's namespace
-      return user.name.startsWith(ACCOUNT) && user.name === `${ACCOUNT}${subject.namespace || namespace}:${subject.name}`;
+      return (
+        user.name.startsWith(ACCOUNT) && user.name === `${ACCOUNT}${subject.namespace || namespace}:${subject.name}`
+      );
     default:
       return false;
   }
 }
 
 /** The rules of the role that a binding in `namespace` ("" for a ClusterRoleBinding) refers to. */
-export function getRoleReferenceRules(store: StoreView, { kind, name }: RoleRef, namespace: string): readonly PolicyRule[] | MissingRole {
+export function getRoleReferenceRules(
+  store: StoreView,
+  { kind, name }: RoleRef,
+  namespace: string,
+): readonly PolicyRule[] | MissingRole {
   const of = kind === "Role" ? role : clusterRole;
   const entry = store.get(storageKey(of, namespace, name));
   return entry ? (decodeEntry(entry, of).rules ?? []) : { missing: kind as MissingRole["missing"], name };

@@ -1,6 +1,7 @@
 /** The claims of a service account token, and the user that they name. Source: pkg/serviceaccount/claims.go. */
-import { quote } from "../../../api/machinery/field.js";
+
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { quote } from "../../../api/machinery/field.js";
 import type { UserInfo } from "../../pipeline/types.js";
 import { reject } from "../authenticator.js";
 
@@ -36,7 +37,10 @@ export interface BoundObjects {
 }
 
 /** The node of a pod; only its name when the node does not exist any more. */
-export function getPodNode({ spec }: KubeObject, find: (name: string) => KubeObject | undefined): KubeObject | undefined {
+export function getPodNode(
+  { spec }: KubeObject,
+  find: (name: string) => KubeObject | undefined,
+): KubeObject | undefined {
   const name: string | undefined = spec?.nodeName;
   return name ? (find(name) ?? { metadata: { name } }) : undefined;
 }
@@ -54,7 +58,11 @@ export interface TokenParameters {
 
 const refOf = ({ metadata: { name, uid } }: KubeObject): TokenReference => ({ name, ...(uid ? { uid } : {}) });
 
-export function createClaims(account: KubeObject, { pod, secret, node }: BoundObjects, { issuer, audiences, now, seconds, warnAfter, id }: TokenParameters): TokenClaims {
+export function createClaims(
+  account: KubeObject,
+  { pod, secret, node }: BoundObjects,
+  { issuer, audiences, now, seconds, warnAfter, id }: TokenParameters,
+): TokenClaims {
   const at = Math.floor(now / 1000);
   const { name, namespace } = account.metadata;
   return {
@@ -77,7 +85,11 @@ export function createClaims(account: KubeObject, { pod, secret, node }: BoundOb
 }
 
 /** The current object; undefined when it does not exist. */
-export type ObjectFinder = (resource: "serviceaccounts" | "pods" | "secrets" | "nodes", namespace: string, name: string) => KubeObject | undefined;
+export type ObjectFinder = (
+  resource: "serviceaccounts" | "pods" | "secrets" | "nodes",
+  namespace: string,
+  name: string,
+) => KubeObject | undefined;
 
 /** Clocks differ, and deleted objects have this time to end their work. Source: go-jose jwt.DefaultLeeway. */
 const LEEWAY = 60;
@@ -90,8 +102,8 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
 }
 
 /**
- * The user of a token whose signature is valid. Throws BadCredential when the token has expired, or when an object that it is bound to does not exist any more.
- * Source: validator.Validate.
+ * The user of a token whose signature is valid. Throws BadCredential when the token has expired, or when an object that
+ * it is bound to does not exist any more. Source: validator.Validate.
  */
 export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
   checkTime(claims, now);
@@ -100,13 +112,17 @@ export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: num
     deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - LEEWAY * 1000;
   const name = serviceaccount.name || reject("resource name may not be empty");
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts ${quote(name)} not found`);
-  if (account.metadata.uid !== serviceaccount.uid) reject(`service account UID (${account.metadata.uid}) does not match claim (${serviceaccount.uid ?? ""})`);
+  if (account.metadata.uid !== serviceaccount.uid)
+    reject(`service account UID (${account.metadata.uid}) does not match claim (${serviceaccount.uid ?? ""})`);
   if (isGone(account)) reject(`service account ${namespace}/${name} has been deleted`);
   const checkBound = (resource: "pods" | "secrets" | "nodes", ref: TokenReference | undefined, word: string): void => {
     if (!ref) return;
-    const object = find(resource, resource === "nodes" ? "" : namespace, ref.name ?? "") ?? reject("service account token has been invalidated");
+    const object =
+      find(resource, resource === "nodes" ? "" : namespace, ref.name ?? "") ??
+      reject("service account token has been invalidated");
     const { uid } = object.metadata;
-    if (uid !== ref.uid) reject(`${word} UID (${uid}) does not match service account ${word} ref claim (${ref.uid ?? ""})`);
+    if (uid !== ref.uid)
+      reject(`${word} UID (${uid}) does not match service account ${word} ref claim (${ref.uid ?? ""})`);
     if (isGone(object)) reject("service account token has been invalidated");
   };
   checkBound("secrets", secret, "secret");
@@ -119,7 +135,10 @@ export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: num
 const KEY = "authentication.kubernetes.io/";
 
 /** Source: apiserver pkg/authentication/serviceaccount ServiceAccountInfo.UserInfo. */
-function userFromClaims({ jti, "kubernetes.io": { namespace, serviceaccount, pod, node } = {} }: TokenClaims): UserInfo {
+function userFromClaims({
+  jti,
+  "kubernetes.io": { namespace, serviceaccount, pod, node } = {},
+}: TokenClaims): UserInfo {
   const extra: Record<string, readonly string[]> = {};
   const tell = (key: string, value: string | undefined): void => {
     if (value) extra[KEY + key] = [value];

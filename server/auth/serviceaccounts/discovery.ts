@@ -1,4 +1,6 @@
-/** The documents with which other programs verify the cluster's tokens. Source: pkg/serviceaccount/openidmetadata.go. */
+/**
+ * The documents with which other programs verify the cluster's tokens. Source: pkg/serviceaccount/openidmetadata.go.
+ */
 import { goJson } from "../../../api/machinery/go-json.js";
 import type { PublicKey } from "./keys.js";
 

@@ -4,13 +4,13 @@ import { node } from "../../../api/kinds/core/node/index.js";
 import { pod } from "../../../api/kinds/core/pod/index.js";
 import { secret } from "../../../api/kinds/core/secret/index.js";
 import { serviceAccount } from "../../../api/kinds/core/serviceaccount/index.js";
-import { goJson } from "../../../api/machinery/go-json.js";
 import { storageKey } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { goJson } from "../../../api/machinery/go-json.js";
 import type { StoreView } from "../../../storage/store.js";
 import { decodeEntry } from "../../pipeline/objects.js";
 import type { TokenAuthenticator } from "../authenticator.js";
-import { type BoundObjects, createClaims, type ObjectFinder, getPodNode } from "./claims.js";
+import { type BoundObjects, createClaims, getPodNode, type ObjectFinder } from "./claims.js";
 import { isDiscoverable, type OpenIdDocuments, openIdDocuments } from "./discovery.js";
 import type { PublicKey, SigningKey } from "./keys.js";
 import { createSecretClaims, type TokenTracker } from "./secret-tokens.js";
@@ -41,7 +41,11 @@ interface TokenGrant {
 export interface TokenIssuer {
   readonly audiences: readonly string[];
   /** A new token, and its name in the audit log. */
-  grant(account: KubeObject, bound: BoundObjects, terms: TokenGrant): { readonly token: string; readonly credential: string };
+  grant(
+    account: KubeObject,
+    bound: BoundObjects,
+    terms: TokenGrant,
+  ): { readonly token: string; readonly credential: string };
 }
 
 export interface ServiceAccountTokens extends TokenIssuer {
@@ -65,13 +69,24 @@ export const createObjectFinder =
     return entry && decodeEntry(entry, kind);
   };
 
-/** The lifetime that the admission plugin sets by default. Such tokens stay valid for a year, because many programs never read their token again. */
+/**
+ * The lifetime that the admission plugin sets by default. Such tokens stay valid for a year, because many programs
+ * never read their token again.
+ */
 const INJECTED_SECONDS = 3607;
 const EXTENDED_SECONDS = 365 * 24 * 3600;
 
 const encoded = (value: object): string => Buffer.from(goJson(value)).toString("base64url");
 
-export function createTokens({ store, now, issuers, audiences, keys, jwksUri, track }: TokenOptions): ServiceAccountTokens {
+export function createTokens({
+  store,
+  now,
+  issuers,
+  audiences,
+  keys,
+  jwksUri,
+  track,
+}: TokenOptions): ServiceAccountTokens {
   const find = createObjectFinder(store);
   // signed synchronously, which no library does: a program that reads its token file cannot wait
   const signed = (claims: object): string => {
@@ -80,7 +95,10 @@ export function createTokens({ store, now, issuers, audiences, keys, jwksUri, tr
     return `${text}.${key.sign(text).toString("base64url")}`;
   };
   const grant: ServiceAccountTokens["grant"] = (account, bound, { audiences: wanted, seconds, now: at }) => {
-    const isExtended = bound.pod !== undefined && seconds === INJECTED_SECONDS && wanted.every((audience) => audiences.includes(audience));
+    const isExtended =
+      bound.pod !== undefined &&
+      seconds === INJECTED_SECONDS &&
+      wanted.every((audience) => audiences.includes(audience));
     const id = randomUUID();
     const life = isExtended ? { seconds: EXTENDED_SECONDS, warnAfter: seconds } : { seconds };
     const claims = createClaims(account, bound, { issuer: issuers[0], audiences: wanted, now: at, id, ...life });
@@ -102,7 +120,8 @@ export function createTokens({ store, now, issuers, audiences, keys, jwksUri, tr
     },
     documents(address) {
       if (!isDiscoverable(issuers[0])) return undefined;
-      if (documents?.address !== address) documents = { address, texts: openIdDocuments({ issuer: issuers[0], jwksUri, address, keys: keys.public() }) };
+      if (documents?.address !== address)
+        documents = { address, texts: openIdDocuments({ issuer: issuers[0], jwksUri, address, keys: keys.public() }) };
       return documents.texts;
     },
   };

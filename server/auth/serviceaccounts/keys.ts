@@ -15,8 +15,17 @@ export interface SigningKey extends PublicKey {
   sign(text: string): Buffer;
 }
 
-const CURVES: Readonly<Record<string, SigningAlgorithm>> = { prime256v1: "ES256", secp384r1: "ES384", secp521r1: "ES512" };
-const HASHES: Readonly<Record<SigningAlgorithm, string>> = { RS256: "sha256", ES256: "sha256", ES384: "sha384", ES512: "sha512" };
+const CURVES: Readonly<Record<string, SigningAlgorithm>> = {
+  prime256v1: "ES256",
+  secp384r1: "ES384",
+  secp521r1: "ES512",
+};
+const HASHES: Readonly<Record<SigningAlgorithm, string>> = {
+  RS256: "sha256",
+  ES256: "sha256",
+  ES384: "sha384",
+  ES512: "sha512",
+};
 
 /** A new key as PEM. Of a type that is fast to make, because every cluster makes one. */
 export const generateSigningKey = (): string =>
@@ -63,22 +72,32 @@ function parsed(read: () => KeyObject): KeyObject | undefined {
 
 const PRIVATE = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
 
-/** The first private key in a PEM text. Throws when there is none, or when it cannot sign tokens. Source: keyutil.ParsePrivateKeyPEM. */
+/**
+ * The first private key in a PEM text. Throws when there is none, or when it cannot sign tokens. Source:
+ * keyutil.ParsePrivateKeyPEM.
+ */
 export function signingKey(text: string): SigningKey {
   for (const { label, pem } of parsePemBlocks(text)) {
     const key = PRIVATE.includes(label) ? parsed(() => createPrivateKey(pem)) : undefined;
     if (!key) continue;
     const facts = publicKey(createPublicKey(pem));
-    return { ...facts, sign: (data) => sign(HASHES[facts.algorithm], Buffer.from(data), { key, dsaEncoding: "ieee-p1363" }) };
+    return {
+      ...facts,
+      sign: (data) => sign(HASHES[facts.algorithm], Buffer.from(data), { key, dsaEncoding: "ieee-p1363" }),
+    };
   }
   throw new Error("data does not contain a valid RSA or ECDSA private key");
 }
 
-/** All keys in a PEM text: from public keys, certificates and private keys. Throws when there are none. Source: keyutil.ParsePublicKeysPEM. */
+/**
+ * All keys in a PEM text: from public keys, certificates and private keys. Throws when there are none. Source:
+ * keyutil.ParsePublicKeysPEM.
+ */
 export function publicKeys(text: string): PublicKey[] {
   const keys = parsePemBlocks(text).flatMap(({ label, pem }) => {
     const key = parsed(() => createPublicKey(pem));
-    // upstream ignores these formats here: it reads public keys only in PKIX, and private EC keys only in their own format
+    // upstream ignores these formats here: it reads public keys only in PKIX, and private EC keys only in their own
+    // format
     const isStrange = label === "RSA PUBLIC KEY" || (label === "PRIVATE KEY" && key?.asymmetricKeyType === "ec");
     return key && !isStrange ? [publicKey(key)] : [];
   });

@@ -5,9 +5,11 @@ import type { SecretClaims } from "./secret-tokens.js";
 
 type TokenPayload = Readonly<Record<string, unknown>>;
 
-const jsonTypeName = (value: unknown): string => (Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value);
+const jsonTypeName = (value: unknown): string =>
+  Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
 
-const mismatch = (value: unknown, type: string): InvalidCredentialsError => new InvalidCredentialsError(`json: cannot unmarshal ${jsonTypeName(value)} into Go value of type ${type}`);
+const mismatch = (value: unknown, type: string): InvalidCredentialsError =>
+  new InvalidCredentialsError(`json: cannot unmarshal ${jsonTypeName(value)} into Go value of type ${type}`);
 
 const readers = {
   text(value: unknown): string {
@@ -15,7 +17,8 @@ const readers = {
     return value;
   },
   date(value: unknown): number {
-    if (typeof value !== "number") throw new InvalidCredentialsError("go-jose/go-jose/jwt: expected number value to unmarshal NumericDate");
+    if (typeof value !== "number")
+      throw new InvalidCredentialsError("go-jose/go-jose/jwt: expected number value to unmarshal NumericDate");
     return Math.trunc(value);
   },
   ref: (value: unknown) => decodeStruct(value, "serviceaccount.ref", { name: "text", uid: "text" }),
@@ -31,7 +34,11 @@ const readers = {
 } as const;
 
 /** Reads only these fields. null counts as absent. */
-function decodeStruct(value: unknown, type: string, fields: Readonly<Record<string, "text" | "date" | "ref" | "bound">>): TokenPayload {
+function decodeStruct(
+  value: unknown,
+  type: string,
+  fields: Readonly<Record<string, "text" | "date" | "ref" | "bound">>,
+): TokenPayload {
   if (typeof value !== "object" || value === null || Array.isArray(value)) throw mismatch(value, type);
   const read: Record<string, unknown> = {};
   for (const [name, kind] of Object.entries(fields)) {
@@ -49,7 +56,10 @@ function decodeAudience(value: unknown): readonly string[] {
 
 const REGISTERED = { exp: "date", iat: "date", iss: "text", jti: "text", nbf: "date", sub: "text" } as const;
 
-function read(payload: Uint8Array, own: Readonly<Record<string, "text" | "bound">>): TokenPayload & { readonly aud: readonly string[] } {
+function read(
+  payload: Uint8Array,
+  own: Readonly<Record<string, "text" | "bound">>,
+): TokenPayload & { readonly aud: readonly string[] } {
   const value = JSON.parse(Buffer.from(payload).toString("utf8")) as TokenPayload;
   const claims = decodeStruct(value, "jwt.Claims", { ...REGISTERED, ...own });
   return { ...claims, aud: value.aud === undefined ? [] : decodeAudience(value.aud) };

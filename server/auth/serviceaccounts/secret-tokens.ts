@@ -2,7 +2,7 @@
 import { timingSafeEqual } from "node:crypto";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { UserInfo } from "../../pipeline/types.js";
-import { type AuthenticationRequest, reject, type MaybePromise } from "../authenticator.js";
+import { type AuthenticationRequest, type MaybePromise, reject } from "../authenticator.js";
 import { type ObjectFinder, serviceAccountUser } from "./claims.js";
 
 /** The issuer of these tokens, whatever the cluster's issuer is. */
@@ -20,7 +20,10 @@ export interface SecretClaims {
 
 const subjectOf = (namespace = "", name = ""): string => `system:serviceaccount:${namespace}:${name}`;
 
-export function createSecretClaims({ metadata: { namespace, name, uid } }: KubeObject, secret: KubeObject): SecretClaims {
+export function createSecretClaims(
+  { metadata: { namespace, name, uid } }: KubeObject,
+  secret: KubeObject,
+): SecretClaims {
   return {
     iss: SECRET_ISSUER,
     "kubernetes.io/serviceaccount/namespace": namespace,
@@ -44,8 +47,8 @@ export interface SecretTokenOptions {
 }
 
 /**
- * The user of a token whose signature is valid. Throws BadCredential when its Secret or its account does not exist any more, or has another token. Source:
- * legacyValidator.Validate.
+ * The user of a token whose signature is valid. Throws BadCredential when its Secret or its account does not exist any
+ * more, or has another token. Source: legacyValidator.Validate.
  */
 export function validateSecretToken(
   claims: SecretClaims,
@@ -57,8 +60,10 @@ export function validateSecretToken(
   const sub = claims.sub || reject("sub claim is missing");
   const namespace = claims["kubernetes.io/serviceaccount/namespace"] || reject("namespace claim is missing");
   const secretName = claims["kubernetes.io/serviceaccount/secret.name"] || reject("secretName claim is missing");
-  const name = claims["kubernetes.io/serviceaccount/service-account.name"] || reject("serviceAccountName claim is missing");
-  const uid = claims["kubernetes.io/serviceaccount/service-account.uid"] || reject("serviceAccountUID claim is missing");
+  const name =
+    claims["kubernetes.io/serviceaccount/service-account.name"] || reject("serviceAccountName claim is missing");
+  const uid =
+    claims["kubernetes.io/serviceaccount/service-account.uid"] || reject("serviceAccountUID claim is missing");
   if (sub !== subjectOf(namespace, name)) reject("sub claim is invalid");
 
   const secret = find("secrets", namespace, secretName);
@@ -67,10 +72,14 @@ export function validateSecretToken(
   if (kept.length !== shown.length || !timingSafeEqual(kept, shown)) reject("Token does not match server's copy");
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts "${name}" not found`);
   if (account.metadata.deletionTimestamp) reject(`ServiceAccount ${namespace}/${name} has been deleted`);
-  if (account.metadata.uid !== uid) reject(`ServiceAccount UID (${account.metadata.uid}) does not match claim (${uid})`);
+  if (account.metadata.uid !== uid)
+    reject(`ServiceAccount UID (${account.metadata.uid}) does not match claim (${uid})`);
 
   const then = <T>(next: () => T): MaybePromise<T> => {
-    const [today, tomorrow] = [now, now + DAY_MS].map((at) => new Date(at).toISOString().slice(0, 10)) as [string, string];
+    const [today, tomorrow] = [now, now + DAY_MS].map((at) => new Date(at).toISOString().slice(0, 10)) as [
+      string,
+      string,
+    ];
     const day = secret.metadata.labels?.[LAST_USED];
     return !track || day === today || day === tomorrow ? next() : track(secret, { [LAST_USED]: today }).then(next);
   };

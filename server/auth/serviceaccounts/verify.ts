@@ -3,11 +3,17 @@ import { createHash } from "node:crypto";
 import { quote } from "../../../api/machinery/field.js";
 import { loadOnce } from "../../codec/lazy.js";
 import type { UserInfo } from "../../pipeline/types.js";
-import { type AuthenticationRequest, InvalidCredentialsError, type TokenAuthenticator, type MaybePromise, type TokenAuthResult } from "../authenticator.js";
+import {
+  type AuthenticationRequest,
+  InvalidCredentialsError,
+  type MaybePromise,
+  type TokenAuthenticator,
+  type TokenAuthResult,
+} from "../authenticator.js";
 import { type TokenClaims, validateClaims } from "./claims.js";
 import type { PublicKey } from "./keys.js";
 import { parseClaims, parseSecretClaims } from "./payload.js";
-import { type SecretTokenOptions, validateSecretToken, SECRET_ISSUER } from "./secret-tokens.js";
+import { SECRET_ISSUER, type SecretTokenOptions, validateSecretToken } from "./secret-tokens.js";
 
 interface TokenVerifierOptions extends SecretTokenOptions {
   /** The issuers whose tokens are checked. */
@@ -49,7 +55,9 @@ function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefi
   if (!/^[\w-]+$/.test(text) || text.length % 4 === 1) return undefined;
   try {
     const value: unknown = JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
-    return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : undefined;
+    return typeof value === "object" && value !== null && !Array.isArray(value)
+      ? (value as Record<string, unknown>)
+      : undefined;
   } catch {
     return undefined;
   }
@@ -58,20 +66,29 @@ function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefi
 /** The claims of a token before its signature is checked. undefined: it is not a signed token. */
 function parseToken(token: string): ParsedToken | undefined {
   const [header = "", payload = "", signature, ...more] = token.split(".", 4);
-  if (signature === undefined || more.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1) return undefined;
+  if (signature === undefined || more.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1)
+    return undefined;
   const { iss, "kubernetes.io": bound } = decodeSegment(payload) ?? {};
   const first = typeof iss === "string" ? (decodeSegment(header) as TokenHeader | undefined) : undefined;
   const isText = (value: unknown): boolean => value === undefined || value === null || typeof value === "string";
-  return first && isText(first.alg) && isText(first.kid) ? { header: first, issuer: iss as string, isBound: bound !== undefined } : undefined;
+  return first && isText(first.alg) && isText(first.kid)
+    ? { header: first, issuer: iss as string, isBound: bound !== undefined }
+    : undefined;
 }
 
 const listed = (texts: readonly string[]): string => `[${texts.map(quote).join(" ")}]`;
 
 /**
- * Authenticates these tokens. The signature is checked once; each request checks that the token has not expired, and that the objects that it is bound to still
- * exist.
+ * Authenticates these tokens. The signature is checked once; each request checks that the token has not expired, and
+ * that the objects that it is bound to still exist.
  */
-export function serviceAccountTokenAuthenticator({ issuers, audiences: own, keys, now, ...secretOptions }: TokenVerifierOptions): TokenAuthenticator {
+export function serviceAccountTokenAuthenticator({
+  issuers,
+  audiences: own,
+  keys,
+  now,
+  ...secretOptions
+}: TokenVerifierOptions): TokenAuthenticator {
   /** Verified tokens by their digests, the last used one at the end. */
   const verified = new Map<string, SignedToken>();
   const keep = (digest: string, token: SignedToken): void => {
@@ -80,11 +97,18 @@ export function serviceAccountTokenAuthenticator({ issuers, audiences: own, keys
     if (verified.size > TOKEN_CACHE_SIZE) verified.delete(verified.keys().next().value as string);
   };
 
-  const judge = ({ sub = "", aud, owner }: SignedToken, wanted: readonly string[], note: AuthenticationRequest["note"]): MaybePromise<TokenAuthResult> => {
+  const judge = (
+    { sub = "", aud, owner }: SignedToken,
+    wanted: readonly string[],
+    note: AuthenticationRequest["note"],
+  ): MaybePromise<TokenAuthResult> => {
     if (aud.length === 0) note?.("authentication.k8s.io/legacy-token", sub);
     const meant = aud.length > 0 ? aud : own;
     const audiences = wanted.filter((audience) => meant.includes(audience));
-    if (audiences.length === 0) throw new InvalidCredentialsError(`token audiences ${listed(meant)} is invalid for the target audiences ${listed(wanted)}`);
+    if (audiences.length === 0)
+      throw new InvalidCredentialsError(
+        `token audiences ${listed(meant)} is invalid for the target audiences ${listed(wanted)}`,
+      );
     const user = owner(now(), note);
     return user instanceof Promise ? user.then((one) => ({ user: one, audiences })) : { user, audiences };
   };
@@ -95,7 +119,10 @@ export function serviceAccountTokenAuthenticator({ issuers, audiences: own, keys
       const user = validateClaims(claims, secretOptions.find, at);
       const { warnafter: due } = claims["kubernetes.io"] ?? {};
       if (due && at > due * 1000)
-        note?.("authentication.k8s.io/stale-token", `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(at / 1000) - due}`);
+        note?.(
+          "authentication.k8s.io/stale-token",
+          `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(at / 1000) - due}`,
+        );
       return user;
     },
   });
@@ -104,12 +131,18 @@ export function serviceAccountTokenAuthenticator({ issuers, audiences: own, keys
     return { ...claims, owner: (at, note) => validateSecretToken(claims, token, secretOptions, at, note) };
   };
 
-  const verify = async (token: string, { kid }: TokenHeader, open: (payload: Uint8Array) => SignedToken): Promise<SignedToken> => {
+  const verify = async (
+    token: string,
+    { kid }: TokenHeader,
+    open: (payload: Uint8Array) => SignedToken,
+  ): Promise<SignedToken> => {
     const usable = keys().filter(({ id }) => !kid || id === kid);
     if (usable.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
     const { compactVerify } = await jose();
     for (const { algorithm, key } of usable) {
-      const found = await compactVerify(token, key, { algorithms: algorithm === "RS256" ? RSA : [algorithm] }).catch(() => undefined);
+      const found = await compactVerify(token, key, { algorithms: algorithm === "RS256" ? RSA : [algorithm] }).catch(
+        () => undefined,
+      );
       if (found) return open(found.payload);
     }
     throw new InvalidCredentialsError("go-jose/go-jose: error in cryptographic primitive");
@@ -128,7 +161,9 @@ export function serviceAccountTokenAuthenticator({ issuers, audiences: own, keys
     const isOurs = issuers.includes(said.issuer);
     const isOfSecret = said.issuer === SECRET_ISSUER && !(isOurs && said.isBound);
     if (!isOurs && !isOfSecret) return undefined;
-    return verify(token, said.header, (payload) => (isOfSecret ? ofSecret(payload, token) : bound(parseClaims(payload)))).then((signed) => {
+    return verify(token, said.header, (payload) =>
+      isOfSecret ? ofSecret(payload, token) : bound(parseClaims(payload)),
+    ).then((signed) => {
       keep(digest, signed);
       return judge(signed, wanted, note);
     });

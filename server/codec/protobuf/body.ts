@@ -21,15 +21,22 @@ interface ProtobufBody {
 export function protobufBody(body: Buffer): ProtobufBody {
   const { apiVersion, kind, raw } = unwrap(body);
   const parts = apiVersion === "/" ? [""] : apiVersion.split("/");
-  const [group, version] = parts.length === 1 ? ["", parts[0] as string] : parts.length === 2 ? (parts as [string, string]) : ["", ""];
+  const [group, version] =
+    parts.length === 1 ? ["", parts[0] as string] : parts.length === 2 ? (parts as [string, string]) : ["", ""];
   return {
     gvk: { group, version, kind },
     decode: (schema, gvk) => {
       // custom resources have no Go type, so they have no message
       if (!hasProtobuf(schema))
-        throw new DecodeError(`object ${NO_MESSAGE} does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message`);
+        throw new DecodeError(
+          `object ${NO_MESSAGE} does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message`,
+        );
       const values = decodeMessage(schema.name, raw);
-      return decodeValue(schema, { kind: gvk.kind, apiVersion: gvk.group ? `${gvk.group}/${gvk.version}` : gvk.version, ...values }).object;
+      return decodeValue(schema, {
+        kind: gvk.kind,
+        apiVersion: gvk.group ? `${gvk.group}/${gvk.version}` : gvk.version,
+        ...values,
+      }).object;
     },
   };
 }

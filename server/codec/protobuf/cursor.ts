@@ -7,8 +7,8 @@ export const eof = (): DecodeError => new DecodeError("unexpected EOF");
 const SHORT = 16;
 
 /**
- * The library's reader with a movable end. Nested messages use the same reader, because a new one for each of an object's many small messages would cost more
- * than reading it. Errors about lengths have Go's text.
+ * The library's reader with a movable end. Nested messages use the same reader, because a new one for each of an
+ * object's many small messages would cost more than reading it. Errors about lengths have Go's text.
  */
 export class ProtobufCursor extends BinaryReader {
   /** The end of the current message. */
@@ -19,7 +19,9 @@ export class ProtobufCursor extends BinaryReader {
     this.end = data.length;
   }
 
-  /** Reads a varint of more than 32 bits as Go does; the library would drop the upper bits. `start` is where it began. */
+  /**
+   * Reads a varint of more than 32 bits as Go does; the library would drop the upper bits. `start` is where it began.
+   */
   wide(start: number): bigint {
     this.pos = start;
     return BigInt(this.uint64());

@@ -1,10 +1,11 @@
 /** Decodes protobuf into the JSON form of an object, with the errors of gogo's generated code. */
-import { define } from "../../../api/machinery/exact.js";
+
 import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
+import { define } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
-import { ProtobufCursor, eof } from "./cursor.js";
-import { type MessageField, type ProtobufMessage, getMessageDescriptor } from "./messages.js";
+import { eof, ProtobufCursor } from "./cursor.js";
+import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
 import { readSpecial, type SpecialReader } from "./specials.js";
 
 type DecodedFields = Record<string, unknown>;
@@ -176,7 +177,8 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, out: Deco
   }
 }
 
-const wrongWireTypeError = (wire: number, field: string): DecodeError => new DecodeError(`proto: wrong wireType = ${wire} for field ${field}`);
+const wrongWireTypeError = (wire: number, field: string): DecodeError =>
+  new DecodeError(`proto: wrong wireType = ${wire} for field ${field}`);
 
 function readField(reader: ProtobufCursor, field: MessageField, wire: number, out: DecodedFields): void {
   if ("message" in field) {
@@ -225,7 +227,10 @@ export function withGoErrors<T>(read: () => T): T {
   }
 }
 
-/** Reads a struct's message into its JSON form, which is not canonical yet: zero values of embedded structs may be missing or present. Throws DecodeError. */
+/**
+ * Reads a struct's message into its JSON form, which is not canonical yet: zero values of embedded structs may be
+ * missing or present. Throws DecodeError.
+ */
 export function decodeMessage(struct: string, bytes: Buffer): DecodedFields {
   const out: DecodedFields = {};
   withGoErrors(() => readStruct(new ProtobufCursor(bytes), struct, out));

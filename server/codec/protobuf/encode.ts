@@ -1,11 +1,12 @@
 /**
- * Encodes objects as protobuf, with the same bytes as gogo's generated code: fields in the order of their numbers, values that are not pointers even when they
- * are zero, maps sorted by key. One writer for each struct, compiled from the facts at its first use.
+ * Encodes objects as protobuf, with the same bytes as gogo's generated code: fields in the order of their numbers,
+ * values that are not pointers even when they are zero, maps sorted by key. One writer for each struct, compiled from
+ * the facts at its first use.
  */
 import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
 import { byBytes } from "../plan.js";
-import { type MessageField, type ProtobufMessage, getMessageDescriptor } from "./messages.js";
+import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
 import type { ProtobufSink } from "./sink.js";
 import { isAbsent, writeSpecial } from "./specials.js";
 
@@ -54,9 +55,15 @@ const BITS = 32;
 
 /** Whether nothing is written for an absent field. */
 const isOptional = (field: MessageField): boolean =>
-  !("message" in field) && (field.pointer || field.type.k === "list" || field.type.k === "map" || (field.type.k === "scalar" && field.type.name === "bytes"));
+  !("message" in field) &&
+  (field.pointer ||
+    field.type.k === "list" ||
+    field.type.k === "map" ||
+    (field.type.k === "scalar" && field.type.name === "bytes"));
 
-/** Visits only the fields that a value has, and those that are always written: a volume has only one of thirty sources. */
+/**
+ * Visits only the fields that a value has, and those that are always written: a volume has only one of thirty sources.
+ */
 function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): Write {
   let always = 0;
   const bits = new Map<string, number>();
@@ -136,7 +143,8 @@ function scalarWriter(no: number, name: GoScalar): Write {
     case "string":
       return (writer, value) => writer.tag(no, WireType.LengthDelimited).string((value ?? "") as string);
     case "bytes":
-      return (writer, value) => writer.tag(no, WireType.LengthDelimited).bytes(Buffer.from((value ?? "") as string, "base64"));
+      return (writer, value) =>
+        writer.tag(no, WireType.LengthDelimited).bytes(Buffer.from((value ?? "") as string, "base64"));
     case "bool":
       return (writer, value) => writer.tag(no, WireType.Varint).bool(value === true);
     case "int32":

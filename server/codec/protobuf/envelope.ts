@@ -1,9 +1,12 @@
-/** The envelope around every protobuf object: a magic number, and a runtime.Unknown with the type. Source: apimachinery pkg/runtime/serializer/protobuf. */
+/**
+ * The envelope around every protobuf object: a magic number, and a runtime.Unknown with the type. Source: apimachinery
+ * pkg/runtime/serializer/protobuf.
+ */
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import type { ListFrame } from "../encode.js";
 import { DecodeError } from "../errors.js";
-import { withGoErrors, readFields } from "./decode.js";
 import { ProtobufCursor } from "./cursor.js";
+import { readFields, withGoErrors } from "./decode.js";
 
 const MAGIC = Buffer.from([0x6b, 0x38, 0x73, 0x00]);
 
@@ -33,7 +36,13 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
   if (known?.apiVersion === apiVersion) return known.bytes;
   const writer = new BinaryWriter().raw(MAGIC);
   writer.tag(1, WireType.LengthDelimited).fork();
-  const bytes = writer.tag(1, WireType.LengthDelimited).string(apiVersion).tag(2, WireType.LengthDelimited).string(kind).join().finish();
+  const bytes = writer
+    .tag(1, WireType.LengthDelimited)
+    .string(apiVersion)
+    .tag(2, WireType.LengthDelimited)
+    .string(kind)
+    .join()
+    .finish();
   heads.set(kind, { apiVersion, bytes });
   return bytes;
 }
@@ -103,8 +112,16 @@ function writeTag(out: Buffer, start: number, no: number, length: number): numbe
   return at;
 }
 
-/** A list in its envelope without its items (`listItem`), of which only the lengths are needed; its metadata is field 1. There are no bytes between items. */
-export function listEnvelope(apiVersion: string, kind: string, metadata: Uint8Array, items: readonly Uint8Array[]): ListFrame {
+/**
+ * A list in its envelope without its items (`listItem`), of which only the lengths are needed; its metadata is field 1.
+ * There are no bytes between items.
+ */
+export function listEnvelope(
+  apiVersion: string,
+  kind: string,
+  metadata: Uint8Array,
+  items: readonly Uint8Array[],
+): ListFrame {
   let length = fieldLength(metadata.length);
   for (const item of items) length += fieldLength(item.length);
   const empty = wrap(apiVersion, kind, NOTHING);
@@ -112,7 +129,11 @@ export function listEnvelope(apiVersion: string, kind: string, metadata: Uint8Ar
   const around = empty.subarray(0, empty.length - EMPTY_FIELDS - 2);
   const inner = Buffer.allocUnsafe(1 + varintLength(length) + fieldLength(metadata.length));
   inner.set(metadata, writeTag(inner, writeTag(inner, 0, 2, length), 1, metadata.length));
-  return { head: Buffer.concat([around, inner]), separator: Buffer.alloc(0), tail: empty.subarray(empty.length - EMPTY_FIELDS) };
+  return {
+    head: Buffer.concat([around, inner]),
+    separator: Buffer.alloc(0),
+    tail: empty.subarray(empty.length - EMPTY_FIELDS),
+  };
 }
 
 const NOTHING: Buffer = Buffer.alloc(0);
@@ -120,11 +141,16 @@ const NOTHING: Buffer = Buffer.alloc(0);
 const EMPTY_FIELDS = 4;
 
 /**
- * One watch event: a frame (its length in four bytes, big-endian) with a WatchEvent, which has no envelope, but contains the object in one.
+ * One watch event: a frame (its length in four bytes, big-endian) with a WatchEvent, which has no envelope, but
+ * contains the object in one.
  * Source: serializer/protobuf RawSerializer, util/framer.
  */
 export function watchFrame(type: string, object: Uint8Array): Buffer {
-  const writer = new BinaryWriter().tag(1, WireType.LengthDelimited).string(type).tag(2, WireType.LengthDelimited).fork();
+  const writer = new BinaryWriter()
+    .tag(1, WireType.LengthDelimited)
+    .string(type)
+    .tag(2, WireType.LengthDelimited)
+    .fork();
   writer.tag(1, WireType.LengthDelimited).bytes(object).join();
   const event = writer.finish();
   const frame = Buffer.allocUnsafe(4 + event.length);

@@ -1,9 +1,9 @@
 /**
- * The message of a whole object, member by member. After a write, an object shares its unchanged members with the old one: a pod with a new status has the same
- * spec. So the bytes of each member are made once.
+ * The message of a whole object, member by member. After a write, an object shares its unchanged members with the old
+ * one: a pod with a new status has the same spec. So the bytes of each member are made once.
  */
 import { type EncodedFields, type FieldWrite, fieldWriter } from "./encode.js";
-import { type MessageField, getMessageDescriptor } from "./messages.js";
+import { getMessageDescriptor, type MessageField } from "./messages.js";
 import { ProtobufSink } from "./sink.js";
 
 interface MemberWriter {
@@ -43,8 +43,8 @@ function sharedMember(object: object, field: MessageField): object | undefined {
 }
 
 /**
- * The message of a struct without an envelope. `object` is canonical JSON; fields without a protobuf form (kind, apiVersion) are ignored. `isStored`: its
- * members are never modified, so their bytes are remembered.
+ * The message of a struct without an envelope. `object` is canonical JSON; fields without a protobuf form (kind,
+ * apiVersion) are ignored. `isStored`: its members are never modified, so their bytes are remembered.
  */
 export function encodeMessage(struct: string, object: object, isStored = false): Buffer {
   const places: [member: object, field: MessageField, start: number, end: number][] = [];

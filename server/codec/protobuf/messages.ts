@@ -1,4 +1,6 @@
-/** Protobuf messages from the facts: a struct's fields sorted by number, with embedded structs as messages of their own. */
+/**
+ * Protobuf messages from the facts: a struct's fields sorted by number, with embedded structs as messages of their own.
+ */
 import { bareName, mustStruct } from "../../../api/kinds/schema/index.js";
 import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 
@@ -51,12 +53,19 @@ function assemble(name: string, facts: readonly FieldFact[], depth: number): Pro
   for (const fact of facts) {
     if (fact.proto === undefined) continue;
     const within = fact.inlineProto?.[depth];
-    if (within === undefined) fields.push({ no: fact.proto, json: fact.name, go: fact.go, type: fact.type, pointer: fact.pointer === true });
+    if (within === undefined)
+      fields.push({ no: fact.proto, json: fact.name, go: fact.go, type: fact.type, pointer: fact.pointer === true });
     else embedded.set(within, [...(embedded.get(within) ?? []), fact]);
   }
   for (const [no, inner] of embedded) {
-    // a struct that is embedded once has no inlineGo; where there are several, some of the facts may be at a deeper level than others
-    const go = inner.map((f) => f.inlineGo?.[depth] ?? (f.inlineProto?.length === depth + 1 ? bareName(f.inlineOf ?? "") : undefined)).find((n) => n) ?? "";
+    // a struct that is embedded once has no inlineGo; where there are several, some of the facts may be at a deeper
+    // level than others
+    const go =
+      inner
+        .map(
+          (f) => f.inlineGo?.[depth] ?? (f.inlineProto?.length === depth + 1 ? bareName(f.inlineOf ?? "") : undefined),
+        )
+        .find((n) => n) ?? "";
     fields.push({ no, go, message: assemble(go, inner, depth + 1) });
   }
   fields.sort((a, b) => a.no - b.no);

@@ -35,17 +35,24 @@ function findStructName(apiVersion: string, kind: string): string | undefined {
 }
 
 /**
- * An object in its envelope. `object` is canonical JSON with kind and apiVersion, which select the schema when `schema` is absent.
+ * An object in its envelope. `object` is canonical JSON with kind and apiVersion, which select the schema when `schema`
+ * is absent.
  * undefined when the object has no protobuf form.
  */
-export function encodeProtobuf(object: { readonly kind?: string; readonly apiVersion?: string }, schema?: KindSchema): Buffer | undefined {
+export function encodeProtobuf(
+  object: { readonly kind?: string; readonly apiVersion?: string },
+  schema?: KindSchema,
+): Buffer | undefined {
   const { apiVersion = "", kind = "" } = object;
   const struct = schema && hasProtobuf(schema) ? schema.name : findStructName(apiVersion, kind);
   return struct ? wrap(apiVersion, kind, encodeMessage(struct, object)) : undefined;
 }
 
 /** The length of `encodeProtobuf`, without the bytes. Members of the object must not be modified afterwards. */
-export function measureProtobuf(object: { readonly kind?: string; readonly apiVersion?: string }, schema: KindSchema): number | undefined {
+export function measureProtobuf(
+  object: { readonly kind?: string; readonly apiVersion?: string },
+  schema: KindSchema,
+): number | undefined {
   const { apiVersion = "", kind = "" } = object;
   const struct = hasProtobuf(schema) ? schema.name : findStructName(apiVersion, kind);
   return struct ? wrappedLength(apiVersion, kind, measureMessage(struct, object)) : undefined;
@@ -56,12 +63,23 @@ export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecod
   wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 
 /** Makes the message of an entry in advance, so that a list can be built quickly. */
-export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void => void entryMessage(entry, kind, decodeEntry);
+export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void =>
+  void entryMessage(entry, kind, decodeEntry);
 
 /** A list of stored objects: the bytes around the items, and those of each item; `metadata` is the ListMeta. */
-export function encodeList(kind: Kind, metadata: object, entries: readonly KeyValue[], decodeEntry: EntryDecoder): ListFrame & { item(entry: KeyValue): Buffer } {
+export function encodeList(
+  kind: Kind,
+  metadata: object,
+  entries: readonly KeyValue[],
+  decodeEntry: EntryDecoder,
+): ListFrame & { item(entry: KeyValue): Buffer } {
   const messages = entries.map((entry) => entryMessage(entry, kind, decodeEntry));
-  const frame = listEnvelope(apiVersionOf(kind), kind.listKind ?? `${kind.kind}List`, encodeMessage(LIST_META, metadata), messages);
+  const frame = listEnvelope(
+    apiVersionOf(kind),
+    kind.listKind ?? `${kind.kind}List`,
+    encodeMessage(LIST_META, metadata),
+    messages,
+  );
   return { ...frame, item: (entry) => listItem(entryMessage(entry, kind, decodeEntry)) };
 }
 

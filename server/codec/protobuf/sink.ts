@@ -8,8 +8,9 @@ const SHORT = 40;
 const WORD = 0x1_0000_0000;
 
 /**
- * Writes messages into one buffer, which is reused. The methods are those of the library's BinaryWriter, but nested messages are written in place: one byte is
- * reserved for the length, and the message moves when it needs more. Most messages are short, and the library allocates an array for each.
+ * Writes messages into one buffer, which is reused. The methods are those of the library's BinaryWriter, but nested
+ * messages are written in place: one byte is reserved for the length, and the message moves when it needs more. Most
+ * messages are short, and the library allocates an array for each.
  */
 export class ProtobufSink {
   #data = Buffer.allocUnsafe(FIRST_SIZE);

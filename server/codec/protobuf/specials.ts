@@ -1,8 +1,8 @@
 /** Encodes and decodes the types whose JSON form differs from their protobuf form. */
 import { WireType } from "@bufbuild/protobuf/wire";
-import { canonicalQuantity } from "../../../api/machinery/quantity.js";
 import type { GoSpecial } from "../../../api/kinds/schema/types.js";
 import { formatDuration, parseDuration } from "../../../api/kinds/time.js";
+import { canonicalQuantity } from "../../../api/machinery/quantity.js";
 import { rawJson } from "../decode.js";
 import { stringify } from "../encode.js";
 import { DecodeError } from "../errors.js";
@@ -46,7 +46,10 @@ function timestamp(writer: ProtobufSink, text: string): void {
   writer.tag(2, WireType.Varint).int32(last.nanos);
 }
 
-/** Writes the content of a special type's message; undefined is Go's zero value. `struct` returns the writer of a struct. */
+/**
+ * Writes the content of a special type's message; undefined is Go's zero value. `struct` returns the writer of a
+ * struct.
+ */
 export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEncoder): ValueEncoder {
   switch (name) {
     case "Time":
@@ -103,7 +106,11 @@ const ZERO_TIME = -62_135_596_800;
 /** The functions of the decoder that reading needs. */
 export interface SpecialReader {
   /** Calls `read` for each field of a message until its end; skips the fields for which it returns false. */
-  fields(reader: ProtobufCursor, message: string, read: (no: number, wire: (expected: WireType, field: string) => void) => boolean): void;
+  fields(
+    reader: ProtobufCursor,
+    message: string,
+    read: (no: number, wire: (expected: WireType, field: string) => void) => boolean,
+  ): void;
   message(reader: ProtobufCursor, struct: string, into: Record<string, unknown>): void;
 }
 

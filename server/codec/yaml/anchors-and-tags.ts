@@ -17,7 +17,8 @@ export function readAnchor(cursor: YamlCursor, type: "alias" | "anchor"): YamlTo
   cursor.at++;
   const name = take(cursor, WORD);
   const c = cursor.text.charCodeAt(cursor.at);
-  if (name === "" || !(isBlankOrEnd(c) || "?:,]}%@`".includes(String.fromCharCode(c)))) cursor.fail("did not find expected alphabetic or numeric character");
+  if (name === "" || !(isBlankOrEnd(c) || "?:,]}%@`".includes(String.fromCharCode(c))))
+    cursor.fail("did not find expected alphabetic or numeric character");
   return new YamlToken(type, cursor.line, name);
 }
 

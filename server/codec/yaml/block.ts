@@ -1,7 +1,7 @@
 /** Scalars after `|` and `>`. Source: yaml_parser_scan_block_scalar. */
 import { END, isBlank, isBreak, SPACE, TAB } from "./chars.js";
-import { Breaks } from "./lines.js";
 import type { YamlCursor } from "./cursor.js";
+import { Breaks } from "./lines.js";
 import { YamlToken } from "./token.js";
 
 export class BlockScalar {
@@ -77,7 +77,8 @@ export class BlockScalar {
       while ((this.indent === 0 || cursor.column < this.indent) && text.charCodeAt(cursor.at) === SPACE) cursor.at++;
       widest = Math.max(widest, cursor.column);
       const c = text.charCodeAt(cursor.at);
-      if (c === TAB && (this.indent === 0 || cursor.column < this.indent)) cursor.fail("found a tab character where an indentation space is expected");
+      if (c === TAB && (this.indent === 0 || cursor.column < this.indent))
+        cursor.fail("found a tab character where an indentation space is expected");
       if (!isBreak(c)) break;
       this.more.read(cursor);
     }

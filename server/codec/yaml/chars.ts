@@ -15,7 +15,9 @@ export const BACKSLASH = 92;
 
 export const isBlank = (c: number): boolean => c === SPACE || c === TAB;
 /** Includes CR, NEL and the line separators of Unicode. */
-export const isBreak = (c: number): boolean => c === NEWLINE || c === RETURN || c === 0x85 || c === 0x2028 || c === 0x2029;
+export const isBreak = (c: number): boolean =>
+  c === NEWLINE || c === RETURN || c === 0x85 || c === 0x2028 || c === 0x2029;
 export const isBlankOrEnd = (c: number): boolean => c <= SPACE || c === 0x85 || c === 0x2028 || c === 0x2029;
 /** The characters that end an unquoted scalar in `{}` and `[]`: `,` `?` `[` `]` `{` `}`. */
-export const isFlowIndicator = (c: number): boolean => c === 44 || c === QUESTION || c === 91 || c === 93 || c === 123 || c === 125;
+export const isFlowIndicator = (c: number): boolean =>
+  c === 44 || c === QUESTION || c === 91 || c === 93 || c === 123 || c === 125;

@@ -53,6 +53,11 @@ export class YamlCursor {
     if (this.at !== this.lineStart) return false;
     const { text, at } = this;
     const c = text.charCodeAt(at);
-    return (c === DASH || c === DOT) && text.charCodeAt(at + 1) === c && text.charCodeAt(at + 2) === c && isBlankOrEnd(text.charCodeAt(at + 3));
+    return (
+      (c === DASH || c === DOT) &&
+      text.charCodeAt(at + 1) === c &&
+      text.charCodeAt(at + 2) === c &&
+      isBlankOrEnd(text.charCodeAt(at + 3))
+    );
   }
 }

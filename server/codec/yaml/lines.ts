@@ -27,11 +27,15 @@ export class Breaks {
 }
 
 /**
- * Skips blanks and line breaks between two words of a scalar, and returns the text for them: a single break becomes a space, and of several the first is
- * dropped. `escaped` if a backslash comes before the first one: then it becomes nothing. `indent` is the column before which no tab is allowed, undefined
- * within quotes.
+ * Skips blanks and line breaks between two words of a scalar, and returns the text for them: a single break becomes a
+ * space, and of several the first is dropped. `escaped` if a backslash comes before the first one: then it becomes
+ * nothing. `indent` is the column before which no tab is allowed, undefined within quotes.
  */
-export function readGap(cursor: YamlCursor, escaped: boolean, indent?: number): { readonly gap: string; readonly broken: boolean } {
+export function readGap(
+  cursor: YamlCursor,
+  escaped: boolean,
+  indent?: number,
+): { readonly gap: string; readonly broken: boolean } {
   const { text, at: start } = cursor;
   const first = new Breaks();
   const more = new Breaks();
@@ -40,7 +44,8 @@ export function readGap(cursor: YamlCursor, escaped: boolean, indent?: number): 
     const c = text.charCodeAt(cursor.at);
     if (c === SPACE) cursor.at++;
     else if (c === TAB) {
-      if (indent !== undefined && broken && cursor.column < indent) cursor.fail("found a tab character that violates indentation");
+      if (indent !== undefined && broken && cursor.column < indent)
+        cursor.fail("found a tab character that violates indentation");
       cursor.at++;
     } else if (isBreak(c)) {
       (broken ? more : first).read(cursor);

@@ -21,7 +21,8 @@ export function toYamlKey(value: YamlScalar, text: string): YamlKey {
   if (typeof value === "string") return { name: value };
   if (value === null) return { name: "", type: "nil" };
   if (typeof value === "boolean") return { name: String(value), type: "bool" };
-  if (isFloat(text)) return { name: singleFloat(Number(value instanceof NumberText ? value.text : value)), type: "float" };
+  if (isFloat(text))
+    return { name: singleFloat(Number(value instanceof NumberText ? value.text : value)), type: "float" };
   const name = value instanceof NumberText ? value.text : String(value);
   return { name, type: value instanceof NumberText && BigInt(name) >= INT64 ? "uint64" : "int" };
 }
@@ -57,7 +58,8 @@ export class Mapping {
     const { name, type } = key;
     if (type === "nil" || type === "uint64") throwUnsupportedKey(key, value);
     if (Object.hasOwn(this.fields, name)) {
-      if (this.types?.get(name) === type) this.duplicates.push(`line ${line}: key ${formatKey(key)} already set in map`);
+      if (this.types?.get(name) === type)
+        this.duplicates.push(`line ${line}: key ${formatKey(key)} already set in map`);
     } else {
       if (name < this.last) this.sorted = false;
       this.last = name;

@@ -1,6 +1,7 @@
 /** Parses the nodes of the first document of a YAML text, by the grammar of libyaml (parserc.go). */
-import { Nodes } from "./nodes.js";
+
 import { YamlSyntaxError } from "./cursor.js";
+import { Nodes } from "./nodes.js";
 import type { YamlScanner } from "./scanner.js";
 import type { YamlToken, YamlTokenKind } from "./token.js";
 
@@ -162,7 +163,13 @@ export class YamlParser {
   }
 
   /** A node unless one of these tokens says that there is none; then it goes on with `then`. */
-  private nodeUnless(none: readonly YamlTokenKind[], token: YamlToken, line: number, then: YamlParserState, place: NodePlace): YamlParserState {
+  private nodeUnless(
+    none: readonly YamlTokenKind[],
+    token: YamlToken,
+    line: number,
+    then: YamlParserState,
+    place: NodePlace,
+  ): YamlParserState {
     this.states.push(then);
     return none.includes(token.type) ? this.empty(line) : this.node(place);
   }
@@ -174,7 +181,8 @@ export class YamlParser {
 
   private blockEntry(): YamlParserState {
     const token = this.scanner.peek();
-    if (token.type === "-") return this.nodeUnless(["-", "block end"], this.next(), token.line, this.blockEntry, "block");
+    if (token.type === "-")
+      return this.nodeUnless(["-", "block end"], this.next(), token.line, this.blockEntry, "block");
     if (token.type !== "block end") this.fail("did not find expected '-' indicator", token);
     this.scanner.skip();
     return this.endCollection();
@@ -189,7 +197,8 @@ export class YamlParser {
 
   private blockKey(): YamlParserState {
     const token = this.scanner.peek();
-    if (token.type === "?") return this.nodeUnless(["?", ":", "block end"], this.next(), token.line, this.blockValue, "beside key");
+    if (token.type === "?")
+      return this.nodeUnless(["?", ":", "block end"], this.next(), token.line, this.blockValue, "beside key");
     if (token.type !== "block end") this.fail("did not find expected key", token);
     this.scanner.skip();
     return this.endCollection();
@@ -197,7 +206,8 @@ export class YamlParser {
 
   private blockValue(): YamlParserState {
     const token = this.scanner.peek();
-    if (token.type === ":") return this.nodeUnless(["?", ":", "block end"], this.next(), token.line, this.blockKey, "beside key");
+    if (token.type === ":")
+      return this.nodeUnless(["?", ":", "block end"], this.next(), token.line, this.blockKey, "beside key");
     this.nodes.add("plain", token.line, "");
     return this.blockKey;
   }

@@ -1,7 +1,7 @@
 /** Scalars without quotes. Source: yaml_parser_scan_plain_scalar. */
 import { COLON, HASH, isBlank, isBlankOrEnd, isBreak, isFlowIndicator, NEWLINE, SPACE, TAB } from "./chars.js";
-import { readGap } from "./lines.js";
 import type { YamlCursor } from "./cursor.js";
+import { readGap } from "./lines.js";
 import { YamlToken } from "./token.js";
 
 export class PlainScalar {
@@ -47,7 +47,10 @@ export class PlainScalar {
     return new YamlToken("plain", this.line, this.text);
   }
 
-  /** Whether the next line has too little indentation to continue the scalar, which is how nearly all scalars end. Skips the line break then. */
+  /**
+   * Whether the next line has too little indentation to continue the scalar, which is how nearly all scalars end. Skips
+   * the line break then.
+   */
   private endsBelow(): boolean {
     const { cursor } = this;
     const { text, at } = cursor;

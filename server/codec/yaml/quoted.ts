@@ -1,7 +1,7 @@
 /** Scalars in quotes. Source: yaml_parser_scan_flow_scalar. */
 import { APOSTROPHE, BACKSLASH, END, isBlank, isBreak } from "./chars.js";
-import { readGap } from "./lines.js";
 import type { YamlCursor } from "./cursor.js";
+import { readGap } from "./lines.js";
 import { YamlToken } from "./token.js";
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -53,7 +53,10 @@ export class QuotedScalar {
     }
   }
 
-  /** Reads up to the quote or the end of the line, and returns which it was. An escaped line end joins the lines without a space. */
+  /**
+   * Reads up to the quote or the end of the line, and returns which it was. An escaped line end joins the lines without
+   * a space.
+   */
   private readWords(): "quote" | "line" | "escaped" {
     const { cursor, quote } = this;
     const { text } = cursor;
@@ -108,7 +111,8 @@ export class QuotedScalar {
     const code = text.slice(cursor.at + 1, cursor.at + 1 + digits);
     if (!/^[\da-f]+$/i.test(code) || code.length < digits) cursor.fail("did not find expected hexdecimal number");
     const value = Number.parseInt(code, 16);
-    if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff) cursor.fail("found invalid Unicode character escape code");
+    if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff)
+      cursor.fail("found invalid Unicode character escape code");
     cursor.at += 1 + digits;
     return String.fromCodePoint(value);
   }

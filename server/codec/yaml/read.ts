@@ -1,7 +1,7 @@
 /** Reads YAML as kubectl and kube-apiserver do, with their errors: text becomes tokens, nodes and values. */
 import { DecodeError } from "../errors.js";
-import { YamlParser } from "./parser.js";
 import { YamlSyntaxError } from "./cursor.js";
+import { YamlParser } from "./parser.js";
 import { YamlScanner } from "./scanner.js";
 import type { YamlSource } from "./source.js";
 import { YamlValues } from "./values.js";

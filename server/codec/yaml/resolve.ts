@@ -9,7 +9,10 @@ export type YamlScalar = string | number | boolean | null | NumberText;
 
 const SHORT = "tag:yaml.org,2002:";
 
-/** First characters of unquoted scalars that may not be strings: a digit, a sign, a dot, or a letter of `yes`, `no`, `true`, `false`, `on`, `off`, `null`. */
+/**
+ * First characters of unquoted scalars that may not be strings: a digit, a sign, a dot, or a letter of `yes`, `no`,
+ * `true`, `false`, `on`, `off`, `null`.
+ */
 const HINTS = new Set([..."+-.0123456789yYnNtTfFoO~"].map((c) => c.charCodeAt(0)));
 
 /** A number in JSON's form. */
@@ -23,7 +26,10 @@ function oddBinary(text: string): number | undefined {
   return digits === undefined ? undefined : Number.parseInt(digits, 2) * (sign === "-" ? -1 : 1);
 }
 
-/** The value of a scalar without quotes and tag. Timestamps and sexagesimals stay strings. Infinities can be keys, but not values. */
+/**
+ * The value of a scalar without quotes and tag. Timestamps and sexagesimals stay strings. Infinities can be keys, but
+ * not values.
+ */
 export function resolvePlain(text: string): YamlScalar {
   if (text !== "" && !HINTS.has(text.charCodeAt(0))) return text;
   const word = wordValue(text);

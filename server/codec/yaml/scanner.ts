@@ -1,10 +1,14 @@
-/** Reads the tokens of a YAML text, by the rules of libyaml (scannerc.go). A key is recognized only by the colon after it. */
-import { APOSTROPHE, COLON, DASH, END, HASH, isBlankOrEnd, isBreak, QUESTION, QUOTE, SPACE, TAB } from "./chars.js";
+/**
+ * Reads the tokens of a YAML text, by the rules of libyaml (scannerc.go). A key is recognized only by the colon after
+ * it.
+ */
+
+import { readAnchor, readDirective, readTag } from "./anchors-and-tags.js";
 import { BlockScalar } from "./block.js";
+import { APOSTROPHE, COLON, DASH, END, HASH, isBlankOrEnd, isBreak, QUESTION, QUOTE, SPACE, TAB } from "./chars.js";
 import { YamlCursor, YamlSyntaxError } from "./cursor.js";
 import { PlainScalar } from "./plain.js";
 import { QuotedScalar } from "./quoted.js";
-import { readAnchor, readDirective, readTag } from "./anchors-and-tags.js";
 import { type SimpleKey, YamlToken, type YamlTokenKind } from "./token.js";
 
 /** The maximum distance between the beginning of a key and its colon. */
@@ -164,7 +168,8 @@ export class YamlScanner extends YamlCursor {
   private fetchContent(c: number): void {
     const apart = isBlankOrEnd(this.text.charCodeAt(this.at + 1));
     const inFlow = this.flow > 0;
-    if (c === TAB || c === 37 || c === 64 || c === 96 || (inFlow && (c === 124 || c === 62))) this.fail("found character that cannot start any token");
+    if (c === TAB || c === 37 || c === 64 || c === 96 || (inFlow && (c === 124 || c === 62)))
+      this.fail("found character that cannot start any token");
     if (c === 91) this.open("[");
     else if (c === 123) this.open("{");
     else if (c === 93) this.close("]");
@@ -236,7 +241,8 @@ export class YamlScanner extends YamlCursor {
     this.removeKey();
     if (this.flow > 0) {
       this.flow--;
-      // upstream also forgets a key that begins with empty brackets: `[]: a` is a list, and the text after it is ignored
+      // upstream also forgets a key that begins with empty brackets: `[]: a` is a list, and the text after it is
+      // ignored
       const { number } = this.keys.pop() as SimpleKey;
       const first = this.tokens[number - this.gone];
       if (first) first.key = undefined;

@@ -40,12 +40,14 @@ function sourceFromUtf16(bytes: Buffer, big: boolean): YamlSource {
   const control = text.search(CONTROL);
   const cut = (at: number, fault: string): YamlSource => cutOff(text, at, 2, () => 2, fault);
   if (control >= 0 && (lone < 0 || control < lone)) return cut(control, CONTROLS);
-  if (lone >= 0) return cut(lone, text.charCodeAt(lone) >= 0xdc00 ? "unexpected low surrogate area" : "expected low surrogate area");
+  if (lone >= 0)
+    return cut(lone, text.charCodeAt(lone) >= 0xdc00 ? "unexpected low surrogate area" : "expected low surrogate area");
   return bytes.length > whole.length ? cut(text.length, "incomplete UTF-16 character") : { text: text + END };
 }
 
 /** The length of a character in UTF-8; all bytes of a surrogate pair count for its first half. */
-const utf8Size = (c: number): number => (c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0xd800 || c > 0xdfff ? 3 : c < 0xdc00 ? 4 : 0);
+const utf8Size = (c: number): number =>
+  c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0xd800 || c > 0xdfff ? 3 : c < 0xdc00 ? 4 : 0;
 
 /** The reader takes this many bytes at a time, and refuses them together. */
 const CHUNK = 512;

@@ -41,7 +41,9 @@ export class YamlToken {
     readonly type: YamlTokenKind,
     /** Counts from 0. */
     readonly line: number,
-    /** For a scalar its content; for an anchor or an alias its name; for a tag its handle; for a directive the version. */
+    /**
+     * For a scalar its content; for an anchor or an alias its name; for a tag its handle; for a directive the version.
+     */
     readonly text: string,
     /** Only for tags: the text after the handle. */
     readonly rest = "",

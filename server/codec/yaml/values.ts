@@ -1,8 +1,11 @@
-/** Builds the value of a document: follows aliases and merges maps. Source: go.yaml.in/yaml/v2 decode.go, and sigs.k8s.io/yaml, which converts it to JSON. */
+/**
+ * Builds the value of a document: follows aliases and merges maps. Source: go.yaml.in/yaml/v2 decode.go, and
+ * sigs.k8s.io/yaml, which converts it to JSON.
+ */
 import { exactText } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
 import { RawText, WALKED_DEPTH } from "../json.js";
-import { type YamlKey, toYamlKey, Mapping } from "./mapping.js";
+import { Mapping, toYamlKey, type YamlKey } from "./mapping.js";
 import type { Nodes } from "./nodes.js";
 import { goSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolve.js";
 
@@ -22,7 +25,10 @@ interface YamlCollection {
   line: number;
 }
 
-/** The part of a document that may come from aliases: 99 % of a small one, 10 % of a large one. Source: allowedAliasRatio. */
+/**
+ * The part of a document that may come from aliases: 99 % of a small one, 10 % of a large one. Source:
+ * allowedAliasRatio.
+ */
 function aliasShare(reads: number): number {
   const [low, high] = [400_000, 4_000_000];
   if (reads <= low) return 0.99;
@@ -73,7 +79,8 @@ export class YamlValues {
   private count(): void {
     this.reads++;
     if (this.aliases.size > 0) this.aliased++;
-    if (this.aliased > 100 && this.reads > 1000 && this.aliased / this.reads > aliasShare(this.reads)) this.refuseAliases();
+    if (this.aliased > 100 && this.reads > 1000 && this.aliased / this.reads > aliasShare(this.reads))
+      this.refuseAliases();
   }
 
   private refuseAliases(): never {
@@ -104,7 +111,8 @@ export class YamlValues {
       if (this.aliasedText > MAX_ALIASED) this.refuseAliases();
     }
     const kind = nodes.kinds[node];
-    const value: YamlScalar = kind === "text" ? text : kind === "plain" ? resolvePlain(text) : resolveTagged(nodes.name(node), text);
+    const value: YamlScalar =
+      kind === "text" ? text : kind === "plain" ? resolvePlain(text) : resolveTagged(nodes.name(node), text);
     const top = this.open[this.open.length - 1];
     if (top?.mapping && !top.key) top.key = toYamlKey(value, text);
     else if (typeof value !== "number" || Number.isFinite(value)) this.place(value);
@@ -139,14 +147,17 @@ export class YamlValues {
     const { nodes } = this;
     const kind = nodes.kinds[node];
     if (kind === "plain") return nodes.text(node) === "<<";
-    return kind === "tagged" && nodes.text(node) === "<<" && ["!", "tag:yaml.org,2002:merge"].includes(nodes.name(node));
+    return (
+      kind === "tagged" && nodes.text(node) === "<<" && ["!", "tag:yaml.org,2002:merge"].includes(nodes.name(node))
+    );
   }
 
   /** Merges one mapping, or several, into the current one. In a list the first has precedence, so it is read last. */
   private merge(into: Mapping, node: number): void {
     const { nodes } = this;
     const refusal = new DecodeError("yaml: map merge requires map or sequence of maps as the value");
-    const isMapping = (one: number): boolean => nodes.kinds[nodes.kinds[one] === "alias" ? nodes.target(one) : one] === "mapping";
+    const isMapping = (one: number): boolean =>
+      nodes.kinds[nodes.kinds[one] === "alias" ? nodes.target(one) : one] === "mapping";
     if (isMapping(node)) {
       this.node(node, -1, into);
       return;
@@ -160,7 +171,10 @@ export class YamlValues {
   }
 }
 
-/** The JSON of a collection whose inner collections are text already. Joining strings copies nothing, so deep values take no longer. */
+/**
+ * The JSON of a collection whose inner collections are text already. Joining strings copies nothing, so deep values
+ * take no longer.
+ */
 function flatText(value: unknown): string {
   const isList = Array.isArray(value);
   let text = isList ? "[" : "{";

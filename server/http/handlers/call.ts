@@ -1,12 +1,12 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../../api/kinds/kind.js";
 import { hasProtobuf } from "../../../api/kinds/schema/index.js";
-import type { RequestMetrics } from "../../metrics/requests.js";
 import type { ChosenHit, RequestFaults } from "../../faults/requests.js";
-import type { VerbResponse, RequestContext, Services, RequestTarget, UserInfo } from "../../pipeline/types.js";
+import type { RequestMetrics } from "../../metrics/requests.js";
+import type { RequestContext, RequestTarget, Services, UserInfo, VerbResponse } from "../../pipeline/types.js";
 import type { StreamingRuntime } from "../../streams/pods.js";
-import { negotiate } from "../negotiate.js";
 import { getRequestDeadline } from "../deadline.js";
+import { negotiate } from "../negotiate.js";
 import type { WriteQuery } from "../query.js";
 import type { ResourcePath } from "../request-info.js";
 import { parseIncludeObject, type ResponseOptions, sendResponse } from "../respond.js";
@@ -41,12 +41,19 @@ export interface ResourceRequest {
 }
 
 /** The verb by the method, as authorizers and error messages have it. */
-export const VERB_BY_METHOD: Readonly<Record<string, string>> = { GET: "get", POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" };
+export const VERB_BY_METHOD: Readonly<Record<string, string>> = {
+  GET: "get",
+  POST: "create",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
 
 /** What upstream has no table converter for: reviews, what is posted below an object, and a few views. */
 const isTableless = ({ verbs, views, connect }: Kind, subresource: string): boolean =>
   subresource
-    ? views?.some(({ name, tableless }) => name === subresource && tableless) === true || connect?.some(({ name }) => name === subresource) === true
+    ? views?.some(({ name, tableless }) => name === subresource && tableless) === true ||
+      connect?.some(({ name }) => name === subresource) === true
     : verbs?.length === 1;
 
 /** One request on a kind, with what all handlers need of it. */

@@ -1,4 +1,7 @@
-/** Requests on a collection: list, watch and deletecollection. Source: apiserver pkg/endpoints/handlers get.go ListResource, delete.go DeleteCollection. */
+/**
+ * Requests on a collection: list, watch and deletecollection. Source: apiserver pkg/endpoints/handlers get.go
+ * ListResource, delete.go DeleteCollection.
+ */
 import { ALL_VERBS } from "../../../api/kinds/kind.js";
 import { actionNotSupported } from "../../errors.js";
 import { removeCollection } from "../../pipeline/deletecollection.js";
@@ -18,10 +21,16 @@ export async function listOrWatch(call: ResourceCall): Promise<void> {
   const { kind, path } = call;
   const rendering = call.negotiate();
   const query = parseListQuery(call.query, path.watch, call.server.services.kinds.release);
-  if (query.watch && !(kind.verbs ?? ALL_VERBS).includes("watch")) throw actionNotSupported(resourceName(kind), "watch");
+  if (query.watch && !(kind.verbs ?? ALL_VERBS).includes("watch"))
+    throw actionNotSupported(resourceName(kind), "watch");
   const selection = parseSelection(kind, query.labelSelector, query.fieldSelector, path.name);
   if (query.watch) return watchCollection(call, rendering, query, selection);
-  const page = read(call.server.services, kind, (state) => list(state, kind, path.namespace, query, selection), path.namespace);
+  const page = read(
+    call.server.services,
+    kind,
+    (state) => list(state, kind, path.namespace, query, selection),
+    path.namespace,
+  );
   return sendPage(call.reply, page instanceof Promise ? await page : page, rendering);
 }
 
@@ -31,6 +40,12 @@ export async function deleteCollection(call: ResourceCall): Promise<void> {
   const parameters = parseListQuery(call.query);
   const selection = parseSelection(kind, parameters.labelSelector, parameters.fieldSelector);
   const { options, dryRun } = parseDeleteQuery(call.query, auditOptions(request, await decodeDeleteOptions(request)));
-  const page = await removeCollection(server.services, call.createRequestContext({ dryRun }), { kind, namespace: path.namespace, selection }, options, parameters);
+  const page = await removeCollection(
+    server.services,
+    call.createRequestContext({ dryRun }),
+    { kind, namespace: path.namespace, selection },
+    options,
+    parameters,
+  );
   return sendPage(call.reply, page, rendering);
 }

@@ -33,9 +33,15 @@ export async function connectObject(call: ResourceCall): Promise<void> {
   const proxyPath = isProxied ? getProxyPath(path.rest, stripQuery(request.url)) : "";
   if (type.schema.builtIn && type.kind.endsWith("Options")) {
     if (query.has("dryRun")) throw badRequest("dryRun is not supported");
-    await admitConnection(server.services, call.createRequestContext({ dryRun: false }), target, connectOptions(type.schema, query, proxyPath));
+    await admitConnection(
+      server.services,
+      call.createRequestContext({ dryRun: false }),
+      target,
+      connectOptions(type.schema, query, proxyPath),
+    );
   }
-  if (isProxied && server.pods) return (await proxy()).serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
+  if (isProxied && server.pods)
+    return (await proxy()).serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
   if (kind.resource === "pods" && server.pods && (await servePodSubresource(call, server.pods))) return;
   return createSubresource(call, connect, verb);
 }
@@ -67,6 +73,10 @@ async function createSubresource(call: ResourceCall, connect: KindConnection, ve
   const rendering = call.negotiate();
   const ctx = call.createRequestContext(parseWriteQuery(query, "CreateOptions"));
   const posted = { ...kind, ...connect, printer: undefined } as Kind;
-  const body = auditObject(request, { ...posted, defaults: connect.defaults }, await decodeBody(request, undefined, posted, ctx, { accepts: connect.accepts }));
+  const body = auditObject(
+    request,
+    { ...posted, defaults: connect.defaults },
+    await decodeBody(request, undefined, posted, ctx, { accepts: connect.accepts }),
+  );
   return call.send(await post(body, target, ctx, services), rendering, posted);
 }

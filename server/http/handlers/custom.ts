@@ -3,13 +3,18 @@ import { customPrinter } from "../../../api/kinds/apiextensions/objects/printer.
 import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
 import { AGE_COLUMN } from "../../../api/kinds/printing.js";
-import { badRequest, isBadRequest, notFound, actionNotSupported, unsupportedMediaType } from "../../errors.js";
+import { actionNotSupported, badRequest, isBadRequest, notFound, unsupportedMediaType } from "../../errors.js";
 import { resourceName } from "../../pipeline/objects.js";
 import { CUSTOM_PATCH_TYPES } from "../../pipeline/patch.js";
 import { VERB_BY_METHOD } from "./call.js";
 import type { KindRouting } from "./routing.js";
 
-const COLLECTION_VERBS: Readonly<Record<string, Verb>> = { GET: "list", POST: "create", PATCH: "patch", DELETE: "deletecollection" };
+const COLLECTION_VERBS: Readonly<Record<string, Verb>> = {
+  GET: "list",
+  POST: "create",
+  PATCH: "patch",
+  DELETE: "deletecollection",
+};
 
 const nameMissing = (): Error => badRequest("name must be provided");
 
@@ -38,5 +43,8 @@ export const CUSTOM_ROUTING: KindRouting = {
   methodError: ({ kind, method }) => actionNotSupported(resourceName(kind), VERB_BY_METHOD[method] ?? ""),
   subresourceError: ({ kind, path }) => notFound(resourceName(kind), path.name),
   // upstream wants to say what was expected, and asks a scheme that does not know it (rest.go transformDecodeError)
-  scaleError: (error) => (isBadRequest(error) ? badRequest('no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"') : error),
+  scaleError: (error) =>
+    isBadRequest(error)
+      ? badRequest('no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"')
+      : error,
 };

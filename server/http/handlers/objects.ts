@@ -1,10 +1,13 @@
-/** Requests on one object, or on a view of it such as `status`. Source: apiserver pkg/endpoints/handlers get.go, create.go, update.go, delete.go. */
+/**
+ * Requests on one object, or on a view of it such as `status`. Source: apiserver pkg/endpoints/handlers get.go,
+ * create.go, update.go, delete.go.
+ */
 import { create } from "../../pipeline/create.js";
 import { remove } from "../../pipeline/delete.js";
 import { get } from "../../pipeline/get.js";
 import { put } from "../../pipeline/put.js";
 import { read, readOne } from "../../pipeline/read.js";
-import type { VerbResponse, Services } from "../../pipeline/types.js";
+import type { Services, VerbResponse } from "../../pipeline/types.js";
 import { auditObject, auditOptions } from "../audit.js";
 import { decodeBody, decodeDeleteOptions } from "../body.js";
 import { parseDeleteQuery, parseWriteQuery } from "../query.js";
@@ -16,14 +19,27 @@ export async function getObject(call: ResourceCall): Promise<void> {
   const rendering = call.negotiate();
   const version = call.query.get("resourceVersion") ?? "";
   const found = (state: Services): VerbResponse => get(state, target, version);
-  return call.send(version === "" ? readOne(server.services, target, found) : read(server.services, target.kind, found, target.namespace), rendering);
+  return call.send(
+    version === ""
+      ? readOne(server.services, target, found)
+      : read(server.services, target.kind, found, target.namespace),
+    rendering,
+  );
 }
 
-async function write(call: ResourceCall, options: "CreateOptions" | "UpdateOptions", verb: typeof create): Promise<void> {
+async function write(
+  call: ResourceCall,
+  options: "CreateOptions" | "UpdateOptions",
+  verb: typeof create,
+): Promise<void> {
   const { kind, request, server, target } = call;
   const rendering = call.negotiate();
   const ctx = call.createRequestContext(parseWriteQuery(call.query, options));
-  const object = auditObject(request, kind, await decodeBody(request, kind.schema, kind, ctx, { release: server.services.kinds.release }));
+  const object = auditObject(
+    request,
+    kind,
+    await decodeBody(request, kind.schema, kind, ctx, { release: server.services.kinds.release }),
+  );
   return call.send(await verb(server.services, ctx, target, object), rendering);
 }
 

@@ -5,7 +5,10 @@ import { getContentType } from "../content-type.js";
 import { parseWriteQuery } from "../query.js";
 import type { ResourceCall } from "./call.js";
 
-/** PATCH on an object, a view of it, or its scale; `responseKind` is the kind of the answer. Source: handlers.PatchResource. */
+/**
+ * PATCH on an object, a view of it, or its scale; `responseKind` is the kind of the answer. Source:
+ * handlers.PatchResource.
+ */
 export async function patchObject(call: ResourceCall, responseKind = call.kind): Promise<void> {
   const { request, server, target } = call;
   const type = getContentType(request).split(";")[0]?.trim() as PatchType;

@@ -6,8 +6,9 @@ import type { ResourcePath } from "../request-info.js";
 import type { ResourceCall } from "./call.js";
 
 /**
- * How requests find their handler, and what the client is told if there is none. kube-apiserver has a router with a route for each verb of a built-in kind
- * (`builtin.ts`), and one handler for all custom kinds, which goes by the verb (`custom.ts`).
+ * How requests find their handler, and what the client is told if there is none. kube-apiserver has a router with a
+ * route for each verb of a built-in kind (`builtin.ts`), and one handler for all custom kinds, which goes by the verb
+ * (`custom.ts`).
  */
 export interface KindRouting {
   /** Whether a router has compared the media types of the request before the handler does. */
@@ -32,5 +33,7 @@ export interface KindRouting {
 
 /** The error for a resource that is not served. It says so if kube-apiserver has the resource and mockube has not. */
 export function resourceError({ group, version }: ResourcePath, name: string): ApiError {
-  return isUpstreamResource(group, version, name) ? resourceNotImplemented(group ? `${name}.${group}` : name) : unknownResource();
+  return isUpstreamResource(group, version, name)
+    ? resourceNotImplemented(group ? `${name}.${group}` : name)
+    : unknownResource();
 }

@@ -22,7 +22,11 @@ async function updateScale(call: ResourceCall): Promise<void> {
   const scale = await decodeBody(request, SCALE_SCHEMA, expected, ctx).catch((error) => {
     throw routing.scaleError(error);
   });
-  return call.send(await putScale(server.services, ctx, target, auditObject(request, routing.scale, scale)), rendering, routing.scale);
+  return call.send(
+    await putScale(server.services, ctx, target, auditObject(request, routing.scale, scale)),
+    rendering,
+    routing.scale,
+  );
 }
 
 async function patchScale(call: ResourceCall): Promise<void> {
@@ -33,4 +37,8 @@ async function patchScale(call: ResourceCall): Promise<void> {
 
 export type ScaleVerb = "get" | "update" | "patch";
 export const SCALE_VERBS: readonly ScaleVerb[] = ["get", "update", "patch"];
-export const SCALE_HANDLERS: Readonly<Record<ScaleVerb, ResourceHandler>> = { get: readScale, update: updateScale, patch: patchScale };
+export const SCALE_HANDLERS: Readonly<Record<ScaleVerb, ResourceHandler>> = {
+  get: readScale,
+  update: updateScale,
+  patch: patchScale,
+};

@@ -1,6 +1,6 @@
 import type { Selection } from "../../pipeline/selection.js";
 import { tooOldToWatch } from "../../pipeline/watch.js";
-import { getFaultTarget, registerWatch, isSilentFromStart } from "../fault-injection.js";
+import { getFaultTarget, isSilentFromStart, registerWatch } from "../fault-injection.js";
 import { getProtobufEncoder } from "../protobuf.js";
 import type { ListQuery } from "../query.js";
 import type { ResponseOptions } from "../respond.js";
@@ -10,14 +10,22 @@ import { streamWatch } from "../watch-stream.js";
 import type { ResourceCall } from "./call.js";
 
 /** Opens a watch, as the body of the answer or over WebSocket. Source: handlers.serveWatchHandler. */
-export async function watchCollection(call: ResourceCall, { accepted, includeObject }: ResponseOptions, query: ListQuery, selection: Selection): Promise<void> {
+export async function watchCollection(
+  call: ResourceCall,
+  { accepted, includeObject }: ResponseOptions,
+  query: ListQuery,
+  selection: Selection,
+): Promise<void> {
   const { kind, path, reply, request, server } = call;
   const { services, clock, streams } = server;
   const protobuf = await getProtobufEncoder(accepted.mediaType);
   const response = reply.raw;
-  for (const [name, value] of Object.entries(reply.getHeaders())) if (value !== undefined) response.setHeader(name, value as string);
+  for (const [name, value] of Object.entries(reply.getHeaders()))
+    if (value !== undefined) response.setHeader(name, value as string);
   const connection = getWebSocketConnection(request.raw);
-  const direct = connection ? await webSocketOutput(response, connection, protobuf !== undefined) : bodyOutput(response);
+  const direct = connection
+    ? await webSocketOutput(response, connection, protobuf !== undefined)
+    : bodyOutput(response);
   if (!direct) return void reply.hijack();
   const output = makePausable(direct, server.counts?.watching(kind));
   if (isSilentFromStart(server.hit, query)) output.hold();
@@ -33,7 +41,9 @@ export async function watchCollection(call: ResourceCall, { accepted, includeObj
   reply.hijack();
   streams.add(stop);
   const about = () => getFaultTarget(call);
-  const unfollow = registerWatch(server, request, about, output, () => stop(tooOldToWatch(query.resourceVersion, services.store.revision)));
+  const unfollow = registerWatch(server, request, about, output, () =>
+    stop(tooOldToWatch(query.resourceVersion, services.store.revision)),
+  );
   output.onClose(() => {
     streams.delete(stop);
     unfollow();

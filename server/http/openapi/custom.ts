@@ -1,26 +1,31 @@
 import { ALL_VERBS, type Kind } from "../../../api/kinds/kind.js";
 import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
-import { CODES, type OpenApiDocument, type Param, type Payload, type OpenApiOperation } from "./model.js";
+import { CODES, type OpenApiDocument, type OpenApiOperation, type Param, type Payload } from "./model.js";
 import { metaParams, type ParamText, pathParam, prettyParam } from "./options.js";
 import type { Schemas, SchemaText } from "./schemas.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const TYPES: readonly string[] = ["application/json", "application/yaml"];
-const PATCH_TYPES: readonly string[] = ["application/json-patch+json", "application/merge-patch+json", "application/apply-patch+yaml"];
+const PATCH_TYPES: readonly string[] = [
+  "application/json-patch+json",
+  "application/merge-patch+json",
+  "application/apply-patch+yaml",
+];
 
 const CONVENTIONS = "https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md";
 
 const listKind = (kind: Kind): string => kind.listKind ?? `${kind.kind}List`;
 const listName = (kind: Kind): string => kind.schema.name.replace(/[^.]+$/, listKind(kind));
 
-interface CustomOperation extends Pick<OpenApiOperation, "path" | "method" | "action" | "verb" | "noun" | "description" | "params" | "body"> {
+interface CustomOperation
+  extends Pick<OpenApiOperation, "path" | "method" | "action" | "verb" | "noun" | "description" | "params" | "body"> {
   readonly answer: Payload;
   readonly codes: readonly number[];
 }
 
 /**
- * Operations on a custom resource, as its definition publishes them: fewer than it serves. Source: apiextensions pkg/controller/openapi/builder
- * generateBuilder.
+ * Operations on a custom resource, as its definition publishes them: fewer than it serves. Source: apiextensions
+ * pkg/controller/openapi/builder generateBuilder.
  */
 export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const out: OpenApiOperation[] = [];
@@ -33,7 +38,12 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const collection = kind.namespaced ? `${root}/namespaces/{namespace}/${kind.resource}` : `${root}/${kind.resource}`;
   const verbs = kind.verbs ?? ALL_VERBS;
   const named = [...within, pathParam("name", `name of the ${kind.kind}`)];
-  const resourceVersion: Param = { name: "resourceVersion", in: "query", type: "string", description: text("ListOptions", "resourceVersion") };
+  const resourceVersion: Param = {
+    name: "resourceVersion",
+    in: "query",
+    type: "string",
+    description: text("ListOptions", "resourceVersion"),
+  };
   const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
   const add = ({ params, answer, codes, ...operation }: CustomOperation): void => {
     out.push({
@@ -51,8 +61,16 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const patch = { payload: { ref: `${META}.Patch` }, required: true };
   const objects = `list objects of kind ${kind.kind}`;
   if (verbs.includes("list")) {
-    const listing = { method: "get", action: "list", verb: "list", description: objects, answer: list, codes: [200] } as const;
-    if (kind.namespaced) add({ ...listing, path: `${root}/${kind.resource}`, noun: `${kind.kind}ForAllNamespaces`, params: lists });
+    const listing = {
+      method: "get",
+      action: "list",
+      verb: "list",
+      description: objects,
+      answer: list,
+      codes: [200],
+    } as const;
+    if (kind.namespaced)
+      add({ ...listing, path: `${root}/${kind.resource}`, noun: `${kind.kind}ForAllNamespaces`, params: lists });
     add({ ...listing, path: collection, noun: namespaced + kind.kind, params: [...lists, ...within] });
   }
   add({
@@ -85,9 +103,35 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     const about = { path, noun, answer };
     const updating = [...metaParams("UpdateOptions", text), ...named];
     const patching = [...metaParams("PatchOptions", text), ...named];
-    add({ ...about, method: "get", action: "get", verb: "read", description: `read ${of}`, params: [resourceVersion, ...named], codes: [200] });
-    add({ ...about, method: "put", action: "put", verb: "replace", description: `replace ${of}`, params: updating, codes: [200, 201], body });
-    add({ ...about, method: "patch", action: "patch", verb: "patch", description: `partially update ${of}`, params: patching, codes: [200], body: patch });
+    add({
+      ...about,
+      method: "get",
+      action: "get",
+      verb: "read",
+      description: `read ${of}`,
+      params: [resourceVersion, ...named],
+      codes: [200],
+    });
+    add({
+      ...about,
+      method: "put",
+      action: "put",
+      verb: "replace",
+      description: `replace ${of}`,
+      params: updating,
+      codes: [200, 201],
+      body,
+    });
+    add({
+      ...about,
+      method: "patch",
+      action: "patch",
+      verb: "patch",
+      description: `partially update ${of}`,
+      params: patching,
+      codes: [200],
+      body: patch,
+    });
   };
   item("", own, write);
   add({
@@ -109,18 +153,30 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
 }
 
 /** Puts the definitions of a custom kind and its list among the others. */
-export function defineCustom(kind: Kind, { name, structural }: CustomSchema, schemas: Schemas, version: 2 | 3, text: SchemaText): void {
+export function defineCustom(
+  kind: Kind,
+  { name, structural }: CustomSchema,
+  schemas: Schemas,
+  version: 2 | 3,
+  text: SchemaText,
+): void {
   const selectable = Object.keys(kind.selectable ?? {});
   const extensions = (name: string): OpenApiDocument => ({
     "x-kubernetes-group-version-kind": [{ group: kind.group, kind: name, version: kind.version }],
-    ...(selectable.length > 0 ? { "x-kubernetes-selectable-fields": selectable.map((fieldPath) => ({ fieldPath })) } : {}),
+    ...(selectable.length > 0
+      ? { "x-kubernetes-selectable-fields": selectable.map((fieldPath) => ({ fieldPath })) }
+      : {}),
   });
   const reference = (name: string, description: string): OpenApiDocument =>
     version === 2 ? { description, ...schemas.ref(name) } : { description, allOf: [schemas.ref(name)] };
   // any built-in kind has the two texts
   const typeMeta = (): OpenApiDocument =>
-    Object.fromEntries(["apiVersion", "kind"].map((f) => [f, { ...described(text.field("io.k8s.api.core.v1.Pod", f)), type: "string" }]));
-  const metadata = { metadata: reference(`${META}.ObjectMeta`, `Standard object's metadata. More info: ${CONVENTIONS}#metadata`) };
+    Object.fromEntries(
+      ["apiVersion", "kind"].map((f) => [f, { ...described(text.field("io.k8s.api.core.v1.Pod", f)), type: "string" }]),
+    );
+  const metadata = {
+    metadata: reference(`${META}.ObjectMeta`, `Standard object's metadata. More info: ${CONVENTIONS}#metadata`),
+  };
   const embedded = (): OpenApiDocument => ({
     apiVersion: {
       description: `apiVersion defines the versioned schema of this representation of an object. More info: ${CONVENTIONS}#resources`,
@@ -137,14 +193,23 @@ export function defineCustom(kind: Kind, { name, structural }: CustomSchema, sch
   // without a schema there are no properties at all: kubectl takes those that are named for all there may be
   const open = schema === undefined || (version === 2 && schema[PRESERVE] === true);
   const published = open ? { type: "object" } : publish(schema, version, embedded);
-  if (!open) published.properties = sortKeys({ ...(published.properties as OpenApiDocument | undefined), ...typeMeta(), ...metadata });
+  if (!open)
+    published.properties = sortKeys({
+      ...(published.properties as OpenApiDocument | undefined),
+      ...typeMeta(),
+      ...metadata,
+    });
   const own = schemas.put(name, inOrder({ ...published, ...extensions(kind.kind) }));
   const items = { description: `List of ${kind.resource}. More info: ${CONVENTIONS}`, type: "array", items: own };
   schemas.put(listName(kind), {
     description: `${listKind(kind)} is a list of ${kind.kind}`,
     type: "object",
     required: ["items"],
-    properties: sortKeys({ ...typeMeta(), items, metadata: reference(`${META}.ListMeta`, `Standard list metadata. More info: ${CONVENTIONS}#types-kinds`) }),
+    properties: sortKeys({
+      ...typeMeta(),
+      items,
+      metadata: reference(`${META}.ListMeta`, `Standard list metadata. More info: ${CONVENTIONS}#types-kinds`),
+    }),
     ...extensions(listKind(kind)),
   });
 }
@@ -156,7 +221,9 @@ const EMBEDDED = "x-kubernetes-embedded-resource";
 /** Keywords of a structural schema that are published, in the order of kube-openapi's struct. */
 const KEYWORDS = new Set(
   `description type nullable format title default maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern maxItems minItems uniqueItems
-  multipleOf enum maxProperties minProperties required items allOf oneOf anyOf not properties additionalProperties example`.split(/\s+/),
+  multipleOf enum maxProperties minProperties required items allOf oneOf anyOf not properties additionalProperties example`.split(
+    /\s+/,
+  ),
 );
 const PLACES = new Map([...KEYWORDS].map((keyword, i) => [keyword, String(i).padStart(2, "0")]));
 
@@ -166,11 +233,16 @@ const sortKeys = (map: OpenApiDocument, place = (key: string): string => key): O
 const inOrder = (schema: OpenApiDocument): OpenApiDocument => sortKeys(schema, (key) => PLACES.get(key) ?? key);
 const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"]);
 
-/** A schema as a document has it: for v2 without what v2 and kubectl cannot read. Source: apiextensions pkg/controller/openapi/v2 ToStructuralOpenAPIV2. */
+/**
+ * A schema as a document has it: for v2 without what v2 and kubectl cannot read. Source: apiextensions
+ * pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
+ */
 function publish(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiDocument): OpenApiDocument {
   const out: OpenApiDocument = {};
   const each = (map: unknown): OpenApiDocument =>
-    Object.fromEntries(Object.entries(map as Record<string, OpenApiDocument>).map(([k, v]) => [k, publish(v, version, native)]));
+    Object.fromEntries(
+      Object.entries(map as Record<string, OpenApiDocument>).map(([k, v]) => [k, publish(v, version, native)]),
+    );
   for (const [key, value] of Object.entries(schema)) {
     if (!(KEYWORDS.has(key) || key.startsWith("x-kubernetes-")) || (version === 2 && ONLY_V3.has(key))) continue;
     if (key === "properties") out[key] = each(value);
@@ -178,7 +250,8 @@ function publish(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiD
       out[key] = publish(value as OpenApiDocument, version, native);
     else out[key] = value;
   }
-  if (version === 3 && schema["x-kubernetes-int-or-string"] === true && !schema.anyOf && !schema.allOf) out.anyOf = [{ type: "integer" }, { type: "string" }];
+  if (version === 3 && schema["x-kubernetes-int-or-string"] === true && !schema.anyOf && !schema.allOf)
+    out.anyOf = [{ type: "integer" }, { type: "string" }];
   if (version === 2) narrow(schema, out);
   if (schema[EMBEDDED] === true && !(version === 2 && schema[PRESERVE] === true)) {
     out.properties = sortKeys({ ...(out.properties as OpenApiDocument | undefined), ...native() });
@@ -193,10 +266,18 @@ function narrow(schema: OpenApiDocument, out: OpenApiDocument): void {
     delete out.properties;
   }
   // kubectl reads neither arrays without items nor objects that may hold anything
-  if (schema.nullable === true || (out.items === undefined && schema.type === "array") || (schema[PRESERVE] === true && schema.type === "object"))
+  if (
+    schema.nullable === true ||
+    (out.items === undefined && schema.type === "array") ||
+    (schema[PRESERVE] === true && schema.type === "object")
+  )
     delete out.type;
-  const nullable = Object.entries((schema.properties as Record<string, OpenApiDocument> | undefined) ?? {}).filter(([, s]) => s.nullable === true);
-  const required = ((schema.required as string[] | undefined) ?? []).filter((name) => !nullable.some(([n]) => n === name));
+  const nullable = Object.entries((schema.properties as Record<string, OpenApiDocument> | undefined) ?? {}).filter(
+    ([, s]) => s.nullable === true,
+  );
+  const required = ((schema.required as string[] | undefined) ?? []).filter(
+    (name) => !nullable.some(([n]) => n === name),
+  );
   if (required.length) out.required = required;
   else delete out.required;
 }

@@ -1,8 +1,8 @@
-import { escaped } from "../../../api/machinery/go-json.js";
 import type { Kind } from "../../../api/kinds/kind.js";
-import { type Descriptions, descriptions } from "../../../api/kinds/schema/descriptions.js";
 import { KINDS } from "../../../api/kinds/registry.js";
 import { NEWEST, type Release } from "../../../api/kinds/releases/index.js";
+import { type Descriptions, descriptions } from "../../../api/kinds/schema/descriptions.js";
+import { escaped } from "../../../api/machinery/go-json.js";
 import { customRoutes, defineCustom } from "./custom.js";
 import { HASHES } from "./hashes.js";
 import type { OpenApiDocument, OpenApiOperation } from "./model.js";
@@ -51,7 +51,8 @@ interface DocumentSources {
   readonly release: Release;
 }
 
-const groupVersionPath = ({ group, version }: Pick<Kind, "group" | "version">): string => (group ? `apis/${group}/${version}` : `api/${version}`);
+const groupVersionPath = ({ group, version }: Pick<Kind, "group" | "version">): string =>
+  group ? `apis/${group}/${version}` : `api/${version}`;
 
 const routesOfVersion = (gv: GroupVersion, text: Descriptions): OpenApiOperation[] =>
   gv.custom
@@ -70,9 +71,13 @@ function buildDocument(
   return place.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
 }
 
-/** The v3 document of a group version. It keeps no references to other data, because it may be used longer than the documents that it was made with. */
+/**
+ * The v3 document of a group version. It keeps no references to other data, because it may be used longer than the
+ * documents that it was made with.
+ */
 function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
-  // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their own group version
+  // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their
+  // own group version
   const place: OpenApiScope = gv.custom ? { version: 3 } : { version: 3, group: gv.group, groupVersion: gv.version };
   return buildDocument(sources, routesOfVersion(gv, sources.text), place, gv.kinds, gv.custom);
 }
@@ -106,7 +111,12 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   for (const kind of kinds) {
     const name = groupVersionPath(kind);
     const others = groupVersions.get(name)?.kinds ?? [];
-    groupVersions.set(name, { group: kind.group, version: kind.version, kinds: [...others, kind], custom: !kind.schema.builtIn });
+    groupVersions.set(name, {
+      group: kind.group,
+      version: kind.version,
+      kinds: [...others, kind],
+      custom: !kind.schema.builtIn,
+    });
   }
   const groups = new Set([...groupVersions.values()].filter((gv) => !gv.custom).map((gv) => gv.group));
   groups.delete("");
@@ -115,7 +125,8 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   const known = (name: string): string | undefined => (options.text || release !== NEWEST ? undefined : HASHES[name]);
   const build = (name: string, document: () => OpenApiDocument, hash = known(name)): unknown =>
     builders.set(name, () => render(() => writeDocument(document()), now(), protobufV3, hash));
-  for (const [name, route] of Object.entries(ROOT_DOCUMENTS)) build(name, () => buildDocument(sources, [route], { version: 3 }));
+  for (const [name, route] of Object.entries(ROOT_DOCUMENTS))
+    build(name, () => buildDocument(sources, [route], { version: 3 }));
   for (const group of groups) build(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
   for (const [name, gv] of groupVersions) {
     if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
@@ -153,4 +164,5 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
 }
 
 /** Kinds are never modified: a changed kind is another object. */
-const sameKinds = (a: readonly Kind[], b: readonly Kind[]): boolean => a === b || (a.length === b.length && a.every((kind, i) => kind === b[i]));
+const sameKinds = (a: readonly Kind[], b: readonly Kind[]): boolean =>
+  a === b || (a.length === b.length && a.every((kind, i) => kind === b[i]));

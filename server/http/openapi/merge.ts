@@ -13,7 +13,10 @@ function withRefs<T>(value: T, visit: (ref: string) => string): T {
   if (Array.isArray(value)) return value.map((one) => withRefs(one, visit)) as T;
   if (typeof value !== "object" || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, one]) => [name, name === "$ref" && typeof one === "string" ? visit(one) : withRefs(one, visit)]),
+    Object.entries(value).map(([name, one]) => [
+      name,
+      name === "$ref" && typeof one === "string" ? visit(one) : withRefs(one, visit),
+    ]),
   ) as T;
 }
 
@@ -22,7 +25,11 @@ function filterByPrefix(
   spec: OpenApiDocument,
   prefix: string,
 ): { readonly paths: OpenApiSection; readonly definitions: OpenApiSection; readonly parameters: OpenApiSection } {
-  const { paths = {}, definitions = {}, parameters = {} } = spec as { paths?: OpenApiSection; definitions?: OpenApiSection; parameters?: OpenApiSection };
+  const {
+    paths = {},
+    definitions = {},
+    parameters = {},
+  } = spec as { paths?: OpenApiSection; definitions?: OpenApiSection; parameters?: OpenApiSection };
   const kept = Object.fromEntries(Object.entries(paths).filter(([path]) => path.startsWith(prefix)));
   const used = { [DEFINITIONS]: {} as OpenApiSection, [PARAMETERS]: {} as OpenApiSection };
   const left: unknown[] = [kept];
@@ -42,7 +49,8 @@ function filterByPrefix(
   return { paths: kept, definitions: used[DEFINITIONS], parameters: used[PARAMETERS] };
 }
 
-const isSame = ({ [KINDS]: _, ...a }: OpenApiDocument, { [KINDS]: __, ...b }: OpenApiDocument): boolean => isDeepStrictEqual(a, b);
+const isSame = ({ [KINDS]: _, ...a }: OpenApiDocument, { [KINDS]: __, ...b }: OpenApiDocument): boolean =>
+  isDeepStrictEqual(a, b);
 
 /** New names for definitions whose names are taken by different ones: `NAME_v2` and so on. */
 function chooseNames(known: OpenApiSection, added: OpenApiSection): ReadonlyMap<string, string> {
@@ -62,7 +70,8 @@ function add(known: OpenApiSection, added: OpenApiSection, names: ReadonlyMap<st
     const as = names.get(name) ?? name;
     const there = all[as];
     const kinds = [...((there?.[KINDS] as object[] | undefined) ?? [])];
-    for (const kind of (one[KINDS] as object[] | undefined) ?? []) if (!kinds.some((known) => isDeepStrictEqual(known, kind))) kinds.push(kind);
+    for (const kind of (one[KINDS] as object[] | undefined) ?? [])
+      if (!kinds.some((known) => isDeepStrictEqual(known, kind))) kinds.push(kind);
     all[as] = { ...(there ?? one), ...(kinds.length > 0 ? { [KINDS]: kinds } : {}) };
   }
   return all;
@@ -71,8 +80,15 @@ function add(known: OpenApiSection, added: OpenApiSection, names: ReadonlyMap<st
 /** `prefix`: selects the paths of the other document. Existing paths win. */
 export function mergeDocuments(own: OpenApiDocument, other: OpenApiDocument, prefix: string): OpenApiDocument {
   const found = filterByPrefix(other, prefix);
-  const { paths, definitions, parameters = {} } = own as { paths: OpenApiSection; definitions: OpenApiSection; parameters?: OpenApiSection };
-  const names = { [DEFINITIONS]: chooseNames(definitions, found.definitions), [PARAMETERS]: chooseNames(parameters, found.parameters) };
+  const {
+    paths,
+    definitions,
+    parameters = {},
+  } = own as { paths: OpenApiSection; definitions: OpenApiSection; parameters?: OpenApiSection };
+  const names = {
+    [DEFINITIONS]: chooseNames(definitions, found.definitions),
+    [PARAMETERS]: chooseNames(parameters, found.parameters),
+  };
   const visit = (ref: string): string => {
     const start = ref.startsWith(PARAMETERS) ? PARAMETERS : DEFINITIONS;
     const name = names[start].get(ref.slice(start.length));

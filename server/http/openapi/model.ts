@@ -1,4 +1,7 @@
-/** The common model of both OpenAPI versions: routes as kube-apiserver registers them with go-restful, and the types of the documents. */
+/**
+ * The common model of both OpenAPI versions: routes as kube-apiserver registers them with go-restful, and the types of
+ * the documents.
+ */
 
 /** A JSON document, or a part of one. */
 export interface OpenApiDocument {
@@ -47,8 +50,8 @@ const byNameAndLocation = (a: Param, b: Param): number => byText(a.name, b.name)
 const keyOf = (p: Param): string => `${p.in} ${p.name}`;
 
 /**
- * The path items of routes, sorted by path; parameters that all routes of a path have move to the path. `operation` gets the route's other parameters.
- * Source: kube-openapi builder findCommonParameters.
+ * The path items of routes, sorted by path; parameters that all routes of a path have move to the path. `operation`
+ * gets the route's other parameters. Source: kube-openapi builder findCommonParameters.
  */
 export function buildPaths(
   routes: readonly OpenApiOperation[],
@@ -61,13 +64,15 @@ export function buildPaths(
     .sort(([a], [b]) => byText(a, b))
     .map(([path, of]): [string, OpenApiDocument] => {
       const found = new Map<string, { param: Param; count: number }>();
-      for (const param of of.flatMap((r) => r.params)) found.set(keyOf(param), { param, count: (found.get(keyOf(param))?.count ?? 0) + 1 });
+      for (const param of of.flatMap((r) => r.params))
+        found.set(keyOf(param), { param, count: (found.get(keyOf(param))?.count ?? 0) + 1 });
       const common = [...found.values()].filter((f) => f.count === of.length).map((f) => f.param);
       const isCommon = new Set(common.map(keyOf));
       const item: OpenApiDocument = {};
       for (const method of METHODS) {
         const route = of.find((r) => r.method === method);
-        if (route) item[method] = operation(route, route.params.filter((p) => !isCommon.has(keyOf(p))).sort(byNameAndLocation));
+        if (route)
+          item[method] = operation(route, route.params.filter((p) => !isCommon.has(keyOf(p))).sort(byNameAndLocation));
       }
       if (common.length) item.parameters = common.sort(byNameAndLocation).map(parameter);
       return [path, item];
@@ -76,8 +81,8 @@ export function buildPaths(
 }
 
 /**
- * The letters, digits and underscores of a text; a letter after any other character becomes a capital. Source: apiserver pkg/endpoints/openapi
- * ToValidOperationID.
+ * The letters, digits and underscores of a text; a letter after any other character becomes a capital. Source:
+ * apiserver pkg/endpoints/openapi ToValidOperationID.
  */
 function identifier(text: string, capitalise: boolean): string {
   let out = "";
@@ -92,7 +97,10 @@ function identifier(text: string, capitalise: boolean): string {
   return out;
 }
 
-/** The ID and tag of an operation: the path's group and version are between verb and noun. Source: apiserver pkg/endpoints/openapi GetOperationIDAndTags. */
+/**
+ * The ID and tag of an operation: the path's group and version are between verb and noun. Source: apiserver
+ * pkg/endpoints/openapi GetOperationIDAndTags.
+ */
 export function operationId(route: OpenApiOperation): { readonly id: string; readonly tag: string } {
   let parts = route.path.split("/").filter((p) => p !== "");
   if (parts[0] === "api") parts = ["apis", "core", ...parts.slice(1)];
@@ -102,5 +110,8 @@ export function operationId(route: OpenApiOperation): { readonly id: string; rea
   const short = group.replace(/\.k8s\.io$/, "");
   const tag = identifier(short, false);
   if (version === undefined) return { id: route.verb + identifier(short, true) + noun, tag };
-  return { id: route.verb + identifier(short, true) + identifier(version, true) + noun, tag: `${tag}_${identifier(version, false)}` };
+  return {
+    id: route.verb + identifier(short, true) + identifier(version, true) + noun,
+    tag: `${tag}_${identifier(version, false)}`,
+  };
 }

@@ -41,7 +41,13 @@ export const ROOT_DOCUMENTS: Readonly<Record<string, OpenApiOperation>> = {
     ["application/json"],
   ),
   api: documentRoute("/api/", "APIVersions", "get available API versions", { ref: `${META}.APIVersions` }, MEDIA_TYPES),
-  apis: documentRoute("/apis/", "APIVersions", "get available API versions", { ref: `${META}.APIGroupList` }, MEDIA_TYPES),
+  apis: documentRoute(
+    "/apis/",
+    "APIVersions",
+    "get available API versions",
+    { ref: `${META}.APIGroupList` },
+    MEDIA_TYPES,
+  ),
   "openid/v1/jwks": documentRoute(
     "/openid/v1/jwks/",
     "ServiceAccountIssuerOpenIDKeyset",
@@ -49,7 +55,11 @@ export const ROOT_DOCUMENTS: Readonly<Record<string, OpenApiOperation>> = {
     "string",
     ["application/jwk-set+json"],
   ),
-  version: documentRoute("/version/", "CodeVersion", "get the version information for this server", { ref: "io.k8s.apimachinery.pkg.version.Info" }, [
-    "application/json",
-  ]),
+  version: documentRoute(
+    "/version/",
+    "CodeVersion",
+    "get the version information for this server",
+    { ref: "io.k8s.apimachinery.pkg.version.Info" },
+    ["application/json"],
+  ),
 };

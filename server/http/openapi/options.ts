@@ -5,8 +5,8 @@ import type { Param } from "./model.js";
 export type ParamText = (options: string, name: string) => string | undefined;
 
 /**
- * Query parameters of the verbs, by options type: the fields of metav1's options, except for structs and TypeMeta. Source: apimachinery
- * pkg/apis/meta/v1/types.go.
+ * Query parameters of the verbs, by options type: the fields of metav1's options, except for structs and TypeMeta.
+ * Source: apimachinery pkg/apis/meta/v1/types.go.
  */
 const META_OPTIONS = {
   ListOptions: {
@@ -25,16 +25,22 @@ const META_OPTIONS = {
 } as const;
 
 /** Query parameters of one of metav1's options, without `except`. */
-export function metaParams(options: keyof typeof META_OPTIONS, text: ParamText, except: readonly string[] = []): Param[] {
+export function metaParams(
+  options: keyof typeof META_OPTIONS,
+  text: ParamText,
+  except: readonly string[] = [],
+): Param[] {
   const out: Param[] = [];
   for (const type of ["string", "integer", "boolean"] as const)
-    for (const name of META_OPTIONS[options][type]) if (!except.includes(name)) out.push({ name, in: "query", type, description: text(options, name) });
+    for (const name of META_OPTIONS[options][type])
+      if (!except.includes(name)) out.push({ name, in: "query", type, description: text(options, name) });
   return out;
 }
 
 /**
- * Query parameters of a connect or log request, from the fields of its options (`io.k8s.api.core.v1.PodExecOptions`). A list becomes a repeated parameter with
- * the type of its items. Structs are left out, as in installer.AddObjectParams, and times too, because they have no type there.
+ * Query parameters of a connect or log request, from the fields of its options (`io.k8s.api.core.v1.PodExecOptions`). A
+ * list becomes a repeated parameter with the type of its items. Structs are left out, as in installer.AddObjectParams,
+ * and times too, because they have no type there.
  */
 export function objectParams(schema: string, text: ParamText): Param[] {
   const out: Param[] = [];
@@ -49,6 +55,16 @@ export function objectParams(schema: string, text: ParamText): Param[] {
 }
 
 /** The parameter `pretty` of every route that returns an object. */
-export const prettyParam = (text: ParamText): Param => ({ name: "pretty", in: "query", type: "string", description: text("request", "pretty") });
+export const prettyParam = (text: ParamText): Param => ({
+  name: "pretty",
+  in: "query",
+  type: "string",
+  description: text("request", "pretty"),
+});
 
-export const pathParam = (name: string, description: string | undefined): Param => ({ name, in: "path", type: "string", description });
+export const pathParam = (name: string, description: string | undefined): Param => ({
+  name,
+  in: "path",
+  type: "string",
+  description,
+});

@@ -21,7 +21,12 @@ const compress = (form: Buffer): Promise<Buffer> => promisify(gzip)(form, { leve
 const parseDocument = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 
 /** A document that is kept in memory. If its hash is known, it is made at the first read. */
-export function render(write: () => string, lastModified: Date, toProtobuf: (document: OpenApiDocument) => Buffer, known?: string): RenderedDocument {
+export function render(
+  write: () => string,
+  lastModified: Date,
+  toProtobuf: (document: OpenApiDocument) => Buffer,
+  known?: string,
+): RenderedDocument {
   let json: Buffer | undefined;
   const text = (): Buffer => (json ??= Buffer.from(write()));
   let protobuf: Buffer | undefined;
@@ -42,9 +47,14 @@ export function render(write: () => string, lastModified: Date, toProtobuf: (doc
 }
 
 /**
- * A document that is made again when a client reads it after a while. The list of documents needs the hash of each, and there may be hundreds of custom kinds.
+ * A document that is made again when a client reads it after a while. The list of documents needs the hash of each, and
+ * there may be hundreds of custom kinds.
  */
-export function renderOnDemand(write: () => string, lastModified: Date, toProtobuf: (document: OpenApiDocument) => Buffer): RenderedDocument {
+export function renderOnDemand(
+  write: () => string,
+  lastModified: Date,
+  toProtobuf: (document: OpenApiDocument) => Buffer,
+): RenderedDocument {
   const first = Buffer.from(write());
   let held = new WeakRef(first);
   const json = (): Buffer => {

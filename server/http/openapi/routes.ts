@@ -1,12 +1,23 @@
 import { ALL_VERBS, type Kind, type Verb } from "../../../api/kinds/kind.js";
 import { gvkType } from "../../../api/kinds/schema/index.js";
 import { getSubresourceView } from "../../pipeline/strategy.js";
-import { CODES, type OpenApiMethod, type Param, type Payload, type OpenApiOperation } from "./model.js";
+import { CODES, type OpenApiMethod, type OpenApiOperation, type Param, type Payload } from "./model.js";
 import { metaParams, objectParams, type ParamText, pathParam, prettyParam } from "./options.js";
 
-/** The media types of answers, and those of watch events. Source: negotiation.MediaTypesForSerializer with the default serializers. */
-export const MEDIA_TYPES: readonly string[] = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
-const STREAM_TYPES: readonly string[] = [...MEDIA_TYPES, "application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
+/**
+ * The media types of answers, and those of watch events. Source: negotiation.MediaTypesForSerializer with the default
+ * serializers.
+ */
+export const MEDIA_TYPES: readonly string[] = [
+  "application/json",
+  "application/yaml",
+  "application/vnd.kubernetes.protobuf",
+];
+const STREAM_TYPES: readonly string[] = [
+  ...MEDIA_TYPES,
+  "application/json;stream=watch",
+  "application/vnd.kubernetes.protobuf;stream=watch",
+];
 const PATCH_TYPES: readonly string[] = [
   "application/json-patch+json",
   "application/merge-patch+json",
@@ -25,7 +36,8 @@ const CONNECT_METHODS: Readonly<Record<string, readonly OpenApiMethod[]>> = {
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1).toLowerCase();
 
 /** ` a ` or ` an ` before a kind, only a space before a plural. Source: installer.GetArticleForNoun. */
-const article = (noun: string): string => (noun.endsWith("s") && !noun.endsWith("ss") ? " " : /^[aeiou]/i.test(noun) ? " an " : " a ");
+const article = (noun: string): string =>
+  noun.endsWith("s") && !noun.endsWith("ss") ? " " : /^[aeiou]/i.test(noun) ? " an " : " a ";
 
 /** The definitions for a kind. */
 interface Definitions {
@@ -39,10 +51,11 @@ const definitionsOf = (kind: Kind): Definitions => ({
 });
 
 /**
- * Whether the document says that a deletion returns the object. The deletion of a namespace does return it, but its storage does not declare so
- * (rest.MayReturnFullObjectDeleter).
+ * Whether the document says that a deletion returns the object. The deletion of a namespace does return it, but its
+ * storage does not declare so (rest.MayReturnFullObjectDeleter).
  */
-const declaresObject = (kind: Kind): boolean => kind.returnDeletedObject === true && !(kind.group === "" && kind.resource === "namespaces");
+const declaresObject = (kind: Kind): boolean =>
+  kind.returnDeletedObject === true && !(kind.group === "" && kind.resource === "namespaces");
 
 interface RouteContext {
   readonly kind: Kind;
@@ -64,7 +77,10 @@ interface RoutePath {
   readonly suffix?: string;
 }
 
-/** All operations on a built-in kind and its subresources. Source: apiserver pkg/endpoints/installer.go registerResourceHandlers. */
+/**
+ * All operations on a built-in kind and its subresources. Source: apiserver pkg/endpoints/installer.go
+ * registerResourceHandlers.
+ */
 export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const definitions = definitionsOf(kind);
   const root = kind.group ? `/apis/${kind.group}/${kind.version}` : `/api/${kind.version}`;
@@ -79,7 +95,12 @@ export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] 
   const items: RoutePath = { path: `${collection}/{name}`, params: named, gvk, scope };
   collectionRoutes(ctx, lists, verbs);
   itemRoutes(ctx, items, verbs, { ref: definitions.object });
-  if (kind.namespaced) collectionRoutes(ctx, { path: kind.resource, params: [], gvk, scope: "", suffix: "ForAllNamespaces" }, verbs.filter(readsMany));
+  if (kind.namespaced)
+    collectionRoutes(
+      ctx,
+      { path: kind.resource, params: [], gvk, scope: "", suffix: "ForAllNamespaces" },
+      verbs.filter(readsMany),
+    );
   subresourceRoutes(ctx, within, items.path);
   return ctx.out;
 }
@@ -90,7 +111,10 @@ function add(
   ctx: RouteContext,
   target: RoutePath,
   action: string,
-  route: Omit<OpenApiOperation, "path" | "gvk" | "action" | "consumes" | "noun"> & { consumes?: readonly string[]; noun?: string },
+  route: Omit<OpenApiOperation, "path" | "gvk" | "action" | "consumes" | "noun"> & {
+    consumes?: readonly string[];
+    noun?: string;
+  },
 ): void {
   ctx.out.push({
     consumes: ["*/*"],
@@ -127,7 +151,11 @@ function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly 
       verb: "delete",
       noun: `Collection${target.scope}${kind.kind}`,
       description: `delete collection of ${kind.kind}`,
-      params: [pretty, ...metaParams("DeleteOptions", text), ...metaParams("ListOptions", text, ["watch", "allowWatchBookmarks"])],
+      params: [
+        pretty,
+        ...metaParams("DeleteOptions", text),
+        ...metaParams("ListOptions", text, ["watch", "allowWatchBookmarks"]),
+      ],
       body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
       produces: MEDIA_TYPES,
       responses: buildResponses(status, 200),
@@ -149,7 +177,9 @@ function createRoute(ctx: RouteContext, target: RoutePath, payload: Payload): vo
   add(ctx, target, "post", {
     method: "post",
     verb: "create",
-    description: target.sub ? `create ${target.sub} of${article(kind.kind)}${kind.kind}` : `create${article(kind.kind)}${kind.kind}`,
+    description: target.sub
+      ? `create ${target.sub} of${article(kind.kind)}${kind.kind}`
+      : `create${article(kind.kind)}${kind.kind}`,
     params: [prettyParam(text), ...metaParams("CreateOptions", text)],
     body: { payload, required: true },
     produces: MEDIA_TYPES,

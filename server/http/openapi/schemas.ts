@@ -20,7 +20,10 @@ interface VersionedDefinition {
 }
 const same = (doc: OpenApiDocument): VersionedDefinition => ({ v2: doc, v3: doc });
 
-/** Definitions of types whose JSON differs from their Go struct. v2 has no oneOf: a value of two possible types is a string there. */
+/**
+ * Definitions of types whose JSON differs from their Go struct. v2 has no oneOf: a value of two possible types is a
+ * string there.
+ */
 const SPECIAL_DEFINITIONS: Readonly<Record<string, VersionedDefinition>> = {
   [`${META}.Time`]: same({ type: "string", format: "date-time" }),
   [`${META}.MicroTime`]: same({ type: "string", format: "date-time" }),
@@ -28,7 +31,10 @@ const SPECIAL_DEFINITIONS: Readonly<Record<string, VersionedDefinition>> = {
   [`${META}.FieldsV1`]: same({ type: "object" }),
   [`${META}.Patch`]: same({ type: "object" }),
   "io.k8s.apimachinery.pkg.runtime.RawExtension": same({ type: "object" }),
-  "io.k8s.apimachinery.pkg.api.resource.Quantity": { v2: { type: "string" }, v3: { oneOf: [{ type: "string" }, { type: "number" }] } },
+  "io.k8s.apimachinery.pkg.api.resource.Quantity": {
+    v2: { type: "string" },
+    v3: { oneOf: [{ type: "string" }, { type: "number" }] },
+  },
   "io.k8s.apimachinery.pkg.util.intstr.IntOrString": {
     v2: { type: "string", format: "int-or-string" },
     v3: { format: "int-or-string", oneOf: [{ type: "integer" }, { type: "string" }] },
@@ -39,7 +45,9 @@ const SPECIAL_DEFINITIONS: Readonly<Record<string, VersionedDefinition>> = {
   [`${APIEXTENSIONS}.JSONSchemaPropsOrStringArray`]: ANY,
 };
 
-const SPECIAL_NAMES = new Map(Object.keys(SPECIAL_DEFINITIONS).map((name) => [name.slice(name.lastIndexOf(".") + 1), name]));
+const SPECIAL_NAMES = new Map(
+  Object.keys(SPECIAL_DEFINITIONS).map((name) => [name.slice(name.lastIndexOf(".") + 1), name]),
+);
 
 const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
   string: { type: "string" },
@@ -55,8 +63,13 @@ const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
 /** Kinds that apimachinery registers in every group version. */
 const COMMON_KINDS = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
 
-/** The document of a definition: v2 contains all groups, a v3 document one group version (undefined for documents of a whole group or of none). */
-export type OpenApiScope = { readonly version: 2 } | { readonly version: 3; readonly group?: string; readonly groupVersion?: string };
+/**
+ * The document of a definition: v2 contains all groups, a v3 document one group version (undefined for documents of a
+ * whole group or of none).
+ */
+export type OpenApiScope =
+  | { readonly version: 2 }
+  | { readonly version: 3; readonly group?: string; readonly groupVersion?: string };
 
 /** Makes definitions from the schema facts, and all definitions that they refer to. */
 export class Schemas {
@@ -98,7 +111,10 @@ export class Schemas {
     const special = SPECIAL_DEFINITIONS[name];
     const description = this.text.definition(name);
     if (special) {
-      this.found.set(name, { ...(description ? { description } : {}), ...(this.place.version === 2 ? special.v2 : special.v3) });
+      this.found.set(name, {
+        ...(description ? { description } : {}),
+        ...(this.place.version === 2 ? special.v2 : special.v3),
+      });
       return;
     }
     const struct = structFact(name);
@@ -111,7 +127,10 @@ export class Schemas {
     const fields = struct.fields.filter((field) => !this.release.unknownFields[name]?.includes(field.name));
     const required = fields.filter((f) => f.required).map((f) => f.name);
     if (required.length) doc.required = required;
-    if (fields.length) doc.properties = Object.fromEntries(fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((f) => [f.name, this.property(name, f)]));
+    if (fields.length)
+      doc.properties = Object.fromEntries(
+        fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((f) => [f.name, this.property(name, f)]),
+      );
     const gvk = this.groupVersionKinds(name, struct);
     if (gvk) doc["x-kubernetes-group-version-kind"] = gvk;
     if (struct.mapType) doc["x-kubernetes-map-type"] = struct.mapType;
@@ -127,17 +146,21 @@ export class Schemas {
       const core = { group: "", kind, version: "v1" };
       return own.group === "" && own.version === "v1" ? [core] : [core, own];
     }
-    const known = this.place.version === 2 ? SCHEME_VERSIONS : SCHEME_VERSIONS.filter(([group]) => !SERVERS_ONLY.has(group));
+    const known =
+      this.place.version === 2 ? SCHEME_VERSIONS : SCHEME_VERSIONS.filter(([group]) => !SERVERS_ONLY.has(group));
     return known.flatMap(([group, versions]) => versions.map((version) => ({ group, kind, version })));
   }
 
   private property(struct: string, field: FieldFact): OpenApiDocument {
     const description = this.text.field(struct, field.name);
     const { $ref, type, format, items, additionalProperties, ...rest } = this.type(field.type);
-    const named = (each: unknown) => (each && field.itemEnum ? { ...(each as OpenApiDocument), enum: field.itemEnum } : each);
-    const fallback = field.default !== undefined ? field.default : field.type.k === "struct" && !field.pointer ? {} : undefined;
+    const named = (each: unknown) =>
+      each && field.itemEnum ? { ...(each as OpenApiDocument), enum: field.itemEnum } : each;
+    const fallback =
+      field.default !== undefined ? field.default : field.type.k === "struct" && !field.pointer ? {} : undefined;
     // in v3 a reference may not have other keys beside it
-    const wrap = this.place.version === 3 && $ref !== undefined && (description !== undefined || fallback !== undefined);
+    const wrap =
+      this.place.version === 3 && $ref !== undefined && (description !== undefined || fallback !== undefined);
     const doc: OpenApiDocument = {
       description,
       type,
@@ -176,8 +199,8 @@ export class Schemas {
   }
 
   /**
-   * An item of a list or a value of a map. In v3 it has its Go zero value as default unless it is a pointer; a reference may not have other keys beside it, so
-   * it moves into allOf (kube-openapi builder3/util WrapRefs).
+   * An item of a list or a value of a map. In v3 it has its Go zero value as default unless it is a pointer; a
+   * reference may not have other keys beside it, so it moves into allOf (kube-openapi builder3/util WrapRefs).
    */
   private element(ref: TypeRef): OpenApiDocument {
     const doc = this.type(ref);

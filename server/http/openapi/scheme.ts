@@ -1,6 +1,6 @@
 /**
- * Every group version in kube-apiserver's scheme, served or not: DeleteOptions and WatchEvent are registered in each, and /openapi/v2 lists them all.
- * Source: the AddToScheme functions behind pkg/api/legacyscheme.
+ * Every group version in kube-apiserver's scheme, served or not: DeleteOptions and WatchEvent are registered in each,
+ * and /openapi/v2 lists them all. Source: the AddToScheme functions behind pkg/api/legacyscheme.
  */
 export const SCHEME_VERSIONS: readonly (readonly [group: string, versions: readonly string[]])[] = [
   ["", ["v1"]],
@@ -31,5 +31,13 @@ export const SCHEME_VERSIONS: readonly (readonly [group: string, versions: reado
   ["storagemigration.k8s.io", ["v1beta1"]],
 ];
 
-/** Groups that are missing in the scheme of clients, with which the documents of custom resources are made. Source: client-go kubernetes/scheme. */
-export const SERVERS_ONLY: ReadonlySet<string> = new Set(["admission.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io", "imagepolicy.k8s.io"]);
+/**
+ * Groups that are missing in the scheme of clients, with which the documents of custom resources are made. Source:
+ * client-go kubernetes/scheme.
+ */
+export const SERVERS_ONLY: ReadonlySet<string> = new Set([
+  "admission.k8s.io",
+  "apiextensions.k8s.io",
+  "apiregistration.k8s.io",
+  "imagepolicy.k8s.io",
+]);

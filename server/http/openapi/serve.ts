@@ -14,23 +14,33 @@ interface OpenApiFormat {
 const JSON_FORM: OpenApiFormat = { subtypes: ["json"], contentType: "application/json", bytes: (d) => d.json };
 const protobufFormat = (version: "v2" | "v3"): OpenApiFormat => ({
   // the second spelling is no valid media type; old clients ask for it all the same
-  subtypes: [`com.github.proto-openapi.spec.${version}.v1.0+protobuf`, `com.github.proto-openapi.spec.${version}@v1.0+protobuf`],
+  subtypes: [
+    `com.github.proto-openapi.spec.${version}.v1.0+protobuf`,
+    `com.github.proto-openapi.spec.${version}@v1.0+protobuf`,
+  ],
   contentType: `application/com.github.proto-openapi.spec.${version}.v1.0+protobuf`,
   bytes: (d) => d.protobuf(),
 });
 const V2_FORMS = [JSON_FORM, protobufFormat("v2")];
 const V3_FORMS = [JSON_FORM, protobufFormat("v3")];
 
-/** The first form that a clause of the Accept header fits, best clause first. Source: kube-openapi pkg/handler and pkg/handler3, which both use goautoneg. */
+/**
+ * The first form that a clause of the Accept header fits, best clause first. Source: kube-openapi pkg/handler and
+ * pkg/handler3, which both use goautoneg.
+ */
 function negotiateFormat(accept: string | undefined, forms: readonly OpenApiFormat[]): OpenApiFormat | undefined {
   const clauses = parseAccept(accept || "*/*");
   for (const { type, subtype } of clauses)
-    for (const form of forms) if ((type === "application" || type === "*") && (subtype === "*" || form.subtypes.includes(subtype))) return form;
+    for (const form of forms)
+      if ((type === "application" || type === "*") && (subtype === "*" || form.subtypes.includes(subtype))) return form;
   return undefined;
 }
 
 /** `/openapi/v2`: the one document that upstream compresses (kube-openapi pkg/handler, gziphandler). */
-export async function serveV2(documentOf: () => Promise<RenderedDocument>, { request, reply }: NonResourceRequest): Promise<void> {
+export async function serveV2(
+  documentOf: () => Promise<RenderedDocument>,
+  { request, reply }: NonResourceRequest,
+): Promise<void> {
   const compress = request.method !== "HEAD" && /\bgzip\b/.test(request.headers["accept-encoding"] ?? "");
   reply.header("vary", "Accept-Encoding, Accept");
   const form = negotiateFormat(request.headers.accept, V2_FORMS);
@@ -51,8 +61,15 @@ export async function serveV2(documentOf: () => Promise<RenderedDocument>, { req
 /** How long documents are written at a stretch, in milliseconds: there may be hundreds, and others ask too. */
 const TIME_SLICE_MS = 20;
 
-/** `/openapi/v3`: where each document is, also those of other servers. Its content type is what Go's http.ServeContent makes of text that starts with a brace. */
-export async function serveIndex(documents: OpenApiDocuments, others: ReadonlyMap<string, string>, { reply }: NonResourceRequest): Promise<void> {
+/**
+ * `/openapi/v3`: where each document is, also those of other servers. Its content type is what Go's http.ServeContent
+ * makes of text that starts with a brace.
+ */
+export async function serveIndex(
+  documents: OpenApiDocuments,
+  others: ReadonlyMap<string, string>,
+  { reply }: NonResourceRequest,
+): Promise<void> {
   const paths: Record<string, { readonly serverRelativeURL: string }> = {};
   let began = performance.now();
   for (const name of others.size > 0 ? [...new Set([...documents.names, ...others.keys()])].sort() : documents.names) {
@@ -67,8 +84,14 @@ export async function serveIndex(documents: OpenApiDocuments, others: ReadonlyMa
 
 const urlOf = (name: string, document: RenderedDocument): string => `/openapi/v3/${name}?hash=${document.hash}`;
 
-/** `/openapi/v3/<name>`. Source: kube-openapi handler3 HandleGroupVersion behind kube-aggregator's handleGroupVersion. */
-export function serveV3(documents: OpenApiDocuments, name: string, { request, reply, query }: NonResourceRequest): void {
+/**
+ * `/openapi/v3/<name>`. Source: kube-openapi handler3 HandleGroupVersion behind kube-aggregator's handleGroupVersion.
+ */
+export function serveV3(
+  documents: OpenApiDocuments,
+  name: string,
+  { request, reply, query }: NonResourceRequest,
+): void {
   const document = documents.v3(name);
   if (!document) {
     empty(reply, 404);
@@ -107,7 +130,8 @@ function sendContent(reply: FastifyReply, type: string, modified: Date, body: Bu
   const since = request.headers["if-modified-since"];
   const fresh =
     known !== undefined
-      ? hash !== undefined && known.split(",").some((tag) => [`"${hash}"`, "*"].includes(tag.trim().replace(/^W\//, "")))
+      ? hash !== undefined &&
+        known.split(",").some((tag) => [`"${hash}"`, "*"].includes(tag.trim().replace(/^W\//, "")))
       : since !== undefined && Math.floor(modified.getTime() / 1000) * 1000 <= Date.parse(since);
   if (fresh && (request.method === "GET" || request.method === "HEAD")) {
     reply.code(304).send();

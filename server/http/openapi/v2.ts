@@ -1,4 +1,4 @@
-import { type OpenApiDocument, operationId, type Param, buildPaths, type OpenApiOperation } from "./model.js";
+import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, type Param } from "./model.js";
 import type { Schemas } from "./schemas.js";
 import { infoOf } from "./v3.js";
 
@@ -28,8 +28,9 @@ function shortHash(text: string): string {
 }
 
 /**
- * Parameters that many operations have are defined once, and referred to. Not shared: those that name a kind (`name`, bodies of kinds), and `dryRun` and
- * `fieldValidation`, by which older versions of kubectl find out what a server supports. Source: kube-openapi pkg/builder collectSharedParameters.
+ * Parameters that many operations have are defined once, and referred to. Not shared: those that name a kind (`name`,
+ * bodies of kinds), and `dryRun` and `fieldValidation`, by which older versions of kubectl find out what a server
+ * supports. Source: kube-openapi pkg/builder collectSharedParameters.
  */
 class SharedParameters {
   private readonly names = new Map<string, string>();
@@ -39,7 +40,8 @@ class SharedParameters {
     const { name, in: place } = param as { name: string; in: string };
     const ref = (param.schema as { $ref?: string } | undefined)?.$ref;
     const ofKind = place === "body" && !ref?.startsWith("#/definitions/io.k8s.apimachinery");
-    if (ofKind || name === "name" || (place === "query" && (name === "fieldValidation" || name === "dryRun"))) return param;
+    if (ofKind || name === "name" || (place === "query" && (name === "fieldValidation" || name === "dryRun")))
+      return param;
     const text = JSON.stringify(param);
     let key = this.names.get(text);
     if (key === undefined) {
@@ -56,16 +58,22 @@ class SharedParameters {
 }
 
 /**
- * The keys are sorted, because upstream's aggregator reads the documents of other servers, kube-apiserver's included, into maps; only its own kinds keep their
- * order.
+ * The keys are sorted, because upstream's aggregator reads the documents of other servers, kube-apiserver's included,
+ * into maps; only its own kinds keep their order.
  */
 const gvkOf = ({ group, version, kind }: NonNullable<OpenApiOperation["gvk"]>): OpenApiDocument =>
   group === "apiregistration.k8s.io" ? { group, version, kind } : { group, kind, version };
 
-function operation(route: OpenApiOperation, own: readonly Param[], schemas: Schemas, shared: SharedParameters): OpenApiDocument {
+function operation(
+  route: OpenApiOperation,
+  own: readonly Param[],
+  schemas: Schemas,
+  shared: SharedParameters,
+): OpenApiDocument {
   const { id, tag } = operationId(route);
   const responses: OpenApiDocument = {};
-  for (const { code, description, payload } of route.responses) responses[code] = { description, schema: schemas.of(payload) };
+  for (const { code, description, payload } of route.responses)
+    responses[code] = { description, schema: schemas.of(payload) };
   responses["401"] = { description: "Unauthorized" };
   const parameters = own.map(parameter);
   // sorted by name: the body comes before all names after "b"
@@ -101,7 +109,9 @@ export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas
     paths,
     definitions: schemas.all(),
     parameters: shared.all(),
-    securityDefinitions: { BearerToken: { description: "Bearer Token authentication", type: "apiKey", name: "authorization", in: "header" } },
+    securityDefinitions: {
+      BearerToken: { description: "Bearer Token authentication", type: "apiKey", name: "authorization", in: "header" },
+    },
     security: [{ BearerToken: [] }],
   };
 }

@@ -1,11 +1,14 @@
-import { type OpenApiDocument, operationId, type Param, buildPaths, type OpenApiOperation } from "./model.js";
+import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, type Param } from "./model.js";
 import type { Schemas } from "./schemas.js";
 
 export const infoOf = ({ release }: Schemas): OpenApiDocument => ({ title: "Kubernetes", version: release.version });
 const CUSTOM_INFO: OpenApiDocument = { title: "Kubernetes CRD Swagger", version: "v0.1.0" };
-const SECURITY: OpenApiDocument = { BearerToken: { type: "apiKey", description: "Bearer Token authentication", name: "authorization", in: "header" } };
+const SECURITY: OpenApiDocument = {
+  BearerToken: { type: "apiKey", description: "Bearer Token authentication", name: "authorization", in: "header" },
+};
 
-const content = (types: readonly string[], schema: OpenApiDocument): OpenApiDocument => Object.fromEntries([...types].sort().map((type) => [type, { schema }]));
+const content = (types: readonly string[], schema: OpenApiDocument): OpenApiDocument =>
+  Object.fromEntries([...types].sort().map((type) => [type, { schema }]));
 
 function parameter(param: Param): OpenApiDocument {
   return {
@@ -20,7 +23,8 @@ function parameter(param: Param): OpenApiDocument {
 function operation(route: OpenApiOperation, own: readonly Param[], schemas: Schemas): OpenApiDocument {
   const { id, tag } = operationId(route);
   const responses: OpenApiDocument = {};
-  for (const { code, description, payload } of route.responses) responses[code] = { description, content: content(route.produces, schemas.of(payload)) };
+  for (const { code, description, payload } of route.responses)
+    responses[code] = { description, content: content(route.produces, schemas.of(payload)) };
   responses["401"] = { description: "Unauthorized" };
   return {
     tags: [tag],
@@ -28,15 +32,31 @@ function operation(route: OpenApiOperation, own: readonly Param[], schemas: Sche
     operationId: id,
     ...(own.length ? { parameters: own.map(parameter) } : {}),
     ...(route.body
-      ? { requestBody: { content: content(route.consumes, schemas.of(route.body.payload)), ...(route.body.required ? { required: true } : {}) } }
+      ? {
+          requestBody: {
+            content: content(route.consumes, schemas.of(route.body.payload)),
+            ...(route.body.required ? { required: true } : {}),
+          },
+        }
       : {}),
     responses,
     ...(route.action ? { "x-kubernetes-action": route.action } : {}),
-    ...(route.gvk ? { "x-kubernetes-group-version-kind": { group: route.gvk.group, version: route.gvk.version, kind: route.gvk.kind } } : {}),
+    ...(route.gvk
+      ? {
+          "x-kubernetes-group-version-kind": {
+            group: route.gvk.group,
+            version: route.gvk.version,
+            kind: route.gvk.kind,
+          },
+        }
+      : {}),
   };
 }
 
-/** The OpenAPI 3.0 document of one group version's routes; that of custom resources has another title and no security. Source: kube-openapi pkg/builder3. */
+/**
+ * The OpenAPI 3.0 document of one group version's routes; that of custom resources has another title and no security.
+ * Source: kube-openapi pkg/builder3.
+ */
 export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas, custom = false): OpenApiDocument {
   const paths = buildPaths(routes, (route, own) => operation(route, own, schemas), parameter);
   const definitions = schemas.all();
@@ -44,6 +64,9 @@ export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas
     openapi: "3.0.0",
     info: custom ? CUSTOM_INFO : infoOf(schemas),
     paths,
-    components: { ...(Object.keys(definitions).length ? { schemas: definitions } : {}), ...(custom ? {} : { securitySchemes: SECURITY }) },
+    components: {
+      ...(Object.keys(definitions).length ? { schemas: definitions } : {}),
+      ...(custom ? {} : { securitySchemes: SECURITY }),
+    },
   };
 }

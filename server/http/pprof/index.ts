@@ -1,11 +1,11 @@
 /**
- * `/debug/pprof/`: CPU profiles of this process for `go tool pprof`. Go's other profiles (goroutines, heap, locks) do not exist here, and are answered like
- * unknown ones. Source: apiserver pkg/server/routes/profiling.go, net/http/pprof.
+ * `/debug/pprof/`: CPU profiles of this process for `go tool pprof`. Go's other profiles (goroutines, heap, locks) do
+ * not exist here, and are answered like unknown ones. Source: apiserver pkg/server/routes/profiling.go, net/http/pprof.
  */
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { sendPlainText, plainNotFound } from "../plain-text.js";
 import type { NonResourceRequest } from "../non-resource.js";
+import { plainNotFound, sendPlainText } from "../plain-text.js";
 import { type CpuProfile, toPprof } from "./profile.js";
 
 /** Records the CPU time until the promise ends. */
@@ -48,7 +48,12 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
   let busy = false;
 
   const profile = async ({ reply, query }: NonResourceRequest): Promise<void> => {
-    if (busy) return sendPlainText(reply.header("x-go-pprof", "1"), 500, "Could not enable CPU profiling: cpu profiling already in use");
+    if (busy)
+      return sendPlainText(
+        reply.header("x-go-pprof", "1"),
+        500,
+        "Could not enable CPU profiling: cpu profiling already in use",
+      );
     reply.header("x-content-type-options", "nosniff");
     busy = true;
     const given = query.get("seconds") ?? "";
@@ -61,7 +66,10 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
     });
     try {
       const bytes = await promisify(gzip)(toPprof(await recorder(ended)));
-      reply.header("content-type", "application/octet-stream").header("content-disposition", 'attachment; filename="profile"').send(bytes);
+      reply
+        .header("content-type", "application/octet-stream")
+        .header("content-disposition", 'attachment; filename="profile"')
+        .send(bytes);
     } finally {
       clearTimeout(timer);
       busy = false;
@@ -71,13 +79,20 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
   return async (call) => {
     const { pathname, reply } = call;
     if (pathname === "/debug/pprof") {
-      reply.code(302).header("location", "/debug/pprof/").header("content-type", "text/html; charset=utf-8").send('<a href="/debug/pprof/">Found</a>.\n\n');
+      reply
+        .code(302)
+        .header("location", "/debug/pprof/")
+        .header("content-type", "text/html; charset=utf-8")
+        .send('<a href="/debug/pprof/">Found</a>.\n\n');
       return;
     }
     if (!pathname.startsWith("/debug/pprof/")) return plainNotFound(reply);
     switch (pathname.slice("/debug/pprof/".length)) {
       case "":
-        reply.header("content-type", "text/html; charset=utf-8").header("x-content-type-options", "nosniff").send(INDEX);
+        reply
+          .header("content-type", "text/html; charset=utf-8")
+          .header("x-content-type-options", "nosniff")
+          .send(INDEX);
         return;
       case "profile":
         return profile(call);

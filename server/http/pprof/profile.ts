@@ -47,7 +47,12 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
     // an idle program uses no CPU time
     if (TOP.has(names.get(id) ?? "")) continue;
     const sample = new OpenApiWriter();
-    for (let node: number | undefined = id; node !== undefined && !TOP.has(names.get(node) ?? ""); node = parents.get(node)) sample.int(1, node);
+    for (
+      let node: number | undefined = id;
+      node !== undefined && !TOP.has(names.get(node) ?? "");
+      node = parents.get(node)
+    )
+      sample.int(1, node);
     sample.int(2, count);
     sample.int(2, time * 1000);
     out.message(2, sample);

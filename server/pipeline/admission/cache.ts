@@ -2,8 +2,8 @@ import { type Kind, storagePrefix } from "../../../api/kinds/kind.js";
 import type { Store } from "../../../storage/store.js";
 
 /**
- * Caches a value that is computed from all objects of some kinds. The store reports changes in the turn of the commit, so the next request gets a new value.
- * The first question begins to read and watch.
+ * Caches a value that is computed from all objects of some kinds. The store reports changes in the turn of the commit,
+ * so the next request gets a new value. The first question begins to read and watch.
  */
 export function cacheUntilChange<T>(store: Store, kinds: readonly Kind[], make: () => T): () => T {
   let made: { readonly value: T } | undefined;

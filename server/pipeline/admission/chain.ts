@@ -7,6 +7,7 @@ import { defaultTolerationSeconds } from "./defaulttolerationseconds.js";
 import { definitionTerminating } from "./definition-terminating.js";
 import { limitRanger } from "./limitranger.js";
 import { namespaceLifecycle } from "./namespace-lifecycle.js";
+import type { AdmissionSettings } from "./plugin-flags.js";
 import { nodeDeclaredFeatures, podResize } from "./pod-resize.js";
 import { podSecurity } from "./podsecurity/index.js";
 import { podTopologyLabels } from "./podtopologylabels.js";
@@ -15,9 +16,14 @@ import { resourceQuota } from "./resourcequota.js";
 import { runtimeClass } from "./runtimeclass.js";
 import { serviceAccount } from "./serviceaccount.js";
 import { storageObjectInUseProtection } from "./storageobjectinuseprotection.js";
-import type { AdmissionSettings } from "./plugin-flags.js";
 import { taintNodesByCondition } from "./taintnodesbycondition.js";
-import type { Admission, AdmissionOperation, AdmissionPlugin, AdmissionAttributes, ReinvocationContext } from "./types.js";
+import type {
+  Admission,
+  AdmissionAttributes,
+  AdmissionOperation,
+  AdmissionPlugin,
+  ReinvocationContext,
+} from "./types.js";
 
 /** The plugins before policies and webhooks. */
 const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [
@@ -43,10 +49,14 @@ const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[]
 ];
 
 /**
- * All plugins in upstream's order (pkg/kubeapiserver/options AllOrderedPlugins). First the mutating parts of all run, then, after the strategy and validation,
- * the validating parts of all. `configured` are the users' policies and webhooks.
+ * All plugins in upstream's order (pkg/kubeapiserver/options AllOrderedPlugins). First the mutating parts of all run,
+ * then, after the strategy and validation, the validating parts of all. `configured` are the users' policies and
+ * webhooks.
  */
-export const allOrderedPlugins = (configured: readonly AdmissionPlugin[], settings: AdmissionSettings = {}): readonly AdmissionPlugin[] => [
+export const allOrderedPlugins = (
+  configured: readonly AdmissionPlugin[],
+  settings: AdmissionSettings = {},
+): readonly AdmissionPlugin[] => [
   ...builtInPlugins(settings),
   ...configured,
   resourceQuota, // checks the namespace's quotas and updates their usage; last, when no other plugin can refuse the write
@@ -79,7 +89,13 @@ interface ChainMetrics {
   /** Whether this step is measured: then `times` gets the time, in milliseconds, after each plugin. */
   begins(step: AdmissionStep, operation: string): boolean;
   /** `refused`: the plugin that refused the request; undefined when all plugins ran. */
-  ended(step: AdmissionStep, operation: string, plugins: readonly AdmissionPlugin[], refused: number | undefined, times?: readonly number[]): void;
+  ended(
+    step: AdmissionStep,
+    operation: string,
+    plugins: readonly AdmissionPlugin[],
+    refused: number | undefined,
+    times?: readonly number[],
+  ): void;
 }
 export type AdmissionStep = "admit" | "validate";
 
@@ -87,12 +103,17 @@ export type AdmissionStep = "admit" | "validate";
 export function createAdmissionChain(plugins: readonly AdmissionPlugin[], counts?: ChainMetrics): Admission {
   // most plugins have only one of the two parts, and handle few operations
   const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
-    const of = (operation: AdmissionOperation): AdmissionPlugin[] => plugins.filter((one) => one[step] && (one.operations?.includes(operation) ?? true));
+    const of = (operation: AdmissionOperation): AdmissionPlugin[] =>
+      plugins.filter((one) => one[step] && (one.operations?.includes(operation) ?? true));
     return { CREATE: of("CREATE"), UPDATE: of("UPDATE"), DELETE: of("DELETE"), CONNECT: of("CONNECT") };
   };
   const lists = { admit: byOperation("admit"), validate: byOperation("validate") };
   const asking = plugins.filter((plugin) => plugin.hasWebhooks);
-  const inTurn = (step: AdmissionStep, { operation }: AdmissionAttributes, run: (plugin: AdmissionPlugin) => void): void => {
+  const inTurn = (
+    step: AdmissionStep,
+    { operation }: AdmissionAttributes,
+    run: (plugin: AdmissionPlugin) => void,
+  ): void => {
     const list = lists[step][operation];
     const times = counts?.begins(step, operation) ? [performance.now()] : undefined;
     let at = 0;

@@ -1,6 +1,6 @@
 import { compareQuantity } from "../../../api/machinery/quantity.js";
-import { lookupObject, STORAGE_CLASSES } from "./lookup.js";
 import { admissionForbidden } from "./errors.js";
+import { lookupObject, STORAGE_CLASSES } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** Source: plugin/pkg/admission/storage/persistentvolume/resize. */
@@ -9,14 +9,20 @@ export const claimResize: AdmissionPlugin = {
   operations: ["UPDATE"],
   validate(a, _ctx, services) {
     const { kind, subresource, object, old } = a;
-    if (!object || !old || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "") return;
+    if (!object || !old || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "")
+      return;
     const now = object.spec?.resources?.requests?.storage;
     const was = old.spec?.resources?.requests?.storage;
     if (now === undefined || was === undefined || compareQuantity(now, was) <= 0) return;
-    if (old.status?.phase !== "Bound") throw admissionForbidden(a, "Only bound persistent volume claims can be expanded");
-    const className = object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? object.spec.storageClassName ?? "";
+    if (old.status?.phase !== "Bound")
+      throw admissionForbidden(a, "Only bound persistent volume claims can be expanded");
+    const className =
+      object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? object.spec.storageClassName ?? "";
     const found = className ? lookupObject(services, STORAGE_CLASSES, className) : undefined;
     if (!found?.allowVolumeExpansion)
-      throw admissionForbidden(a, "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize");
+      throw admissionForbidden(
+        a,
+        "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize",
+      );
   },
 };

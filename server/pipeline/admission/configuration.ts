@@ -1,12 +1,13 @@
 /** Reads a file for `--admission-control-config-file`. Source: apiserver pkg/admission/config.go. */
-import { exactText } from "../../../api/machinery/exact.js";
+
 import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
 import type { AdmissionConfiguration } from "../../../api/kinds/schema/api/apiserver.v1.js";
 import { type BuiltInSchema, builtIn } from "../../../api/kinds/schema/schema.js";
+import { exactText } from "../../../api/machinery/exact.js";
 import { apiVersionText } from "../../codec/body.js";
-import { readDocument, createNotRegisteredError } from "../../codec/document.js";
+import { createNotRegisteredError, readDocument } from "../../codec/document.js";
 import { DecodeError } from "../../codec/errors.js";
-import { type AdmissionSettings, type AdmissionPluginFlags, isPluginEnabled } from "./plugin-flags.js";
+import { type AdmissionPluginFlags, type AdmissionSettings, isPluginEnabled } from "./plugin-flags.js";
 
 interface ConfigurationFormat {
   readonly kind: string;
@@ -39,21 +40,32 @@ const CONFIGURABLE = [
 ];
 
 /**
- * Adds the file's settings to the switches. `read` returns the text of another file that it names. Throws errors with upstream's text, or for settings that
- * mockube does not support.
+ * Adds the file's settings to the switches. `read` returns the text of another file that it names. Throws errors with
+ * upstream's text, or for settings that mockube does not support.
  */
-export async function readConfiguration(text: string, switches: AdmissionPluginFlags, read: (path: string) => Promise<string>): Promise<AdmissionSettings> {
+export async function readConfiguration(
+  text: string,
+  switches: AdmissionPluginFlags,
+  read: (path: string) => Promise<string>,
+): Promise<AdmissionSettings> {
   const { plugins } = await decode<AdmissionConfiguration>(text, CONFIGURATION, "failed to read plugin config");
   // the first entry with the plugin's name counts
   const settingsOf = async (name: string): Promise<string> => {
-    const { configuration, path } = (isPluginEnabled(name, switches) && plugins?.find((plugin) => plugin.name === name)) || {};
+    const { configuration, path } =
+      (isPluginEnabled(name, switches) && plugins?.find((plugin) => plugin.name === name)) || {};
     if (configuration !== undefined && configuration !== null) return exactText(configuration);
     return path ? read(path) : "";
   };
-  for (const name of CONFIGURABLE) if (await settingsOf(name)) throw new Error(`mockube does not support a configuration of the admission plugin ${name}`);
+  for (const name of CONFIGURABLE)
+    if (await settingsOf(name))
+      throw new Error(`mockube does not support a configuration of the admission plugin ${name}`);
   const own = await settingsOf("PodSecurity");
   if (!own) return switches;
-  const { defaults, exemptions } = await decode<PodSecuritySettings>(own, POD_SECURITY, `couldn't init admission plugin "PodSecurity"`);
+  const { defaults, exemptions } = await decode<PodSecuritySettings>(
+    own,
+    POD_SECURITY,
+    `couldn't init admission plugin "PodSecurity"`,
+  );
   return { ...switches, podSecurity: { defaults, exemptions } };
 }
 

@@ -12,7 +12,8 @@ export function newestClass(classes: readonly KubeObject[]): KubeObject | undefi
 }
 
 /** Source: pkg/volume/util GetDefaultClass. */
-export const defaultClass = (classes: readonly KubeObject[]): KubeObject | undefined => newestClass(classes.filter(isDefault));
+export const defaultClass = (classes: readonly KubeObject[]): KubeObject | undefined =>
+  newestClass(classes.filter(isDefault));
 
 /** Source: plugin/pkg/admission/storage/storageclass/setdefault. */
 export const defaultStorageClass: AdmissionPlugin = {

@@ -4,7 +4,10 @@ import { resourceName } from "../objects.js";
 import { DEFINITIONS, lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** Upstream wraps this around the chain of custom resources. Source: apiextensions-apiserver customresource_handler.go forbidCreateAdmission. */
+/**
+ * Upstream wraps this around the chain of custom resources. Source: apiextensions-apiserver customresource_handler.go
+ * forbidCreateAdmission.
+ */
 export const definitionTerminating: AdmissionPlugin = {
   name: "ForbidCreate",
   operations: ["CREATE"],

@@ -2,8 +2,15 @@ import { ApiError, forbidden, type StatusCause } from "../../errors.js";
 import { resourceName } from "../objects.js";
 import type { AdmissionAttributes } from "./types.js";
 
-/** The 403 of a plugin. An object without a name appears with its generateName, or as "Unknown". Source: admission.NewForbidden, extractResourceName. */
-export function admissionForbidden({ kind, name, object }: AdmissionAttributes, why: string, causes?: StatusCause[]): ApiError {
+/**
+ * The 403 of a plugin. An object without a name appears with its generateName, or as "Unknown". Source:
+ * admission.NewForbidden, extractResourceName.
+ */
+export function admissionForbidden(
+  { kind, name, object }: AdmissionAttributes,
+  why: string,
+  causes?: StatusCause[],
+): ApiError {
   const { name: own, generateName: prefix } = object?.metadata ?? {};
   const error = forbidden(resourceName(kind), name || own || prefix || "Unknown", why);
   return causes ? new ApiError({ ...error.status, details: { ...error.status.details, causes } }) : error;

@@ -1,12 +1,18 @@
 import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { canonicalQuantity, compareQuantity, isZeroQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
 import { amountOf, type SomeList, sortedAmounts } from "../../../api/kinds/resource-list.js";
 import type { Container, LimitRangeItem, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import {
+  canonicalQuantity,
+  compareQuantity,
+  isZeroQuantity,
+  quantityMilliValue,
+  quantityValue,
+} from "../../../api/machinery/quantity.js";
 import type { DecisionServices } from "../types.js";
-import { LIMIT_RANGES, lookupObjects } from "./lookup.js";
 import { admissionForbidden } from "./errors.js";
-import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
+import { LIMIT_RANGES, lookupObjects } from "./lookup.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
 /** Amounts up to here are compared in thousandths; above, 64 bits would not hold them. */
@@ -32,14 +38,17 @@ export const limitRanger: AdmissionPlugin = {
   },
 };
 
-/** Claims whenever they are written; pods when they are made and when they are resized. Nothing that is on its way out. */
+/**
+ * Claims whenever they are written; pods when they are made and when they are resized. Nothing that is on its way out.
+ */
 function applies({ kind, operation, subresource, old }: AdmissionAttributes): boolean {
   if (kind.group !== "" || old?.metadata.deletionTimestamp) return false;
   if (kind.resource === "persistentvolumeclaims") return subresource === "";
   return kind.resource === "pods" && (operation === "CREATE" ? subresource === "" : subresource === "resize");
 }
 
-const listLimitRanges = (a: AdmissionAttributes, services: DecisionServices): KubeObject[] => lookupObjects(services, LIMIT_RANGES, a.namespace);
+const listLimitRanges = (a: AdmissionAttributes, services: DecisionServices): KubeObject[] =>
+  lookupObjects(services, LIMIT_RANGES, a.namespace);
 const itemsOf = (range: KubeObject): LimitRangeItem[] => range.spec?.limits ?? [];
 
 /** What containers leave out they get, and the pod says so in an annotation. */
@@ -57,24 +66,35 @@ function setDefaults(pod: KubeObject, items: readonly LimitRangeItem[]): void {
       const missing = sortedAmounts(defaults[field]).filter(([name]) => amountOf(given, name) === undefined);
       if (missing.length === 0) continue;
       container.resources = { ...container.resources, [field]: { ...given, ...Object.fromEntries(missing) } };
-      notes.push(`${missing.map(([name]) => name).join(", ")} ${field === "requests" ? "request" : "limit"} for ${what} ${container.name}`);
+      notes.push(
+        `${missing.map(([name]) => name).join(", ")} ${field === "requests" ? "request" : "limit"} for ${what} ${container.name}`,
+      );
     }
   };
   const spec: PodSpec = pod.spec;
   for (const container of spec.containers ?? []) fill(container, "container");
   for (const container of spec.initContainers ?? []) fill(container, "init container");
-  if (notes.length > 0) pod.metadata.annotations = { ...pod.metadata.annotations, [ANNOTATION]: `LimitRanger plugin set: ${notes.join("; ")}` };
+  if (notes.length > 0)
+    pod.metadata.annotations = {
+      ...pod.metadata.annotations,
+      [ANNOTATION]: `LimitRanger plugin set: ${notes.join("; ")}`,
+    };
 }
 
 function validatePodLimits(item: LimitRangeItem, pod: KubeObject): string[] {
   const spec: PodSpec = pod.spec;
   if (item.type === "Container")
-    return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) => checkLimits(item, c.resources?.requests, c.resources?.limits));
+    return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) =>
+      checkLimits(item, c.resources?.requests, c.resources?.limits),
+    );
   if (item.type !== "Pod") return [];
   return checkLimits(item, sumPodResources(spec, "requests"), sumPodResources(spec, "limits"));
 }
 
-/** Overhead does not count here, and of what a pod asks for itself only cpu and memory go before its containers'. Source: podRequests, podLimits. */
+/**
+ * Overhead does not count here, and of what a pod asks for itself only cpu and memory go before its containers'.
+ * Source: podRequests, podLimits.
+ */
 function sumPodResources(spec: PodSpec, field: "requests" | "limits"): SomeList {
   const own = Object.entries(spec.resources?.[field] ?? {}).filter(([name]) => name === "cpu" || name === "memory");
   return { ...aggregateContainers(spec, field), ...Object.fromEntries(own) };
@@ -85,14 +105,20 @@ function validateClaimLimits(item: LimitRangeItem, claim: KubeObject): string[] 
   if (item.type !== "PersistentVolumeClaim") return [];
   const requests: SomeList = claim.spec?.resources?.requests;
   return [
-    ...sortedAmounts(item.min).flatMap(([name, bound]) => belowMin(item.type, name, bound, amountOf(requests, name), undefined)),
-    ...sortedAmounts(item.max).flatMap(([name, bound]) => aboveMaxRequest(item.type, name, bound, amountOf(requests, name))),
+    ...sortedAmounts(item.min).flatMap(([name, bound]) =>
+      belowMin(item.type, name, bound, amountOf(requests, name), undefined),
+    ),
+    ...sortedAmounts(item.max).flatMap(([name, bound]) =>
+      aboveMaxRequest(item.type, name, bound, amountOf(requests, name)),
+    ),
   ];
 }
 
 function checkLimits(item: LimitRangeItem, requests: SomeList, limits: SomeList): string[] {
   const each = (list: SomeList, rule: typeof belowMin): string[] =>
-    sortedAmounts(list).flatMap(([name, bound]) => rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)));
+    sortedAmounts(list).flatMap(([name, bound]) =>
+      rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)),
+    );
   return [...each(item.min, belowMin), ...each(item.max, aboveMax), ...each(item.maxLimitRequestRatio, aboveRatio)];
 }
 
@@ -102,7 +128,13 @@ function canonicalAmount(list: SomeList, name: string): string | undefined {
 }
 
 /** A rule about one resource: what is wrong, or nothing. Amounts are texts as Go writes them. */
-type LimitRule = (type: string, name: string, bound: string, request: string | undefined, limit: string | undefined) => string[];
+type LimitRule = (
+  type: string,
+  name: string,
+  bound: string,
+  request: string | undefined,
+  limit: string | undefined,
+) => string[];
 
 const belowMin: LimitRule = (type, name, bound, request, limit) => {
   const start = `minimum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
@@ -126,11 +158,15 @@ function aboveMaxRequest(type: string, name: string, bound: string, request: str
 
 const aboveRatio: LimitRule = (type, name, bound, request, limit) => {
   const start = `${name} max limit to request ratio per ${type} is ${canonicalQuantity(bound)}`;
-  if (request === undefined || isZeroQuantity(request)) return [`${start}, but no request is specified or request is 0`];
+  if (request === undefined || isZeroQuantity(request))
+    return [`${start}, but no request is specified or request is 0`];
   if (limit === undefined || isZeroQuantity(limit)) return [`${start}, but no limit is specified or limit is 0`];
   const fine = [request, limit, bound].every((q) => quantityValue(q) <= MAX_MILLI);
-  const ratio = fine ? quantityMilliValue(limit) / quantityMilliValue(request) : quantityValue(limit) / quantityValue(request);
+  const ratio = fine
+    ? quantityMilliValue(limit) / quantityMilliValue(request)
+    : quantityValue(limit) / quantityValue(request);
   // Compared in thousandths: so rounds upstream.
-  const above = quantityValue(bound) <= MAX_MILLI ? ratio * 1000 > quantityMilliValue(bound) : ratio > quantityValue(bound);
+  const above =
+    quantityValue(bound) <= MAX_MILLI ? ratio * 1000 > quantityMilliValue(bound) : ratio > quantityValue(bound);
   return above ? [`${start}, but provided ratio is ${ratio.toFixed(6)}`] : [];
 };

@@ -1,7 +1,7 @@
 import { forbidden, notFound } from "../../errors.js";
 import { resourceName } from "../objects.js";
-import { NAMESPACES, lookupObject } from "./lookup.js";
 import { admissionForbidden } from "./errors.js";
+import { lookupObject, NAMESPACES } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
@@ -19,7 +19,11 @@ export const namespaceLifecycle: AdmissionPlugin = {
     if (!namespace) throw notFound({ group: "", resource: "namespaces" }, a.namespace);
     if (a.operation !== "CREATE" || namespace.status?.phase !== "Terminating") return;
     const message = `unable to create new content in namespace ${a.namespace} because it is being terminated`;
-    const cause = { reason: "NamespaceTerminating", message: `namespace ${a.namespace} is being terminated`, field: "metadata.namespace" };
+    const cause = {
+      reason: "NamespaceTerminating",
+      message: `namespace ${a.namespace} is being terminated`,
+      field: "metadata.namespace",
+    };
     throw admissionForbidden(a, message, [cause]);
   },
 };

@@ -14,7 +14,9 @@ export interface AdmissionSettings extends AdmissionPluginFlags {
   readonly podSecurity?: PodSecuritySettings;
 }
 
-/** Upstream's plugins that are on by default. Source: pkg/kubeapiserver/options/plugins.go DefaultOffAdmissionPlugins. */
+/**
+ * Upstream's plugins that are on by default. Source: pkg/kubeapiserver/options/plugins.go DefaultOffAdmissionPlugins.
+ */
 const DEFAULT_ON = [
   "NamespaceLifecycle",
   "LimitRanger",
@@ -65,7 +67,8 @@ const DEFAULT_OFF = [
 export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
 /** Plugins that can be enabled, but have no effect in mockube. The first has no effect upstream, either. */
-export const unimplementedPlugins = (names: readonly string[]): string[] => names.filter((name) => name !== "AlwaysAdmit" && DEFAULT_OFF.includes(name));
+export const unimplementedPlugins = (names: readonly string[]): string[] =>
+  names.filter((name) => name !== "AlwaysAdmit" && DEFAULT_OFF.includes(name));
 
 /** The error in the switches, with upstream's text. Source: apiserver pkg/server/options/admission.go Validate. */
 export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPluginFlags): string[] {
@@ -75,7 +78,9 @@ export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPlug
   return [
     ...unknown("enable-admission-plugins", enable),
     ...unknown("disable-admission-plugins", disable),
-    ...(both.length > 0 ? [`[${both.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`] : []),
+    ...(both.length > 0
+      ? [`[${both.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`]
+      : []),
   ];
 }
 
@@ -83,8 +88,10 @@ export const isPluginEnabled = (name: string, { enable = [], disable = [] }: Adm
   enable.includes(name) || (DEFAULT_ON.includes(name) && !disable.includes(name));
 
 /** The enabled plugins. Those that are a part of upstream's server, and not one of its plugins, cannot be disabled. */
-export const selectPlugins = (plugins: readonly AdmissionPlugin[], switches: AdmissionPluginFlags = {}): readonly AdmissionPlugin[] =>
-  plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, switches));
+export const selectPlugins = (
+  plugins: readonly AdmissionPlugin[],
+  switches: AdmissionPluginFlags = {},
+): readonly AdmissionPlugin[] => plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, switches));
 
 /** Plugins that do nothing without a feature gate. */
 const GATES: Readonly<Record<string, string>> = {

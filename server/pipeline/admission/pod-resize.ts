@@ -1,21 +1,29 @@
 import { podRequirements } from "../../../api/kinds/core/pod/requirements.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { compareQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
+import { compareQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
 import type { DecisionServices } from "../types.js";
-import { NODES, lookupObject } from "./lookup.js";
 import { admissionForbidden } from "./errors.js";
-import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
+import { lookupObject, NODES } from "./lookup.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /** What a node would have to be able to do. Source: component-helpers/nodedeclaredfeatures/features, InferForUpdate. */
 const FEATURES: readonly (readonly [name: string, isNeeded: (object: KubeObject, old: KubeObject) => boolean])[] = [
-  ["InPlacePodLevelResourcesVerticalScaling", (object, old) => !semanticEqual(object.spec.resources, old.spec.resources)],
-  ["InPlacePodVerticalScalingInitContainers", (object, old) => !semanticEqual(initContainerResources(object), initContainerResources(old))],
+  [
+    "InPlacePodLevelResourcesVerticalScaling",
+    (object, old) => !semanticEqual(object.spec.resources, old.spec.resources),
+  ],
+  [
+    "InPlacePodVerticalScalingInitContainers",
+    (object, old) => !semanticEqual(initContainerResources(object), initContainerResources(old)),
+  ],
 ];
 
 /** Of init containers that end, and are no sidecars. */
 const initContainerResources = ({ spec }: KubeObject): unknown[] =>
-  (spec.initContainers ?? []).flatMap((c: { restartPolicy?: string; resources?: object }) => (c.restartPolicy === "Always" ? [] : [c.resources ?? {}]));
+  (spec.initContainers ?? []).flatMap((c: { restartPolicy?: string; resources?: object }) =>
+    c.restartPolicy === "Always" ? [] : [c.resources ?? {}],
+  );
 
 /** The node of a pod whose spec changes. */
 function getNodeOfChangedPod({ kind, subresource, object, old }: AdmissionAttributes): string | undefined {
@@ -37,11 +45,17 @@ export const nodeDeclaredFeatures: AdmissionPlugin = {
   validate(a, _ctx, services) {
     const name = getNodeOfChangedPod(a);
     if (name === undefined) return;
-    const needed = FEATURES.filter(([, isNeeded]) => isNeeded(a.object as KubeObject, a.old as KubeObject)).map(([feature]) => feature);
+    const needed = FEATURES.filter(([, isNeeded]) => isNeeded(a.object as KubeObject, a.old as KubeObject)).map(
+      ([feature]) => feature,
+    );
     if (needed.length === 0) return;
     const declared: readonly string[] = getNode(a, services, name).status?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));
-    if (missing.length > 0) throw admissionForbidden(a, `pod update requires features ${missing.join(", ")} which are not available on node "${name}"`);
+    if (missing.length > 0)
+      throw admissionForbidden(
+        a,
+        `pod update requires features ${missing.join(", ")} which are not available on node "${name}"`,
+      );
   },
 };
 
@@ -59,12 +73,20 @@ export const podResize: AdmissionPlugin = {
     if (name === undefined) return;
     const node = getNode(a, services, name);
     const system = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";
-    if (system !== "linux") throw admissionForbidden(a, `pod resize is only supported on linux nodes, node "${name}" is "${system}"`, [{ reason: "UnsupportedPlatform" }]);
+    if (system !== "linux")
+      throw admissionForbidden(a, `pod resize is only supported on linux nodes, node "${name}" is "${system}"`, [
+        { reason: "UnsupportedPlatform" },
+      ]);
     const requests = podRequirements(a.object as KubeObject, "requests");
     const tooMuch = AMOUNTS.flatMap(([resource, amountOf]) => {
       const [requested, allocatable] = [requests[resource] ?? "0", node.status?.allocatable?.[resource] ?? "0"];
-      return compareQuantity(requested, allocatable) > 0 ? `${resource}, requested: ${amountOf(requested)}, allocatable: ${amountOf(allocatable)}` : [];
+      return compareQuantity(requested, allocatable) > 0
+        ? `${resource}, requested: ${amountOf(requested)}, allocatable: ${amountOf(allocatable)}`
+        : [];
     });
-    if (tooMuch.length > 0) throw admissionForbidden(a, `node didn't have enough allocatable resources: ${tooMuch.join("; ")}`, [{ reason: "NodeCapacity" }]);
+    if (tooMuch.length > 0)
+      throw admissionForbidden(a, `node didn't have enough allocatable resources: ${tooMuch.join("; ")}`, [
+        { reason: "NodeCapacity" },
+      ]);
   },
 };

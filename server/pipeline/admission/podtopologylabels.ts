@@ -1,6 +1,6 @@
-import type { DecisionServices } from "../types.js";
 import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
-import { NODES, lookupObject } from "./lookup.js";
+import type { DecisionServices } from "../types.js";
+import { lookupObject, NODES } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const COPIED = [ZONE, REGION];
@@ -8,7 +8,9 @@ const COPIED = [ZONE, REGION];
 /** The labels of a node that its pods carry. */
 function topologyLabels(services: DecisionServices, node: string): Record<string, string> {
   const labels = lookupObject(services, NODES, node)?.metadata.labels ?? {};
-  return Object.fromEntries(COPIED.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key] as string]));
+  return Object.fromEntries(
+    COPIED.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key] as string]),
+  );
 }
 
 /**
@@ -20,7 +22,8 @@ export const podTopologyLabels: AdmissionPlugin = {
   operations: ["CREATE"],
   admit({ kind, subresource, object }, _ctx, services) {
     if (!object || kind.group !== "" || kind.resource !== "pods") return;
-    const bound: string | undefined = subresource === "binding" && object.target?.kind === "Node" ? object.target.name : undefined;
+    const bound: string | undefined =
+      subresource === "binding" && object.target?.kind === "Node" ? object.target.name : undefined;
     const node = subresource === "" ? object.spec?.nodeName : bound;
     if (!node) return;
     const labels = topologyLabels(services, node);

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { lookupObject, lookupObjects, PRIORITY_CLASSES } from "./lookup.js";
 import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
+import { lookupObject, lookupObjects, PRIORITY_CLASSES } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** The class of pods that name none: the lowest of those that say so. */
@@ -15,7 +15,13 @@ export const priority: AdmissionPlugin = {
   name: "Priority",
   validate(a, _ctx, services) {
     const { operation, kind, subresource, object } = a;
-    if (!object?.globalDefault || subresource !== "" || kind.group !== "scheduling.k8s.io" || kind.resource !== "priorityclasses") return;
+    if (
+      !object?.globalDefault ||
+      subresource !== "" ||
+      kind.group !== "scheduling.k8s.io" ||
+      kind.resource !== "priorityclasses"
+    )
+      return;
     const other = defaultClass(services)?.metadata.name;
     if (other !== undefined && (operation === "CREATE" || other !== object.metadata.name))
       throw admissionForbidden(a, `PriorityClass ${other} is already marked as default. Only one default can exist`);

@@ -3,11 +3,12 @@ import { canonicalize } from "../objects.js";
 import type { AdmissionAttributes } from "./types.js";
 
 /** As text, because changes are found by comparing the JSON. */
-const snapshot = ({ kind, type = kind, object }: AdmissionAttributes): string | undefined => object && storedText(canonicalize(type, object));
+const snapshot = ({ kind, type = kind, object }: AdmissionAttributes): string | undefined =>
+  object && storedText(canonicalize(type, object));
 
 /**
- * Data that the first round of webhooks or policies keeps for the second. Source: webhookReinvokeContext, policyReinvokeContext of apiserver
- * pkg/admission/plugin.
+ * Data that the first round of webhooks or policies keeps for the second. Source: webhookReinvokeContext,
+ * policyReinvokeContext of apiserver pkg/admission/plugin.
  */
 export class ReinvocationState {
   /** Webhooks or policies that must be called again if the object changes after them. */

@@ -4,8 +4,8 @@ import { equalLists } from "../../../api/kinds/resource-list.js";
 import { toStorageVersion } from "../objects.js";
 import { modifyInTransaction } from "../put.js";
 import type { DecisionServices, RequestContext } from "../types.js";
-import { DEVICE_CLASSES, lookupObject, lookupObjects, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "./lookup.js";
 import { admissionForbidden } from "./errors.js";
+import { DEVICE_CLASSES, lookupObject, lookupObjects, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** What a quota is charged with is written by the server itself. */
@@ -19,8 +19,9 @@ const SERVER_CONTEXT: RequestContext = {
 };
 
 /**
- * Charges the quotas of a namespace with what is written into it, or refuses what does not fit. The charge is part of the same commit as the object: upstream
- * writes it before, and makes up for writes that fail afterwards with the next recount.
+ * Charges the quotas of a namespace with what is written into it, or refuses what does not fit. The charge is part of
+ * the same commit as the object: upstream writes it before, and makes up for writes that fail afterwards with the next
+ * recount.
  * Source: apiserver pkg/admission/plugin/resourcequota.
  */
 export const resourceQuota: AdmissionPlugin = {
@@ -34,7 +35,12 @@ export const resourceQuota: AdmissionPlugin = {
     if (!evaluator) return;
     // custom objects are only counted
     const stored = (one: KubeObject): KubeObject => (kind.schema.builtIn ? toStorageVersion(kind, one, services) : one);
-    const request = { operation: operation as "CREATE" | "UPDATE", subresource, object: stored(object), old: old && stored(old) };
+    const request = {
+      operation: operation as "CREATE" | "UPDATE",
+      subresource,
+      object: stored(object),
+      old: old && stored(old),
+    };
     const charges = chargeQuotas(evaluator, quotas, request, createQuotaFacts(services));
     if ("refused" in charges) throw admissionForbidden(a, charges.refused);
     if (ctx.dryRun) return;
@@ -42,12 +48,16 @@ export const resourceQuota: AdmissionPlugin = {
       if (equalLists(quota.status?.used, used)) continue;
       const { name = "", namespace = "" } = quota.metadata;
       const target = { kind: quotaKind(services), namespace, name, subresource: "status" };
-      modifyInTransaction(services, SERVER_CONTEXT, target, (current) => ({ ...current, status: { ...current.status, used: { ...used } } }));
+      modifyInTransaction(services, SERVER_CONTEXT, target, (current) => ({
+        ...current,
+        status: { ...current.status, used: { ...used } },
+      }));
     }
   },
 };
 
-const quotaKind = (services: DecisionServices) => services.kinds.find("", "v1", "resourcequotas") as NonNullable<ReturnType<DecisionServices["kinds"]["find"]>>;
+const quotaKind = (services: DecisionServices) =>
+  services.kinds.find("", "v1", "resourcequotas") as NonNullable<ReturnType<DecisionServices["kinds"]["find"]>>;
 
 const createQuotaFacts = (services: DecisionServices): QuotaFacts => ({
   now: services.now(),

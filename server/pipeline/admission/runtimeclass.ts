@@ -1,12 +1,12 @@
-import { quote } from "../../../api/machinery/field.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { equalLists } from "../../../api/kinds/resource-list.js";
 import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
+import { quote } from "../../../api/machinery/field.js";
 import type { DecisionServices } from "../types.js";
-import { lookupObject, RUNTIME_CLASSES } from "./lookup.js";
 import { admissionForbidden } from "./errors.js";
-import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
+import { lookupObject, RUNTIME_CLASSES } from "./lookup.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /** What a pod's runtime costs, and where it runs, comes from its class. Source: plugin/pkg/admission/runtimeclass. */
 export const runtimeClass: AdmissionPlugin = {
@@ -17,14 +17,18 @@ export const runtimeClass: AdmissionPlugin = {
     if (typeof spec?.runtimeClassName !== "string") return;
     const { overhead, scheduling } = getRuntimeClass(a, services, spec.runtimeClassName);
     if (overhead) {
-      if (Object.keys(spec.overhead ?? {}).length && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(a, MISMATCH);
+      if (Object.keys(spec.overhead ?? {}).length && !equalLists(spec.overhead, overhead.podFixed))
+        throw admissionForbidden(a, MISMATCH);
       spec.overhead = overhead.podFixed && { ...overhead.podFixed };
     }
     if (!scheduling) return;
     for (const [key, value] of Object.entries<string>(scheduling.nodeSelector ?? {})) {
       const own = spec.nodeSelector?.[key];
       if (own !== undefined && own !== value)
-        throw admissionForbidden(a, `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`);
+        throw admissionForbidden(
+          a,
+          `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`,
+        );
       spec.nodeSelector = { ...spec.nodeSelector, [key]: value };
     }
     const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
@@ -33,9 +37,13 @@ export const runtimeClass: AdmissionPlugin = {
   validate(a, _ctx, services) {
     const spec = podSpec(a);
     if (!spec) return;
-    const overhead = typeof spec.runtimeClassName === "string" ? getRuntimeClass(a, services, spec.runtimeClassName).overhead : undefined;
+    const overhead =
+      typeof spec.runtimeClassName === "string"
+        ? getRuntimeClass(a, services, spec.runtimeClassName).overhead
+        : undefined;
     if (overhead && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(a, MISMATCH);
-    if (!overhead && spec.overhead) throw admissionForbidden(a, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
+    if (!overhead && spec.overhead)
+      throw admissionForbidden(a, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
   },
 };
 
@@ -50,7 +58,10 @@ function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, nam
   return found;
 }
 
-/** Both lists, without what another of them tolerates as well; of equals the first stays. Source: pkg/util/tolerations MergeTolerations. */
+/**
+ * Both lists, without what another of them tolerates as well; of equals the first stays. Source: pkg/util/tolerations
+ * MergeTolerations.
+ */
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
   const all = [...first, ...second];
   const merged: Toleration[] = [];
@@ -64,12 +75,24 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
 
 function isSuperset(ss: Toleration, t: Toleration): boolean {
   if (semanticEqual(t, ss)) return true;
-  const of = (x: Toleration) => ({ key: x.key ?? "", operator: x.operator ?? "", value: x.value ?? "", effect: x.effect ?? "", seconds: x.tolerationSeconds });
+  const of = (x: Toleration) => ({
+    key: x.key ?? "",
+    operator: x.operator ?? "",
+    value: x.value ?? "",
+    effect: x.effect ?? "",
+    seconds: x.tolerationSeconds,
+  });
   const [wide, narrow] = [of(ss), of(t)];
   // no key and Exists: everything
   if (narrow.key !== wide.key && (wide.key !== "" || wide.operator !== "Exists")) return false;
   if (narrow.effect !== wide.effect && wide.effect !== "") return false;
-  if (wide.effect === "NoExecute" && wide.seconds !== undefined && (narrow.seconds === undefined || narrow.seconds > wide.seconds)) return false;
-  if (wide.operator === "Equal" || wide.operator === "") return narrow.operator === "Equal" && narrow.value === wide.value;
+  if (
+    wide.effect === "NoExecute" &&
+    wide.seconds !== undefined &&
+    (narrow.seconds === undefined || narrow.seconds > wide.seconds)
+  )
+    return false;
+  if (wide.operator === "Equal" || wide.operator === "")
+    return narrow.operator === "Equal" && narrow.value === wide.value;
   return wide.operator === "Exists";
 }

@@ -1,12 +1,15 @@
-/** The variables of expressions for a request. Sources: apiserver pkg/admission/plugin/cel/{activation,condition}.go. */
-import type { ExpressionScope } from "../../../api/kinds/admissionregistration/expressions.js";
-import { questionText } from "../../../api/kinds/admissionregistration/review.js";
+/**
+ * The variables of expressions for a request. Sources: apiserver pkg/admission/plugin/cel/{activation,condition}.go.
+ */
+
 import { celValue } from "../../../api/cel/evaluate/json.js";
 import type { CelValue } from "../../../api/cel/evaluate/values.js";
 import { type AccessCheck, CelAuthorizer, ResourceCheck } from "../../../api/cel/library/access.js";
-import { RawText } from "../../../api/machinery/exact.js";
+import type { ExpressionScope } from "../../../api/kinds/admissionregistration/expressions.js";
+import { questionText } from "../../../api/kinds/admissionregistration/review.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { RawText } from "../../../api/machinery/exact.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
@@ -47,7 +50,11 @@ export class RequestValues {
     const known = this.#requests?.get(form);
     if (known !== undefined) return known;
     // the objects are variables of their own
-    const question = createAdmissionRequest(this.asked, this.ctx, form, { ...this.shown, object: undefined, old: undefined });
+    const question = createAdmissionRequest(this.asked, this.ctx, form, {
+      ...this.shown,
+      object: undefined,
+      old: undefined,
+    });
     const made = celValue(JSON.parse(`{"uid":"",${questionText(question)}}`));
     this.#requests ??= new Map();
     this.#requests.set(form, made);
@@ -55,7 +62,8 @@ export class RequestValues {
   }
 
   get authorizer(): CelAuthorizer {
-    const ask: AccessCheck = (access, subject = this.ctx.user) => this.services.authorizer.authorize({ ...access, user: subject });
+    const ask: AccessCheck = (access, subject = this.ctx.user) =>
+      this.services.authorizer.authorize({ ...access, user: subject });
     this.#authorizer ??= new CelAuthorizer(ask);
     return this.#authorizer;
   }
@@ -103,7 +111,15 @@ class RequestScope {
 }
 
 /** The variables of match conditions, which cannot use the namespace. */
-export const createMatchConditionScope = (requestValues: RequestValues, kind: Kind, param?: KubeObject): ExpressionScope => createExpressionScope(requestValues, kind, () => undefined, param);
+export const createMatchConditionScope = (
+  requestValues: RequestValues,
+  kind: Kind,
+  param?: KubeObject,
+): ExpressionScope => createExpressionScope(requestValues, kind, () => undefined, param);
 
-export const createExpressionScope = (requestValues: RequestValues, form: Kind, findNamespace: () => KubeObject | undefined, param?: KubeObject): ExpressionScope =>
-  new RequestScope(requestValues, form, findNamespace, param) as unknown as ExpressionScope;
+export const createExpressionScope = (
+  requestValues: RequestValues,
+  form: Kind,
+  findNamespace: () => KubeObject | undefined,
+  param?: KubeObject,
+): ExpressionScope => new RequestScope(requestValues, form, findNamespace, param) as unknown as ExpressionScope;

@@ -1,11 +1,11 @@
-import { quote } from "../../../api/machinery/field.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { Container, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
+import { quote } from "../../../api/machinery/field.js";
 import { generateName } from "../names.js";
 import type { DecisionServices } from "../types.js";
-import { lookupObject, SERVICE_ACCOUNTS } from "./lookup.js";
 import { admissionForbidden } from "./errors.js";
-import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
+import { lookupObject, SERVICE_ACCOUNTS } from "./lookup.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TOKEN_SECONDS = 60 * 60 + 7;
@@ -33,11 +33,13 @@ export const serviceAccount: AdmissionPlugin = {
     if (!object || a.operation !== "CREATE" || !isPod(a) || object.metadata.annotations?.[MIRROR] !== undefined) return;
     const spec = object.spec as PodSpec;
     const account = getServiceAccount(a, services, spec.serviceAccountName ?? "");
-    if (account.metadata.annotations?.["kubernetes.io/enforce-mountable-secrets"] === "true") limitSecrets(a, spec, account);
+    if (account.metadata.annotations?.["kubernetes.io/enforce-mountable-secrets"] === "true")
+      limitSecrets(a, spec, account);
   },
 };
 
-const isPod = (a: AdmissionAttributes): boolean => a.kind.group === "" && a.kind.resource === "pods" && a.subresource === "";
+const isPod = (a: AdmissionAttributes): boolean =>
+  a.kind.group === "" && a.kind.resource === "pods" && a.subresource === "";
 
 function validateMirror(a: AdmissionAttributes, spec: PodSpec): void {
   if (spec.serviceAccountName) throw admissionForbidden(a, "a mirror pod may not reference service accounts");
@@ -49,7 +51,10 @@ function validateMirror(a: AdmissionAttributes, spec: PodSpec): void {
 function getServiceAccount(a: AdmissionAttributes, services: DecisionServices, name: string): KubeObject {
   const account = lookupObject(services, SERVICE_ACCOUNTS, name, a.namespace);
   if (account) return account;
-  throw admissionForbidden(a, `error looking up service account ${a.namespace}/${name}: serviceaccount ${quote(name)} not found`);
+  throw admissionForbidden(
+    a,
+    `error looking up service account ${a.namespace}/${name}: serviceaccount ${quote(name)} not found`,
+  );
 }
 
 /** The projected volume with token, CA and namespace, mounted where a container has nothing at that path yet. */
@@ -78,7 +83,11 @@ const tokenVolume = (name: string): Volume => ({
     sources: [
       { serviceAccountToken: { expirationSeconds: TOKEN_SECONDS, path: "token" } },
       { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
-      { downwardAPI: { items: [{ path: "namespace", fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } }] } },
+      {
+        downwardAPI: {
+          items: [{ path: "namespace", fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } }],
+        },
+      },
     ],
     defaultMode: 0o644,
   },
@@ -89,17 +98,24 @@ function limitSecrets(a: AdmissionAttributes, spec: PodSpec, account: KubeObject
   const who = account.metadata.name;
   const tail = `is not allowed because service account ${who} does not reference that secret`;
   for (const volume of spec.volumes ?? [])
-    if (volume.secret && !mountable.has(volume.secret.secretName)) throw admissionForbidden(a, `volume with secret.secretName="${volume.secret.secretName}" ${tail}`);
+    if (volume.secret && !mountable.has(volume.secret.secretName))
+      throw admissionForbidden(a, `volume with secret.secretName="${volume.secret.secretName}" ${tail}`);
   const check = (label: string, containers: readonly Container[] | undefined): void => {
     for (const c of containers ?? []) {
       for (const env of c.env ?? []) {
         const secret = env.valueFrom?.secretKeyRef?.name;
         if (secret !== undefined && !mountable.has(secret))
-          throw admissionForbidden(a, `${label} ${c.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`);
+          throw admissionForbidden(
+            a,
+            `${label} ${c.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`,
+          );
       }
       for (const from of c.envFrom ?? [])
         if (from.secretRef && !mountable.has(from.secretRef.name))
-          throw admissionForbidden(a, `${label} ${c.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`);
+          throw admissionForbidden(
+            a,
+            `${label} ${c.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`,
+          );
     }
   };
   check("init container", spec.initContainers);
@@ -107,5 +123,8 @@ function limitSecrets(a: AdmissionAttributes, spec: PodSpec, account: KubeObject
   const pullable = new Set((account.imagePullSecrets ?? []).map((s: { name?: string }) => s.name));
   for (const [i, ref] of (spec.imagePullSecrets ?? []).entries())
     if (!pullable.has(ref.name))
-      throw admissionForbidden(a, `imagePullSecrets[${i}].name="${ref.name}" is not allowed because service account ${who} does not reference that imagePullSecret`);
+      throw admissionForbidden(
+        a,
+        `imagePullSecrets[${i}].name="${ref.name}" is not allowed because service account ${who} does not reference that imagePullSecret`,
+      );
 }

@@ -23,7 +23,10 @@ export interface AdmissionAttributes {
   readonly options?: object;
 }
 
-/** One admission plugin. Synchronous; it reads other objects from `services.store`, which has the latest state. Throws an ApiError to refuse the request. */
+/**
+ * One admission plugin. Synchronous; it reads other objects from `services.store`, which has the latest state. Throws
+ * an ApiError to refuse the request.
+ */
 export interface AdmissionPlugin {
   /** The plugin's name upstream. */
   readonly name: string;
@@ -31,7 +34,12 @@ export interface AdmissionPlugin {
   readonly operations?: readonly AdmissionOperation[];
   /** Whether there are webhooks that may get the object. */
   hasWebhooks?(): boolean;
-  admit?(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices, rounds: ReinvocationContext): void;
+  admit?(
+    attributes: AdmissionAttributes,
+    ctx: RequestContext,
+    services: DecisionServices,
+    rounds: ReinvocationContext,
+  ): void;
   validate?(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;
 }
 
@@ -50,7 +58,9 @@ export interface ReinvocationContext {
 export interface Admission {
   /** Whether webhooks may get the object. Without them, fields that only they would see need not be computed. */
   hasWebhooks(): boolean;
-  /** Returns whether a webhook or policy has changed the object: then it may have fields that its schema does not know. */
+  /**
+   * Returns whether a webhook or policy has changed the object: then it may have fields that its schema does not know.
+   */
   admit(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): boolean;
   validate(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;
 }

@@ -1,6 +1,6 @@
+import { isObject, jsonKind, sameJson } from "../../../api/kinds/go-fmt.js";
 import { cloneJson, define } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
-import { isObject, jsonKind, sameJson } from "../../../api/kinds/go-fmt.js";
 import { stringify } from "../../codec/encode.js";
 import { findFloatOverflow, nestsTooDeep } from "../../codec/json.js";
 import { parsePatchBody } from "../../codec/patch-body.js";
@@ -9,28 +9,39 @@ import { badRequest, customError } from "../../errors.js";
 /** Upstream's maximum number of operations in one patch (handlers.maxJSONPatchOperations). */
 const MAX_OPERATIONS = 10_000;
 
-/** Upstream's limit for the size of copies in one patch (server.Config.JSONPatchMaxCopyBytes): a few doublings could otherwise fill the memory. */
+/**
+ * Upstream's limit for the size of copies in one patch (server.Config.JSONPatchMaxCopyBytes): a few doublings could
+ * otherwise fill the memory.
+ */
 const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 
 type PatchContainer = Record<string, unknown> | unknown[];
 
-/** A failing operation, with the text of evanphx/json-patch. Clients always get the same 422; errors about patches of webhooks contain the text. */
+/**
+ * A failing operation, with the text of evanphx/json-patch. Clients always get the same 422; errors about patches of
+ * webhooks contain the text.
+ */
 export class JsonPatchError extends Error {}
 /** A test operation whose value differs. */
 export class JsonPatchTestError extends JsonPatchError {}
 
-/** Whether the patch was decoded with `fieldValidation=Ignore`, which skips the checks of Warn and Strict and has other errors. */
+/**
+ * Whether the patch was decoded with `fieldValidation=Ignore`, which skips the checks of Warn and Strict and has other
+ * errors.
+ */
 export interface PatchDecoding {
   readonly fieldValidation?: string;
 }
 
 /** The answer to an operation that cannot be applied: NewGenericServerResponse(422). */
-const rejectedError = () => customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
+const rejectedError = () =>
+  customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
 
 /** Refuses a patch with a number that is too large for Go. */
 export function checkNumbers(patch: unknown, prefix: string, into: string): void {
   const number = findFloatOverflow(patch);
-  if (number !== undefined) throw badRequest(`${prefix}json: cannot unmarshal number ${number} into Go ${into} of type float64`);
+  if (number !== undefined)
+    throw badRequest(`${prefix}json: cannot unmarshal number ${number} into Go ${into} of type float64`);
 }
 
 /** The patch as a value: bytes are parsed, other values are parsed already. */
@@ -45,43 +56,55 @@ export function patchValue(patch: unknown, prefix: string): unknown {
 
 const OP_FIELDS = ["op", "path", "from"] as const;
 
-/** Type errors from decoding the patch into the handler's own operation struct, or into json-patch's when validation is off. */
+/**
+ * Type errors from decoding the patch into the handler's own operation struct, or into json-patch's when validation is
+ * off.
+ */
 function checkShape(patch: unknown, ignore: boolean): void {
   const prefix = ignore ? "" : "error decoding patch: ";
   const listType = ignore ? "jsonpatch.Patch" : "[]handlers.jsonPatchOp";
   const itemType = ignore ? "jsonpatch.Operation" : "handlers.jsonPatchOp";
   if (patch === null || patch === undefined) return;
-  if (!Array.isArray(patch)) throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(patch)} into Go value of type ${listType}`);
+  if (!Array.isArray(patch))
+    throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(patch)} into Go value of type ${listType}`);
   for (const op of patch) {
     if (op === null) continue;
-    if (!isObject(op)) throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(op)} into Go value of type ${itemType}`);
+    if (!isObject(op))
+      throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(op)} into Go value of type ${itemType}`);
     if (ignore) continue;
     checkNumbers(op.value, prefix, "struct field jsonPatchOp.value");
     for (const name of OP_FIELDS) {
       const v = op[name];
       if (v !== undefined && v !== null && typeof v !== "string") {
-        throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(v)} into Go struct field jsonPatchOp.${name} of type string`);
+        throw badRequest(
+          `${prefix}json: cannot unmarshal ${jsonKind(v)} into Go struct field jsonPatchOp.${name} of type string`,
+        );
       }
     }
   }
 }
 
-/** Errors of strict decoding of the patch itself, for `fieldValidation=Warn` and `Strict`; the codec finds duplicate fields, because that needs the bytes. */
+/**
+ * Errors of strict decoding of the patch itself, for `fieldValidation=Warn` and `Strict`; the codec finds duplicate
+ * fields, because that needs the bytes.
+ */
 export function jsonPatchStrictErrors(patch: unknown): string[] {
   const out: string[] = [];
   if (!Array.isArray(patch)) return out;
   patch.forEach((op, i) => {
     if (!isObject(op)) return;
     for (const key of Object.keys(op))
-      if (key !== "op" && key !== "path" && key !== "from" && key !== "value") out.push(`json patch unknown field "[${i}].${key}"`);
+      if (key !== "op" && key !== "path" && key !== "from" && key !== "value")
+        out.push(`json patch unknown field "[${i}].${key}"`);
   });
   return out;
 }
 
 /**
- * Applies an RFC 6902 patch as evanphx/json-patch v4 does in kube-apiserver, and returns the patched document. The given document is not modified, and
- * unchanged parts are shared with it. Clients rely on these deviations from the RFC: `replace` of a missing map key adds it, copying a missing key copies null,
- * negative indices count from the end. Throws a 400 for an invalid patch, a 413 for too many operations, a 422 for a failing operation.
+ * Applies an RFC 6902 patch as evanphx/json-patch v4 does in kube-apiserver, and returns the patched document. The
+ * given document is not modified, and unchanged parts are shared with it. Clients rely on these deviations from the
+ * RFC: `replace` of a missing map key adds it, copying a missing key copies null, negative indices count from the end.
+ * Throws a 400 for an invalid patch, a 413 for too many operations, a 422 for a failing operation.
  */
 export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
   const ignore = options.fieldValidation === "Ignore";
@@ -125,13 +148,16 @@ class JsonPatcher {
     switch (op.op) {
       case "add": {
         const path = pointer(op.path, `add operation failed to decode path: ${MISSING}`);
-        const [container, key] = this.locate(path, true) ?? fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
+        const [container, key] =
+          this.locate(path, true) ?? fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
         withErrorContext(`error in add for path: '${path}'`, () => add(container, key, value(op)));
         break;
       }
       case "remove": {
         const path = pointer(op.path, `remove operation failed to decode path: ${MISSING}`);
-        const [container, key] = this.locate(path, true) ?? fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
+        const [container, key] =
+          this.locate(path, true) ??
+          fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
         withErrorContext(`error in remove for path: '${path}'`, () => remove(container, key));
         break;
       }
@@ -140,14 +166,18 @@ class JsonPatcher {
         break;
       case "move": {
         const source = pointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
-        const [from, key] = this.locate(source, true) ?? fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
+        const [from, key] =
+          this.locate(source, true) ??
+          fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
         const moved = withErrorContext(`error in move for path: '${key}'`, () => {
           const found = get(from, key);
           remove(from, key);
           return found;
         });
         const path = pointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
-        const [to, target] = this.locate(path, true) ?? fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
+        const [to, target] =
+          this.locate(path, true) ??
+          fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
         withErrorContext(`error in move for path: '${path}'`, () => add(to, target, moved ?? null));
         break;
       }
@@ -164,28 +194,38 @@ class JsonPatcher {
 
   private copy(op: Readonly<Record<string, unknown>>): void {
     const source = pointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
-    const [from, key] = this.locate(source, false) ?? fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
+    const [from, key] =
+      this.locate(source, false) ??
+      fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
     const copied = withErrorContext(`error in copy for from: '${source}'`, () => get(from, key));
     const path = pointer(op.path, `copy operation failed to decode path: ${MISSING}`);
-    const [to, target] = this.locate(path, true) ?? fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
+    const [to, target] =
+      this.locate(path, true) ??
+      fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
     this.copied += stringify(copied ?? null).length;
     if (this.copied > MAX_COPIED_BYTES)
-      throw new JsonPatchError(`Unable to complete the copy, the accumulated size increase of copy is ${this.copied}, exceeding the limit ${MAX_COPIED_BYTES}`);
+      throw new JsonPatchError(
+        `Unable to complete the copy, the accumulated size increase of copy is ${this.copied}, exceeding the limit ${MAX_COPIED_BYTES}`,
+      );
     withErrorContext("error while adding value during copy", () => add(to, target, cloneJson(copied) ?? null));
   }
 
   private replace(path: string, op: Readonly<Record<string, unknown>>): void {
     if (path === "") {
       const next = op.value;
-      if (typeof next !== "object" || next === null) throw new JsonPatchError("replace operation value must be object or array: %!w(<nil>)");
+      if (typeof next !== "object" || next === null)
+        throw new JsonPatchError("replace operation value must be object or array: %!w(<nil>)");
       this.root = next as PatchContainer;
       return;
     }
-    const [container, key] = this.locate(path, true) ?? fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
+    const [container, key] =
+      this.locate(path, true) ?? fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
     try {
       get(container, key);
     } catch (error) {
-      throw error instanceof JsonPatchError ? new JsonPatchError(`replace operation does not apply: doc is missing key: ${path}: ${MISSING}`) : error;
+      throw error instanceof JsonPatchError
+        ? new JsonPatchError(`replace operation does not apply: doc is missing key: ${path}: ${MISSING}`)
+        : error;
     }
     if (Array.isArray(container)) container[index(container, key)] = value(op);
     else define(container, key, value(op));
@@ -194,13 +234,18 @@ class JsonPatcher {
   private test(path: string, op: Readonly<Record<string, unknown>>): void {
     let actual: unknown = this.root;
     if (path !== "") {
-      const [container, key] = this.locate(path, false) ?? fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
+      const [container, key] =
+        this.locate(path, false) ?? fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
       actual = withErrorContext(`error in test for path: '${path}'`, () => get(container, key));
     }
-    if (!sameJson(actual ?? null, op.value ?? null)) throw new JsonPatchTestError(`testing value ${path} failed: test failed`);
+    if (!sameJson(actual ?? null, op.value ?? null))
+      throw new JsonPatchTestError(`testing value ${path} failed: test failed`);
   }
 
-  /** The object or list around a pointer's last token, undefined where there is none. Text before the first slash is ignored, as upstream. */
+  /**
+   * The object or list around a pointer's last token, undefined where there is none. Text before the first slash is
+   * ignored, as upstream.
+   */
   private locate(path: string, write: boolean): [PatchContainer, string] | undefined {
     const tokens = path.split("/");
     if (tokens.length < 2) return undefined;
@@ -269,7 +314,11 @@ function index(list: readonly unknown[], key: string): number {
 }
 
 function get(container: PatchContainer, key: string): unknown {
-  return Array.isArray(container) ? container[index(container, key)] : Object.hasOwn(container, key) ? container[key] : undefined;
+  return Array.isArray(container)
+    ? container[index(container, key)]
+    : Object.hasOwn(container, key)
+      ? container[key]
+      : undefined;
 }
 
 /** The same for a part on the way to the target. */
@@ -303,6 +352,7 @@ function remove(container: PatchContainer, key: string): void {
     return;
   }
   // a member with the value undefined does not exist
-  if (get(container, key) === undefined) throw new JsonPatchError(`Unable to remove nonexistent key: ${key}: ${MISSING}`);
+  if (get(container, key) === undefined)
+    throw new JsonPatchError(`Unable to remove nonexistent key: ${key}: ${MISSING}`);
   delete container[key];
 }

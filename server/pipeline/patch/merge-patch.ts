@@ -1,13 +1,13 @@
+import { isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
 import { define } from "../../../api/machinery/exact.js";
 import { badRequest } from "../../errors.js";
-import { isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
-import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
 import type { PatchDocument } from "./apply/values.js";
+import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
 
 /**
- * Applies an RFC 7386 patch as evanphx/json-patch v4 does, and returns the patched document; the given one is not modified, and shares its unchanged parts.
- * Nulls are dropped from added values, also within lists. Throws a 400 for a patch that is not a JSON object (without validation an array replaces the
- * document, as upstream).
+ * Applies an RFC 7386 patch as evanphx/json-patch v4 does, and returns the patched document; the given one is not
+ * modified, and shares its unchanged parts. Nulls are dropped from added values, also within lists. Throws a 400 for a
+ * patch that is not a JSON object (without validation an array replaces the document, as upstream).
  */
 export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
   const ignore = options.fieldValidation === "Ignore";
@@ -15,13 +15,18 @@ export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecodin
   if (!ignore) checkNumbers(p, "error decoding patch: ", "value");
   if (isObject(p)) return merge(doc as PatchDocument, p) as T;
   if (p !== null && p !== undefined && !ignore) {
-    throw badRequest(`error decoding patch: json: cannot unmarshal ${jsonKind(p)} into Go value of type map[string]interface {}`);
+    throw badRequest(
+      `error decoding patch: json: cannot unmarshal ${jsonKind(p)} into Go value of type map[string]interface {}`,
+    );
   }
   if (Array.isArray(p)) return withoutNulls(p) as T;
   throw badRequest("Invalid JSON Patch");
 }
 
-/** Without validation, upstream's library is the first to parse the patch, and has one error for everything that it cannot parse. */
+/**
+ * Without validation, upstream's library is the first to parse the patch, and has one error for everything that it
+ * cannot parse.
+ */
 function readUnchecked(patch: unknown): unknown {
   try {
     return patchValue(patch, "");
@@ -52,6 +57,7 @@ export function withoutNulls(v: unknown): unknown {
   if (Array.isArray(v)) return v.map(withoutNulls);
   if (!isObject(v)) return v;
   const out: PatchDocument = {};
-  for (const [key, item] of Object.entries(v)) if (item !== null && item !== undefined) define(out, key, withoutNulls(item));
+  for (const [key, item] of Object.entries(v))
+    if (item !== null && item !== undefined) define(out, key, withoutNulls(item));
   return out;
 }

@@ -1,26 +1,33 @@
 /**
- * How strategic merge patch orders merged lists: items the patch names keep the patch's order, items only the server has keep theirs, and the two are
- * interleaved along the live list. Source: apimachinery strategicpatch normalizeElementOrder, mergeSortedSlice.
+ * How strategic merge patch orders merged lists: items the patch names keep the patch's order, items only the server
+ * has keep theirs, and the two are interleaved along the live list. Source: apimachinery strategicpatch
+ * normalizeElementOrder, mergeSortedSlice.
  */
-import { bareError, customError } from "../../errors.js";
+
 import { goPlain, goTypeOf, isObject } from "../../../api/kinds/go-fmt.js";
+import { bareError, customError } from "../../errors.js";
 import type { PatchDocument } from "./apply/values.js";
 
 export type PatchItem = unknown;
 /** `map` when the items are objects, else the Go type of the scalars. */
 type ItemKind = string;
 
-const noMergeKey = (item: PatchDocument, key: string) => bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
-const badMap = (actual: unknown) => bareError(`expected a map[string]interface {}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
+const noMergeKey = (item: PatchDocument, key: string) =>
+  bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
+const badMap = (actual: unknown) =>
+  bareError(`expected a map[string]interface {}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
 
-/** The one type of all items of the lists; throws on mixed types, lists of lists (422) and when there is no item at all. */
+/**
+ * The one type of all items of the lists; throws on mixed types, lists of lists (422) and when there is no item at all.
+ */
 export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): ItemKind {
   let found: string | undefined;
   for (const list of lists) {
     for (const item of list) {
       const type = goTypeOf(item) ?? "<nil>";
       if (found === undefined) {
-        if (type === "[]interface {}") throw customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
+        if (type === "[]interface {}")
+          throw customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
         found = type;
       } else if (found !== type) {
         throw bareError(`list element types are not identical: ${goPlain(lists)}`);
@@ -32,8 +39,9 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
 }
 
 /**
- * Both lists' scalars without repetitions; the order is made later. Source: deduplicateScalars, which fills a gap with the last item. Where a value stands is
- * written down, because comparing each with each takes minutes for the longest lists.
+ * Both lists' scalars without repetitions; the order is made later. Source: deduplicateScalars, which fills a gap with
+ * the last item. Where a value stands is written down, because comparing each with each takes minutes for the longest
+ * lists.
  */
 export function mergeScalars(original: readonly PatchItem[], patch: readonly PatchItem[]): PatchItem[] {
   const all = [...original, ...patch];
@@ -73,7 +81,11 @@ export function deleteScalars(original: readonly PatchItem[], gone: readonly Pat
 const keyOf = (item: PatchItem, mergeKey: string): unknown => (isObject(item) ? item[mergeKey] : undefined);
 
 /** Splits a merged list into the items `by` names and the rest. */
-export function partition(merged: readonly PatchItem[], by: readonly PatchItem[], mergeKey: string): [PatchItem[], PatchItem[]] {
+export function partition(
+  merged: readonly PatchItem[],
+  by: readonly PatchItem[],
+  mergeKey: string,
+): [PatchItem[], PatchItem[]] {
   const named: PatchItem[] = [];
   const rest: PatchItem[] = [];
   if (mergeKey === "") {
@@ -107,7 +119,12 @@ function indexIn(list: readonly PatchItem[], mergeKey: string, kind: ItemKind): 
 }
 
 /** Sorts by position in `order`. */
-function sortBy(items: readonly PatchItem[], order: readonly PatchItem[], mergeKey: string, kind: ItemKind): PatchItem[] {
+function sortBy(
+  items: readonly PatchItem[],
+  order: readonly PatchItem[],
+  mergeKey: string,
+  kind: ItemKind,
+): PatchItem[] {
   if (kind === "map") {
     for (const list of [items, order]) {
       for (const item of list) {
@@ -129,7 +146,8 @@ function sortBy(items: readonly PatchItem[], order: readonly PatchItem[], mergeK
 function insert(placed: { readonly at: number }[]): void {
   const less = (a: { readonly at: number }, b: { readonly at: number }): boolean => a.at < 0 || b.at < 0 || a.at < b.at;
   for (let i = 1; i < placed.length; i++) {
-    for (let j = i; j > 0 && less(placed[j], placed[j - 1]); j--) [placed[j], placed[j - 1]] = [placed[j - 1], placed[j]];
+    for (let j = i; j > 0 && less(placed[j], placed[j - 1]); j--)
+      [placed[j], placed[j - 1]] = [placed[j - 1], placed[j]];
   }
 }
 
@@ -139,7 +157,10 @@ interface ItemIdentity {
   readonly kind: ItemKind;
 }
 
-/** Orders the patch's items by `patchOrder`, the server's by `serverOrder`, and interleaves them: a server item goes before a patch item it preceded. */
+/**
+ * Orders the patch's items by `patchOrder`, the server's by `serverOrder`, and interleaves them: a server item goes
+ * before a patch item it preceded.
+ */
 export function normalizeOrder(
   patch: readonly PatchItem[],
   serverOnly: readonly PatchItem[],
@@ -194,6 +215,8 @@ export function validateOrder(patch: readonly PatchItem[], order: readonly Patch
     o++;
   }
   if (p < kept.length && o >= order.length) {
-    throw bareError(`The order in patch list:\n${goPlain(patch)}\n doesn't match $setElementOrder list:\n${goPlain(order)}\n`);
+    throw bareError(
+      `The order in patch list:\n${goPlain(patch)}\n doesn't match $setElementOrder list:\n${goPlain(order)}\n`,
+    );
   }
 }

@@ -1,14 +1,22 @@
-import { define } from "../../../api/machinery/exact.js";
-import { quote } from "../../../api/machinery/field.js";
+import { goPlain, goTypeOf, isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
 import { fieldsOf, structFact } from "../../../api/kinds/schema/index.js";
 import type { BuiltInSchema } from "../../../api/kinds/schema/schema.js";
 import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
+import { define } from "../../../api/machinery/exact.js";
+import { quote } from "../../../api/machinery/field.js";
 import { badRequest, bareError } from "../../errors.js";
-import { goPlain, goTypeOf, isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
+import type { PatchDocument } from "./apply/values.js";
 import { checkNumbers, patchValue } from "./json-patch.js";
 import { withoutNulls } from "./merge-patch.js";
-import { deleteScalars, type PatchItem, mergeScalars, normalizeOrder, partition, sliceElementType, validateOrder } from "./strategic-lists.js";
-import type { PatchDocument } from "./apply/values.js";
+import {
+  deleteScalars,
+  mergeScalars,
+  normalizeOrder,
+  type PatchItem,
+  partition,
+  sliceElementType,
+  validateOrder,
+} from "./strategic-lists.js";
 
 const DIRECTIVE = "$patch";
 const RETAIN_KEYS = "$retainKeys";
@@ -19,22 +27,27 @@ const ELEMENT_ORDER = "$setElementOrder";
 type PatchSchema = TypeRef | undefined;
 
 /**
- * Applies a strategic merge patch to an object of a built-in kind, and returns the patched object; the given one is not written to and shares
- * what did not change. Fields the struct does not have are taken over (strict decoding of the result finds them). Throws 400 for malformed directives, 422
- * for lists of lists, and bare 500s elsewhere, with upstream's texts. Source: apimachinery strategicpatch StrategicMergeMapPatch with the handlers' mapping
- * of its errors (interpretStrategicMergePatchError).
+ * Applies a strategic merge patch to an object of a built-in kind, and returns the patched object; the given one is not
+ * written to and shares what did not change. Fields the struct does not have are taken over (strict decoding of the
+ * result finds them). Throws 400 for malformed directives, 422 for lists of lists, and bare 500s elsewhere, with
+ * upstream's texts. Source: apimachinery strategicpatch StrategicMergeMapPatch with the handlers' mapping of its errors
+ * (interpretStrategicMergePatchError).
  */
 export function applyStrategicMergePatch<T>(schema: BuiltInSchema, doc: T, patch: unknown): T {
   const p = patchValue(patch, "");
   if (p === null || p === undefined) return doc;
   checkNumbers(p, "", "value");
-  if (!isObject(p)) throw badRequest(`json: cannot unmarshal ${jsonKind(p)} into Go value of type map[string]interface {}`);
+  if (!isObject(p))
+    throw badRequest(`json: cannot unmarshal ${jsonKind(p)} into Go value of type map[string]interface {}`);
   return mergeMap(doc as PatchDocument, p, { k: "struct", name: schema.name }) as T;
 }
 
-const badArgType = (expected: string, actual: unknown) => bareError(`expected a ${expected}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
-const noMergeKey = (item: PatchDocument, key: string) => bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
-const badPatchType = (directive: unknown, item: PatchDocument) => bareError(`unknown patch type: ${goPlain(directive)} in map: ${goPlain(item)}`);
+const badArgType = (expected: string, actual: unknown) =>
+  bareError(`expected a ${expected}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
+const noMergeKey = (item: PatchDocument, key: string) =>
+  bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
+const badPatchType = (directive: unknown, item: PatchDocument) =>
+  bareError(`unknown patch type: ${goPlain(directive)} in map: ${goPlain(item)}`);
 
 /** Merges a patch map into a map of the given type. */
 function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: PatchSchema): PatchDocument {
@@ -78,7 +91,10 @@ function set(out: PatchDocument, key: string, v: unknown): void {
   else define(out, key, v);
 }
 
-/** Honours `$retainKeys`: everything the directive does not list goes. Takes the directive out of the patch; returns the map to merge into. */
+/**
+ * Honours `$retainKeys`: everything the directive does not list goes. Takes the directive out of the patch; returns the
+ * map to merge into.
+ */
 function retainKeys(original: PatchDocument, patch: PatchDocument): PatchDocument {
   if (!Object.hasOwn(patch, RETAIN_KEYS)) return { ...original };
   const list = patch[RETAIN_KEYS];
@@ -99,7 +115,10 @@ function listName(key: string, prefix: string, what: string): string {
   return key.slice(slash + 1);
 }
 
-/** Honours `$setElementOrder/x` together with the patch's own list `x`; both leave the patch. Source: mergePatchIntoOriginal. */
+/**
+ * Honours `$setElementOrder/x` together with the patch's own list `x`; both leave the patch. Source:
+ * mergePatchIntoOriginal.
+ */
 function orderedLists(out: PatchDocument, patch: PatchDocument, schema: PatchSchema): void {
   for (const key of Object.keys(patch)) {
     if (!key.startsWith(ELEMENT_ORDER)) continue;
@@ -146,7 +165,12 @@ interface ListMeta {
 }
 
 /** Merges a patch list into a list; items of the result are in the order the design of strategic merge gives them. */
-function mergeList(original: readonly PatchItem[], patch: readonly PatchItem[], meta: ListMeta, deletion: boolean): PatchItem[] {
+function mergeList(
+  original: readonly PatchItem[],
+  patch: readonly PatchItem[],
+  meta: ListMeta,
+  deletion: boolean,
+): PatchItem[] {
   if (meta.strategy !== "merge" && !deletion) return patch as PatchItem[];
   if (original.length === 0 && patch.length === 0) return original as PatchItem[];
   const kind = sliceElementType(original, patch);
@@ -178,8 +202,15 @@ function mergeList(original: readonly PatchItem[], patch: readonly PatchItem[], 
   return normalizeOrder(ours, theirs, wanted, live, { mergeKey: meta.mergeKey, kind });
 }
 
-/** Carries out the items that are directives (`$patch: delete` and `replace`); returns what is left of the list and of the patch. */
-function specialItems(original: PatchDocument[], patch: PatchDocument[], mergeKey: string): [PatchDocument[], PatchDocument[]] {
+/**
+ * Carries out the items that are directives (`$patch: delete` and `replace`); returns what is left of the list and of
+ * the patch.
+ */
+function specialItems(
+  original: PatchDocument[],
+  patch: PatchDocument[],
+  mergeKey: string,
+): [PatchDocument[], PatchDocument[]] {
   const gone = new Set<unknown>();
   let replace = false;
   const plain: PatchDocument[] = [];
@@ -201,7 +232,12 @@ function specialItems(original: PatchDocument[], patch: PatchDocument[], mergeKe
     }
   }
   if (replace) return [plain, []];
-  return [gone.size > 0 ? original.filter((entry) => !(Object.hasOwn(entry, mergeKey) && gone.has(entry[mergeKey]))) : original, plain];
+  return [
+    gone.size > 0
+      ? original.filter((entry) => !(Object.hasOwn(entry, mergeKey) && gone.has(entry[mergeKey])))
+      : original,
+    plain,
+  ];
 }
 
 /** reflect.Kind of a type, as error texts name it. */
@@ -223,10 +259,15 @@ function strategyOf(field: FieldFact): string {
   return (field.patchStrategy ?? []).find((s) => s !== "retainKeys") ?? "";
 }
 
-/** Patch metadata of one field. Like encoding/json the lookup falls back to a match that ignores case. Source: forked json LookupPatchMetadataForStruct. */
+/**
+ * Patch metadata of one field. Like encoding/json the lookup falls back to a match that ignores case. Source: forked
+ * json LookupPatchMetadataForStruct.
+ */
 function lookup(schema: PatchSchema, key: string): FieldMeta {
   if (schema && schema.k !== "struct" && schema.k !== "special") {
-    throw bareError(`merging an object in json but data type is not struct, instead is: ${kindName({ ...schema, ptr: undefined } as TypeRef)}`);
+    throw bareError(
+      `merging an object in json but data type is not struct, instead is: ${kindName({ ...schema, ptr: undefined } as TypeRef)}`,
+    );
   }
   const fields = schema?.k === "struct" ? fieldsOf(schema.name) : undefined;
   let field = fields?.get(key);

@@ -2,20 +2,32 @@
  * A user who creates an admission policy or a binding must be allowed to read its parameters. Sources: authz.go of
  * pkg/registry/admissionregistration/{validating,mutating}admissionpolicy{,binding}.
  */
-import { type FieldError, forbidden } from "../../../api/machinery/field.js";
+
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ParamKind, ParamRef } from "../../../api/kinds/schema/api/admissionregistration.v1.js";
+import { type FieldError, forbidden } from "../../../api/machinery/field.js";
 import { isPrivileged, type ResourceAttributes } from "../../auth/authorizer.js";
 import { lookupObject } from "../admission/lookup.js";
 import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 /** Returns the error where the user lacks a permission. */
-type PolicyPermissionCheck = (object: KubeObject, old: KubeObject | undefined, ctx: RequestContext, services: DecisionServices) => string | undefined;
+type PolicyPermissionCheck = (
+  object: KubeObject,
+  old: KubeObject | undefined,
+  ctx: RequestContext,
+  services: DecisionServices,
+) => string | undefined;
 
 /** Rights are looked at last, when nothing else is wrong with the object. */
 const hook = (path: string, check: PolicyPermissionCheck): ResourceHook => ({
-  validate(object: KubeObject, old: KubeObject | undefined, { kind, subresource }: RequestTarget, ctx: RequestContext, services: DecisionServices): FieldError[] {
+  validate(
+    object: KubeObject,
+    old: KubeObject | undefined,
+    { kind, subresource }: RequestTarget,
+    ctx: RequestContext,
+    services: DecisionServices,
+  ): FieldError[] {
     if (subresource !== "" || ctx.trusted || isPrivileged(ctx.user)) return [];
     const text = check(object, old, ctx, services);
     if (text === undefined) return [];
@@ -47,7 +59,11 @@ const checkPolicy: PolicyPermissionCheck = (object, old, { user }, services) => 
   if (!kind || (before?.kind === kind.kind && before?.apiVersion === kind.apiVersion)) return undefined;
   const { group, resource } = resolveParamResource(kind, services);
   // all of them: a right in a namespace, or on some names, is not enough
-  if (services.authorizer.authorize({ user, verb: "get", group, resource, subresource: "", namespace: "*", name: "*" }).allowed) return undefined;
+  if (
+    services.authorizer.authorize({ user, verb: "get", group, resource, subresource: "", namespace: "*", name: "*" })
+      .allowed
+  )
+    return undefined;
   return `user ${formatUser(user)} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
 };
 
@@ -58,11 +74,25 @@ const checkBinding =
     const ref: ParamRef | undefined = object.spec?.paramRef;
     if (!ref) return undefined;
     const policyName: string = object.spec?.policyName ?? "";
-    const policy = lookupObject(services, { group: "admissionregistration.k8s.io", version: "v1", resource: policies }, policyName);
+    const policy = lookupObject(
+      services,
+      { group: "admissionregistration.k8s.io", version: "v1", resource: policies },
+      policyName,
+    );
     const kind: ParamKind | undefined = policy?.spec?.paramKind;
-    const { group, resource, known } = kind ? resolveParamResource(kind, services) : { group: "*", resource: "*", known: true };
+    const { group, resource, known } = kind
+      ? resolveParamResource(kind, services)
+      : { group: "*", resource: "*", known: true };
     const verb = ref.name ? "get" : "list";
-    const asked = { user, verb, group, resource, subresource: "", namespace: ref.namespace ?? "", name: ref.name ?? "" };
+    const asked = {
+      user,
+      verb,
+      group,
+      resource,
+      subresource: "",
+      namespace: ref.namespace ?? "",
+      name: ref.name ?? "",
+    };
     if (services.authorizer.authorize(asked).allowed) return undefined;
     const who = formatUser(user);
     const all = `to determine minimum required permissions and user ${who} does not have "${verb}" permission for all groups, versions and resources`;
@@ -72,7 +102,8 @@ const checkBinding =
   };
 
 const POLICIES = hook("spec.paramKind", checkPolicy);
-const bindings = (policies: string, formatDenial: (user: string, verb: string) => string): ResourceHook => hook("spec.paramRef", checkBinding(policies, formatDenial));
+const bindings = (policies: string, formatDenial: (user: string, verb: string) => string): ResourceHook =>
+  hook("spec.paramRef", checkBinding(policies, formatDenial));
 const ON_OBJECT = "permission on the object referenced by paramRef";
 
 export const admissionPolicyHooks: readonly (readonly [string, ResourceHook])[] = [

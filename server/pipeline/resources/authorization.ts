@@ -1,9 +1,13 @@
-/** Reviews that tell a client what a user may do. Sources: pkg/registry/authorization/<kind>/rest.go, pkg/registry/authorization/util. */
-import { findSome } from "../../../api/machinery/field.js";
+/**
+ * Reviews that tell a client what a user may do. Sources: pkg/registry/authorization/<kind>/rest.go,
+ * pkg/registry/authorization/util.
+ */
+
 import { parseFieldSelector } from "../../../api/kinds/fields.js";
 import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/labels.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
+import { findSome } from "../../../api/machinery/field.js";
 import { type AuthorizationAttributes, aggregate } from "../../auth/authorizer.js";
 import { badRequest, invalid } from "../../errors.js";
 import type { DecisionServices, RequestTarget, UserInfo } from "../types.js";
@@ -18,7 +22,10 @@ const review = (userOf: (spec: v1.SubjectAccessReviewSpec, asking: UserInfo) => 
     const spec = object.spec as v1.SubjectAccessReviewSpec;
     const { allowed, reason } = services.authorizer.authorize(attributesFromSpec(spec, userOf(spec, ctx.user)));
     const evaluationError = selectorErrors(spec.resourceAttributes);
-    return { ...object, status: { allowed, ...(reason ? { reason } : {}), ...(evaluationError ? { evaluationError } : {}) } };
+    return {
+      ...object,
+      status: { allowed, ...(reason ? { reason } : {}), ...(evaluationError ? { evaluationError } : {}) },
+    };
   },
 });
 
@@ -35,7 +42,10 @@ const userFromSpec = ({ user = "", uid, groups = [], extra }: v1.SubjectAccessRe
   ...(extra ? { extra: extra as UserInfo["extra"] } : {}),
 });
 
-function attributesFromSpec({ resourceAttributes: r, nonResourceAttributes: n }: v1.SubjectAccessReviewSpec, user: UserInfo): AuthorizationAttributes {
+function attributesFromSpec(
+  { resourceAttributes: r, nonResourceAttributes: n }: v1.SubjectAccessReviewSpec,
+  user: UserInfo,
+): AuthorizationAttributes {
   if (!r) return { user, verb: n?.verb ?? "", path: n?.path ?? "" };
   const { verb = "", group = "", resource = "", subresource = "", name = "", namespace = "" } = r;
   return { user, verb, group, resource, subresource, name, namespace };
@@ -46,9 +56,13 @@ function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes 
   const field = validateSelector(fieldSelector, parseFieldSelector, ({ operator, values }) => {
     if (values?.length !== 1 || !["In", "NotIn"].includes(operator)) throw new Error("not supported");
   });
-  const label = validateSelector(labelSelector, parseLabelSelector, (r) => labelSelectorAsSelector({ matchExpressions: [r as never] }));
+  const label = validateSelector(labelSelector, parseLabelSelector, (r) =>
+    labelSelectorAsSelector({ matchExpressions: [r as never] }),
+  );
   const text = (name: string, found: string | undefined): string[] =>
-    found ? [`spec.resourceAttributes.${name} ${found === "some" ? "partially ignored" : "ignored"} due to parse error`] : [];
+    found
+      ? [`spec.resourceAttributes.${name} ${found === "some" ? "partially ignored" : "ignored"} due to parse error`]
+      : [];
   return [...text("fieldSelector", field), ...text("labelSelector", label)].join("; ");
 }
 
@@ -71,7 +85,8 @@ function validateSelector(
     }
   };
   const requirements = selector?.requirements ?? [];
-  if (!requirements.length) return selector?.rawSelector && fails(() => parse(selector.rawSelector as string)) ? "all" : undefined;
+  if (!requirements.length)
+    return selector?.rawSelector && fails(() => parse(selector.rawSelector as string)) ? "all" : undefined;
   const bad = requirements.filter((r) => fails(() => check(r))).length;
   return bad === 0 ? undefined : bad === requirements.length ? "all" : "some";
 }
@@ -84,10 +99,16 @@ const rulesReview: ResourceHook = {
     const resourceRules = rules
       .filter((r) => r.resources?.length)
       .map(({ verbs, apiGroups, resources, resourceNames }) => ({ verbs, apiGroups, resources, resourceNames }));
-    const nonResourceRules = rules.filter((r) => r.nonResourceURLs?.length).map(({ verbs, nonResourceURLs }) => ({ verbs, nonResourceURLs }));
+    const nonResourceRules = rules
+      .filter((r) => r.nonResourceURLs?.length)
+      .map(({ verbs, nonResourceURLs }) => ({ verbs, nonResourceURLs }));
     const evaluationError = errors.length ? { evaluationError: aggregate(errors) } : {};
     // a new object, because the answer does not repeat the question
-    return { metadata: {}, spec: {}, status: { resourceRules, nonResourceRules, incomplete: false, ...evaluationError } };
+    return {
+      metadata: {},
+      spec: {},
+      status: { resourceRules, nonResourceRules, incomplete: false, ...evaluationError },
+    };
   },
 };
 

@@ -1,7 +1,10 @@
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ResourceHook } from "./types.js";
 
-/** The ports at which kube-apiserver checks the health of other components. Source: pkg/registry/core/rest serversToValidate. */
+/**
+ * The ports at which kube-apiserver checks the health of other components. Source: pkg/registry/core/rest
+ * serversToValidate.
+ */
 const PORTS: Readonly<Record<string, number>> = { "controller-manager": 10257, scheduler: 10259 };
 
 const status = (name: string, healthy: boolean, message: string): KubeObject => ({
@@ -16,7 +19,11 @@ export const componentStatuses = (controllers: boolean): ResourceHook => ({
       ...Object.entries(PORTS).map(([name, port]) =>
         controllers
           ? status(name, true, "ok")
-          : status(name, false, `Get "https://127.0.0.1:${port}/healthz": dial tcp 127.0.0.1:${port}: connect: connection refused`),
+          : status(
+              name,
+              false,
+              `Get "https://127.0.0.1:${port}/healthz": dial tcp 127.0.0.1:${port}: connect: connection refused`,
+            ),
       ),
       status("etcd-0", true, "ok"),
     ].sort((a, b) => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1)),

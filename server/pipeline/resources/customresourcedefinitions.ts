@@ -2,7 +2,10 @@ import { markedForDeletion } from "../../../api/kinds/apiextensions/definition/d
 import { checkPreconditions } from "./preconditions.js";
 import type { ResourceHook } from "./types.js";
 
-/** The first DELETE marks a definition; it is removed after its objects. Source: apiextensions-apiserver pkg/registry/customresourcedefinition/etcd.go. */
+/**
+ * The first DELETE marks a definition; it is removed after its objects. Source: apiextensions-apiserver
+ * pkg/registry/customresourcedefinition/etcd.go.
+ */
 export const customResourceDefinitions: ResourceHook = {
   beginDelete(current, options, _ctx, services) {
     checkPreconditions({ group: "apiextensions.k8s.io", resource: "customresourcedefinitions" }, current, options);

@@ -1,7 +1,11 @@
 import type { Kind } from "../../../api/kinds/kind.js";
 import { matchesLabelSelector } from "../../../api/kinds/labels.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { DISRUPTION_ALLOWED, disruptionNews, withDisruptionCondition } from "../../../api/kinds/policy/poddisruptionbudget/condition.js";
+import {
+  DISRUPTION_ALLOWED,
+  disruptionNews,
+  withDisruptionCondition,
+} from "../../../api/kinds/policy/poddisruptionbudget/condition.js";
 import type { Condition } from "../../../api/kinds/schema/api/meta.v1.js";
 import type { PodDisruptionBudgetStatus } from "../../../api/kinds/schema/api/policy.v1.js";
 import { type ApiError, bareError, customError, forbidden } from "../../errors.js";
@@ -10,7 +14,10 @@ import { timestamp } from "../objects.js";
 import { modify } from "../put.js";
 import type { RequestContext, Services } from "../types.js";
 
-/** What a disruption budget has to say about an eviction. Source: pkg/registry/core/pod/storage/eviction.go checkAndDecrement. */
+/**
+ * What a disruption budget has to say about an eviction. Source: pkg/registry/core/pod/storage/eviction.go
+ * checkAndDecrement.
+ */
 
 const RESOURCE = { group: "policy", resource: "poddisruptionbudget" };
 const TOO_MANY = "Cannot evict pod as it would violate the pod's disruption budget.";
@@ -24,23 +31,32 @@ const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError 
   });
 
 /** The budget, or the pod, is about to be seen otherwise: come again. */
-export const createBudgetBusyError = (name: string): ApiError => tooManyRequests(`The disruption budget ${name} is still being processed by the server.`, 10);
+export const createBudgetBusyError = (name: string): ApiError =>
+  tooManyRequests(`The disruption budget ${name} is still being processed by the server.`, 10);
 
 /** The one budget that selects the pod; more than one cannot be honoured together. */
 export function findDisruptionBudget(services: Services, pod: KubeObject): KubeObject | undefined {
   const budgets = lookupObjects(services, DISRUPTION_BUDGETS, pod.metadata.namespace).filter((budget) =>
     matchesLabelSelector(budget.spec?.selector, pod.metadata.labels),
   );
-  if (budgets.length > 1) throw bareError("This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.");
+  if (budgets.length > 1)
+    throw bareError("This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.");
   return budgets[0];
 }
 
-function budgetViolationError(name: string, status: PodDisruptionBudgetStatus, condition: Condition | undefined): ApiError {
+function budgetViolationError(
+  name: string,
+  status: PodDisruptionBudgetStatus,
+  condition: Condition | undefined,
+): ApiError {
   const { currentHealthy: healthy = 0, desiredHealthy: desired = 0 } = status;
   const said = condition?.status === "False" && condition.message ? condition : undefined;
   if (said?.reason === "SyncFailed")
-    return tooManyRequests(`The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${said.message}`);
-  if (healthy <= desired) return tooManyRequests(`The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`);
+    return tooManyRequests(
+      `The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${said.message}`,
+    );
+  if (healthy <= desired)
+    return tooManyRequests(`The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`);
   const why = said ? ` (${said.reason}): ${said.message}` : "";
   return tooManyRequests(`The disruption budget ${name} does not allow evicting pods currently${why}`);
 }
@@ -58,17 +74,34 @@ function checkAndDecrement(budget: KubeObject, pod: string, now: string): PodDis
   if (allowed === 0) throw budgetViolationError(name, status, condition);
   const next = { ...status, disruptionsAllowed: allowed - 1, disruptedPods: { ...status.disruptedPods, [pod]: now } };
   if (allowed > 1) return next;
-  return { ...next, conditions: withDisruptionCondition(status.conditions, disruptionNews(0), status.observedGeneration, now) };
+  return {
+    ...next,
+    conditions: withDisruptionCondition(status.conditions, disruptionNews(0), status.observedGeneration, now),
+  };
 }
 
 /** Takes one disruption off the budget for the pod, as the server itself. On a dry run it is only asked for. */
-export async function takeDisruption(services: Services, ctx: RequestContext, kind: Kind, budget: KubeObject, pod: string): Promise<void> {
+export async function takeDisruption(
+  services: Services,
+  ctx: RequestContext,
+  kind: Kind,
+  budget: KubeObject,
+  pod: string,
+): Promise<void> {
   const { namespace = "", name = "" } = budget.metadata;
   const now = timestamp(services.now());
   if (ctx.dryRun) {
     checkAndDecrement(budget, pod, now);
     return;
   }
-  const self: RequestContext = { ...ctx, user: { name: "system:apiserver", groups: ["system:masters"] }, userAgent: "kube-apiserver", fieldManager: "" };
-  await modify(services, self, { kind, namespace, name, subresource: "status" }, (current) => ({ ...current, status: checkAndDecrement(current, pod, now) }));
+  const self: RequestContext = {
+    ...ctx,
+    user: { name: "system:apiserver", groups: ["system:masters"] },
+    userAgent: "kube-apiserver",
+    fieldManager: "",
+  };
+  await modify(services, self, { kind, namespace, name, subresource: "status" }, (current) => ({
+    ...current,
+    status: checkAndDecrement(current, pod, now),
+  }));
 }

@@ -1,7 +1,7 @@
-import { invalid as invalidField } from "../../../api/machinery/field.js";
 import { storageKey } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
+import { invalid as invalidField } from "../../../api/machinery/field.js";
 import { badRequest, bareError, invalid, isConflict, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
@@ -9,9 +9,9 @@ import { decideWithoutWrite } from "../deciding.js";
 import { checkPreconditions, type DeleteParameters, remove } from "../delete.js";
 import { validateDeleteOptions } from "../delete-options.js";
 import { get } from "../get.js";
-import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
-import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "../types.js";
-import { findDisruptionBudget, takeDisruption, createBudgetBusyError } from "./disruption-budget.js";
+import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
+import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "../types.js";
+import { createBudgetBusyError, findDisruptionBudget, takeDisruption } from "./disruption-budget.js";
 import { withPodCondition } from "./pod-conditions.js";
 
 type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] };
@@ -21,10 +21,18 @@ const SUBJECT = { group: "policy", kind: "Eviction" };
 const ATTEMPTS = 20;
 
 /**
- * POST pods/NAME/eviction: a deletion that disruption budgets may refuse. Source: pkg/registry/core/pod/storage/eviction.go.
+ * POST pods/NAME/eviction: a deletion that disruption budgets may refuse. Source:
+ * pkg/registry/core/pod/storage/eviction.go.
  */
-export async function evict(given: KubeObject, target: RequestTarget, request: RequestContext, services: Services): Promise<VerbResponse> {
-  const { options, ctx } = await decideWithoutWrite(services, (deciding) => readEviction(given, target, request, deciding));
+export async function evict(
+  given: KubeObject,
+  target: RequestTarget,
+  request: RequestContext,
+  services: Services,
+): Promise<VerbResponse> {
+  const { options, ctx } = await decideWithoutWrite(services, (deciding) =>
+    readEviction(given, target, request, deciding),
+  );
   const pinned = options.preconditions?.resourceVersion !== undefined;
   for (let attempt = 1; ; attempt++) {
     const pod = get(services, target).object;
@@ -34,13 +42,24 @@ export async function evict(given: KubeObject, target: RequestTarget, request: R
     }
     try {
       // a pending pod must not turn ready, and so the budget's, meanwhile
-      await addConditionAndDeletePod(services, ctx, target, isTerminalOrDeleting(pod) || pinned ? options : withVersionPrecondition(options, pod));
+      await addConditionAndDeletePod(
+        services,
+        ctx,
+        target,
+        isTerminalOrDeleting(pod) || pinned ? options : withVersionPrecondition(options, pod),
+      );
       break;
     } catch (error) {
       if (pinned || !isConflict(error) || attempt >= ATTEMPTS) throw error;
     }
   }
-  return objectResponse(201, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 } as KubeObject);
+  return objectResponse(201, {
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status: "Success",
+    code: 201,
+  } as KubeObject);
 }
 
 /** What an eviction asks for, once it is admitted. */
@@ -55,14 +74,24 @@ function readEviction(
   const options: EvictionOptions = body.deleteOptions ?? {};
   if (body.deleteOptions?.ignoreStoreReadErrorWithClusterBreakingPotential)
     throw invalid(SUBJECT, target.name, [
-      invalidField("deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential", true, "can not be set for pod eviction, try after removing the option"),
+      invalidField(
+        "deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential",
+        true,
+        "can not be set for pod eviction, try after removing the option",
+      ),
     ]);
   const ctx = { ...request, dryRun: mergeDryRun(request, options.dryRun ?? []) };
   validate();
   return { options, ctx };
 }
 
-async function evictWithBudget(pod: KubeObject, options: EvictionOptions, target: RequestTarget, ctx: RequestContext, services: Services): Promise<void> {
+async function evictWithBudget(
+  pod: KubeObject,
+  options: EvictionOptions,
+  target: RequestTarget,
+  ctx: RequestContext,
+  services: Services,
+): Promise<void> {
   const budget = findDisruptionBudget(services, pod);
   if (!budget) return addConditionAndDeletePod(services, ctx, target, options);
   const name = budget.metadata.name ?? "";
@@ -75,7 +104,9 @@ async function evictWithBudget(pod: KubeObject, options: EvictionOptions, target
     // what does not count for the budget must not begin to on the way
     await addConditionAndDeletePod(services, ctx, target, withVersionPrecondition(options, pod));
   } catch (error) {
-    throw isConflict(error) && options.preconditions?.resourceVersion === undefined ? createBudgetBusyError(name) : error;
+    throw isConflict(error) && options.preconditions?.resourceVersion === undefined
+      ? createBudgetBusyError(name)
+      : error;
   }
 }
 
@@ -95,7 +126,8 @@ function mergeDryRun(ctx: RequestContext, inBody: readonly string[]): boolean {
   return ctx.dryRun || inBody.length > 0;
 }
 
-const isTerminalOrDeleting = (pod: KubeObject): boolean => ["Succeeded", "Failed"].includes(pod.status?.phase) || pod.metadata.deletionTimestamp !== undefined;
+const isTerminalOrDeleting = (pod: KubeObject): boolean =>
+  ["Succeeded", "Failed"].includes(pod.status?.phase) || pod.metadata.deletionTimestamp !== undefined;
 /** Pods that do not run do not count. Source: canIgnorePDB. */
 const canIgnoreBudget = (pod: KubeObject): boolean => isTerminalOrDeleting(pod) || pod.status?.phase === "Pending";
 
@@ -105,21 +137,45 @@ const withVersionPrecondition = (options: EvictionOptions, pod: KubeObject): Evi
 });
 
 /** Says on the pod why it goes, and deletes it. Source: addConditionAndDeletePod. */
-async function addConditionAndDeletePod(services: Services, ctx: RequestContext, target: RequestTarget, options: EvictionOptions): Promise<void> {
+async function addConditionAndDeletePod(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget,
+  options: EvictionOptions,
+): Promise<void> {
   let asked: EvictionOptions = options;
   if (!ctx.dryRun) {
-    const done = await commit(services, ctx, target.kind, storageKey(target.kind, target.namespace, target.name), (current, deciding) => {
-      if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
-      const { uid, resourceVersion } = options.preconditions ?? {};
-      // empty ones count for the deletion only
-      checkPreconditions(target.kind, current, { preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined } });
-      const pod = copyToEdit(current);
-      const condition: PodCondition = { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", message: "Eviction API: evicting" };
-      pod.status = { ...pod.status, conditions: withPodCondition(pod.status?.conditions, condition, timestamp(deciding.now())) };
-      return { action: "put", object: canonicalize(target.kind, pod) };
-    });
+    const done = await commit(
+      services,
+      ctx,
+      target.kind,
+      storageKey(target.kind, target.namespace, target.name),
+      (current, deciding) => {
+        if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
+        const { uid, resourceVersion } = options.preconditions ?? {};
+        // empty ones count for the deletion only
+        checkPreconditions(target.kind, current, {
+          preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined },
+        });
+        const pod = copyToEdit(current);
+        const condition: PodCondition = {
+          type: "DisruptionTarget",
+          status: "True",
+          reason: "EvictionByEvictionAPI",
+          message: "Eviction API: evicting",
+        };
+        pod.status = {
+          ...pod.status,
+          conditions: withPodCondition(pod.status?.conditions, condition, timestamp(deciding.now())),
+        };
+        return { action: "put", object: canonicalize(target.kind, pod) };
+      },
+    );
     if (options.preconditions?.resourceVersion !== undefined)
-      asked = { ...options, preconditions: { ...options.preconditions, resourceVersion: done.object.metadata.resourceVersion ?? "" } };
+      asked = {
+        ...options,
+        preconditions: { ...options.preconditions, resourceVersion: done.object.metadata.resourceVersion ?? "" },
+      };
   }
   // only the deletion itself looks at its options
   const errors = validateDeleteOptions(asked);

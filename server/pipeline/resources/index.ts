@@ -25,7 +25,12 @@ interface ResourceOptions {
 }
 
 /** The resources that need more than the generic store. */
-export const resourceHooks = ({ ranges = DEFAULT_RANGES, controllers = true, tokens, usage }: ResourceOptions = {}): ResourceHooks =>
+export const resourceHooks = ({
+  ranges = DEFAULT_RANGES,
+  controllers = true,
+  tokens,
+  usage,
+}: ResourceOptions = {}): ResourceHooks =>
   new Map<string, ResourceHook>([
     ["/bindings", bindings],
     ["/componentstatuses", componentStatuses(controllers)],

@@ -5,8 +5,8 @@ import { checkPreconditions } from "./preconditions.js";
 import type { ResourceHook } from "./types.js";
 
 /**
- * A namespace is deleted in two steps: the first DELETE marks it as Terminating. It is removed after the namespace controller has deleted its objects and
- * cleared spec.finalizers. Source: pkg/registry/core/namespace/storage.
+ * A namespace is deleted in two steps: the first DELETE marks it as Terminating. It is removed after the namespace
+ * controller has deleted its objects and cleared spec.finalizers. Source: pkg/registry/core/namespace/storage.
  */
 export const namespaces: ResourceHook = {
   beginDelete(current, options, _ctx, services) {
@@ -14,7 +14,11 @@ export const namespaces: ResourceHook = {
     if (current.metadata.deletionTimestamp) return isFinalized(current) ? undefined : { put: current };
     const put: KubeObject = {
       ...current,
-      metadata: { ...current.metadata, deletionTimestamp: timestamp(services.now()), finalizers: finalizersOf(current, options) },
+      metadata: {
+        ...current.metadata,
+        deletionTimestamp: timestamp(services.now()),
+        finalizers: finalizersOf(current, options),
+      },
       status: { ...current.status, phase: "Terminating" },
     };
     return { put, options: { ...options, preconditions: { uid: current.metadata.uid, ...options.preconditions } } };
@@ -29,6 +33,8 @@ function isFinalized(object: KubeObject): boolean {
 /** For namespaces a missing option keeps a finalizer, and orphanDependents=false means foreground. */
 function finalizersOf(current: KubeObject, options: DeleteParameters): string[] | undefined {
   if (options.orphanDependents !== undefined)
-    return deletionFinalizers({}, current.metadata, { propagationPolicy: options.orphanDependents ? "Orphan" : "Foreground" });
+    return deletionFinalizers({}, current.metadata, {
+      propagationPolicy: options.orphanDependents ? "Orphan" : "Foreground",
+    });
   return deletionFinalizers({}, current.metadata, options);
 }

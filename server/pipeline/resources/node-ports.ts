@@ -7,7 +7,10 @@ const MIN_OFFSET = 16;
 const MAX_OFFSET = 128;
 const STEP = 32;
 
-/** The number of ports at the start of the range that are reserved for Services that name their port. Source: calculateRangeOffset. */
+/**
+ * The number of ports at the start of the range that are reserved for Services that name their port. Source:
+ * calculateRangeOffset.
+ */
 export function staticBand([first, last]: PortRange): number {
   const size = last - first + 1;
   if (size <= MIN_OFFSET) return 0;
@@ -18,8 +21,9 @@ export function staticBand([first, last]: PortRange): number {
 const DRY_RUN_PORT = 32768;
 
 /**
- * The ports that one Service allocates in one write. `taken` are the stored ports of all Services, its own included: a released port is free only after the
- * write. A dry run allocates nothing, does not check the range, and returns invented numbers.
+ * The ports that one Service allocates in one write. `taken` are the stored ports of all Services, its own included: a
+ * released port is free only after the write. A dry run allocates nothing, does not check the range, and returns
+ * invented numbers.
  */
 export class PortOperation {
   private readonly taken: Set<number>;
@@ -39,7 +43,8 @@ export class PortOperation {
   allocate(port: number): string | undefined {
     const [first, last] = this.range;
     const outside = port < first || port > last;
-    if (outside && !this.dryRun) return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
+    if (outside && !this.dryRun)
+      return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
     if ((!outside && this.taken.has(port)) || this.allocated.has(port)) return "provided port is already allocated";
     this.take(port);
     return undefined;

@@ -1,10 +1,19 @@
 import type { PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
 
-/** The conditions with this one replaced or added; its transition time changes only with its status. Source: podutil.UpdatePodCondition. */
-export function withPodCondition(conditions: readonly PodCondition[] = [], condition: PodCondition, now: string): PodCondition[] {
+/**
+ * The conditions with this one replaced or added; its transition time changes only with its status. Source:
+ * podutil.UpdatePodCondition.
+ */
+export function withPodCondition(
+  conditions: readonly PodCondition[] = [],
+  condition: PodCondition,
+  now: string,
+): PodCondition[] {
   const next: PodCondition = { ...condition, lastProbeTime: null as never, lastTransitionTime: now };
   const at = conditions.findIndex((c) => c.type === condition.type);
   if (at < 0) return [...conditions, next];
   const was = conditions[at] as PodCondition;
-  return conditions.map((c, i) => (i === at ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now } : c));
+  return conditions.map((c, i) =>
+    i === at ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now } : c,
+  );
 }

@@ -1,11 +1,11 @@
-import { quote } from "../../../api/machinery/field.js";
 import { storageKey } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { quote } from "../../../api/machinery/field.js";
 import { badRequest, bareError, conflict, notFound, unknownResource } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
-import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
-import type { VerbResponse, RequestContext, Services, RequestTarget } from "../types.js";
+import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
+import type { RequestContext, RequestTarget, Services, VerbResponse } from "../types.js";
 import { evict } from "./eviction.js";
 import { withPodCondition } from "./pod-conditions.js";
 import type { ResourceHook } from "./types.js";
@@ -16,15 +16,20 @@ const BINDING = { group: "", resource: "pods/binding" };
 export const pods: ResourceHook = { connect: { binding: bind, eviction: evict } };
 
 /**
- * POST to `bindings`, which is older than the subresource `binding`: the body contains the name, and system fields of its metadata are cleared, as on every
- * create. Source: LegacyBindingREST.
+ * POST to `bindings`, which is older than the subresource `binding`: the body contains the name, and system fields of
+ * its metadata are cleared, as on every create. Source: LegacyBindingREST.
  */
 export const bindings: ResourceHook = {
   async create(given, { kind, namespace }, ctx, services) {
     const pod = services.kinds.find("", "v1", "pods");
     if (!pod) throw unknownResource();
     const { name = "" } = given.metadata;
-    return bind(given, { kind: pod, namespace, name, subresource: "binding" }, ctx, services, { kind, namespace, name, subresource: "" });
+    return bind(given, { kind: pod, namespace, name, subresource: "binding" }, ctx, services, {
+      kind,
+      namespace,
+      name,
+      subresource: "",
+    });
   },
 };
 
@@ -33,44 +38,74 @@ function checkBinding(body: KubeObject, name: string): void {
   if ((body.metadata.name ?? "") !== name) throw badRequest("name in URL does not match name in Binding object");
   const findings: string[] = [];
   const { kind = "", name: node = "" } = body.target ?? {};
-  if (kind !== "" && kind !== "Node") findings.push(`target.kind: Unsupported value: ${quote(kind)}: supported values: "Node", "<empty>"`);
+  if (kind !== "" && kind !== "Node")
+    findings.push(`target.kind: Unsupported value: ${quote(kind)}: supported values: "Node", "<empty>"`);
   if (node === "") findings.push("target.name: Required value");
   if (findings.length) throw bareError(findings.length === 1 ? (findings[0] as string) : `[${findings.join(", ")}]`);
 }
 
-/** POST to pods/NAME/binding, with which the scheduler assigns a pod to a node. `asked` is the target of the request. Source: BindingREST. */
-export async function bind(given: KubeObject, target: RequestTarget, ctx: RequestContext, services: Services, asked = target): Promise<VerbResponse> {
-  await commit(services, ctx, target.kind, storageKey(target.kind, target.namespace, target.name), (current, deciding) => {
-    const { body, validate } = admitBody(deciding, ctx, asked, given);
-    checkBinding(body, target.name);
-    validate();
-    // upstream checks the name only when it looks up the pod, after all other checks (NamespaceKeyFunc)
-    if (target.name === "") throw badRequest("Name parameter required.");
-    if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
-    const refuse = (why: string): Error => conflict(BINDING, target.name, why);
-    const { uid, resourceVersion } = body.metadata;
-    if (uid && uid !== current.metadata.uid)
-      throw conflict(
-        { group: "", resource: "pods" },
-        target.name,
-        `StorageError: invalid object, Code: 4, Key: ${storageKey(target.kind, target.namespace, target.name)}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid}`,
-      );
-    if (resourceVersion && resourceVersion !== current.metadata.resourceVersion) throw refuse("the object has been modified");
-    if (current.metadata.deletionTimestamp) throw refuse(`pod ${target.name} is being deleted, cannot be assigned to a host`);
-    if (current.spec.nodeName) throw refuse(`pod ${target.name} is already assigned to node ${quote(current.spec.nodeName)}`);
-    if (current.spec.schedulingGates?.length) throw refuse(`pod ${target.name} has non-empty .spec.schedulingGates`);
-    const pod = copyToEdit(current);
-    pod.spec.nodeName = body.target.name;
-    if (body.metadata.annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...body.metadata.annotations };
-    const { labels = {} } = body.metadata;
-    if (Object.keys(labels).length) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
-    pod.status = {
-      ...pod.status,
-      nominatedNodeName: undefined,
-      conditions: withPodCondition(pod.status?.conditions, { type: "PodScheduled", status: "True" }, timestamp(deciding.now())),
-    };
-    // the server itself writes nodeName and the condition, so no field manager owns them
-    return { action: "put", object: canonicalize(target.kind, pod) };
-  });
-  return objectResponse(201, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 } as KubeObject);
+/**
+ * POST to pods/NAME/binding, with which the scheduler assigns a pod to a node. `asked` is the target of the request.
+ * Source: BindingREST.
+ */
+export async function bind(
+  given: KubeObject,
+  target: RequestTarget,
+  ctx: RequestContext,
+  services: Services,
+  asked = target,
+): Promise<VerbResponse> {
+  await commit(
+    services,
+    ctx,
+    target.kind,
+    storageKey(target.kind, target.namespace, target.name),
+    (current, deciding) => {
+      const { body, validate } = admitBody(deciding, ctx, asked, given);
+      checkBinding(body, target.name);
+      validate();
+      // upstream checks the name only when it looks up the pod, after all other checks (NamespaceKeyFunc)
+      if (target.name === "") throw badRequest("Name parameter required.");
+      if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
+      const refuse = (why: string): Error => conflict(BINDING, target.name, why);
+      const { uid, resourceVersion } = body.metadata;
+      if (uid && uid !== current.metadata.uid)
+        throw conflict(
+          { group: "", resource: "pods" },
+          target.name,
+          `StorageError: invalid object, Code: 4, Key: ${storageKey(target.kind, target.namespace, target.name)}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid}`,
+        );
+      if (resourceVersion && resourceVersion !== current.metadata.resourceVersion)
+        throw refuse("the object has been modified");
+      if (current.metadata.deletionTimestamp)
+        throw refuse(`pod ${target.name} is being deleted, cannot be assigned to a host`);
+      if (current.spec.nodeName)
+        throw refuse(`pod ${target.name} is already assigned to node ${quote(current.spec.nodeName)}`);
+      if (current.spec.schedulingGates?.length) throw refuse(`pod ${target.name} has non-empty .spec.schedulingGates`);
+      const pod = copyToEdit(current);
+      pod.spec.nodeName = body.target.name;
+      if (body.metadata.annotations)
+        pod.metadata.annotations = { ...pod.metadata.annotations, ...body.metadata.annotations };
+      const { labels = {} } = body.metadata;
+      if (Object.keys(labels).length) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
+      pod.status = {
+        ...pod.status,
+        nominatedNodeName: undefined,
+        conditions: withPodCondition(
+          pod.status?.conditions,
+          { type: "PodScheduled", status: "True" },
+          timestamp(deciding.now()),
+        ),
+      };
+      // the server itself writes nodeName and the condition, so no field manager owns them
+      return { action: "put", object: canonicalize(target.kind, pod) };
+    },
+  );
+  return objectResponse(201, {
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status: "Success",
+    code: 201,
+  } as KubeObject);
 }

@@ -1,17 +1,18 @@
 /**
- * Users can only grant rights that they have themselves, unless they have the verb escalate (roles) or bind (bindings). Sources:
- * pkg/registry/rbac/{role,clusterrole,rolebinding,clusterrolebinding}/policybased, pkg/registry/rbac/escalation_check.go, pkg/registry/rbac/validation
- * ConfirmNoEscalation.
+ * Users can only grant rights that they have themselves, unless they have the verb escalate (roles) or bind (bindings).
+ * Sources: pkg/registry/rbac/{role,clusterrole,rolebinding,clusterrolebinding}/policybased,
+ * pkg/registry/rbac/escalation_check.go, pkg/registry/rbac/validation ConfirmNoEscalation.
  */
-import { quote } from "../../../api/machinery/field.js";
+
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
 import { describeMissing, quoteAll } from "../../../api/kinds/rbac/rules.js";
 import type { PolicyRule, RoleRef } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
+import { quote } from "../../../api/machinery/field.js";
 import { aggregate, isPrivileged } from "../../auth/authorizer.js";
-import { clusterRules, type MissingRole, namespaceRules, getRoleReferenceRules } from "../../auth/rbac/resolver.js";
+import { clusterRules, getRoleReferenceRules, type MissingRole, namespaceRules } from "../../auth/rbac/resolver.js";
 import { bareError, forbidden, notFound, qualifiedResource } from "../../errors.js";
 import { resourceName } from "../objects.js";
 import type { DecisionServices, RequestContext, RequestTarget } from "../types.js";
@@ -23,41 +24,72 @@ const FULL_AUTHORITY: readonly PolicyRule[] = [
   { verbs: ["*"], nonResourceURLs: ["*"] },
 ];
 
-type EscalationCheck = (object: KubeObject, old: KubeObject | undefined, target: RequestTarget, ctx: RequestContext, services: DecisionServices) => void;
+type EscalationCheck = (
+  object: KubeObject,
+  old: KubeObject | undefined,
+  target: RequestTarget,
+  ctx: RequestContext,
+  services: DecisionServices,
+) => void;
 
 const hook = (guard: EscalationCheck): ResourceHook => ({
   authorizeCreate: (object, target, ctx, services) => {
     if (!ctx.trusted && !isPrivileged(ctx.user)) guard(object, undefined, target, ctx, services);
   },
   authorizeUpdate: (object, old, target, ctx, services) => {
-    if (!ctx.trusted && !isPrivileged(ctx.user) && !isOnlyMutatingGCFields(object, old)) guard(object, old, target, ctx, services);
+    if (!ctx.trusted && !isPrivileged(ctx.user) && !isOnlyMutatingGCFields(object, old))
+      guard(object, old, target, ctx, services);
   },
 });
 
 /** The garbage collector may always change finalizers and owner references. Source: IsOnlyMutatingGCFields. */
 function isOnlyMutatingGCFields(object: KubeObject, old: KubeObject): boolean {
   const { ownerReferences, finalizers, managedFields } = old.metadata;
-  return semanticEqual({ ...object, metadata: { ...object.metadata, selfLink: undefined, ownerReferences, finalizers, managedFields } }, old);
+  return semanticEqual(
+    { ...object, metadata: { ...object.metadata, selfLink: undefined, ownerReferences, finalizers, managedFields } },
+    old,
+  );
 }
 
 const guardRole: EscalationCheck = (object, old, target, ctx, services) => {
   const { kind, namespace, name } = target;
-  const escalate = { user: ctx.user, verb: "escalate", group: kind.group, resource: kind.resource, subresource: "", namespace, name };
+  const escalate = {
+    user: ctx.user,
+    verb: "escalate",
+    group: kind.group,
+    resource: kind.resource,
+    subresource: "",
+    namespace,
+    name,
+  };
   if (services.authorizer.authorize(escalate).allowed) return;
   confirmNoEscalation(object.rules ?? [], object, target, ctx, services);
   if (!isAggregated(object) && !isAggregated(old)) return;
   if (findUncoveredRules(getUserRules(ctx, services, "").rules, FULL_AUTHORITY).length)
-    throw forbidden(resourceName(kind), object.metadata.name ?? "", "must have cluster-admin privileges to use the aggregationRule");
+    throw forbidden(
+      resourceName(kind),
+      object.metadata.name ?? "",
+      "must have cluster-admin privileges to use the aggregationRule",
+    );
 };
 
-const isAggregated = (role: KubeObject | undefined): boolean => (role?.aggregationRule?.clusterRoleSelectors?.length ?? 0) > 0;
+const isAggregated = (role: KubeObject | undefined): boolean =>
+  (role?.aggregationRule?.clusterRoleSelectors?.length ?? 0) > 0;
 
 const guardBinding: EscalationCheck = (object, _old, target, ctx, services) => {
   const { kind, namespace } = target;
   const ref: RoleRef = object.roleRef;
   const resource = ({ ClusterRole: "clusterroles", Role: "roles" } as Readonly<Record<string, string>>)[ref.kind];
   if (resource) {
-    const bind = { user: ctx.user, verb: "bind", group: ref.apiGroup ?? "", resource, subresource: "", namespace, name: ref.name ?? "" };
+    const bind = {
+      user: ctx.user,
+      verb: "bind",
+      group: ref.apiGroup ?? "",
+      resource,
+      subresource: "",
+      namespace,
+      name: ref.name ?? "",
+    };
     if (services.authorizer.authorize(bind).allowed) return;
   } else throw bareError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
   const rules = getRoleReferenceRules(services.store, ref, namespace);
@@ -66,7 +98,13 @@ const guardBinding: EscalationCheck = (object, _old, target, ctx, services) => {
   confirmNoEscalation(rules, object, target, ctx, services);
 };
 
-function confirmNoEscalation(rules: readonly PolicyRule[], object: KubeObject, { kind, namespace }: RequestTarget, ctx: RequestContext, services: DecisionServices): void {
+function confirmNoEscalation(
+  rules: readonly PolicyRule[],
+  object: KubeObject,
+  { kind, namespace }: RequestTarget,
+  ctx: RequestContext,
+  services: DecisionServices,
+): void {
   const held = getUserRules(ctx, services, namespace);
   const missing = findUncoveredRules(held.rules, rules);
   if (missing.length === 0) return;
@@ -80,7 +118,11 @@ function confirmNoEscalation(rules: readonly PolicyRule[], object: KubeObject, {
 }
 
 /** The current rules of the user, and the roles that were not found. */
-function getUserRules({ user }: RequestContext, { store }: DecisionServices, namespace: string): { rules: PolicyRule[]; errors: string[] } {
+function getUserRules(
+  { user }: RequestContext,
+  { store }: DecisionServices,
+  namespace: string,
+): { rules: PolicyRule[]; errors: string[] } {
   const all = [...clusterRules(store, user), ...(namespace ? namespaceRules(store, user, namespace) : [])];
   return {
     rules: all.flatMap((one) => ("missing" in one ? [] : [one.rule])),

@@ -1,9 +1,9 @@
 /**
- * What claims are checked for beyond themselves: access for administrators wants a label on the namespace, and a status says who may write which part of
- * it. Sources: pkg/registry/resource/utils.go, pkg/registry/resource/resourceclaim/strategy.go.
+ * What claims are checked for beyond themselves: access for administrators wants a label on the namespace, and a status
+ * says who may write which part of it. Sources: pkg/registry/resource/utils.go,
+ * pkg/registry/resource/resourceclaim/strategy.go.
  */
 import { internalEqual } from "../../../api/kinds/core/pod/internal.js";
-import { type FieldError, forbidden, internal } from "../../../api/machinery/field.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type {
   AllocatedDeviceStatus,
@@ -13,11 +13,12 @@ import type {
   ResourceClaimStatus,
 } from "../../../api/kinds/schema/api/resource.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
+import { type FieldError, forbidden, internal } from "../../../api/machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../api/machinery/names.js";
 import type { ResourceAttributes } from "../../auth/authorizer.js";
 import { forbiddenStatusError } from "../../auth/forbidden.js";
 import { splitServiceAccountUsername } from "../../auth/impersonation.js";
-import { NAMESPACES, lookupObject } from "../admission/lookup.js";
+import { lookupObject, NAMESPACES } from "../admission/lookup.js";
 import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
@@ -25,12 +26,19 @@ const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
 const NODE_NAME = "authentication.kubernetes.io/node-name";
 
 /** Devices that others use may be given to administrators' namespaces only. `path` is where that was asked for. */
-function validateAdminAccess(path: string | undefined, { namespace }: RequestTarget, services: DecisionServices): FieldError[] {
+function validateAdminAccess(
+  path: string | undefined,
+  { namespace }: RequestTarget,
+  services: DecisionServices,
+): FieldError[] {
   if (path === undefined) return [];
   const found = lookupObject(services, NAMESPACES, namespace);
-  if (!found) return [internal(path, `could not retrieve namespace to verify admin access: namespaces "${namespace}" not found`)];
+  if (!found)
+    return [internal(path, `could not retrieve namespace to verify admin access: namespaces "${namespace}" not found`)];
   if (found.metadata.labels?.[ADMIN_LABEL] === "true") return [];
-  return [forbidden(path, `admin access to devices requires the \`${ADMIN_LABEL}: true\` label on the containing namespace`)];
+  return [
+    forbidden(path, `admin access to devices requires the \`${ADMIN_LABEL}: true\` label on the containing namespace`),
+  ];
 }
 
 /** Upstream's path misses `exactly`, and a template's `spec`. */
@@ -40,7 +48,9 @@ function adminRequest(requests: readonly DeviceRequest[] | null | undefined): st
 }
 
 function adminResult(status: ResourceClaimStatus | undefined): string | undefined {
-  const at = (status?.allocation?.devices?.results ?? []).findIndex((result: DeviceRequestAllocationResult) => result.adminAccess === true);
+  const at = (status?.allocation?.devices?.results ?? []).findIndex(
+    (result: DeviceRequestAllocationResult) => result.adminAccess === true,
+  );
   return at < 0 ? undefined : `status.allocation.devices.results[${at}].adminAccess`;
 }
 
@@ -51,15 +61,25 @@ function denialReason(attributes: ResourceAttributes, services: DecisionServices
 }
 
 /** Allocating and reserving is the scheduler's: a right on `resourceclaims/binding` in all namespaces. */
-function authorizeBinding(status: ResourceClaimStatus, old: ResourceClaimStatus, base: ResourceAttributes, services: DecisionServices): FieldError[] {
-  if (internalEqual("*AllocationResult", status.allocation, old.allocation) && semanticEqual(status.reservedFor, old.reservedFor)) return [];
+function authorizeBinding(
+  status: ResourceClaimStatus,
+  old: ResourceClaimStatus,
+  base: ResourceAttributes,
+  services: DecisionServices,
+): FieldError[] {
+  if (
+    internalEqual("*AllocationResult", status.allocation, old.allocation) &&
+    semanticEqual(status.reservedFor, old.reservedFor)
+  )
+    return [];
   const said = denialReason({ ...base, subresource: "binding", namespace: "", name: "" }, services);
   if (said === undefined) return [];
   const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${base.verb}" permission: ${said}`;
   return [forbidden("status.allocation", text)];
 }
 
-const deviceKey = ({ driver, pool, device, shareID = "" }: AllocatedDeviceStatus): string => JSON.stringify([driver, pool, device, shareID]);
+const deviceKey = ({ driver, pool, device, shareID = "" }: AllocatedDeviceStatus): string =>
+  JSON.stringify([driver, pool, device, shareID]);
 
 /** Drivers whose devices' statuses came, went or changed. */
 function modifiedDrivers(status: ResourceClaimStatus, old: ResourceClaimStatus): string[] {
@@ -80,37 +100,73 @@ function allocatedNode(allocation: AllocationResult | undefined): string {
   const [term] = terms;
   const [field] = term?.matchFields ?? [];
   if (terms.length !== 1 || term?.matchExpressions?.length || term?.matchFields?.length !== 1) return "";
-  return field?.key === "metadata.name" && field.operator === "In" && field.values?.length === 1 ? (field.values[0] as string) : "";
+  return field?.key === "metadata.name" && field.operator === "In" && field.values?.length === 1
+    ? (field.values[0] as string)
+    : "";
 }
 
 /** Whether the account runs on that node, as its token says. */
 function runsOn(user: UserInfo, node: string): boolean {
   const names = user.extra?.[NODE_NAME] ?? [];
-  return node !== "" && splitServiceAccountUsername(user.name) !== undefined && names.length === 1 && names[0] === node && nameIsDNSSubdomain(node, false).length === 0;
+  return (
+    node !== "" &&
+    splitServiceAccountUsername(user.name) !== undefined &&
+    names.length === 1 &&
+    names[0] === node &&
+    nameIsDNSSubdomain(node, false).length === 0
+  );
 }
 
 /** Drivers write of their own devices: from the device's node with one verb, from anywhere with another. */
-function authorizeDeviceStatus(status: ResourceClaimStatus, old: ResourceClaimStatus, base: ResourceAttributes, services: DecisionServices): FieldError[] {
+function authorizeDeviceStatus(
+  status: ResourceClaimStatus,
+  old: ResourceClaimStatus,
+  base: ResourceAttributes,
+  services: DecisionServices,
+): FieldError[] {
   if (!status.allocation) return [];
   const anywhere = `arbitrary-node:${base.verb}`;
-  const verbs = runsOn(base.user, allocatedNode(status.allocation)) ? [`associated-node:${base.verb}`, anywhere] : [anywhere];
+  const verbs = runsOn(base.user, allocatedNode(status.allocation))
+    ? [`associated-node:${base.verb}`, anywhere]
+    : [anywhere];
   return modifiedDrivers(status, old).flatMap((name) => {
     const said = verbs.map((verb) => denialReason({ ...base, verb, subresource: "driver", name }, services));
     if (said.includes(undefined)) return [];
     return [
-      forbidden("status.devices", `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${said[0]}`),
+      forbidden(
+        "status.devices",
+        `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${said[0]}`,
+      ),
     ];
   });
 }
 
-function validateStatusUpdate(object: KubeObject, old: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices): FieldError[] {
+function validateStatusUpdate(
+  object: KubeObject,
+  old: KubeObject,
+  target: RequestTarget,
+  ctx: RequestContext,
+  services: DecisionServices,
+): FieldError[] {
   const [status, before]: ResourceClaimStatus[] = [object.status ?? {}, old.status ?? {}];
   // What was granted stays granted: the allocation never changes.
   const out = adminResult(before) ? [] : validateAdminAccess(adminResult(status), target, services);
   if (ctx.trusted) return out;
   const { kind, namespace, name, subresource } = target;
-  const base = { user: ctx.user, verb: ctx.verb ?? "update", group: kind.group, resource: kind.resource, subresource, namespace, name };
-  return [...out, ...authorizeBinding(status, before, base, services), ...authorizeDeviceStatus(status, before, base, services)];
+  const base = {
+    user: ctx.user,
+    verb: ctx.verb ?? "update",
+    group: kind.group,
+    resource: kind.resource,
+    subresource,
+    namespace,
+    name,
+  };
+  return [
+    ...out,
+    ...authorizeBinding(status, before, base, services),
+    ...authorizeDeviceStatus(status, before, base, services),
+  ];
 }
 
 export const resourceClaims: ResourceHook = {
@@ -121,5 +177,6 @@ export const resourceClaims: ResourceHook = {
 };
 
 export const resourceClaimTemplates: ResourceHook = {
-  validate: (object, old, target, _, services) => (old ? [] : validateAdminAccess(adminRequest(object.spec?.spec?.devices?.requests), target, services)),
+  validate: (object, old, target, _, services) =>
+    old ? [] : validateAdminAccess(adminRequest(object.spec?.spec?.devices?.requests), target, services),
 };

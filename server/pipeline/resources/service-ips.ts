@@ -34,12 +34,16 @@ const numberOf = (bytes: readonly number[]): number => bytes.slice(12).reduce((n
 const addressText = (n: number): string => [24, 16, 8, 0].map((shift) => Math.floor(n / 2 ** shift) % 256).join(".");
 
 /** The nth address of a network, for the fixed addresses of a cluster's first Services. */
-export const serviceAddress = (cidr: string, n: number): string => addressText(numberOf(parseCIDRSloppy(cidr)?.network ?? []) + n);
+export const serviceAddress = (cidr: string, n: number): string =>
+  addressText(numberOf(parseCIDRSloppy(cidr)?.network ?? []) + n);
 
 /** min(max(16, size/16), 256), but none in a range of at most 16 addresses. Source: calculateRangeOffset. */
 const staticBand = (size: number): number => (size <= 16 ? 0 : Math.min(256, Math.max(16, Math.floor(size / 16))));
 
-/** A ServiceCIDR provides addresses unless its Ready condition is false, or it is being deleted. Source: isReady, syncAllocators. */
+/**
+ * A ServiceCIDR provides addresses unless its Ready condition is false, or it is being deleted. Source: isReady,
+ * syncAllocators.
+ */
 function isReady(object: KubeObject): boolean {
   if (object.metadata.deletionTimestamp) return false;
   const conditions: readonly { type?: string; status?: string }[] = object.status?.conditions ?? [];
@@ -47,7 +51,10 @@ function isReady(object: KubeObject): boolean {
   return ready === undefined || ready.status === "True";
 }
 
-/** The IPv4 networks of these ServiceCIDRs, without duplicates, in order; a network is ready if one of its ServiceCIDRs is. */
+/**
+ * The IPv4 networks of these ServiceCIDRs, without duplicates, in order; a network is ready if one of its ServiceCIDRs
+ * is.
+ */
 export function addressRanges(serviceCIDRs: readonly KubeObject[]): AddressRange[] {
   const out = new Map<string, AddressRange>();
   for (const object of serviceCIDRs) {
@@ -57,16 +64,30 @@ export function addressRanges(serviceCIDRs: readonly KubeObject[]): AddressRange
       const ready = isReady(object) || (out.get(text)?.ready ?? false);
       const network = numberOf(cidr.network);
       const size = 2 ** (32 - cidr.prefix);
-      out.set(text, { cidr: cidrText(cidr), ready, first: network + 1, last: network + size - 2, dynamic: network + 1 + staticBand(size) });
+      out.set(text, {
+        cidr: cidrText(cidr),
+        ready,
+        first: network + 1,
+        last: network + size - 2,
+        dynamic: network + 1 + staticBand(size),
+      });
     }
   }
   return [...out.values()];
 }
 
-export const rangeContains = (range: AddressRange, address: number): boolean => address >= range.first && address <= range.last;
+export const rangeContains = (range: AddressRange, address: number): boolean =>
+  address >= range.first && address <= range.last;
 
-/** A free address in one range: a random one in its dynamic part, otherwise one in its static part; undefined when it is full. */
-function pickFreeAddressInRange({ first, last, dynamic }: AddressRange, taken: (address: string) => boolean, random: () => number): string | undefined {
+/**
+ * A free address in one range: a random one in its dynamic part, otherwise one in its static part; undefined when it is
+ * full.
+ */
+function pickFreeAddressInRange(
+  { first, last, dynamic }: AddressRange,
+  taken: (address: string) => boolean,
+  random: () => number,
+): string | undefined {
   const parts: readonly (readonly [number, number])[] = [
     [dynamic, last - dynamic + 1],
     [first, dynamic - first],
@@ -82,7 +103,11 @@ function pickFreeAddressInRange({ first, last, dynamic }: AddressRange, taken: (
 }
 
 /** A free address in any ready range, beginning with a random one. Undefined when all are full. */
-export function pickFreeAddress(ranges: readonly AddressRange[], taken: (address: string) => boolean, random: () => number): string | undefined {
+export function pickFreeAddress(
+  ranges: readonly AddressRange[],
+  taken: (address: string) => boolean,
+  random: () => number,
+): string | undefined {
   const ready = ranges.filter((range) => range.ready);
   const start = ready.length > 1 ? Math.floor(random() * ready.length) : 0;
   for (let i = 0; i < ready.length; i++) {

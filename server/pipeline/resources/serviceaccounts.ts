@@ -1,27 +1,38 @@
-/** POST serviceaccounts/NAME/token: a token for an account. Source: pkg/registry/core/serviceaccount/storage/token.go. */
+/**
+ * POST serviceaccounts/NAME/token: a token for an account. Source: pkg/registry/core/serviceaccount/storage/token.go.
+ */
 import { tokenRequest } from "../../../api/kinds/authentication/tokenrequest/index.js";
-import { quote, invalid as wrong } from "../../../api/machinery/field.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { BoundObjectReference, TokenRequestSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
+import { quote, invalid as wrong } from "../../../api/machinery/field.js";
 import { type BoundObjects, getPodNode } from "../../auth/serviceaccounts/claims.js";
 import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
 import { badRequest, conflict, invalid, notFound } from "../../errors.js";
-import { NODES, lookupObject } from "../admission/lookup.js";
+import { lookupObject, NODES } from "../admission/lookup.js";
 import type { AdmissionAttributes } from "../admission/types.js";
 import { decideWithoutWrite } from "../deciding.js";
 import { trackUpdate } from "../managed-fields.js";
-import { ensureNamespace, dedupOwnerReferences, setTypeMeta } from "../metadata.js";
-import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
-import type { VerbResponse, DecisionServices, RequestContext, RequestTarget } from "../types.js";
+import { dedupOwnerReferences, ensureNamespace, setTypeMeta } from "../metadata.js";
+import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
+import type { DecisionServices, RequestContext, RequestTarget, VerbResponse } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 const SUBJECT = { group: tokenRequest.group, kind: tokenRequest.kind };
 
 export const serviceAccounts = (tokens: TokenIssuer): ResourceHook => ({
-  connect: { token: (body, target, ctx, services) => decideWithoutWrite(services, (deciding) => createToken(copyToEdit(body), target, ctx, deciding, tokens)) },
+  connect: {
+    token: (body, target, ctx, services) =>
+      decideWithoutWrite(services, (deciding) => createToken(copyToEdit(body), target, ctx, deciding, tokens)),
+  },
 });
 
-function createToken(given: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices, tokens: TokenIssuer): VerbResponse {
+function createToken(
+  given: KubeObject,
+  target: RequestTarget,
+  ctx: RequestContext,
+  services: DecisionServices,
+  tokens: TokenIssuer,
+): VerbResponse {
   const { namespace, name } = target;
   setTypeMeta(given, tokenRequest);
   ensureNamespace(given, tokenRequest, namespace);
@@ -29,14 +40,25 @@ function createToken(given: KubeObject, target: RequestTarget, ctx: RequestConte
   dedupOwnerReferences(given, ctx, false);
   const request = trackUpdate(services, ctx, { kind: tokenRequest, subresource: target.subresource }, undefined, given);
   const { kind, subresource } = target;
-  const attributes: AdmissionAttributes = { operation: "CREATE", kind, subresource, type: tokenRequest, namespace, name, object: request, old: undefined };
+  const attributes: AdmissionAttributes = {
+    operation: "CREATE",
+    kind,
+    subresource,
+    type: tokenRequest,
+    namespace,
+    name,
+    object: request,
+    old: undefined,
+  };
   services.admission.admit(attributes, ctx, services);
   dedupOwnerReferences(request, ctx, true);
 
   const { metadata } = request;
   const spec = request.spec as TokenRequestSpec;
   if (metadata.name && metadata.name !== name)
-    throw invalid(SUBJECT, name, [wrong("metadata.name", metadata.name, "must match the service account name if specified")]);
+    throw invalid(SUBJECT, name, [
+      wrong("metadata.name", metadata.name, "must match the service account name if specified"),
+    ]);
   const account = find(services, "serviceaccounts", namespace, name);
   const { uid } = account.metadata;
   if (metadata.uid && metadata.uid !== uid)
@@ -69,7 +91,11 @@ function find(services: DecisionServices, resource: string, namespace: string, n
 }
 
 /** The object that a token is to die with. */
-function resolveBoundObject({ apiVersion = "", kind = "", name = "", uid }: BoundObjectReference, target: RequestTarget, services: DecisionServices): BoundObjects {
+function resolveBoundObject(
+  { apiVersion = "", kind = "", name = "", uid }: BoundObjectReference,
+  target: RequestTarget,
+  services: DecisionServices,
+): BoundObjects {
   const [version = "", group = "", ...more] = apiVersion.split("/").reverse();
   if (more.length > 0) return resolveBoundObject({ kind, name, uid }, target, services);
   const bound = group === "" ? getBoundObject(kind, name, target, services) : undefined;
@@ -85,12 +111,19 @@ function resolveBoundObject({ apiVersion = "", kind = "", name = "", uid }: Boun
   return bound;
 }
 
-function getBoundObject(kind: string, name: string, { namespace, name: account }: RequestTarget, services: DecisionServices): BoundObjects | undefined {
+function getBoundObject(
+  kind: string,
+  name: string,
+  { namespace, name: account }: RequestTarget,
+  services: DecisionServices,
+): BoundObjects | undefined {
   if (kind === "Secret") return { secret: find(services, "secrets", namespace, name) };
   if (kind === "Node") return { node: find(services, "nodes", "", name) };
   if (kind !== "Pod") return undefined;
   const pod = find(services, "pods", namespace, name);
   if (pod.spec.serviceAccountName !== account)
-    throw badRequest(`cannot bind token for serviceaccount ${quote(account)} to pod running with different serviceaccount name.`);
+    throw badRequest(
+      `cannot bind token for serviceaccount ${quote(account)} to pod running with different serviceaccount name.`,
+    );
   return { pod, node: getPodNode(pod, (node) => lookupObject(services, NODES, node)) };
 }

@@ -1,10 +1,20 @@
-/** A Service and the IPAddress of its cluster IP are in one commit: a crash cannot leave one without the other, and two Services never get one address. */
-import { initIPFamilies, needsHealthCheckNodePort, needsNodePort, normalizeClusterIPs, patchAllocatedValues } from "../../../api/kinds/core/service/index.js";
-import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
+/**
+ * A Service and the IPAddress of its cluster IP are in one commit: a crash cannot leave one without the other, and two
+ * Services never get one address.
+ */
+import {
+  initIPFamilies,
+  needsHealthCheckNodePort,
+  needsNodePort,
+  normalizeClusterIPs,
+  patchAllocatedValues,
+} from "../../../api/kinds/core/service/index.js";
+import type { PartialServiceSpec } from "../../../api/kinds/core/service/types.js";
 import { apiVersionOf, type Kind, storageKey, storagePrefix } from "../../../api/kinds/kind.js";
 import { addressName, addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
 import type { KubeObject, ManagedFieldsEntry } from "../../../api/kinds/object.js";
 import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
 import { bareError, internalError, invalid } from "../../errors.js";
 import { lookupObjects, SERVICE_CIDRS, SERVICES } from "../admission/lookup.js";
 import { commitInTransaction } from "../commit.js";
@@ -13,9 +23,18 @@ import { trackUpdate } from "../managed-fields.js";
 import { timestamp } from "../objects.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { PortOperation, type PortRange } from "./node-ports.js";
-import { type AddressRange, ALLOCATED, addressNumber, addressRanges, pickFreeAddress, MISMATCHED, NOT_READY, notInRange, rangeContains } from "./service-ips.js";
+import {
+  type AddressRange,
+  ALLOCATED,
+  addressNumber,
+  addressRanges,
+  MISMATCHED,
+  NOT_READY,
+  notInRange,
+  pickFreeAddress,
+  rangeContains,
+} from "./service-ips.js";
 import type { ResourceHook } from "./types.js";
-import type { PartialServiceSpec } from "../../../api/kinds/core/service/types.js";
 
 /** What a cluster hands out to its Services. */
 export interface ServiceRanges {
@@ -30,8 +49,9 @@ const DEFAULT_SERVICE_CIDR = "kubernetes";
 const SUBJECT = { group: "", kind: "Service" };
 
 /**
- * Cluster IPs, node ports and IP families. An address is taken when it has an IPAddress object, which is written in the commit of its Service: neither is
- * ever there without the other. Which ports are taken is read off the Services. Single-stack IPv4.
+ * Cluster IPs, node ports and IP families. An address is taken when it has an IPAddress object, which is written in the
+ * commit of its Service: neither is ever there without the other. Which ports are taken is read off the Services.
+ * Single-stack IPv4.
  * Source: pkg/registry/core/service/storage (alloc.go, storage.go).
  */
 export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHook {
@@ -74,16 +94,19 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
 }
 
 /**
- * A Service that became an external name keeps its internalTrafficPolicy in upstream's storage, though reads leave it out: until the next PUT, which thereby
- * takes it away from who owned it. Source: storage.defaultOnReadInternalTrafficPolicy.
+ * A Service that became an external name keeps its internalTrafficPolicy in upstream's storage, though reads leave it
+ * out: until the next PUT, which thereby takes it away from who owned it. Source:
+ * storage.defaultOnReadInternalTrafficPolicy.
  */
 function withTrafficPolicy(current: KubeObject): KubeObject {
   const { spec, metadata } = current;
-  if (spec?.type !== "ExternalName" || !metadata.managedFields?.some(({ fieldsV1 }) => ownsTrafficPolicy(fieldsV1))) return current;
+  if (spec?.type !== "ExternalName" || !metadata.managedFields?.some(({ fieldsV1 }) => ownsTrafficPolicy(fieldsV1)))
+    return current;
   return { ...current, spec: { ...spec, internalTrafficPolicy: "Cluster" } };
 }
 
-const ownsTrafficPolicy = (fields: ManagedFieldsEntry["fieldsV1"]): boolean => Object.hasOwn((fields?.["f:spec"] ?? {}) as object, "f:internalTrafficPolicy");
+const ownsTrafficPolicy = (fields: ManagedFieldsEntry["fieldsV1"]): boolean =>
+  Object.hasOwn((fields?.["f:spec"] ?? {}) as object, "f:internalTrafficPolicy");
 
 /** The addresses a Service holds; none for headless and external ones. */
 export function getClusterIPs(service: KubeObject | undefined): readonly string[] {
@@ -93,7 +116,11 @@ export function getClusterIPs(service: KubeObject | undefined): readonly string[
 }
 
 /** The API server's own client, which writes the IPAddress. */
-const LOOPBACK = { user: { name: "system:apiserver", groups: ["system:masters"] }, userAgent: "kube-apiserver", fieldManager: "kube-apiserver" };
+const LOOPBACK = {
+  user: { name: "system:apiserver", groups: ["system:masters"] },
+  userAgent: "kube-apiserver",
+  fieldManager: "kube-apiserver",
+};
 
 type IpAddressWriter = (kind: Kind, address: string, service: KubeObject, services: DecisionServices) => void;
 
@@ -108,7 +135,8 @@ function createIpAddressWriter(): IpAddressWriter {
       const time = timestamp(services.now());
       if (!owned) {
         const [{ time: _, ...entry } = {}] =
-          trackUpdate(services, ctx, { kind, subresource: "" }, undefined, { metadata: { ...metadata }, spec }).metadata.managedFields ?? [];
+          trackUpdate(services, ctx, { kind, subresource: "" }, undefined, { metadata: { ...metadata }, spec }).metadata
+            .managedFields ?? [];
         owned = entry;
       }
       const { name, labels } = metadata;
@@ -132,11 +160,15 @@ function release(kind: Kind, address: string, services: DecisionServices): void 
     if (!current) return { action: "none", object: { metadata: {} } };
     if (!current.metadata.finalizers?.length) return { action: "delete", object: current };
     const deletionTimestamp = current.metadata.deletionTimestamp ?? timestamp(services.now());
-    return { action: "put", object: { ...current, metadata: { ...current.metadata, deletionTimestamp, deletionGracePeriodSeconds: 0 } } };
+    return {
+      action: "put",
+      object: { ...current, metadata: { ...current.metadata, deletionTimestamp, deletionGracePeriodSeconds: 0 } },
+    };
   });
 }
 
-const nodePortsOf = (spec: PartialServiceSpec): number[] => (spec.ports ?? []).flatMap((p) => (p.nodePort ? [p.nodePort] : []));
+const nodePortsOf = (spec: PartialServiceSpec): number[] =>
+  (spec.ports ?? []).flatMap((p) => (p.nodePort ? [p.nodePort] : []));
 const hasNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || spec.type === "LoadBalancer";
 
 class ServiceAllocation {
@@ -182,14 +214,19 @@ class ServiceAllocation {
     const wanted = spec.clusterIPs?.[0] ?? "";
     if (wanted) {
       const why = this.ctx.dryRun ? validateDryRunAddress(wanted, ranges) : this.fault(wanted, ranges);
-      if (why !== undefined) throw this.refuse("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
+      if (why !== undefined)
+        throw this.refuse("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
       spec.clusterIP = wanted;
       return;
     }
-    const address = this.ctx.dryRun ? this.pretended(ranges) : pickFreeAddress(ranges, this.takenness(), () => this.services.random());
-    if (address === undefined) throw internalError(`failed to allocate a serviceIP for Service ${quote(this.name)}: range is full`);
+    const address = this.ctx.dryRun
+      ? this.pretended(ranges)
+      : pickFreeAddress(ranges, this.takenness(), () => this.services.random());
+    if (address === undefined)
+      throw internalError(`failed to allocate a serviceIP for Service ${quote(this.name)}: range is full`);
     const why = this.ctx.dryRun ? undefined : this.unfit(address);
-    if (why !== undefined) throw this.refuse("spec.clusterIPs", spec.clusterIPs ?? [""], `failed to allocate IP: ${why}`);
+    if (why !== undefined)
+      throw this.refuse("spec.clusterIPs", spec.clusterIPs ?? [""], `failed to allocate IP: ${why}`);
     spec.clusterIP = address;
     spec.clusterIPs = [address];
   }
@@ -211,14 +248,18 @@ class ServiceAllocation {
   /** A dry run takes no address: it shows the network's own. */
   private pretended(ranges: readonly AddressRange[]): string {
     const range = ranges[0];
-    if (!range?.ready) throw this.refuse("spec.clusterIPs", this.spec.clusterIPs ?? [""], `failed to allocate IP: ${NOT_READY}`);
+    if (!range?.ready)
+      throw this.refuse("spec.clusterIPs", this.spec.clusterIPs ?? [""], `failed to allocate IP: ${NOT_READY}`);
     return range.cidr.slice(0, range.cidr.indexOf("/"));
   }
 
   private ports(): PortOperation {
     this.operation ??= new PortOperation(
       this.ranges.nodePorts,
-      lookupObjects(this.services, SERVICES).flatMap(({ spec = {} }) => [...nodePortsOf(spec), ...(spec.healthCheckNodePort ? [spec.healthCheckNodePort] : [])]),
+      lookupObjects(this.services, SERVICES).flatMap(({ spec = {} }) => [
+        ...nodePortsOf(spec),
+        ...(spec.healthCheckNodePort ? [spec.healthCheckNodePort] : []),
+      ]),
       () => this.services.random(),
       this.ctx.dryRun,
     );

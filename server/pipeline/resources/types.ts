@@ -1,9 +1,16 @@
-import type { FieldError } from "../../../api/machinery/field.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import type { FieldError } from "../../../api/machinery/field.js";
 import type { DeleteParameters } from "../delete.js";
 import type { Selection } from "../selection.js";
-import type { VerbResponse, DecisionServices, ReadServices, RequestContext, Services, RequestTarget } from "../types.js";
+import type {
+  DecisionServices,
+  ReadServices,
+  RequestContext,
+  RequestTarget,
+  Services,
+  VerbResponse,
+} from "../types.js";
 
 /** The selection of a read of a computed kind. */
 export interface ComputedQuery {
@@ -16,36 +23,66 @@ export interface ComputedQuery {
 }
 
 /**
- * Special behaviour of some resources, whose registries upstream do more than the generic store (pkg/registry/core/<resource>/storage): a Service allocates
- * addresses, a Namespace is deleted in two steps. Hooks with `DecisionServices` are part of the decision, between admission and the strategy: synchronous, with the
- * latest state. They throw ApiErrors.
+ * Special behaviour of some resources, whose registries upstream do more than the generic store
+ * (pkg/registry/core/<resource>/storage): a Service allocates addresses, a Namespace is deleted in two steps. Hooks
+ * with `DecisionServices` are part of the decision, between admission and the strategy: synchronous, with the latest
+ * state. They throw ApiErrors.
  */
 export interface ResourceHook {
   /** Further authorization of a create, because roles and bindings grant rights. Runs before a name is generated. */
   authorizeCreate?(object: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
   /** The same for an update; `old` is shared. */
-  authorizeUpdate?(object: KubeObject, old: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
-  /** For kinds that are not stored (with the verb create only): the answer to a POST. The object is defaulted and admitted, and may be edited. */
+  authorizeUpdate?(
+    object: KubeObject,
+    old: KubeObject,
+    target: RequestTarget,
+    ctx: RequestContext,
+    services: DecisionServices,
+  ): void;
+  /**
+   * For kinds that are not stored (with the verb create only): the answer to a POST. The object is defaulted and
+   * admitted, and may be edited.
+   */
   answer?(object: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices): KubeObject;
   /** The current objects of a computed kind: all, or only the selected ones. */
   computed?(query: ComputedQuery): readonly KubeObject[];
-  /** For a POST on a kind that is not stored: acts and returns the answer. `object` is decoded and has its namespace. */
+  /**
+   * For a POST on a kind that is not stored: acts and returns the answer. `object` is decoded and has its namespace.
+   */
   create?(object: KubeObject, target: RequestTarget, ctx: RequestContext, services: Services): Promise<VerbResponse>;
   /** Runs before a deletion by name (not for collections), and may refuse it, whether or not the object exists. */
   beforeDelete?(target: RequestTarget): void;
-  /** The stored object for a change, where upstream's storage contains fields that reads do not show. Returns a new object, or `current` itself. */
+  /**
+   * The stored object for a change, where upstream's storage contains fields that reads do not show. Returns a new
+   * object, or `current` itself.
+   */
   restoreHiddenFields?(current: KubeObject): KubeObject;
   /** Runs before a new object is prepared and validated. May edit it. */
   beginCreate?(object: KubeObject, ctx: RequestContext, services: DecisionServices): void;
   /** Runs before a changed object is prepared and validated; `subresource` is "" for the object itself. May edit it. */
-  beginUpdate?(object: KubeObject, old: KubeObject, subresource: string, ctx: RequestContext, services: DecisionServices): void;
+  beginUpdate?(
+    object: KubeObject,
+    old: KubeObject,
+    subresource: string,
+    ctx: RequestContext,
+    services: DecisionServices,
+  ): void;
   /** Further findings of the strategy's validation, which come first; `old` is set on updates. */
-  validate?(object: KubeObject, old: KubeObject | undefined, target: RequestTarget, ctx: RequestContext, services: DecisionServices): FieldError[];
-  /** Further writes in the same commit, before the object's own. `now` is absent on deletions. Not called for dry runs and unchanged objects. */
+  validate?(
+    object: KubeObject,
+    old: KubeObject | undefined,
+    target: RequestTarget,
+    ctx: RequestContext,
+    services: DecisionServices,
+  ): FieldError[];
+  /**
+   * Further writes in the same commit, before the object's own. `now` is absent on deletions. Not called for dry runs
+   * and unchanged objects.
+   */
   writeRelated?(old: KubeObject | undefined, now: KubeObject | undefined, services: DecisionServices): void;
   /**
-   * Replaces the generic deletion: returns the object to store instead (the current object to leave it unchanged), or undefined for the generic deletion.
-   * `options`: as admission plugins get them.
+   * Replaces the generic deletion: returns the object to store instead (the current object to leave it unchanged), or
+   * undefined for the generic deletion. `options`: as admission plugins get them.
    */
   beginDelete?(
     current: KubeObject,
@@ -53,19 +90,33 @@ export interface ResourceHook {
     ctx: RequestContext,
     services: DecisionServices,
   ): { readonly put: KubeObject; readonly options?: DeleteParameters } | undefined;
-  /** Runs after an object was removed (not for dry runs). The client does not get its errors, because the object is already gone. */
+  /**
+   * Runs after an object was removed (not for dry runs). The client does not get its errors, because the object is
+   * already gone.
+   */
   afterDelete?(object: KubeObject, ctx: RequestContext, services: Services): Promise<void>;
-  /** Whether an object that is being deleted, without finalizers, may be removed (for namespaces spec.finalizers must be empty too). */
+  /**
+   * Whether an object that is being deleted, without finalizers, may be removed (for namespaces spec.finalizers must be
+   * empty too).
+   */
   canDelete?(object: KubeObject): boolean;
   /** The functions for a POST to subresources that are not views, by name. */
-  readonly connect?: Readonly<Record<string, (body: KubeObject, target: RequestTarget, ctx: RequestContext, services: Services) => Promise<VerbResponse>>>;
+  readonly connect?: Readonly<
+    Record<
+      string,
+      (body: KubeObject, target: RequestTarget, ctx: RequestContext, services: Services) => Promise<VerbResponse>
+    >
+  >;
 }
 
 /** The hooks' keys for each kind, cached because each write needs them several times. */
 const hookKeys = new WeakMap<object, string>();
 
 /** The hook of a kind's resource, if it has one. */
-export function getResourceHook({ resources }: ReadServices, kind: Pick<Kind, "group" | "resource">): ResourceHook | undefined {
+export function getResourceHook(
+  { resources }: ReadServices,
+  kind: Pick<Kind, "group" | "resource">,
+): ResourceHook | undefined {
   let place = hookKeys.get(kind);
   if (place === undefined) {
     place = `${kind.group}/${kind.resource}`;

@@ -1,12 +1,22 @@
 /**
- * The server's side of a SPDY/3.1 connection, as in moby/spdystream: there is no flow control by windows; a client that sends too much is not read for a while.
+ * The server's side of a SPDY/3.1 connection, as in moby/spdystream: there is no flow control by windows; a client that
+ * sends too much is not read for a while.
  */
 import type { Duplex } from "node:stream";
-import type { WireClock } from "../call.js";
 import { Backpressure } from "../backpressure.js";
-import { dataFrame, type SpdyFrame, FrameReader, goAwayFrame, pingFrame, RESET, replyFrame, resetFrame } from "./frames.js";
-import { type SpdyHeaders, HeaderWriter, SpdyError } from "./headers.js";
-import { type SpdyTransport, SpdyStream } from "./stream.js";
+import type { WireClock } from "../call.js";
+import {
+  dataFrame,
+  FrameReader,
+  goAwayFrame,
+  pingFrame,
+  RESET,
+  replyFrame,
+  resetFrame,
+  type SpdyFrame,
+} from "./frames.js";
+import { HeaderWriter, SpdyError, type SpdyHeaders } from "./headers.js";
+import { SpdyStream, type SpdyTransport } from "./stream.js";
 
 export interface SpdyHandler {
   /** Whether a stream with these headers is valid; an invalid one is reset. */
@@ -34,7 +44,10 @@ export class SpdyConnection implements SpdyTransport {
     private readonly handler: SpdyHandler,
     private readonly clock: WireClock,
   ) {
-    this.valve = new Backpressure({ pause: () => wire.pause(), resume: () => wire.resume(), ping: () => this.answer(pingFrame(2)) }, clock);
+    this.valve = new Backpressure(
+      { pause: () => wire.pause(), resume: () => wire.resume(), ping: () => this.answer(pingFrame(2)) },
+      clock,
+    );
     const reader = new FrameReader({
       control: (frame) => this.control(frame),
       data: (id, bytes, isLast) => this.streams.get(id)?.receive(bytes, isLast),

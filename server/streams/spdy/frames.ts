@@ -1,5 +1,5 @@
 /** Encodes and decodes frames of SPDY/3.1. Source: moby/spdystream, which Kubernetes uses. */
-import { HeaderReader, type SpdyHeaders, type HeaderWriter, SpdyError } from "./headers.js";
+import { HeaderReader, type HeaderWriter, SpdyError, type SpdyHeaders } from "./headers.js";
 
 export type SpdyFrame =
   | { readonly type: "stream"; readonly id: number; readonly headers: SpdyHeaders; readonly isLast: boolean }

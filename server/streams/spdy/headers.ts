@@ -1,6 +1,6 @@
 /** Headers of SPDY frames. All headers in one direction are one zlib stream, which is flushed after each frame. */
 import { constants, inflateRawSync } from "node:zlib";
-import { encodeWithLength, DICTIONARY, DICTIONARY_ID } from "./dictionary.js";
+import { DICTIONARY, DICTIONARY_ID, encodeWithLength } from "./dictionary.js";
 
 /** A frame that violates the protocol, which ends the connection. */
 export class SpdyError extends Error {}
@@ -14,8 +14,8 @@ const MOST_HEADERS = 100;
 const WINDOW = 32 * 1024;
 
 /**
- * Reads the headers of one frame after the other. After a flush a block ends at a byte boundary, and the next one needs only the text before it. So each is
- * decompressed synchronously on its own, with that text as its dictionary.
+ * Reads the headers of one frame after the other. After a flush a block ends at a byte boundary, and the next one needs
+ * only the text before it. So each is decompressed synchronously on its own, with that text as its dictionary.
  */
 export class HeaderReader {
   private window: Buffer | undefined;
@@ -38,7 +38,8 @@ export class HeaderReader {
 
   /** Reads the header of the whole stream. Source: RFC 1950. */
   private begin(block: Buffer): Buffer {
-    if (block.length < 6 || (block[0] & 15) !== 8 || block.readUInt16BE(0) % 31 !== 0) throw new SpdyError("headers: no zlib stream");
+    if (block.length < 6 || (block[0] & 15) !== 8 || block.readUInt16BE(0) % 31 !== 0)
+      throw new SpdyError("headers: no zlib stream");
     const hasDictionary = (block[1] & 32) !== 0;
     if (hasDictionary && block.readUInt32BE(2) !== DICTIONARY_ID) throw new SpdyError("headers: unknown dictionary");
     this.window = hasDictionary ? DICTIONARY : Buffer.alloc(0);
@@ -71,7 +72,10 @@ function parse(text: Buffer): SpdyHeaders {
   return headers;
 }
 
-/** An empty block, which zlib writes at each flush. Without it, Go's reader waits for the next block and then fails permanently. */
+/**
+ * An empty block, which zlib writes at each flush. Without it, Go's reader waits for the next block and then fails
+ * permanently.
+ */
 const FLUSH = Buffer.of(0, 0, 0, 0xff, 0xff);
 
 /** Writes blocks that every zlib reader accepts, without compression, because they are short. */
@@ -81,7 +85,10 @@ export class HeaderWriter {
   write(headers: SpdyHeaders): Buffer {
     const count = Buffer.alloc(4);
     count.writeUInt32BE(headers.size);
-    const text = Buffer.concat([count, ...[...headers].flatMap(([name, value]) => [encodeWithLength(name), encodeWithLength(value)])]);
+    const text = Buffer.concat([
+      count,
+      ...[...headers].flatMap(([name, value]) => [encodeWithLength(name), encodeWithLength(value)]),
+    ]);
     // a stored block of deflate
     const block = Buffer.alloc(5);
     block.writeUInt16LE(text.length, 1);

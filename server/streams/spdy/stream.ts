@@ -43,7 +43,8 @@ export class SpdyStream extends Duplex {
 
   override _write(bytes: Buffer, _encoding: string, done: (error?: Error | null) => void): void {
     const rest = bytes.subarray(FRAME_BYTES);
-    const next = rest.length > 0 ? (error?: Error | null) => (error ? done(error) : this._write(rest, _encoding, done)) : done;
+    const next =
+      rest.length > 0 ? (error?: Error | null) => (error ? done(error) : this._write(rest, _encoding, done)) : done;
     this.carrier.send(this.id, bytes.subarray(0, FRAME_BYTES), false, next);
   }
 

@@ -15,7 +15,8 @@ type NegotiatedSpdyProtocol = { readonly protocol: string } | { readonly code: 4
 function negotiateSpdyProtocol(headers: IncomingHttpHeaders, ours: readonly string[]): NegotiatedSpdyProtocol {
   const bad = (why: string): NegotiatedSpdyProtocol => ({ code: 400, text: `unable to upgrade: ${why}` });
   const named = headers[VERSIONS.toLowerCase()];
-  if (named === undefined) return bad(`header ${VERSIONS} does not exist in request with ${Object.keys(headers).length} headers`);
+  if (named === undefined)
+    return bad(`header ${VERSIONS} does not exist in request with ${Object.keys(headers).length} headers`);
   const theirs = String(named)
     .split(",")
     .map((name) => name.trim())
@@ -47,6 +48,8 @@ export function openSpdy(
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
   if (head.length > 0) socket.unshift(head);
-  socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n${VERSIONS}: ${agreed.protocol}\r\n\r\n`);
+  socket.write(
+    `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n${VERSIONS}: ${agreed.protocol}\r\n\r\n`,
+  );
   return { wire: socket, protocol: agreed.protocol };
 }

@@ -1,6 +1,6 @@
 /**
- * The file format of bbolt, which etcd uses for its data and snapshots: a list of pages, some of which form trees of keys and values. Source: go.etcd.io/bbolt
- * internal/common/page.go, meta.go, bucket.go.
+ * The file format of bbolt, which etcd uses for its data and snapshots: a list of pages, some of which form trees of
+ * keys and values. Source: go.etcd.io/bbolt internal/common/page.go, meta.go, bucket.go.
  */
 export const PAGE_SIZE = 4096;
 export const MAGIC = 0xed0cdaed;
@@ -9,7 +9,10 @@ export const VERSION = 2;
 /** The types of pages. */
 export const FLAG = { branch: 0x01, leaf: 0x02, meta: 0x04, freelist: 0x10 } as const;
 
-/** Sizes in bytes: a page header, an element of a branch or leaf, the header of a bucket, and a meta page without its header and checksum. */
+/**
+ * Sizes in bytes: a page header, an element of a branch or leaf, the header of a bucket, and a meta page without its
+ * header and checksum.
+ */
 export const SIZE = { header: 16, element: 16, bucket: 16, meta: 56 } as const;
 
 /** Marks an element of a leaf that is a bucket. */

@@ -10,7 +10,11 @@ function readMeta(file: Buffer): { readonly pageSize: number; readonly root: num
     const meta = file.subarray(at + SIZE.header);
     if (meta.readUInt32LE(0) !== MAGIC || meta.readUInt32LE(4) !== VERSION) continue;
     if (meta.readBigUInt64LE(SIZE.meta) !== checksum(meta.subarray(0, SIZE.meta))) continue;
-    metas.push({ pageSize: meta.readUInt32LE(8), root: Number(meta.readBigUInt64LE(16)), transaction: meta.readBigUInt64LE(48) });
+    metas.push({
+      pageSize: meta.readUInt32LE(8),
+      root: Number(meta.readBigUInt64LE(16)),
+      transaction: meta.readBigUInt64LE(48),
+    });
   }
   if (metas.length === 0) throw invalidDatabase("it has no valid first page");
   return metas.reduce((a, b) => (b.transaction > a.transaction ? b : a));
@@ -48,7 +52,11 @@ export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
         const middle = from + page.readUInt32LE(at + 8);
         const end = middle + page.readUInt32LE(at + 12);
         if (end > page.length) throw invalidDatabase("a page is damaged");
-        yield { key: page.subarray(from, middle), value: page.subarray(middle, end), isBucket: (page.readUInt32LE(at) & IS_BUCKET) !== 0 };
+        yield {
+          key: page.subarray(from, middle),
+          value: page.subarray(middle, end),
+          isBucket: (page.readUInt32LE(at) & IS_BUCKET) !== 0,
+        };
       } else throw invalidDatabase("a page is damaged");
     }
   }

@@ -68,7 +68,10 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
   return pages.add(elements[0]?.page === undefined ? FLAG.leaf : FLAG.branch, elements.length, body, size);
 }
 
-/** Writes the elements into as many pages as needed, and branches above them until there is one root. Returns its number. */
+/**
+ * Writes the elements into as many pages as needed, and branches above them until there is one root. Returns its
+ * number.
+ */
 function writeTree(pages: PageWriter, elements: Iterable<PageElement>, isBuckets = false): number {
   const above: PageElement[] = [];
   let page: PageElement[] = [];

@@ -9,15 +9,22 @@ const compile = (expression: string): string => {
 };
 
 /** What may start an expression, as syntax errors list it. */
-const EXPRESSION = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
+const EXPRESSION =
+  "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 
 /** Expressions and what cel-go 0.26 says about them in the environment of admission policies. */
 const SYNTAX: [string, string][] = [
   ["", `ERROR: <input>:1:0: Syntax error: mismatched input '<EOF>' expecting ${EXPRESSION}`],
-  ["object.x ==", `ERROR: <input>:1:12: Syntax error: mismatched input '<EOF>' expecting ${EXPRESSION}\n | object.x ==\n | ...........^`],
+  [
+    "object.x ==",
+    `ERROR: <input>:1:12: Syntax error: mismatched input '<EOF>' expecting ${EXPRESSION}\n | object.x ==\n | ...........^`,
+  ],
   ["1 1", "ERROR: <input>:1:3: Syntax error: extraneous input '1' expecting <EOF>\n | 1 1\n | ..^"],
   ["(1", "ERROR: <input>:1:3: Syntax error: missing ')' at '<EOF>'\n | (1\n | ..^"],
-  ["this is not valid", "ERROR: <input>:1:6: Syntax error: mismatched input 'is' expecting <EOF>\n | this is not valid\n | .....^"],
+  [
+    "this is not valid",
+    "ERROR: <input>:1:6: Syntax error: mismatched input 'is' expecting <EOF>\n | this is not valid\n | .....^",
+  ],
   ["a.", "ERROR: <input>:1:3: Syntax error: no viable alternative at input '.'\n | a.\n | ..^"],
   ["1 + + 2", `ERROR: <input>:1:5: Syntax error: extraneous input '+' expecting ${EXPRESSION}\n | 1 + + 2\n | ....^`],
   ["&& 1", `ERROR: <input>:1:1: Syntax error: extraneous input '&&' expecting ${EXPRESSION}\n | && 1\n | ^`],
@@ -59,7 +66,10 @@ const MACROS: [string, string][] = [
   ["[1].all(1, true)", "ERROR: <input>:1:9: argument must be a simple name\n | [1].all(1, true)\n | ........^"],
   ["[1].map(a.b, 1)", "ERROR: <input>:1:10: argument is not an identifier\n | [1].map(a.b, 1)\n | .........^"],
   ["[1].all(a, a, true)", "ERROR: <input>:1:12: duplicate variable name: a\n | [1].all(a, a, true)\n | ...........^"],
-  ["[1].exists(__result__, true)", "ERROR: <input>:1:12: iteration variable overwrites accumulator variable\n | [1].exists(__result__, true)\n | ...........^"],
+  [
+    "[1].exists(__result__, true)",
+    "ERROR: <input>:1:12: iteration variable overwrites accumulator variable\n | [1].exists(__result__, true)\n | ...........^",
+  ],
   [
     "optional.of(1).optMap(1, 2)",
     "ERROR: <input>:1:23: optMap() variable name must be a simple identifier\n | optional.of(1).optMap(1, 2)\n | ......................^",
@@ -73,7 +83,10 @@ const TYPES: [string, string][] = [
     "ERROR: <input>:1:27: found no matching overload for '_+_' applied to '(string, int)'\n | request.userInfo.username + 1\n | ..........................^",
   ],
   ["object.a + request.name", "string"],
-  ["1 + 'a'", "ERROR: <input>:1:3: found no matching overload for '_+_' applied to '(int, string)'\n | 1 + 'a'\n | ..^"],
+  [
+    "1 + 'a'",
+    "ERROR: <input>:1:3: found no matching overload for '_+_' applied to '(int, string)'\n | 1 + 'a'\n | ..^",
+  ],
   [
     "true && 'a' || 1",
     "ERROR: <input>:1:9: expected type 'bool' but found 'string'\n | true && 'a' || 1\n | ........^\nERROR: <input>:1:16: expected type 'bool' but found 'int'\n | true && 'a' || 1\n | ...............^",
@@ -91,9 +104,18 @@ const TYPES: [string, string][] = [
     "x.y.z(1)",
     "ERROR: <input>:1:1: undeclared reference to 'x' (in container '')\n | x.y.z(1)\n | ^\nERROR: <input>:1:6: undeclared reference to 'z' (in container '')\n | x.y.z(1)\n | .....^",
   ],
-  ["quantity('1').value", "ERROR: <input>:1:14: unexpected failed resolution of 'kubernetes.Quantity'\n | quantity('1').value\n | .............^"],
-  ["JSONPatch{nope: 1}", "ERROR: <input>:1:15: expected type of field 'nope' is '' but provided type is 'int'\n | JSONPatch{nope: 1}\n | ..............^"],
-  ["JSONPatch{op: 1}", "ERROR: <input>:1:13: expected type of field 'op' is 'string' but provided type is 'int'\n | JSONPatch{op: 1}\n | ............^"],
+  [
+    "quantity('1').value",
+    "ERROR: <input>:1:14: unexpected failed resolution of 'kubernetes.Quantity'\n | quantity('1').value\n | .............^",
+  ],
+  [
+    "JSONPatch{nope: 1}",
+    "ERROR: <input>:1:15: expected type of field 'nope' is '' but provided type is 'int'\n | JSONPatch{nope: 1}\n | ..............^",
+  ],
+  [
+    "JSONPatch{op: 1}",
+    "ERROR: <input>:1:13: expected type of field 'op' is 'string' but provided type is 'int'\n | JSONPatch{op: 1}\n | ............^",
+  ],
   ["Nope{a: 1}", "ERROR: <input>:1:5: undeclared reference to 'Nope' (in container '')\n | Nope{a: 1}\n | ....^"],
   ["[1, 'a']", "ERROR: <input>:1:5: expected type 'int' but found 'string'\n | [1, 'a']\n | ....^"],
   [
@@ -102,19 +124,37 @@ const TYPES: [string, string][] = [
   ],
   ["duration('1')", "ERROR: <input>:1:10: invalid duration argument\n | duration('1')\n | .........^"],
   ["duration(1)", "ERROR: <input>:1:10: invalid duration argument\n | duration(1)\n | .........^"],
-  ["timestamp(999999999999)", "ERROR: <input>:1:11: invalid timestamp argument\n | timestamp(999999999999)\n | ..........^"],
+  [
+    "timestamp(999999999999)",
+    "ERROR: <input>:1:11: invalid timestamp argument\n | timestamp(999999999999)\n | ..........^",
+  ],
   ["timestamp('x')", "ERROR: <input>:1:11: invalid timestamp argument\n | timestamp('x')\n | ..........^"],
   ["'a'.matches('(')", "ERROR: <input>:1:13: invalid matches argument\n | 'a'.matches('(')\n | ............^"],
   [
     "'%d %s'.format(['a'])",
     "ERROR: <input>:1:17: error during formatting: decimal clause can only be used on integers, was given string\n | '%d %s'.format(['a'])\n | ................^",
   ],
-  ["'%d'.format([1, 2])", "ERROR: <input>:1:12: too many arguments supplied to string.format (expected 1, got 2)\n | '%d'.format([1, 2])\n | ...........^"],
+  [
+    "'%d'.format([1, 2])",
+    "ERROR: <input>:1:12: too many arguments supplied to string.format (expected 1, got 2)\n | '%d'.format([1, 2])\n | ...........^",
+  ],
   ["request.object", "ERROR: <input>:1:8: undefined field 'object'\n | request.object\n | .......^"],
-  ["1 ? 2 : 3", "ERROR: <input>:1:3: found no matching overload for '_?_:_' applied to '(int, int, int)'\n | 1 ? 2 : 3\n | ..^"],
-  ["[1].map(x, x + 'a')", "ERROR: <input>:1:14: found no matching overload for '_+_' applied to '(int, string)'\n | [1].map(x, x + 'a')\n | .............^"],
-  ["timestamp == 1", "ERROR: <input>:1:11: found no matching overload for '_==_' applied to '(type(timestamp), int)'\n | timestamp == 1\n | ..........^"],
-  ["[?request.name]", "ERROR: <input>:1:10: expected type 'optional_type(string)' but found 'string'\n | [?request.name]\n | .........^"],
+  [
+    "1 ? 2 : 3",
+    "ERROR: <input>:1:3: found no matching overload for '_?_:_' applied to '(int, int, int)'\n | 1 ? 2 : 3\n | ..^",
+  ],
+  [
+    "[1].map(x, x + 'a')",
+    "ERROR: <input>:1:14: found no matching overload for '_+_' applied to '(int, string)'\n | [1].map(x, x + 'a')\n | .............^",
+  ],
+  [
+    "timestamp == 1",
+    "ERROR: <input>:1:11: found no matching overload for '_==_' applied to '(type(timestamp), int)'\n | timestamp == 1\n | ..........^",
+  ],
+  [
+    "[?request.name]",
+    "ERROR: <input>:1:10: expected type 'optional_type(string)' but found 'string'\n | [?request.name]\n | .........^",
+  ],
   [
     "authorizer.group('').resource('pods').check('get').allowed() == 'yes'",
     "ERROR: <input>:1:62: found no matching overload for '_==_' applied to '(bool, string)'\n | authorizer.group('').resource('pods').check('get').allowed() == 'yes'\n | .............................................................^",
@@ -173,7 +213,9 @@ describe("kinds: CEL expressions compile as cel-go compiles them", () => {
       types: { "x.Device": { driver: "string", caps: "map(string, kubernetes.Quantity)" } },
       bind: true,
     });
-    expect(compileError(small, "cel.bind(c, device.caps, c['a'].isGreaterThan(quantity('1')))", ["bool"])).toBeUndefined();
+    expect(
+      compileError(small, "cel.bind(c, device.caps, c['a'].isGreaterThan(quantity('1')))", ["bool"]),
+    ).toBeUndefined();
     expect(compileError(small, "device.nope", [])).toContain("undefined field 'nope'");
     expect(compileError(small, "object", [])).toContain("undeclared reference to 'object' (in container '')");
     expect(compileError(small, "jsonpatch.escapeKey('a')", [])).toContain("undeclared reference to 'jsonpatch'");
@@ -216,8 +258,23 @@ describe("kinds: CEL expressions compile as cel-go compiles them", () => {
       "0x",
       "1e",
     ];
-    for (let i = 0; i < 2000; i++) compile(Array.from({ length: 1 + random(12) }, () => parts[random(parts.length)]).join(""));
-    for (const unit of ["(", "[", "{a:", "a.", "!", "-", "1+", "f(", "a?b:", "#", "'", "a[", "optional.of(1).optMap(x,"])
+    for (let i = 0; i < 2000; i++)
+      compile(Array.from({ length: 1 + random(12) }, () => parts[random(parts.length)]).join(""));
+    for (const unit of [
+      "(",
+      "[",
+      "{a:",
+      "a.",
+      "!",
+      "-",
+      "1+",
+      "f(",
+      "a?b:",
+      "#",
+      "'",
+      "a[",
+      "optional.of(1).optMap(x,",
+    ])
       expect(compile(unit.repeat(20_000))).toContain("ERROR: <input>:");
     expect(compile(`[0]${".map(x, x)".repeat(200)}`)).toBe("list(int)");
     expect(compile(`optional.of(1)${".optMap(x, x)".repeat(40)}`)).toBe("optional_type(int)");

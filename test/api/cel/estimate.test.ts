@@ -5,7 +5,14 @@ import { CelEnvironment } from "../../../api/cel/index.js";
 const env = new CelEnvironment({
   variables: { self: "Self" },
   types: {
-    Self: { name: "string", text: "string", names: "list(string)", labels: "map(string, string)", n: "int", items: "list(Item)" },
+    Self: {
+      name: "string",
+      text: "string",
+      names: "list(string)",
+      labels: "map(string, string)",
+      n: "int",
+      items: "list(Item)",
+    },
     Item: { name: "string", n: "int" },
   },
 });

@@ -244,7 +244,10 @@ describe("CEL is evaluated", () => {
   );
   it("is ended when it costs more than it may", () => {
     const nested = "object.list.all(a, object.list.all(b, object.list.all(c, object.list.all(d, true))))";
-    expect(evaluate(env, nested, { object }, 100)).toEqual(["! operation cancelled: actual cost limit exceeded", expect.any(Number)]);
+    expect(evaluate(env, nested, { object }, 100)).toEqual([
+      "! operation cancelled: actual cost limit exceeded",
+      expect.any(Number),
+    ]);
     expect(evaluate(env, nested, { object })[0]).toBe("true");
   });
   it("fails over an error that is sorted, as upstream does, even if something would absorb it", () => {
@@ -255,13 +258,22 @@ describe("CEL is evaluated", () => {
   it("does not work for long where upstream takes little for much", () => {
     const numbers = Array.from({ length: 5000 }, (_, i) => i);
     const large = { numbers, map: Object.fromEntries(numbers.map((i) => [`k${i}`, i])), deep: [numbers] };
-    for (const each of ["(object.numbers + object.numbers)[0] == 0", "object.map.exists(k, true)", "object.deep == object.deep"])
-      expect(evaluate(env, `object.numbers.all(x, ${each})`, { object: large }, 100_000)[0]).toMatch(/cost limit exceeded$/);
+    for (const each of [
+      "(object.numbers + object.numbers)[0] == 0",
+      "object.map.exists(k, true)",
+      "object.deep == object.deep",
+    ])
+      expect(evaluate(env, `object.numbers.all(x, ${each})`, { object: large }, 100_000)[0]).toMatch(
+        /cost limit exceeded$/,
+      );
   });
-  it("names a variable that has no value", () => expect(evaluate(env, "object.a == 1")).toEqual(["! no such attribute(s): object", 2]));
+  it("names a variable that has no value", () =>
+    expect(evaluate(env, "object.a == 1")).toEqual(["! no such attribute(s): object", 2]));
   it("ends, however deep an expression is", () => {
     const deep = evaluate(env, `dyn(${"[".repeat(200)}object${"]".repeat(200)}) == 1`, { object });
     expect(deep[0]).toBe("false");
-    expect(evaluate(env, `object.a${" + 1".repeat(3000)}`, { object })[0]).toMatch(/^(3001|! .*expression is too deep)$/);
+    expect(evaluate(env, `object.a${" + 1".repeat(3000)}`, { object })[0]).toMatch(
+      /^(3001|! .*expression is too deep)$/,
+    );
   });
 });

@@ -90,10 +90,19 @@ const ERRORS: readonly (readonly [expression: string, error: string])[] = [
   [`"a".matches(["("].join())`, "error parsing regexp: missing closing ): `(`"],
   [`"a".find(["("].join())`, "Illegal regex: error parsing regexp: missing closing ): `(`"],
   [`url("abc")`, 'URL parse error during conversion from string: parse "abc": invalid URI for request'],
-  [`url("http://h a%20#f")`, 'URL parse error during conversion from string: parse "http://h a%20#f": invalid character " " in host name'],
+  [
+    `url("http://h a%20#f")`,
+    'URL parse error during conversion from string: parse "http://h a%20#f": invalid character " " in host name',
+  ],
   [`semver("v1.alpha", true)`, 'Invalid character(s) found in minor number "0alpha"'],
-  [`ip("1.2.3.256")`, 'IP Address "1.2.3.256" parse error during conversion from string: ParseAddr("1.2.3.256"): IPv4 field has value >255'],
-  [`ip("1:2::3::4")`, 'IP Address "1:2::3::4" parse error during conversion from string: ParseAddr("1:2::3::4"): multiple :: in address (at ":4")'],
+  [
+    `ip("1.2.3.256")`,
+    'IP Address "1.2.3.256" parse error during conversion from string: ParseAddr("1.2.3.256"): IPv4 field has value >255',
+  ],
+  [
+    `ip("1:2::3::4")`,
+    'IP Address "1:2::3::4" parse error during conversion from string: ParseAddr("1:2::3::4"): multiple :: in address (at ":4")',
+  ],
   [
     `cidr("1.2.3.4/33")`,
     'network address parse error during conversion from string: network address parse error during conversion from string: netip.ParsePrefix("1.2.3.4/33"): prefix length out of range',

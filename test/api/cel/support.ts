@@ -4,7 +4,7 @@ import { programOf } from "../../../api/cel/evaluate/program.js";
 import type { CelResult } from "../../../api/cel/evaluate/step.js";
 import { durationText, goNumber } from "../../../api/cel/evaluate/text.js";
 import { timestampText } from "../../../api/cel/evaluate/time.js";
-import { Double, CelDuration, Timestamp, TypeValue, Uint, type CelValue } from "../../../api/cel/evaluate/values.js";
+import { CelDuration, type CelValue, Double, Timestamp, TypeValue, Uint } from "../../../api/cel/evaluate/values.js";
 import type { CelEnvironment } from "../../../api/cel/index.js";
 
 /** A value as short as it can be told from others: `1`, `1u`, `1d`, `"1"`, `b[49]`, `[1]`, `{"a": 1}`. */
@@ -19,7 +19,9 @@ export function show(value: CelValue): string {
   if (value instanceof CelDuration) return durationText(value);
   if (value instanceof TypeValue) return value.name;
   if (value instanceof Optional) return value.content === undefined ? "none" : `optional(${show(value.content)})`;
-  return isMap(value) ? `{${Array.from(mapEntries(value), ([key, each]) => `${show(key)}: ${show(each)}`).join(", ")}}` : String(value);
+  return isMap(value)
+    ? `{${Array.from(mapEntries(value), ([key, each]) => `${show(key)}: ${show(each)}`).join(", ")}}`
+    : String(value);
 }
 
 /** Evaluates an expression: its value, or what is wrong with it after `! `; and what it cost. */

@@ -22,13 +22,24 @@ describe("the catalogue of kinds", () => {
     expect(kinds.find("", "v1", "services")?.kind).toBe("Service");
     expect(kinds.findKind("storage.k8s.io", "v1", "StorageClass")?.resource).toBe("storageclasses");
     expect(kinds.find("", "v1", "leases")).toBeUndefined();
-    expect([kinds.hasGroup("apps"), kinds.hasVersion("apps", "v1"), kinds.hasVersion("apps", "v2")]).toEqual([true, true, false]);
+    expect([kinds.hasGroup("apps"), kinds.hasVersion("apps", "v1"), kinds.hasVersion("apps", "v2")]).toEqual([
+      true,
+      true,
+      false,
+    ]);
     expect(kinds.all).toEqual(KINDS);
   });
 
   it("lists the legacy group first, and versions by stability, then by number", () => {
     expect(new KindCatalogue().groups[0]).toEqual({ name: "", versions: ["v1"] });
-    expect(["v1beta1", "v1", "v2", "v1alpha3", "v2beta2", "odd"].sort(compareVersions)).toEqual(["v2", "v1", "v2beta2", "v1beta1", "v1alpha3", "odd"]);
+    expect(["v1beta1", "v1", "v2", "v1alpha3", "v2beta2", "odd"].sort(compareVersions)).toEqual([
+      "v2",
+      "v1",
+      "v2beta2",
+      "v1beta1",
+      "v1alpha3",
+      "odd",
+    ]);
   });
 
   it("takes kinds in and out, and tells who follows", () => {

@@ -12,10 +12,10 @@ import { resourceQuota } from "../../../api/kinds/core/resourcequota/index.js";
 import { secret } from "../../../api/kinds/core/secret/index.js";
 import { serviceAccount } from "../../../api/kinds/core/serviceaccount/index.js";
 import { endpointSlice } from "../../../api/kinds/discovery/endpointslice/index.js";
-import type { FieldError } from "../../../api/machinery/field.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { storageClass } from "../../../api/kinds/storage/storageclass/index.js";
+import type { FieldError } from "../../../api/machinery/field.js";
 
 const ctx = { now: Date.parse("2024-05-01T00:00:00.250Z"), user: "test" };
 const text = (list: readonly FieldError[]): string[] => list.map((e) => `${e.field}: ${e.message}`);
@@ -43,11 +43,15 @@ const base64 = (s: string): string => Buffer.from(s).toString("base64");
 
 describe("ConfigMap and Secret", () => {
   it("keys, overlaps and size", () => {
-    expect(findings(configMap, { data: { "a/b": "" } })[0]).toContain('data[a/b]: Invalid value: "a/b": a valid config key must consist of');
+    expect(findings(configMap, { data: { "a/b": "" } })[0]).toContain(
+      'data[a/b]: Invalid value: "a/b": a valid config key must consist of',
+    );
     expect(findings(configMap, { data: { k: "1" }, binaryData: { k: "MQ==" } })).toEqual([
       'data[k]: Invalid value: "k": duplicate of key present in binaryData',
     ]);
-    expect(findings(configMap, { data: { k: "x".repeat(1048577) } })).toEqual(["[]: Too long: may not be more than 1048576 bytes"]);
+    expect(findings(configMap, { data: { k: "x".repeat(1048577) } })).toEqual([
+      "[]: Too long: may not be more than 1048576 bytes",
+    ]);
   });
 
   it("immutable means the flag and the data", () => {
@@ -77,7 +81,11 @@ describe("ConfigMap and Secret", () => {
     ["kubernetes.io/tls", { "tls.crt": "" }, ["data[tls.key]: Required value"]],
     ["kubernetes.io/dockerconfigjson", {}, ["data[.dockerconfigjson]: Required value"]],
     ["kubernetes.io/dockercfg", { ".dockercfg": base64('{"a": [1, {}]}') }, []],
-    ["kubernetes.io/service-account-token", {}, ["metadata.annotations[kubernetes.io/service-account.name]: Required value"]],
+    [
+      "kubernetes.io/service-account-token",
+      {},
+      ["metadata.annotations[kubernetes.io/service-account.name]: Required value"],
+    ],
   ])("type %s with %j", (type, data, expected) => {
     expect(findings(secret, { type, data })).toEqual(expected);
   });
@@ -102,13 +110,17 @@ describe("ConfigMap and Secret", () => {
   });
 
   it("the type stays", () => {
-    expect(updated(secret, made(secret, {}), (o) => (o.type = "other"))).toEqual(['type: Invalid value: "other": field is immutable']);
+    expect(updated(secret, made(secret, {}), (o) => (o.type = "other"))).toEqual([
+      'type: Invalid value: "other": field is immutable',
+    ]);
   });
 
   it("warns about a TLS pair that is none", () => {
-    expect(secret.warnings?.(made(secret, { type: "kubernetes.io/tls", data: { "tls.crt": base64("x"), "tls.key": base64("y") } }))).toEqual([
-      "tls: failed to find any PEM data in certificate input",
-    ]);
+    expect(
+      secret.warnings?.(
+        made(secret, { type: "kubernetes.io/tls", data: { "tls.crt": base64("x"), "tls.key": base64("y") } }),
+      ),
+    ).toEqual(["tls: failed to find any PEM data in certificate input"]);
   });
 });
 
@@ -133,32 +145,51 @@ describe("Namespace and ServiceAccount", () => {
   });
 
   it("secret references keep their name only", () => {
-    expect(made(serviceAccount, { secrets: [{ name: "s", namespace: "other", kind: "Secret" }] }).secrets).toEqual([{ name: "s" }]);
+    expect(made(serviceAccount, { secrets: [{ name: "s", namespace: "other", kind: "Secret" }] }).secrets).toEqual([
+      { name: "s" },
+    ]);
   });
 });
 
 describe("volumes", () => {
   const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/x" } };
-  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, storageClassName: "fast" };
+  const claim = {
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+    storageClassName: "fast",
+  };
 
   it("a volume starts Pending at the clock's second", () => {
     const object = made(persistentVolume, { spec, status: { phase: "Bound" } });
     expect(object.status).toEqual({ phase: "Pending", lastPhaseTransitionTime: "2024-05-01T00:00:00Z" });
-    expect(object.spec).toMatchObject({ persistentVolumeReclaimPolicy: "Retain", volumeMode: "Filesystem", hostPath: { path: "/x", type: "" } });
+    expect(object.spec).toMatchObject({
+      persistentVolumeReclaimPolicy: "Retain",
+      volumeMode: "Filesystem",
+      hostPath: { path: "/x", type: "" },
+    });
   });
 
   it.each([
     [{ hostPath: undefined }, ["spec: Required value: must specify a volume type"]],
     [{ nfs: { server: "s", path: "/p" } }, ["spec.nfs: Forbidden: may not specify more than 1 volume type"]],
-    [{ hostPath: undefined, local: { path: "/p" } }, ["spec.nodeAffinity: Required value: Local volume requires node affinity"]],
+    [
+      { hostPath: undefined, local: { path: "/p" } },
+      ["spec.nodeAffinity: Required value: Local volume requires node affinity"],
+    ],
     [{ capacity: { storage: "0" } }, ['spec.capacity[storage]: Invalid value: "0": must be greater than zero']],
     [{ capacity: { cpu: "1" } }, ['spec.capacity: Unsupported value: {"cpu":"1"}: supported values: "storage"']],
-    [{ accessModes: ["ReadWriteOncePod", "ReadOnlyMany"] }, ["spec.accessModes: Forbidden: may not use ReadWriteOncePod with other access modes"]],
+    [
+      { accessModes: ["ReadWriteOncePod", "ReadOnlyMany"] },
+      ["spec.accessModes: Forbidden: may not use ReadWriteOncePod with other access modes"],
+    ],
     [
       { hostPath: { path: "/" }, persistentVolumeReclaimPolicy: "Recycle" },
       ["spec.persistentVolumeReclaimPolicy: Forbidden: may not be 'recycle' for a hostPath mount of '/'"],
     ],
-    [{ volumeAttributesClassName: "gold" }, ["spec.csi: Required value: has to be specified when using volumeAttributesClassName"]],
+    [
+      { volumeAttributesClassName: "gold" },
+      ["spec.csi: Required value: has to be specified when using volumeAttributesClassName"],
+    ],
   ])("a volume with %j", (change, expected) => {
     expect(findings(persistentVolume, { spec: { ...spec, ...change } })).toEqual(expected);
   });
@@ -166,7 +197,9 @@ describe("volumes", () => {
   it("a volume's source is fixed; its diff shows internal names", () => {
     const old = made(persistentVolume, { spec });
     const [message] = updated(persistentVolume, old, (o) => (o.spec.hostPath.path = "/y"));
-    expect(message).toContain("spec.persistentvolumesource: Forbidden: spec.persistentvolumesource is immutable after creation\n@@ ");
+    expect(message).toContain(
+      "spec.persistentvolumesource: Forbidden: spec.persistentvolumesource is immutable after creation\n@@ ",
+    );
     expect(message).toContain('-  "Path": "/x",\n+  "Path": "/y",\n');
   });
 
@@ -198,13 +231,17 @@ describe("volumes", () => {
   it("a bound claim grows, and shrinks no further than its volume", () => {
     const old = made(persistentVolumeClaim, { spec: { ...claim, volumeName: "v" } });
     old.status = { phase: "Bound", capacity: { storage: "1Gi" } };
-    const resize = (storage: string) => updated(persistentVolumeClaim, old, (o) => (o.spec.resources.requests.storage = storage));
+    const resize = (storage: string) =>
+      updated(persistentVolumeClaim, old, (o) => (o.spec.resources.requests.storage = storage));
     expect(resize("2Gi")).toEqual([]);
-    expect(resize("500Mi")).toEqual(["spec.resources.requests.storage: Forbidden: field can not be less than status.capacity"]);
+    expect(resize("500Mi")).toEqual([
+      "spec.resources.requests.storage: Forbidden: field can not be less than status.capacity",
+    ]);
   });
 
   it("data sources of unknown kinds are dropped, known ones are told in both forms", () => {
-    const of = (kind: string) => made(persistentVolumeClaim, { spec: { ...claim, dataSource: { kind, name: "d" } } }).spec;
+    const of = (kind: string) =>
+      made(persistentVolumeClaim, { spec: { ...claim, dataSource: { kind, name: "d" } } }).spec;
     expect(of("Widget").dataSource).toBeUndefined();
     expect(of("PersistentVolumeClaim").dataSourceRef).toEqual({ kind: "PersistentVolumeClaim", name: "d" });
   });
@@ -215,12 +252,16 @@ describe("volumes", () => {
     expect(updated(storageClass, old, (o) => (o.parameters = { y: "1", b: "2" }))).toEqual([
       'parameters: Invalid value: {"b":"2","y":"1"}: field is immutable',
     ]);
-    expect(updated(storageClass, old, (o) => (o.reclaimPolicy = "Retain"))).toEqual(['reclaimPolicy: Invalid value: "Retain": field is immutable']);
+    expect(updated(storageClass, old, (o) => (o.reclaimPolicy = "Retain"))).toEqual([
+      'reclaimPolicy: Invalid value: "Retain": field is immutable',
+    ]);
     expect(findings(storageClass, { provisioner: "" })).toEqual(["provisioner: Required value"]);
   });
 
   it("prints volumes and claims", () => {
-    const volume = made(persistentVolume, { spec: { ...spec, claimRef: { namespace: "n", name: "c" }, accessModes: ["ReadOnlyMany", "ReadWriteOnce"] } });
+    const volume = made(persistentVolume, {
+      spec: { ...spec, claimRef: { namespace: "n", name: "c" }, accessModes: ["ReadOnlyMany", "ReadWriteOnce"] },
+    });
     expect(persistentVolume.printer?.row(volume, ctx).cells).toEqual([
       "x",
       "1Gi",
@@ -236,7 +277,14 @@ describe("volumes", () => {
     ]);
     const lost = made(persistentVolumeClaim, { spec: { ...claim, volumeName: "v" } });
     lost.status = { phase: "Lost" };
-    expect(persistentVolumeClaim.printer?.row(lost, ctx).cells.slice(0, 6)).toEqual(["x", "Lost", "v", "0", "", "fast"]);
+    expect(persistentVolumeClaim.printer?.row(lost, ctx).cells.slice(0, 6)).toEqual([
+      "x",
+      "Lost",
+      "v",
+      "0",
+      "",
+      "fast",
+    ]);
   });
 });
 
@@ -261,9 +309,16 @@ describe("nodes, events, endpoints, leases, limits", () => {
   });
 
   it("prints a node's status and roles", () => {
-    const object = made(node, { spec: { unschedulable: true }, status: { conditions: [{ type: "Ready", status: "False" }] } });
+    const object = made(node, {
+      spec: { unschedulable: true },
+      status: { conditions: [{ type: "Ready", status: "False" }] },
+    });
     object.metadata.labels = { "node-role.kubernetes.io/worker": "", "kubernetes.io/role": "old" };
-    expect(node.printer?.row(object, ctx).cells.slice(0, 3)).toEqual(["x", "NotReady,SchedulingDisabled", "old,worker"]);
+    expect(node.printer?.row(object, ctx).cells.slice(0, 3)).toEqual([
+      "x",
+      "NotReady,SchedulingDisabled",
+      "old,worker",
+    ]);
     expect(node.selectable?.["spec.unschedulable"]?.(made(node, {}))).toBe("false");
   });
 
@@ -271,27 +326,42 @@ describe("nodes, events, endpoints, leases, limits", () => {
     expect(findings(event, { involvedObject: { namespace: "other" } })).toEqual([
       'involvedObject.namespace: Invalid value: "other": does not match event.namespace',
     ]);
-    expect(findings(event, { involvedObject: { namespace: "n" }, eventTime: "2024-01-01T00:00:00.000000Z", reportingComponent: "a/b" })).toEqual([
-      "reportingInstance: Required value",
-      "action: Required value",
-      "reason: Required value",
-    ]);
+    expect(
+      findings(event, {
+        involvedObject: { namespace: "n" },
+        eventTime: "2024-01-01T00:00:00.000000Z",
+        reportingComponent: "a/b",
+      }),
+    ).toEqual(["reportingInstance: Required value", "action: Required value", "reason: Required value"]);
     expect(event.selectable?.source?.({ metadata: {}, reportingComponent: "r" })).toBe("r");
   });
 
   it("endpoint addresses have to make sense", () => {
     const of = (ip: string) => findings(endpoints, { subsets: [{ addresses: [{ ip }], ports: [{ port: 1 }] }] });
     expect(of("10.0.0.1")).toEqual([]);
-    expect(of("::1")).toEqual(['subsets[0].addresses[0].ip: Invalid value: "::1": may not be in the loopback range (127.0.0.0/8, ::1/128)']);
-    expect(findings(endpoints, { subsets: [{}] })).toEqual(["subsets[0]: Required value: must specify `addresses` or `notReadyAddresses`"]);
+    expect(of("::1")).toEqual([
+      'subsets[0].addresses[0].ip: Invalid value: "::1": may not be in the loopback range (127.0.0.0/8, ::1/128)',
+    ]);
+    expect(findings(endpoints, { subsets: [{}] })).toEqual([
+      "subsets[0]: Required value: must specify `addresses` or `notReadyAddresses`",
+    ]);
   });
 
   it("a slice holds one type of address", () => {
-    const of = (addressType: string, address: string) => findings(endpointSlice, { addressType, endpoints: [{ addresses: [address] }] });
-    expect(of("IPv4", "2001:db8::1")).toEqual(['endpoints[0].addresses: Invalid value: "2001:db8::1": must be an IPv4 address']);
-    expect(of("IPv6", "2001:db8:0::1")).toEqual(['endpoints[0].addresses[0]: Invalid value: "2001:db8:0::1": must be in canonical form ("2001:db8::1")']);
+    const of = (addressType: string, address: string) =>
+      findings(endpointSlice, { addressType, endpoints: [{ addresses: [address] }] });
+    expect(of("IPv4", "2001:db8::1")).toEqual([
+      'endpoints[0].addresses: Invalid value: "2001:db8::1": must be an IPv4 address',
+    ]);
+    expect(of("IPv6", "2001:db8:0::1")).toEqual([
+      'endpoints[0].addresses[0]: Invalid value: "2001:db8:0::1": must be in canonical form ("2001:db8::1")',
+    ]);
     expect(of("FQDN", "a.b")).toEqual([]);
-    const slice = made(endpointSlice, { addressType: "IPv4", endpoints: [], ports: [{ port: 80 }, { name: "x", port: 81 }] });
+    const slice = made(endpointSlice, {
+      addressType: "IPv4",
+      endpoints: [],
+      ports: [{ port: 80 }, { name: "x", port: 81 }],
+    });
     expect(slice.ports[0]).toEqual({ name: "", protocol: "TCP", port: 80 });
     expect(endpointSlice.printer?.row(slice, ctx).cells.slice(1, 4)).toEqual(["IPv4", "80,81", "<unset>"]);
   });
@@ -304,11 +374,15 @@ describe("nodes, events, endpoints, leases, limits", () => {
   });
 
   it("container limits default from their bounds", () => {
-    const object = made(limitRange, { spec: { limits: [{ type: "Container", max: { cpu: "2" }, min: { memory: "1Mi" }, defaultRequest: { cpu: "1" } }] } });
+    const object = made(limitRange, {
+      spec: {
+        limits: [{ type: "Container", max: { cpu: "2" }, min: { memory: "1Mi" }, defaultRequest: { cpu: "1" } }],
+      },
+    });
     expect(object.spec.limits[0]).toMatchObject({ default: { cpu: "2" }, defaultRequest: { cpu: "1", memory: "1Mi" } });
-    expect(findings(limitRange, { spec: { limits: [{ type: "Container", min: { cpu: "2" }, max: { cpu: "1" } }] } })).toContain(
-      'spec.limits[0].min[cpu]: Invalid value: "2": min value 2 is greater than max value 1',
-    );
+    expect(
+      findings(limitRange, { spec: { limits: [{ type: "Container", min: { cpu: "2" }, max: { cpu: "1" } }] } }),
+    ).toContain('spec.limits[0].min[cpu]: Invalid value: "2": min value 2 is greater than max value 1');
   });
 
   it("quotas know their resources and scopes", () => {
@@ -318,9 +392,9 @@ describe("nodes, events, endpoints, leases, limits", () => {
     expect(findings(resourceQuota, { spec: { scopes: ["BestEffort", "NotBestEffort"] } })).toEqual([
       'spec.scopes: Invalid value: ["BestEffort","NotBestEffort"]: conflicting scopes',
     ]);
-    expect(updated(resourceQuota, made(resourceQuota, { spec: { scopes: ["BestEffort"] } }), (o) => delete o.spec.scopes)).toEqual([
-      "spec.scopes: Invalid value: null: field is immutable",
-    ]);
+    expect(
+      updated(resourceQuota, made(resourceQuota, { spec: { scopes: ["BestEffort"] } }), (o) => delete o.spec.scopes),
+    ).toEqual(["spec.scopes: Invalid value: null: field is immutable"]);
     const object = made(resourceQuota, {});
     object.status = { hard: { pods: "3", "limits.cpu": "2" }, used: { pods: "1" } };
     expect(resourceQuota.printer?.row(object, ctx).cells.slice(1, 3)).toEqual(["pods: 1/3", "limits.cpu: 0/2"]);

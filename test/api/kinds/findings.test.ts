@@ -15,7 +15,13 @@ describe("kinds: findings", () => {
   });
 
   it("are told up to a size, where each quotes a long list", () => {
-    const ownerReferences = list(4000, (i) => ({ apiVersion: "v1", kind: "Pod", name: `p${i}`, uid: `u${i}`, controller: true }));
+    const ownerReferences = list(4000, (i) => ({
+      apiVersion: "v1",
+      kind: "Pod",
+      name: `p${i}`,
+      uid: `u${i}`,
+      controller: true,
+    }));
     const errors = validateCreate(configMap, made(configMap, {}, { ownerReferences }));
     expect(errors.length).toBeGreaterThan(5);
     expect(errors.length).toBeLessThan(50);

@@ -1,7 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { humanDuration } from "../../../api/kinds/printing.js";
-import { cidrText, ipText, isValidCIDR, isValidIP, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../../../api/machinery/ip.js";
 import { validateObjectMeta, validateObjectMetaUpdate } from "../../../api/kinds/validation/metadata.js";
+import {
+  cidrText,
+  ipText,
+  isValidCIDR,
+  isValidIP,
+  type ParsedIP,
+  parseCIDRSloppy,
+  parseIPSloppy,
+} from "../../../api/machinery/ip.js";
 import * as names from "../../../api/machinery/names.js";
 
 describe("formats", () => {
@@ -18,7 +26,11 @@ describe("formats", () => {
     [names.isConfigMapKey, "..", ["must not be '..'"]],
     [names.isConfigMapKey, "..a", ["must not start with '..'"]],
     [names.isRelaxedEnvVarName, "a b%", []],
-    [names.isRelaxedEnvVarName, "a=b", ["a valid environment variable name must consist only of printable ASCII characters other than '='"]],
+    [
+      names.isRelaxedEnvVarName,
+      "a=b",
+      ["a valid environment variable name must consist only of printable ASCII characters other than '='"],
+    ],
   ])("%o(%j)", (rule, value, expected) => {
     expect(rule(value)).toEqual(expected);
   });
@@ -39,15 +51,22 @@ describe("formats", () => {
     expect(ipText(parseIPSloppy(text) as ParsedIP)).toBe(canonical);
   });
 
-  it.each(["", "1.2.3", "1.2.3.256", "1::2::3", ":::", "12345::", "g::", "1:2:3:4:5:6:7", "fe80::1%eth0"])("%j is no address", (text) => {
-    expect(parseIPSloppy(text)).toBeUndefined();
-  });
+  it.each(["", "1.2.3", "1.2.3.256", "1::2::3", ":::", "12345::", "g::", "1:2:3:4:5:6:7", "fe80::1%eth0"])(
+    "%j is no address",
+    (text) => {
+      expect(parseIPSloppy(text)).toBeUndefined();
+    },
+  );
 
   it("networks", () => {
     const c = parseCIDRSloppy("10.9.8.7/20");
     expect(c && cidrText(c)).toBe("10.9.0.0/20");
-    expect(isValidCIDR("f", "10.9.8.7/20")[0]?.message).toBe('Invalid value: "10.9.8.7/20": must not have bits set beyond the prefix length');
-    expect(isValidIP("f", "2001:DB8::1")[0]?.message).toBe('Invalid value: "2001:DB8::1": must be in canonical form ("2001:db8::1")');
+    expect(isValidCIDR("f", "10.9.8.7/20")[0]?.message).toBe(
+      'Invalid value: "10.9.8.7/20": must not have bits set beyond the prefix length',
+    );
+    expect(isValidIP("f", "2001:DB8::1")[0]?.message).toBe(
+      'Invalid value: "2001:DB8::1": must be in canonical form ("2001:db8::1")',
+    );
   });
 
   it.each([
@@ -78,21 +97,35 @@ describe("metadata", () => {
   });
 
   it("annotation keys may be upper case, their sum has a limit", () => {
-    expect(validateObjectMeta({ name: "a", annotations: { "EXAMPLE.com/X": "1" } }, false, names.nameIsDNSSubdomain)).toEqual([]);
-    expect(fields(validateObjectMeta({ name: "a", annotations: { a: "x".repeat(262144) } }, false, names.nameIsDNSSubdomain))).toEqual([
-      "metadata.annotations: Too long: may not be more than 262144 bytes",
-    ]);
+    expect(
+      validateObjectMeta({ name: "a", annotations: { "EXAMPLE.com/X": "1" } }, false, names.nameIsDNSSubdomain),
+    ).toEqual([]);
+    expect(
+      fields(
+        validateObjectMeta({ name: "a", annotations: { a: "x".repeat(262144) } }, false, names.nameIsDNSSubdomain),
+      ),
+    ).toEqual(["metadata.annotations: Too long: may not be more than 262144 bytes"]);
   });
 
   it("one controller only", () => {
     const ref = (name: string) => ({ apiVersion: "v1", kind: "Pod", name, uid: "u", controller: true });
-    const found = validateObjectMeta({ name: "a", ownerReferences: [ref("x"), ref("y")] }, false, names.nameIsDNSSubdomain);
+    const found = validateObjectMeta(
+      { name: "a", ownerReferences: [ref("x"), ref("y")] },
+      false,
+      names.nameIsDNSSubdomain,
+    );
     expect(found).toHaveLength(1);
     expect(found[0]?.message).toContain('Found "true" in references for Pod/x and Pod/y');
   });
 
   it("no finalizer joins an object that is being deleted, identity never changes", () => {
-    const old = { name: "a", uid: "1", resourceVersion: "5", deletionTimestamp: "2024-01-01T00:00:00Z", finalizers: ["a/b"] };
+    const old = {
+      name: "a",
+      uid: "1",
+      resourceVersion: "5",
+      deletionTimestamp: "2024-01-01T00:00:00Z",
+      finalizers: ["a/b"],
+    };
     expect(fields(validateObjectMetaUpdate({ ...old, uid: "2", finalizers: ["a/b", "c/d"] }, old))).toEqual([
       'metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{"c/d"}',
       'metadata.uid: Invalid value: "2": field is immutable',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/random.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { KINDS } from "../../../api/kinds/registry.js";
+import { seededRandom } from "../../../cluster/random.js";
 import { decodeJson } from "../../../server/codec/decode.js";
 import { DecodeError } from "../../../server/codec/errors.js";
 import { validateCreate } from "../../../server/pipeline/strategy.js";
@@ -17,7 +17,9 @@ function twisted(value: unknown, chance: number, random: () => number): unknown 
   if (random() < chance) return ODD[Math.floor(random() * ODD.length)];
   if (Array.isArray(value)) return value.map((item) => twisted(item, chance, random));
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => (random() < 0.1 ? [] : [[key, twisted(item, chance, random)]])));
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, item]) => (random() < 0.1 ? [] : [[key, twisted(item, chance, random)]])),
+  );
 }
 
 /** An object that decodes, undefined when this one does not. */
@@ -58,15 +60,18 @@ function run(kind: Kind, object: KubeObject, old: KubeObject): void {
 }
 
 describe("odd objects end in findings, never in an exception", () => {
-  it.each(KINDS.map((kind, i) => [`${kind.group || "core"}/${kind.version} ${kind.kind}`, kind, i] as const))("%s", (_, kind, seed) => {
-    const random = seededRandom(seed + 1);
-    let ran = 0;
-    for (let round = 0; round < ROUNDS; round++) {
-      const [object, old] = [drawn(kind, random), drawn(kind, random)];
-      if (!object || !old) continue;
-      ran++;
-      run(kind, object, old);
-    }
-    expect(ran).toBeGreaterThan(0);
-  });
+  it.each(KINDS.map((kind, i) => [`${kind.group || "core"}/${kind.version} ${kind.kind}`, kind, i] as const))(
+    "%s",
+    (_, kind, seed) => {
+      const random = seededRandom(seed + 1);
+      let ran = 0;
+      for (let round = 0; round < ROUNDS; round++) {
+        const [object, old] = [drawn(kind, random), drawn(kind, random)];
+        if (!object || !old) continue;
+        ran++;
+        run(kind, object, old);
+      }
+      expect(ran).toBeGreaterThan(0);
+    },
+  );
 });

@@ -57,41 +57,51 @@ describe("every kind in the registry", () => {
   });
 
   // a form that is stored as another loses what neither has fields for, marks among them
-  it.each(all.filter(([, kind]) => typeof kind.status === "object" && !kind.storedAs))("%s: status cannot touch spec, spec cannot touch status", (_, kind) => {
-    const old = bare(kind);
-    kind.defaults?.(old);
-    old.spec = { ...old.spec, marker: "old" };
-    old.status = { ...old.status, marker: "old" };
-    const change = (): KubeObject => {
-      const object = structuredClone(old);
-      object.spec.marker = "new";
-      object.status.marker = "new";
-      return object;
-    };
-    if (typeof kind.status !== "object") throw new Error("unreachable");
-    const byStatus = change();
-    kind.status.prepareForUpdate(byStatus, structuredClone(old), ctx);
-    expect(byStatus.spec.marker).toBe("old");
-    expect(byStatus.status.marker).toBe("new");
-    const bySpec = change();
-    prepareForUpdate(kind, "", bySpec, structuredClone(old), ctx);
-    expect(bySpec.status.marker).toBe("old");
-  });
+  it.each(all.filter(([, kind]) => typeof kind.status === "object" && !kind.storedAs))(
+    "%s: status cannot touch spec, spec cannot touch status",
+    (_, kind) => {
+      const old = bare(kind);
+      kind.defaults?.(old);
+      old.spec = { ...old.spec, marker: "old" };
+      old.status = { ...old.status, marker: "old" };
+      const change = (): KubeObject => {
+        const object = structuredClone(old);
+        object.spec.marker = "new";
+        object.status.marker = "new";
+        return object;
+      };
+      if (typeof kind.status !== "object") throw new Error("unreachable");
+      const byStatus = change();
+      kind.status.prepareForUpdate(byStatus, structuredClone(old), ctx);
+      expect(byStatus.spec.marker).toBe("old");
+      expect(byStatus.status.marker).toBe("new");
+      const bySpec = change();
+      prepareForUpdate(kind, "", bySpec, structuredClone(old), ctx);
+      expect(bySpec.status.marker).toBe("old");
+    },
+  );
 
-  it.each(all.filter(([, kind]) => kind.storedAs))("%s goes to its stored form and back and says the same", (_, kind) => {
-    const { storedAs } = kind as { storedAs: NonNullable<Kind["storedAs"]> };
-    expect(storedAs.kind.storedAs).toBeUndefined();
-    expect(storedAs.kind.resource).toBe(kind.resource);
-    // a hook taken over from the stored kind would be given objects of another form
-    const taken = Object.entries(kind).filter(([name, hook]) => typeof hook === "function" && hook === storedAs.kind[name as keyof Kind]);
-    expect(taken.map(([name]) => name).filter((name) => !["validateName", "unselectable"].includes(name))).toEqual([]);
-    const object = bare(kind);
-    kind.defaults?.(object);
-    const before = structuredClone(object);
-    const stored = storedAs.toStored(object);
-    expect(JSON.parse(JSON.stringify(storedAs.fromStored(stored)))).toEqual(JSON.parse(JSON.stringify(before)));
-    expect(object).toEqual(before);
-  });
+  it.each(all.filter(([, kind]) => kind.storedAs))(
+    "%s goes to its stored form and back and says the same",
+    (_, kind) => {
+      const { storedAs } = kind as { storedAs: NonNullable<Kind["storedAs"]> };
+      expect(storedAs.kind.storedAs).toBeUndefined();
+      expect(storedAs.kind.resource).toBe(kind.resource);
+      // a hook taken over from the stored kind would be given objects of another form
+      const taken = Object.entries(kind).filter(
+        ([name, hook]) => typeof hook === "function" && hook === storedAs.kind[name as keyof Kind],
+      );
+      expect(taken.map(([name]) => name).filter((name) => !["validateName", "unselectable"].includes(name))).toEqual(
+        [],
+      );
+      const object = bare(kind);
+      kind.defaults?.(object);
+      const before = structuredClone(object);
+      const stored = storedAs.toStored(object);
+      expect(JSON.parse(JSON.stringify(storedAs.fromStored(stored)))).toEqual(JSON.parse(JSON.stringify(before)));
+      expect(object).toEqual(before);
+    },
+  );
 
   it.each(all)("%s: an update never touches the stored object", (_, kind) => {
     const old = bare(kind);

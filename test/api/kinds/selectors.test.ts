@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { FieldSelectorError, parseFieldSelector } from "../../../api/kinds/fields.js";
-import { formatLabelSelector, labelSelectorAsSelector, parseLabelSelector, SelectorError } from "../../../api/kinds/labels.js";
+import {
+  formatLabelSelector,
+  labelSelectorAsSelector,
+  parseLabelSelector,
+  SelectorError,
+} from "../../../api/kinds/labels.js";
 
 const failure = (run: () => unknown): string => {
   try {
@@ -41,8 +46,14 @@ describe("label selectors", () => {
     ["x 1=2", "unable to parse requirement: found '1', expected: in, notin, =, ==, !=, gt, lt"],
     ["x,", "found '', expected: identifier after ','"],
     [",", "found ',', expected: !, identifier, or 'end of string'"],
-    ["x>a", `unable to parse requirement: values[0]: Invalid value: "a": for 'Gt', 'Lt' operators, the value must be an integer`],
-    [`x=${"a".repeat(64)}`, `unable to parse requirement: values[0][x]: Invalid value: "${"a".repeat(64)}": must be no more than 63 bytes`],
+    [
+      "x>a",
+      `unable to parse requirement: values[0]: Invalid value: "a": for 'Gt', 'Lt' operators, the value must be an integer`,
+    ],
+    [
+      `x=${"a".repeat(64)}`,
+      `unable to parse requirement: values[0][x]: Invalid value: "${"a".repeat(64)}": must be no more than 63 bytes`,
+    ],
     ["x in a", "unable to parse requirement: found 'a' expected: '('"],
   ])("%s is refused", (text, message) => {
     expect(failure(() => parseLabelSelector(text))).toBe(message);

@@ -53,7 +53,8 @@ describe("Patterns are Go's", () => {
 
   it("takes no longer than the text is long, where others would take for ever", () => {
     const long = "a".repeat(50_000);
-    for (const pattern of ["^(a+)+$", "(a*)*(a*)*(a*)*b", "^(a|aa|a?)+$"]) expect(goRegExp(pattern).test(`${long}!`)).toBe(false);
+    for (const pattern of ["^(a+)+$", "(a*)*(a*)*(a*)*b", "^(a|aa|a?)+$"])
+      expect(goRegExp(pattern).test(`${long}!`)).toBe(false);
     expect(goRegExp("(a|b)*a(a|b){30}$").test(long)).toBe(true);
   });
 

@@ -41,12 +41,15 @@ describe("the steady clock", () => {
     expect(clock.now()).toBe(START + MINUTE);
   });
 
-  it.each([0, 100, 10 * MINUTE])("runs a timer when it is due by its own time, with the machine %i ms behind", (behind) => {
-    const { real, clock, jump } = setUp();
-    jump(-behind);
-    const fired: number[] = [];
-    clock.setTimeout(() => fired.push(clock.now()), 11_000);
-    real.advance(MINUTE);
-    expect(fired).toEqual([START + 11_000]);
-  });
+  it.each([0, 100, 10 * MINUTE])(
+    "runs a timer when it is due by its own time, with the machine %i ms behind",
+    (behind) => {
+      const { real, clock, jump } = setUp();
+      jump(-behind);
+      const fired: number[] = [];
+      clock.setTimeout(() => fired.push(clock.now()), 11_000);
+      real.advance(MINUTE);
+      expect(fired).toEqual([START + 11_000]);
+    },
+  );
 });

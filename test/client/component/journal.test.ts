@@ -1,10 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../client/clock/clock.js";
-import { createJournal, MAX_STATEMENTS, type NamedObject, type DecisionStatement } from "../../../client/component/journal.js";
-import { verbatim, say } from "../../../client/component/phrase.js";
+import {
+  createJournal,
+  type DecisionStatement,
+  MAX_STATEMENTS,
+  type NamedObject,
+} from "../../../client/component/journal.js";
+import { say, verbatim } from "../../../client/component/phrase.js";
 
 const pod = (name: string): NamedObject => ({ kind: "Pod", namespace: "default", name });
-const held = (name: string, because = "web-0 is not Ready"): DecisionStatement => ({ about: pod(name), state: say`is not created`, because: verbatim(because) });
+const held = (name: string, because = "web-0 is not Ready"): DecisionStatement => ({
+  about: pod(name),
+  state: say`is not created`,
+  because: verbatim(because),
+});
 
 describe("the journal", () => {
   it("keeps what the last look has stated, and since when it holds", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { digest, DigestLruCache } from "../../../client/events/digest-lru-cache.js";
+import { DigestLruCache, digest } from "../../../client/events/digest-lru-cache.js";
 
 describe("controller runtime: what is remembered of Events", () => {
   it("is what a map would remember that forgets what was used least recently", () => {
@@ -12,7 +12,8 @@ describe("controller runtime: what is remembered of Events", () => {
       const known = map.get(key);
       expect(recent.get(key)).toEqual(known);
       if (known) map.delete(key);
-      if (i % 3 > 0 || known) map.set(key, i % 3 > 0 ? { time: i, value: `value ${i}` } : (known as { time: number; value: string }));
+      if (i % 3 > 0 || known)
+        map.set(key, i % 3 > 0 ? { time: i, value: `value ${i}` } : (known as { time: number; value: string }));
       if (i % 3 > 0) recent.set(key, i, `value ${i}`);
       if (map.size > 64) map.delete([...map.keys()][0]);
     }

@@ -1,11 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { manualClock, startCluster } from "../../../cluster/index.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import { createEventSeriesRecorder } from "../../../client/events/series.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { manualClock, startCluster } from "../../../cluster/index.js";
 import { FakeCluster } from "../../controllers/support/fake.js";
 
-const pod: KubeObject = { apiVersion: "v1", kind: "Pod", metadata: { name: "web-0", namespace: "default", uid: "u1", resourceVersion: "7" } };
+const pod: KubeObject = {
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "web-0", namespace: "default", uid: "u1", resourceVersion: "7" },
+};
 
 /** The cluster's control plane, started again at the time at which it stopped. */
 const restarted = ({ context: { client, informers, activity }, clock }: FakeCluster) =>
@@ -15,12 +19,23 @@ describe("events: no two have one name", () => {
   it("in one millisecond, whoever writes them", async () => {
     const cluster = new FakeCluster();
     const { context } = cluster;
-    createEventSeriesRecorder(context, context.client, "default-scheduler")(pod, "Normal", "Scheduled", "Binding", "assigned");
+    createEventSeriesRecorder(context, context.client, "default-scheduler")(
+      pod,
+      "Normal",
+      "Scheduled",
+      "Binding",
+      "assigned",
+    );
     context.recorder("kubelet", "node-0").event(pod, "Warning", "FailedMount", "not there");
     context.recorder("kubelet", "node-1").event(pod, "Normal", "Pulled", "there");
     createEventSeriesRecorder(context, context.client, "other")(pod, "Normal", "Seen", "Seeing", "seen");
     await cluster.settle();
-    expect(cluster.events("web-0")).toEqual(["Normal Scheduled assigned", "Warning FailedMount not there", "Normal Pulled there", "Normal Seen seen"]);
+    expect(cluster.events("web-0")).toEqual([
+      "Normal Scheduled assigned",
+      "Warning FailedMount not there",
+      "Normal Pulled there",
+      "Normal Seen seen",
+    ]);
     const first = BigInt(cluster.clock.now()) * 1_000_000n;
     expect(cluster.names("events")).toEqual([0n, 1n, 2n, 3n].map((n) => `web-0.${(first + n).toString(16)}`));
   });
@@ -28,7 +43,13 @@ describe("events: no two have one name", () => {
   it("after a restart, while the clock stands still: what was written keeps its own, and counts go to the right one", async () => {
     const cluster = new FakeCluster();
     cluster.context.recorder("kubelet").event(pod, "Normal", "Old", "from before");
-    createEventSeriesRecorder(cluster.context, cluster.context.client, "default-scheduler")(pod, "Normal", "Older", "Binding", "from before");
+    createEventSeriesRecorder(cluster.context, cluster.context.client, "default-scheduler")(
+      pod,
+      "Normal",
+      "Older",
+      "Binding",
+      "from before",
+    );
     await cluster.settle();
     const context = restarted(cluster);
     const recorder = context.recorder("kubelet");
@@ -44,21 +65,34 @@ describe("events: no two have one name", () => {
       "Warning FailedMount not there x2",
       "Warning FailedScheduling no room",
     ]);
-    expect(cluster.list("events").find((event) => event.reason === "FailedScheduling")?.series).toMatchObject({ count: 2 });
+    expect(cluster.list("events").find((event) => event.reason === "FailedScheduling")?.series).toMatchObject({
+      count: 2,
+    });
     expect(cluster.list("events").find((event) => event.reason === "Older")).not.toHaveProperty("series");
   });
 
   it("a pod whose ConfigMap is missing has both its Events, and two clusters alike name them alike", async () => {
     const names = async (): Promise<string[]> => {
-      const cluster = await startCluster({ clock: manualClock(Date.parse("2026-01-01T00:00:00Z")), seed: 1, dnsPort: false });
+      const cluster = await startCluster({
+        clock: manualClock(Date.parse("2026-01-01T00:00:00Z")),
+        seed: 1,
+        dnsPort: false,
+      });
       try {
         const pods = cluster.client.resource({ group: "", version: "v1", resource: "pods" });
         const volumes = [{ name: "v", configMap: { name: "absent" } }];
         const containers = [{ name: "c", image: "nginx", volumeMounts: [{ name: "v", mountPath: "/v" }] }];
-        for (const name of ["a", "b", "c"]) await pods.create("default", { metadata: { name }, spec: { containers, volumes } } as unknown as KubeObject);
+        for (const name of ["a", "b", "c"])
+          await pods.create("default", { metadata: { name }, spec: { containers, volumes } } as unknown as KubeObject);
         await cluster.settle();
-        const { items } = await cluster.client.resource({ group: "", version: "v1", resource: "events" }).list("default");
-        return items.flatMap((event) => (event.involvedObject.kind === "Pod" ? [`${event.metadata.name} ${event.type} ${event.reason}`] : [])).sort();
+        const { items } = await cluster.client
+          .resource({ group: "", version: "v1", resource: "events" })
+          .list("default");
+        return items
+          .flatMap((event) =>
+            event.involvedObject.kind === "Pod" ? [`${event.metadata.name} ${event.type} ${event.reason}`] : [],
+          )
+          .sort();
       } finally {
         await cluster.stop();
       }

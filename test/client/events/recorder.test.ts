@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { FakeCluster } from "../../controllers/support/fake.js";
 
-const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "web-0", namespace: "default", uid: "u1", resourceVersion: "7" } };
+const pod = {
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "web-0", namespace: "default", uid: "u1", resourceVersion: "7" },
+};
 
 describe("controller runtime: events", () => {
   it("writes one as client-go does", async () => {
@@ -42,7 +46,10 @@ describe("controller runtime: events", () => {
     recorder.event({ apiVersion: "v1", kind: "Node", metadata: { name: "n" } }, "Normal", "B", "hello");
     await cluster.settle();
     expect(cluster.events("web-0").sort()).toEqual(["Normal A one x2", "Normal A two"]);
-    expect(cluster.list("events").find((e) => e.count === 2)).toMatchObject({ firstTimestamp: "2024-01-01T00:00:00Z", lastTimestamp: "2024-01-01T00:00:05Z" });
+    expect(cluster.list("events").find((e) => e.count === 2)).toMatchObject({
+      firstTimestamp: "2024-01-01T00:00:00Z",
+      lastTimestamp: "2024-01-01T00:00:05Z",
+    });
     expect(cluster.events("n")).toEqual(["Normal B hello"]);
   });
 
@@ -65,7 +72,10 @@ describe("controller runtime: events", () => {
     const events = cluster.events("web-0");
     expect(events).toHaveLength(10);
     expect(events).toContain("Normal A (combined from similar events): message 24 x16");
-    expect(cluster.list("events").find((e) => e.count === 16)).toMatchObject({ reportingComponent: "", source: { component: "x" } });
+    expect(cluster.list("events").find((e) => e.count === 16)).toMatchObject({
+      reportingComponent: "",
+      source: { component: "x" },
+    });
     // warnings have a bucket of their own
     recorder.event(pod, "Warning", "W", "bad");
     await cluster.settle();

@@ -20,7 +20,11 @@ describe("pod helpers", () => {
     expect(isPodAvailable(pod("True", "2024-01-01T00:00:00Z"), 10, at(10))).toBe(true);
   });
   it("knows when the next one will be", () => {
-    const pods = [pod("True", "2024-01-01T00:00:05Z"), pod("True", "2024-01-01T00:00:02Z"), pod("False", "2024-01-01T00:00:00Z")];
+    const pods = [
+      pod("True", "2024-01-01T00:00:05Z"),
+      pod("True", "2024-01-01T00:00:02Z"),
+      pod("False", "2024-01-01T00:00:00Z"),
+    ];
     expect(nextAvailabilityCheck(pods, 10, at(6))).toBe(6000);
     expect(nextAvailabilityCheck(pods, 10, at(20))).toBeUndefined();
   });
@@ -31,7 +35,16 @@ describe("pod helpers", () => {
       generateName: "web-",
       labels: { a: "b" },
       finalizers: ["x/y"],
-      ownerReferences: [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: "web", uid: "u", controller: true, blockOwnerDeletion: true }],
+      ownerReferences: [
+        {
+          apiVersion: "apps/v1",
+          kind: "ReplicaSet",
+          name: "web",
+          uid: "u",
+          controller: true,
+          blockOwnerDeletion: true,
+        },
+      ],
     });
     made.spec.containers[0].name = "other";
     expect(template.spec.containers[0].name).toBe("c");

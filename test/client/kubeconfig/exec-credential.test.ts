@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { execPlugin } from "../../../client/kubeconfig/exec-credential.js";
-import { type KubeconfigCluster, decodeKubeconfig, type ExecConfig } from "../../../client/kubeconfig/fields.js";
+import { decodeKubeconfig, type ExecConfig, type KubeconfigCluster } from "../../../client/kubeconfig/fields.js";
 
 const API = "client.authentication.k8s.io/v1";
 let dir: string;
@@ -12,7 +12,9 @@ let command: string;
 beforeAll(() => {
   dir = mkdtempSync(path.join(os.tmpdir(), "mockube-exec-"));
   command = path.join(dir, "login");
-  writeFileSync(command, `#!/bin/sh\necho "$KUBERNETES_EXEC_INFO" >> ${dir}/told\nprintf '%s' "$SAYS"\n`, { mode: 0o755 });
+  writeFileSync(command, `#!/bin/sh\necho "$KUBERNETES_EXEC_INFO" >> ${dir}/told\nprintf '%s' "$SAYS"\n`, {
+    mode: 0o755,
+  });
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -24,7 +26,9 @@ function parts(exec: object, cluster: object = {}): { exec: ExecConfig; cluster:
   });
   return { exec: config.users[0]?.user.exec as ExecConfig, cluster: config.clusters[0]?.cluster as KubeconfigCluster };
 }
-const says = (answer: unknown) => ({ env: [{ name: "SAYS", value: typeof answer === "string" ? answer : JSON.stringify(answer) }] });
+const says = (answer: unknown) => ({
+  env: [{ name: "SAYS", value: typeof answer === "string" ? answer : JSON.stringify(answer) }],
+});
 const credential = (status: object, apiVersion = API) => ({ apiVersion, kind: "ExecCredential", status });
 
 describe("a command that says who somebody is", () => {
@@ -64,7 +68,10 @@ describe("a command that says who somebody is", () => {
     expect(told().length - runs).toBe(3);
   });
   it.each([
-    [credential({ token: "t" }, `${API}beta1`), `exec plugin is configured to use API version ${API}, plugin returned version ${API}beta1`],
+    [
+      credential({ token: "t" }, `${API}beta1`),
+      `exec plugin is configured to use API version ${API}, plugin returned version ${API}beta1`,
+    ],
     [{ status: { token: "t" } }, `exec plugin is configured to use API version ${API}, plugin returned version none`],
     [{ apiVersion: API, kind: "ExecCredential" }, "exec plugin didn't return a status field"],
     [credential({}), "exec plugin didn't return a token or cert/key pair"],
@@ -82,8 +89,12 @@ describe("a command that says who somebody is", () => {
     await expect(run({ command: "mockube-has-none", installHint: "Install it." })).rejects.toThrow(
       /^getting credentials: exec: executable mockube-has-none not found\n\nIt looks like .*\n\nInstall it\.$/s,
     );
-    await expect(run({ command: "false" })).rejects.toThrow("getting credentials: exec: executable false failed with exit code 1");
+    await expect(run({ command: "false" })).rejects.toThrow(
+      "getting credentials: exec: executable false failed with exit code 1",
+    );
     if (!process.stdin.isTTY)
-      await expect(run({ interactiveMode: "Always" })).rejects.toThrow("exec plugin cannot support interactive mode: standard input is not a terminal");
+      await expect(run({ interactiveMode: "Always" })).rejects.toThrow(
+        "exec plugin cannot support interactive mode: standard input is not a terminal",
+      );
   });
 });

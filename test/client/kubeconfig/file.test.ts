@@ -17,7 +17,13 @@ describe("kubeconfigFile leads to its cluster and no other", () => {
     rmSync(folder, { recursive: true, force: true });
   });
   const start = async (options: ClusterOptions = {}): Promise<Cluster> => {
-    const cluster = await startCluster({ nodes: 0, environment: "none", dnsPort: false, controllers: false, ...options });
+    const cluster = await startCluster({
+      nodes: 0,
+      environment: "none",
+      dnsPort: false,
+      controllers: false,
+      ...options,
+    });
     started.push(cluster);
     return cluster;
   };

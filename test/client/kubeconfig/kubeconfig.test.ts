@@ -1,10 +1,22 @@
-import fs, { chmodSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import fs, {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { readKubeconfig } from "../../../client/kubeconfig/server-access.js";
 import { addUser, cleanKubeconfig, renderKubeconfig, writeKubeconfig } from "../../../client/kubeconfig/index.js";
+import { readKubeconfig } from "../../../client/kubeconfig/server-access.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
 
 const MINE = `# clusters of mine
@@ -49,7 +61,12 @@ let ca: string;
 let otherCa: string;
 beforeAll(async () => {
   dir = mkdtempSync(path.join(os.tmpdir(), "mockube-kubeconfig-"));
-  [ca, otherCa] = (await Promise.all([generateCertificates([], ["127.0.0.1"], Date.now()), generateCertificates([], ["127.0.0.1"], Date.now())])).map((c) => c.ca.cert);
+  [ca, otherCa] = (
+    await Promise.all([
+      generateCertificates([], ["127.0.0.1"], Date.now()),
+      generateCertificates([], ["127.0.0.1"], Date.now()),
+    ])
+  ).map((c) => c.ca.cert);
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -80,7 +97,11 @@ describe("a kubeconfig with other clusters in it", () => {
     const lines = text(name).split("\n");
     expect(MINE.split("\n").filter((line) => !lines.includes(line))).toEqual(["current-context: prod"]);
     expect(contexts(name)).toEqual(["prod", "staging", "mockube"]);
-    expect(await readKubeconfig(name)).toMatchObject({ url: "https://127.0.0.1:1", token: "token", ca: Buffer.from(ca) });
+    expect(await readKubeconfig(name)).toMatchObject({
+      url: "https://127.0.0.1:1",
+      token: "token",
+      ca: Buffer.from(ca),
+    });
     expect(await cleanKubeconfig(name)).toEqual({ contexts: ["mockube"], current: "prod" });
     expect(text(name)).toBe(MINE);
     expect(await cleanKubeconfig(name)).toEqual({ contexts: [], current: "prod" });
@@ -104,7 +125,13 @@ describe("a kubeconfig with other clusters in it", () => {
     expect(await writeKubeconfig(name, at(1), a)).toEqual({ context: "mockube", previous: "prod" });
     expect(await writeKubeconfig(name, at(2, otherCa), b)).toEqual({ context: "mockube-2", previous: "mockube" });
     expect(await writeKubeconfig(name, at(3, otherCa), c)).toEqual({ context: "mockube-3", previous: "mockube-2" });
-    expect(config(name).clusters.map((one: { cluster: { server: string } }) => one.cluster.server.at(-1))).toEqual(["1", "2", "1", "2", "3"]);
+    expect(config(name).clusters.map((one: { cluster: { server: string } }) => one.cluster.server.at(-1))).toEqual([
+      "1",
+      "2",
+      "1",
+      "2",
+      "3",
+    ]);
     expect(await cleanKubeconfig(name, b)).toEqual({ contexts: ["mockube-2"], current: "mockube-3" });
     expect(await cleanKubeconfig(name, c)).toEqual({ contexts: ["mockube-3"], current: "mockube" });
     expect(await cleanKubeconfig(name, a)).toEqual({ contexts: ["mockube"], current: "prod" });
@@ -140,7 +167,9 @@ describe("a kubeconfig with other clusters in it", () => {
     await writeKubeconfig(name, at(1), folder);
     writeFileSync(
       name,
-      text(name).replace("- name: mockube\n  context:", "- name: play\n  context:").replace("current-context: mockube", "current-context: play"),
+      text(name)
+        .replace("- name: mockube\n  context:", "- name: play\n  context:")
+        .replace("current-context: mockube", "current-context: play"),
     );
     expect(await writeKubeconfig(name, at(2), folder)).toEqual({ context: "play", previous: "prod" });
     expect((await readKubeconfig(name)).url).toBe("https://127.0.0.1:2");
@@ -174,7 +203,9 @@ describe("a kubeconfig as people save it", () => {
     const own = "clusters:\n  - name: prod\n    cluster:\n      server: https://192.0.2.1\ncurrent-context: prod\n";
     const name = file(own);
     await writeKubeconfig(name, at(1), state());
-    expect(text(name)).toContain("clusters:\n  - name: prod\n    cluster:\n      server: https://192.0.2.1\n  - name: mockube\n");
+    expect(text(name)).toContain(
+      "clusters:\n  - name: prod\n    cluster:\n      server: https://192.0.2.1\n  - name: mockube\n",
+    );
   });
   it("as JSON, which it stays", async () => {
     const own = {
@@ -234,7 +265,9 @@ describe("the file of a kubeconfig", () => {
     symlinkSync("../config", path.join(folder, "second"));
     symlinkSync(path.join(folder, "second"), path.join(folder, "first"));
     await writeKubeconfig(path.join(folder, "first"), at(1), state());
-    expect(lstatSync(path.join(folder, "first")).isSymbolicLink() && lstatSync(path.join(folder, "second")).isSymbolicLink()).toBe(true);
+    expect(
+      lstatSync(path.join(folder, "first")).isSymbolicLink() && lstatSync(path.join(folder, "second")).isSymbolicLink(),
+    ).toBe(true);
     expect(contexts(name)).toContain("mockube");
     expect(readdirSync(folder)).toEqual(["first", "second"]);
   });
@@ -300,7 +333,9 @@ describe("the file of a kubeconfig", () => {
   });
   it("holds all clusters that are written at once", async () => {
     const name = file(MINE);
-    const placed = await Promise.all([1, 2, 3, 4, 5, 6].map((port) => writeKubeconfig(name, at(port), port % 2 ? state() : undefined)));
+    const placed = await Promise.all(
+      [1, 2, 3, 4, 5, 6].map((port) => writeKubeconfig(name, at(port), port % 2 ? state() : undefined)),
+    );
     expect(new Set(placed.map(({ context }) => context)).size).toBe(6);
     expect(contexts(name)).toHaveLength(8);
     expect(await cleanKubeconfig(name)).toMatchObject({ current: "prod" });
@@ -339,7 +374,10 @@ describe("users of a cluster in its kubeconfig", () => {
     expect([current, contexts(name)]).toEqual(["mockube", ["prod", "staging", "mockube", "jane@mockube"]]);
     expect(users.at(-1)).toEqual({
       name: "jane@mockube",
-      user: { "client-certificate-data": Buffer.from("certificate").toString("base64"), "client-key-data": Buffer.from("new").toString("base64") },
+      user: {
+        "client-certificate-data": Buffer.from("certificate").toString("base64"),
+        "client-key-data": Buffer.from("new").toString("base64"),
+      },
     });
     // the same cluster at another port still knows them
     await writeKubeconfig(name, at(2), folder);
@@ -354,6 +392,9 @@ describe("users of a cluster in its kubeconfig", () => {
     await writeKubeconfig(name, at(1), folder);
     await addUser([name], jane);
     await writeKubeconfig(name, at(1, otherCa), folder);
-    expect([contexts(name), config(name).users.map((user: { name: string }) => user.name)]).toEqual([["mockube"], ["mockube-admin"]]);
+    expect([contexts(name), config(name).users.map((user: { name: string }) => user.name)]).toEqual([
+      ["mockube"],
+      ["mockube-admin"],
+    ]);
   });
 });

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ServerAccess, readKubeconfig } from "../../../client/kubeconfig/server-access.js";
+import { readKubeconfig, type ServerAccess } from "../../../client/kubeconfig/server-access.js";
 
 let dir: string;
 beforeAll(() => {
@@ -19,13 +19,16 @@ function file(text: string | Buffer, folder = dir): string {
   writeFileSync(name, text);
   return name;
 }
-const CONTEXT = "apiVersion: v1\nkind: Config\ncurrent-context: c\ncontexts: [{name: c, context: {cluster: k, user: u}}]\n";
+const CONTEXT =
+  "apiVersion: v1\nkind: Config\ncurrent-context: c\ncontexts: [{name: c, context: {cluster: k, user: u}}]\n";
 const config = ({ cluster = "server: https://h:1", user = "token: t" }): string =>
   `${CONTEXT}clusters: [{name: k, cluster: {${cluster}}}]\nusers: [{name: u, user: {${user}}}]\n`;
 /** What is there of an access, or why there is none. */
 async function read(text: string | Buffer, context?: string): Promise<unknown> {
   const name = file(text);
-  const all = await readKubeconfig(name, context).catch(({ message }: Error) => message.replaceAll(`"${name}"`, "FILE").replaceAll(dir, "DIR"));
+  const all = await readKubeconfig(name, context).catch(({ message }: Error) =>
+    message.replaceAll(`"${name}"`, "FILE").replaceAll(dir, "DIR"),
+  );
   if (typeof all === "string") return all;
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined && value !== false));
 }
@@ -40,8 +43,16 @@ describe("a kubeconfig is read as client-go reads it", () => {
       { cluster: "server: https://h, tls-server-name: sn, proxy-url: 'socks5://p:1'" },
       { url: "https://h", token: "t", servername: "sn", proxy: "socks5://p:1" },
     ],
-    ["words of YAML 1.1", { cluster: "server: https://h, insecure-skip-tls-verify: yes" }, { url: "https://h", token: "t", insecure: true }],
-    ["a path that all requests begin with", { cluster: "server: 'https://h/x/y/?a=b#c'" }, { url: "https://h/x/y", token: "t" }],
+    [
+      "words of YAML 1.1",
+      { cluster: "server: https://h, insecure-skip-tls-verify: yes" },
+      { url: "https://h", token: "t", insecure: true },
+    ],
+    [
+      "a path that all requests begin with",
+      { cluster: "server: 'https://h/x/y/?a=b#c'" },
+      { url: "https://h/x/y", token: "t" },
+    ],
     ["an IPv6 address", { cluster: "server: 'https://[::1]:1'" }, { url: "https://[::1]:1", token: "t" }],
     [
       "credentials are for nobody on the way",
@@ -54,11 +65,31 @@ describe("a kubeconfig is read as client-go reads it", () => {
       { user: "token: t, as: bob, as-uid: i, as-groups: [a, b], as-user-extra: {k: [v, w]}" },
       { ...ACCESS, as: { user: "bob", uid: "i", groups: ["a", "b"], extra: { k: ["v", "w"] } } },
     ],
-    ["a name and a password", { user: "username: jane" }, { url: "https://h:1", login: { username: "jane", password: "" } }],
-    ["a token in a file beside it", { user: "tokenFile: token" }, { url: "https://h:1", token: "from-file", tokenFile: expect.stringMatching(/\/token$/) }],
-    ["a file that counts before the token", { user: "token: t, tokenFile: nowhere" }, { ...ACCESS, tokenFile: expect.stringMatching(/\/nowhere$/) }],
-    ["an authority in a file beside it", { cluster: "server: 'https://h:1', certificate-authority: ca" }, { ...ACCESS, ca: Buffer.from("authority") }],
-    ["a certificate", { user: "client-certificate-data: QQ==, client-key-data: Qg==" }, { url: "https://h:1", cert: Buffer.from("A"), key: Buffer.from("B") }],
+    [
+      "a name and a password",
+      { user: "username: jane" },
+      { url: "https://h:1", login: { username: "jane", password: "" } },
+    ],
+    [
+      "a token in a file beside it",
+      { user: "tokenFile: token" },
+      { url: "https://h:1", token: "from-file", tokenFile: expect.stringMatching(/\/token$/) },
+    ],
+    [
+      "a file that counts before the token",
+      { user: "token: t, tokenFile: nowhere" },
+      { ...ACCESS, tokenFile: expect.stringMatching(/\/nowhere$/) },
+    ],
+    [
+      "an authority in a file beside it",
+      { cluster: "server: 'https://h:1', certificate-authority: ca" },
+      { ...ACCESS, ca: Buffer.from("authority") },
+    ],
+    [
+      "a certificate",
+      { user: "client-certificate-data: QQ==, client-key-data: Qg==" },
+      { url: "https://h:1", cert: Buffer.from("A"), key: Buffer.from("B") },
+    ],
     ["a key alone is nothing", { user: "client-key-data: QQ==" }, { url: "https://h:1" }],
     ["a command does not run where there is a token", { user: `token: t, exec: {${EXEC}/v1beta1}` }, ACCESS],
   ])("%s", async (_what, given, access) => expect(await read(config(given))).toEqual(access));
@@ -73,7 +104,10 @@ describe("a kubeconfig is read as client-go reads it", () => {
       { cluster: "server: https://h, certificate-authority-data: QQ==, certificate-authority: nix" },
       "invalid configuration: [certificate-authority-data and certificate-authority are both specified for k. certificate-authority-data will override., unable to read certificate-authority DIR/nix for k due to open DIR/nix: no such file or directory]",
     ],
-    [{ cluster: "server: https://h, certificate-authority-data: '!!'" }, "error loading config file FILE: illegal base64 data at input byte 0"],
+    [
+      { cluster: "server: https://h, certificate-authority-data: '!!'" },
+      "error loading config file FILE: illegal base64 data at input byte 0",
+    ],
     [
       { cluster: "server: https://h, insecure-skip-tls-verify: 'false'" },
       "error loading config file FILE: json: cannot unmarshal string into Go struct field Cluster.clusters.cluster.insecure-skip-tls-verify of type bool",
@@ -92,15 +126,24 @@ describe("a kubeconfig is read as client-go reads it", () => {
       { user: "username: a, password: b, token: t" },
       "invalid configuration: more than one authentication method found for u; found [token basicAuth], only one is allowed",
     ],
-    [{ user: "username: a, password: b, tokenFile: token" }, "username/password or bearer token may be set, but not both"],
+    [
+      { user: "username: a, password: b, tokenFile: token" },
+      "username/password or bearer token may be set, but not both",
+    ],
     [{ user: "tokenFile: empty" }, 'read empty token from file "DIR/empty"'],
-    [{ user: "as-uid: a" }, "invalid configuration: requesting uid, groups or user-extra for u without impersonating a user"],
+    [
+      { user: "as-uid: a" },
+      "invalid configuration: requesting uid, groups or user-extra for u without impersonating a user",
+    ],
     [
       { user: "client-certificate-data: QQ==" },
       "invalid configuration: client-key-data or client-key must be specified for u to use the clientCert authentication method.",
     ],
     [{ user: "auth-provider: {name: gcp}" }, 'no Auth Provider found for name "gcp"'],
-    [{ user: "token: 0123" }, "error loading config file FILE: json: cannot unmarshal number into Go struct field AuthInfo.users.user.token of type string"],
+    [
+      { user: "token: 0123" },
+      "error loading config file FILE: json: cannot unmarshal number into Go struct field AuthInfo.users.user.token of type string",
+    ],
     [
       { user: "as-groups: x" },
       "error loading config file FILE: json: cannot unmarshal string into Go struct field AuthInfo.users.user.as-groups of type []string",
@@ -113,7 +156,10 @@ describe("a kubeconfig is read as client-go reads it", () => {
       { user: "exec: {args: [1]}" },
       "error loading config file FILE: json: cannot unmarshal number into Go struct field ExecConfig.users.user.exec.args of type string",
     ],
-    [{ user: `exec: {${EXEC}/v1}` }, "invalid configuration: interactiveMode must be specified for u to use exec authentication plugin"],
+    [
+      { user: `exec: {${EXEC}/v1}` },
+      "invalid configuration: interactiveMode must be specified for u to use exec authentication plugin",
+    ],
     [{ user: `exec: {${EXEC}/v1, interactiveMode: x}` }, 'invalid configuration: invalid interactiveMode for u: "x"'],
     [{ user: `exec: {${EXEC}/v1alpha1}` }, 'exec plugin: invalid apiVersion "client.authentication.k8s.io/v1alpha1"'],
     [
@@ -125,20 +171,27 @@ describe("a kubeconfig is read as client-go reads it", () => {
   it.each([
     ["", "invalid configuration: no configuration has been provided"],
     ["# nothing", "invalid configuration: no configuration has been provided"],
-    ["clusters: [{name: k, cluster: {server: 'https://h'}}]", "no current context; choose one with `kubectl config use-context`"],
+    [
+      "clusters: [{name: k, cluster: {server: 'https://h'}}]",
+      "no current context; choose one with `kubectl config use-context`",
+    ],
     ["current-context: x\ncontexts: []", "invalid configuration: context was not found for specified context: x"],
     [CONTEXT, 'invalid configuration: cluster "k" was not found for context "c"'],
     ["apiVersion: v1\nkind: Pod", 'error loading config file FILE: no kind "Pod" is registered for version "v1"'],
     ["apiVersion: v2\nkind: Config", 'error loading config file FILE: no kind "Config" is registered for version "v2"'],
     ["hello", "error loading config file FILE: it holds no fields, not a kubeconfig"],
     ["a: b: c", "error loading config file FILE: yaml: mapping values are not allowed in this context"],
-    ["clusters: prod", "error loading config file FILE: json: cannot unmarshal string into Go struct field Config.clusters of type []v1.NamedCluster"],
+    [
+      "clusters: prod",
+      "error loading config file FILE: json: cannot unmarshal string into Go struct field Config.clusters of type []v1.NamedCluster",
+    ],
     ["users: [{name: u}, {name: u}]", 'error loading config file FILE: duplicate name "u" in users'],
   ])("%j is none", async (text, message) => expect(await read(text)).toBe(message));
 
   it("as people save it, with another context than the current one", async () => {
     const text = config({});
-    for (const saved of [`\ufeff${text}`, text.replaceAll("\n", "\r\n"), Buffer.from(`\ufeff${text}`, "utf16le")]) expect(await read(saved)).toEqual(ACCESS);
+    for (const saved of [`\ufeff${text}`, text.replaceAll("\n", "\r\n"), Buffer.from(`\ufeff${text}`, "utf16le")])
+      expect(await read(saved)).toEqual(ACCESS);
     expect(await read(text, "x")).toBe('context "x" does not exist');
     expect(
       await read(
@@ -156,7 +209,10 @@ describe("a kubeconfig is read as client-go reads it", () => {
     writeFileSync(path.join(other, "token"), "of-other");
     const first = file("clusters: [{name: k, cluster: {server: 'https://one'}}]");
     const second = file(config({ cluster: "server: https://two", user: "tokenFile: token" }), other);
-    expect(await readKubeconfig([path.join(dir, "nix"), first, second])).toMatchObject({ url: "https://one", token: "of-other" });
+    expect(await readKubeconfig([path.join(dir, "nix"), first, second])).toMatchObject({
+      url: "https://one",
+      token: "of-other",
+    });
     const broken = [file("a: b: c"), file("hello")];
     await expect(readKubeconfig([first, ...broken])).rejects.toThrow(
       `[error loading config file "${broken[0]}": yaml: mapping values are not allowed in this context, error loading config file "${broken[1]}": it holds`,

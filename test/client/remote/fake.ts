@@ -67,7 +67,11 @@ export const json =
     response.writeHead(code, { "content-type": "application/json", ...headers }).end(JSON.stringify(value));
 
 export const status = (code: number, reason: string, headers?: Readonly<Record<string, string>>): FakeAnswer =>
-  json({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message: `it is ${reason}`, reason, code }, code, headers);
+  json(
+    { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message: `it is ${reason}`, reason, code },
+    code,
+    headers,
+  );
 
 export const text =
   (content: string, code = 200): FakeAnswer =>
@@ -84,7 +88,12 @@ export const map = (name: string, resourceVersion: number, more: Partial<KubeObj
 });
 
 export const list = (resourceVersion: number, items: readonly KubeObject[], next = ""): FakeAnswer =>
-  json({ kind: "ConfigMapList", apiVersion: "v1", metadata: { resourceVersion: String(resourceVersion), continue: next }, items });
+  json({
+    kind: "ConfigMapList",
+    apiVersion: "v1",
+    metadata: { resourceVersion: String(resourceVersion), continue: next },
+    items,
+  });
 
 /** A watch that stays open. What is sent before a client has asked for it follows when it has. */
 export class FakeWatch {
@@ -98,7 +107,9 @@ export class FakeWatch {
   };
   /** Sends events, or text as it is. */
   send(...events: readonly (readonly [type: string, object: object] | string)[]): void {
-    const text = events.map((event) => (typeof event === "string" ? event : `${JSON.stringify({ type: event[0], object: event[1] })}\n`)).join("");
+    const text = events
+      .map((event) => (typeof event === "string" ? event : `${JSON.stringify({ type: event[0], object: event[1] })}\n`))
+      .join("");
     void this.#response.then((response) => response.write(text));
   }
   /** The server ends the watch, as it does after some minutes. */

@@ -1,8 +1,13 @@
 import { getEventListeners, once } from "node:events";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { createRemoteClient, createRemoteInformers, type RemoteInformers, type RemoteInformersOptions } from "../../../client/remote/index.js";
-import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import {
+  createRemoteClient,
+  createRemoteInformers,
+  type RemoteInformers,
+  type RemoteInformersOptions,
+} from "../../../client/remote/index.js";
+import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
 import { nameOf } from "../contract.js";
 import { cut, type FakeAnswer, type FakeServer, FakeWatch, fakeServer, json, list, map, status, text } from "./fake.js";
 
@@ -10,9 +15,11 @@ const MAPS = { group: "", version: "v1", resource: "configmaps" };
 const PODS = { group: "", version: "v1", resource: "pods" };
 const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { interval: 5, timeout: 20_000 });
 const NO_ROUTE = text("404 page not found", 404);
-const resources = (...names: string[]): FakeAnswer => json({ kind: "APIResourceList", resources: names.map((name) => ({ name })) });
+const resources = (...names: string[]): FakeAnswer =>
+  json({ kind: "APIResourceList", resources: names.map((name) => ({ name })) });
 /** A pause that only its signal ends. */
-const forever = async (_: number, signal?: AbortSignal): Promise<void> => void (await once(signal as AbortSignal, "abort"));
+const forever = async (_: number, signal?: AbortSignal): Promise<void> =>
+  void (await once(signal as AbortSignal, "abort"));
 
 describe("informers of a server that fails", () => {
   let fake: FakeServer;
@@ -89,7 +96,10 @@ describe("informers of a server that fails", () => {
     const informer = start();
     await told("+a2", "+b3", "+c4");
     fake.next(list(20, [map("b", 3), map("c", 15), map("d", 16)]), second.answer);
-    first.send(["ERROR", { kind: "Status", status: "Failure", code: 410, reason: "Expired", message: "too old resource version" }]);
+    first.send([
+      "ERROR",
+      { kind: "Status", status: "Failure", code: 410, reason: "Expired", message: "too old resource version" },
+    ]);
     await told("-a2", "c4→15", "+d16");
     expect(informer.list().map(nameOf)).toEqual(["b", "c", "d"]);
     await asked("list", "watch 5", "list", "watch 20");
@@ -109,9 +119,22 @@ describe("informers of a server that fails", () => {
 
   it("wait longer after each failure, and say what fails", async () => {
     const watch = new FakeWatch();
-    const answers = [cut, status(500, "InternalError"), text("<html>"), status(401, "Unauthorized"), status(403, "Forbidden")];
+    const answers = [
+      cut,
+      status(500, "InternalError"),
+      text("<html>"),
+      status(401, "Unauthorized"),
+      status(403, "Forbidden"),
+    ];
     // the first one is broken eleven times, as the request itself is tried again
-    fake.next(...Array.from({ length: 10 }, () => cut), ...answers, list(5, [map("a", 2)]), text("no JSON\n"), list(5, []), watch.answer);
+    fake.next(
+      ...Array.from({ length: 10 }, () => cut),
+      ...answers,
+      list(5, [map("a", 2)]),
+      text("no JSON\n"),
+      list(5, []),
+      watch.answer,
+    );
     start();
     await told("+a2");
     await eventually(() => expect(fake.asked).toHaveLength(19));
@@ -213,7 +236,9 @@ describe("informers of a server that fails", () => {
   });
 
   it("let the pods of many namespaces go at once without a MaxListenersExceededWarning", async () => {
-    const pods = Array.from({ length: 12 }, (_, i) => ({ metadata: { name: "p", namespace: `n${i}`, resourceVersion: "2" } }));
+    const pods = Array.from({ length: 12 }, (_, i) => ({
+      metadata: { name: "p", namespace: `n${i}`, resourceVersion: "2" },
+    }));
     const watch = new FakeWatch();
     const answer: FakeAnswer = (request, response) => {
       const isPods = request.path.endsWith("/pods");
@@ -247,7 +272,13 @@ describe("informers of a server that fails", () => {
     expect(informer.get("default", "a")?.data.k).toBe("8");
     await told("a2→8", "+c9");
     // earlier states, the write itself, and then what came after it
-    watch.send(["MODIFIED", map("a", 7)], ["MODIFIED", map("a", 8)], ["ADDED", map("c", 9)], ["DELETED", map("c", 10)], ["MODIFIED", map("a", 11)]);
+    watch.send(
+      ["MODIFIED", map("a", 7)],
+      ["MODIFIED", map("a", 8)],
+      ["ADDED", map("c", 9)],
+      ["DELETED", map("c", 10)],
+      ["MODIFIED", map("a", 11)],
+    );
     await told("-c10", "a8→11");
     // an answer that comes late is about an object that is gone
     fake.next(json(map("c", 9)));
@@ -266,7 +297,13 @@ describe("informers of a server that fails", () => {
     const [pods, one, two] = [new FakeWatch(), new FakeWatch(), new FakeWatch()];
     const pod = (name: string, namespace: string, resourceVersion: number, nodeName = "sim-0") => ({
       kind: "Pod",
-      metadata: { name, namespace, uid: name, resourceVersion: String(resourceVersion), managedFields: [{ manager: "m", time: "t", fieldsV1: {} }] },
+      metadata: {
+        name,
+        namespace,
+        uid: name,
+        resourceVersion: String(resourceVersion),
+        managedFields: [{ manager: "m", time: "t", fieldsV1: {} }],
+      },
       spec: { nodeName },
     });
     const selections = [
@@ -280,16 +317,29 @@ describe("informers of a server that fails", () => {
       });
     const maps = start({ selections, pause });
     const shown: string[] = [];
-    informers.informer(PODS).handle({ add: (o) => shown.push(`${nameOf(o)} ${maps.list(o.metadata.namespace).map(nameOf)}`) });
-    fake.next(json({ kind: "PodList", metadata: { resourceVersion: "5" }, items: [pod("p", "default", 2), pod("r", "real", 3, "metal")] }));
+    informers
+      .informer(PODS)
+      .handle({ add: (o) => shown.push(`${nameOf(o)} ${maps.list(o.metadata.namespace).map(nameOf)}`) });
+    fake.next(
+      json({
+        kind: "PodList",
+        metadata: { resourceVersion: "5" },
+        items: [pod("p", "default", 2), pod("r", "real", 3, "metal")],
+      }),
+    );
     await eventually(() => expect(fake.asked).toHaveLength(2));
     expect(shown).toEqual([]);
     fake.next(list(5, [map("a", 4)]), one.answer, pods.answer);
     await informers.ready([PODS, MAPS]);
-    expect([shown, fake.asked.map(({ path }) => path)]).toEqual([["p a", "r "], expect.not.arrayContaining(["/api/v1/namespaces/real/configmaps"])]);
+    expect([shown, fake.asked.map(({ path }) => path)]).toEqual([
+      ["p a", "r "],
+      expect.not.arrayContaining(["/api/v1/namespaces/real/configmaps"]),
+    ]);
     expect(informers.informer(PODS).get("default", "p")?.metadata.managedFields).toEqual([{ manager: "m", time: "t" }]);
     await eventually(() => expect(fake.asked).toHaveLength(4));
-    expect(String(fake.asked.find(({ path, query }) => path === "/api/v1/pods" && query.get("watch"))?.query)).toContain("fieldSelector=spec.nodeName%21%3D");
+    expect(
+      String(fake.asked.find(({ path, query }) => path === "/api/v1/pods" && query.get("watch"))?.query),
+    ).toContain("fieldSelector=spec.nodeName%21%3D");
     pods.send(["DELETED", pod("p", "default", 6)]);
     await eventually(() => expect(informers.informer(PODS).list()).toHaveLength(1));
     expect(maps.list()).toHaveLength(1);

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { type ResourceClient, isAlreadyExists, isConflict, isNotFound } from "../../../client/index.js";
-import { createRemoteClient } from "../../../client/remote/index.js";
-import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { isAlreadyExists, isConflict, isNotFound, type ResourceClient } from "../../../client/index.js";
+import { createRemoteClient } from "../../../client/remote/index.js";
+import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
 import { refusal } from "../../server/pipeline/world.js";
 import { cut, type FakeServer, fakeServer, json, list, map, status, text } from "./fake.js";
 
@@ -35,15 +35,27 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     await maps.create("default", { metadata: { name: "a" } });
     await createRemoteClient(server).resource(ROLES).delete("", "system:a b", { dryRun: true, gracePeriodSeconds: 0 });
     const [created, deleted] = fake.asked;
-    expect([created.headers["user-agent"], created.headers["impersonate-user"], created.query.get("fieldManager")]).toEqual(["tester", undefined, "tester"]);
-    expect(asked()).toEqual(["POST /api/v1/namespaces/default/configmaps", "DELETE /apis/rbac.authorization.k8s.io/v1/clusterroles/system%3Aa%20b"]);
-    expect([deleted.query.get("dryRun"), deleted.body]).toEqual(["All", { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds: 0 }]);
+    expect([
+      created.headers["user-agent"],
+      created.headers["impersonate-user"],
+      created.query.get("fieldManager"),
+    ]).toEqual(["tester", undefined, "tester"]);
+    expect(asked()).toEqual([
+      "POST /api/v1/namespaces/default/configmaps",
+      "DELETE /apis/rbac.authorization.k8s.io/v1/clusterroles/system%3Aa%20b",
+    ]);
+    expect([deleted.query.get("dryRun"), deleted.body]).toEqual([
+      "All",
+      { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds: 0 },
+    ]);
   });
 
   it("are not sent without a name: they would be about all objects", async () => {
     await expect(maps.delete("default", "")).rejects.toThrow("resource name may not be empty");
     await expect(maps.get("default", "..")).rejects.toThrow(`invalid resource name "..": [may not be '..']`);
-    await expect(maps.modify("default", "a/b", () => undefined)).rejects.toThrow(`invalid resource name "a/b": [may not contain '/']`);
+    await expect(maps.modify("default", "a/b", () => undefined)).rejects.toThrow(
+      `invalid resource name "a/b": [may not contain '/']`,
+    );
     expect(asked()).toEqual([]);
   });
 
@@ -58,7 +70,11 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   });
 
   it("are sent again where the connection breaks, except writes: they may have arrived", async () => {
-    fake.next(cut, (_, response) => void response.writeHead(200, { "content-length": 99 }).write('{"meta', () => response.destroy()), json(map("a", 2)));
+    fake.next(
+      cut,
+      (_, response) => void response.writeHead(200, { "content-length": 99 }).write('{"meta', () => response.destroy()),
+      json(map("a", 2)),
+    );
     expect((await maps.get("default", "a")).metadata.name).toBe("a");
     expect(pauses.splice(0)).toEqual([1000, 1000]);
     fake.next(cut);
@@ -69,30 +85,51 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   it("read what comes slowly, in pieces that end in the midst of a character", async () => {
     const bytes = Buffer.from(JSON.stringify(map("a", 2, { data: { k: "한" } })));
     const middle = bytes.indexOf("한") + 1;
-    fake.next((_, response) => void response.write(bytes.subarray(0, middle), () => setImmediate(() => response.end(bytes.subarray(middle)))));
+    fake.next(
+      (_, response) =>
+        void response.write(bytes.subarray(0, middle), () => setImmediate(() => response.end(bytes.subarray(middle)))),
+    );
     expect((await maps.get("default", "a")).data.k).toBe("한");
   });
 
   it("reject with the server's Status, and with client-go's where there is none", async () => {
-    fake.next(status(404, "NotFound"), text("404 page not found\n", 404), text("oh", 500), text("there", 409), text("<html>", 200), json(null, 502));
+    fake.next(
+      status(404, "NotFound"),
+      text("404 page not found\n", 404),
+      text("oh", 500),
+      text("there", 409),
+      text("<html>", 200),
+      json(null, 502),
+    );
     await expect(maps.get("default", "a")).rejects.toThrow("it is NotFound");
     const unknown = await refusal(maps.get("default", "a"));
     expect(unknown).toMatchObject({
       message: "the server could not find the requested resource (get configmaps a)",
       code: 404,
-      details: { name: "a", kind: "configmaps", causes: [{ reason: "UnexpectedServerResponse", message: "404 page not found" }] },
+      details: {
+        name: "a",
+        kind: "configmaps",
+        causes: [{ reason: "UnexpectedServerResponse", message: "404 page not found" }],
+      },
     });
     expect(await refusal(maps.list("default"))).toMatchObject({
       message: 'an error on the server ("oh") has prevented the request from succeeding (get configmaps)',
       code: 500,
     });
     await expect(maps.create("default", { metadata: { name: "a" } })).rejects.toThrow("the server reported a conflict");
-    await expect(maps.get("default", "a")).rejects.toThrow("the server responded with the status code 200 but did not return more information");
+    await expect(maps.get("default", "a")).rejects.toThrow(
+      "the server responded with the status code 200 but did not return more information",
+    );
     await expect(maps.get("default", "a")).rejects.toMatchObject({ code: 502 });
   });
 
   it("do not take a gateway's response for a deleted object, a conflict or a success", async () => {
-    fake.next(text("404 page not found", 404), json({ message: "no route" }, 404), text("locked", 409), text("locked", 409));
+    fake.next(
+      text("404 page not found", 404),
+      json({ message: "no route" }, 404),
+      text("locked", 409),
+      text("locked", 409),
+    );
     await expect(maps.get("default", "a")).rejects.not.toSatisfy(isNotFound);
     await expect(maps.delete("default", "a")).rejects.not.toSatisfy(isNotFound);
     await expect(maps.update("default", map("a", 2))).rejects.not.toSatisfy(isConflict);
@@ -127,7 +164,11 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     const conflict = status(409, "Conflict");
     fake.next(json(map("a", 2)), conflict, json(map("a", 3, { data: { n: "1" } })), json(map("a", 4)));
     await maps.modify("default", "a", more);
-    expect(fake.asked.filter(({ method }) => method === "PUT").map(({ body }) => [body.metadata.resourceVersion, body.data.n])).toEqual([
+    expect(
+      fake.asked
+        .filter(({ method }) => method === "PUT")
+        .map(({ body }) => [body.metadata.resourceVersion, body.data.n]),
+    ).toEqual([
       ["2", "+"],
       ["3", "1+"],
     ]);
@@ -140,7 +181,9 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   it("come in limited numbers, and do not wait for Events", async () => {
     const few = createRemoteClient(server, { atOnce: 2 });
     const names = ["a", "b", "c"];
-    const answers = [{ ...MAPS, resource: "events" }, MAPS].flatMap((ref) => names.map((name) => few.resource(ref).get("default", name)));
+    const answers = [{ ...MAPS, resource: "events" }, MAPS].flatMap((ref) =>
+      names.map((name) => few.resource(ref).get("default", name)),
+    );
     while (fake.asked.length < 3) await new Promise(setImmediate);
     // a fourth request would have come by the time that another client's is there
     answers.push(maps.get("default", "d"));
@@ -158,7 +201,10 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
       items: [map("a", 2), map("b", 3)].map((one) => ({ kind: "ConfigMap", apiVersion: "v1", ...one })),
       resourceVersion: "5",
     });
-    expect(fake.asked.map(({ query }) => String(query))).toEqual(["labelSelector=a%3Db&limit=500", "labelSelector=a%3Db&limit=500&continue=more"]);
+    expect(fake.asked.map(({ query }) => String(query))).toEqual([
+      "labelSelector=a%3Db&limit=500",
+      "labelSelector=a%3Db&limit=500&continue=more",
+    ]);
     fake.next(list(5, [map("a", 2)], "more"), status(410, "Expired"), list(9, [map("c", 8)]));
     expect((await maps.list("default")).items.map(({ metadata }) => metadata.name)).toEqual(["c"]);
     fake.next(status(410, "Expired"));

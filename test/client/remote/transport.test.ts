@@ -7,18 +7,20 @@ import path from "node:path";
 import type { TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readKubeconfig, type ServerAccess } from "../../../client/kubeconfig/server-access.js";
-import { createJsonApiClient } from "../../../cluster/copies/import-export/api-client.js";
 import { createTransport } from "../../../client/remote/transport.js";
+import { createJsonApiClient } from "../../../cluster/copies/import-export/api-client.js";
 import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
-import { fakeServer, json } from "./fake.js";
-import { httpProxy, type RunningProxy, socksProxy } from "../../support/proxy.js";
 import { issue } from "../../support/pki.js";
+import { httpProxy, type RunningProxy, socksProxy } from "../../support/proxy.js";
+import { fakeServer, json } from "./fake.js";
 
 let certificates: Certificates;
 let server: Server;
 let port: number;
 let proxies: Readonly<Record<"plain" | "secure" | "socks", RunningProxy>>;
-/** What the server saw: path, headers for authentication and impersonation, and the name in the client's certificate. */
+/**
+ * What the server saw: path, headers for authentication and impersonation, and the name in the client's certificate.
+ */
 const seen: unknown[][] = [];
 let code = 200;
 beforeAll(async () => {
@@ -34,7 +36,11 @@ beforeAll(async () => {
   );
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   port = (server.address() as AddressInfo).port;
-  const [plain, secure, socks] = await Promise.all([httpProxy(() => port), httpProxy(() => port, { tls: certificates.server }), socksProxy(() => port)]);
+  const [plain, secure, socks] = await Promise.all([
+    httpProxy(() => port),
+    httpProxy(() => port, { tls: certificates.server }),
+    socksProxy(() => port),
+  ]);
   proxies = { plain, secure, socks };
 });
 afterAll(async () => {
@@ -72,7 +78,11 @@ describe("requests with a kubeconfig", () => {
       undefined,
     ]);
     const jane = issue("CN=jane", {}, certificates.ca);
-    expect(await ask({ ...jane, login: { username: "a", password: "b" } })).toEqual(["/api", { authorization: "Basic YTpi" }, "jane"]);
+    expect(await ask({ ...jane, login: { username: "a", password: "b" } })).toEqual([
+      "/api",
+      { authorization: "Basic YTpi" },
+      "jane",
+    ]);
   });
   it("take the token that stands in the file now, and the last where there is none", async () => {
     const dir = mkdtempSync(path.join(os.tmpdir(), "mockube-remote-"));
@@ -137,7 +147,9 @@ describe("requests with a kubeconfig", () => {
     const url = `https://127.0.0.1:${(mute.address() as AddressInfo).port}`;
     const accepted = once(mute, "connection");
     try {
-      await expect(createTransport({ url, proxy: false }).request("GET", "/", { timeoutMs: 1 })).rejects.toThrow(`${url} does not answer`);
+      await expect(createTransport({ url, proxy: false }).request("GET", "/", { timeoutMs: 1 })).rejects.toThrow(
+        `${url} does not answer`,
+      );
     } finally {
       await accepted;
       for (const socket of sockets) socket.destroy();
@@ -161,14 +173,22 @@ describe("requests with a kubeconfig", () => {
   });
   it("trust the server's certificate for the name that is given, and no other", async () => {
     expect(await ask({ servername: "far.example" })).toEqual(PLAIN);
-    await expect(ask({ servername: "other.example" })).rejects.toThrow("Host: other.example. is not in the cert's altnames");
+    await expect(ask({ servername: "other.example" })).rejects.toThrow(
+      "Host: other.example. is not in the cert's altnames",
+    );
     await expect(ask({ ca: undefined })).rejects.toThrow(/certificate/);
-    await expect(ask({ ca: "A" })).rejects.toThrow("unable to load root certificates: unable to parse bytes as PEM block");
+    await expect(ask({ ca: "A" })).rejects.toThrow(
+      "unable to load root certificates: unable to parse bytes as PEM block",
+    );
     expect(await ask({ ca: undefined, insecure: true, servername: "other.example" })).toEqual(PLAIN);
   });
   it("go through its proxy, also to this machine", async () => {
     const url = "https://far.example:6443";
-    expect(await ask({ proxy: `http://jane:secret@127.0.0.1:${proxies.plain.port}`, token: "t" })).toEqual(["/api", { authorization: "Bearer t" }, undefined]);
+    expect(await ask({ proxy: `http://jane:secret@127.0.0.1:${proxies.plain.port}`, token: "t" })).toEqual([
+      "/api",
+      { authorization: "Bearer t" },
+      undefined,
+    ]);
     expect(await ask({ url, proxy: `https://127.0.0.1:${proxies.secure.port}` })).toEqual(PLAIN);
     expect(await ask({ url, proxy: `socks5://127.0.0.1:${proxies.socks.port}` })).toEqual(PLAIN);
     expect([proxies.plain.asked, proxies.secure.asked, proxies.socks.asked]).toEqual([
@@ -214,8 +234,12 @@ describe("requests with a kubeconfig", () => {
       response.end("{}");
     });
     await new Promise<void>((resolve) => own.listen(0, "127.0.0.1", resolve));
-    const remote = createTransport({ url: `https://127.0.0.1:${(own.address() as AddressInfo).port}`, ca: certificates.ca.cert });
-    for (const method of ["DELETE", "PUT"]) for await (const _ of await remote.request(method, "/", { body: '{"ä":1}' }));
+    const remote = createTransport({
+      url: `https://127.0.0.1:${(own.address() as AddressInfo).port}`,
+      ca: certificates.ca.cert,
+    });
+    for (const method of ["DELETE", "PUT"])
+      for await (const _ of await remote.request(method, "/", { body: '{"ä":1}' }));
     remote.close();
     await new Promise((resolve) => own.close(resolve));
     expect(bodies).toEqual(['DELETE {"ä":1}', 'PUT {"ä":1}']);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createActivity } from "../../../client/component/activity.js";
 import { manualClock } from "../../../client/clock/clock.js";
+import { createActivity } from "../../../client/component/activity.js";
 import { silentLog } from "../../../client/component/context.js";
 import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
 import { slowStartBatch } from "../../../controllers/runtime/slow-start.js";
@@ -58,8 +58,13 @@ describe("controller runtime: queue", () => {
     const ctx = setup();
     const log: string[] = [];
     let release: () => void = () => {};
-    const hasty = createWorkQueue(ctx, { name: "hasty", reconcile: () => new Promise<void>((resolve) => (release = resolve)) });
-    const patient = ["p", "q"].map((name) => createWorkQueue(ctx, { name, batchDelayMs: 60_000, reconcile: async (key) => void log.push(name + key) }));
+    const hasty = createWorkQueue(ctx, {
+      name: "hasty",
+      reconcile: () => new Promise<void>((resolve) => (release = resolve)),
+    });
+    const patient = ["p", "q"].map((name) =>
+      createWorkQueue(ctx, { name, batchDelayMs: 60_000, reconcile: async (key) => void log.push(name + key) }),
+    );
     hasty.add("x");
     for (const queue of patient) queue.add("1");
     for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
@@ -90,28 +95,40 @@ describe("controller runtime: queue", () => {
     expect(asked).toEqual(["a", "b", "urgent"]);
   });
 
-  it.each([undefined, 60_000])("lets a key with very many pods wait for other work, but no small one (patience: %s)", async (patienceMs) => {
-    const ctx = setup();
-    const done: string[] = [];
-    const sizeOf = (key: string): number => (key === "large" ? 2_000_000 : 499);
-    const queue = createWorkQueue(ctx, { name: "q", batchDelayMs: patienceMs, canDelay: () => false, sizeOf, reconcile: async (key) => void done.push(key) });
-    ctx.activity.begin();
-    for (const key of ["large", "small", "large"]) queue.add(key);
-    for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
-    expect(done).toEqual(["small"]);
-    ctx.activity.end();
-    await ctx.activity.idle();
-    expect(done).toEqual(["small", "large"]);
-    queue.add("large");
-    queue.stop();
-    await ctx.activity.idle();
-    expect(done).toHaveLength(2);
-  });
+  it.each([undefined, 60_000])(
+    "lets a key with very many pods wait for other work, but no small one (patience: %s)",
+    async (patienceMs) => {
+      const ctx = setup();
+      const done: string[] = [];
+      const sizeOf = (key: string): number => (key === "large" ? 2_000_000 : 499);
+      const queue = createWorkQueue(ctx, {
+        name: "q",
+        batchDelayMs: patienceMs,
+        canDelay: () => false,
+        sizeOf,
+        reconcile: async (key) => void done.push(key),
+      });
+      ctx.activity.begin();
+      for (const key of ["large", "small", "large"]) queue.add(key);
+      for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
+      expect(done).toEqual(["small"]);
+      ctx.activity.end();
+      await ctx.activity.idle();
+      expect(done).toEqual(["small", "large"]);
+      queue.add("large");
+      queue.stop();
+      await ctx.activity.idle();
+      expect(done).toHaveLength(2);
+    },
+  );
 
   it("begins little in each turn while the API server is behind", async () => {
     let isBehind = true;
     let begun = 0;
-    const queue = createWorkQueue({ ...setup(), isBehind: () => isBehind }, { name: "q", workers: 20, reconcile: () => new Promise(() => begun++) });
+    const queue = createWorkQueue(
+      { ...setup(), isBehind: () => isBehind },
+      { name: "q", workers: 20, reconcile: () => new Promise(() => begun++) },
+    );
     for (let i = 0; i < 10; i++) queue.add(`k${i}`);
     await new Promise(setImmediate);
     expect(begun).toBe(2);

@@ -2,7 +2,11 @@ import { describe, expect, it } from "vitest";
 import { RecentRequests } from "../../../cluster/audit/recent-requests.js";
 import type { AuditRecord } from "../../../server/audit/event.js";
 
-const event = (auditID: string, stage: AuditRecord["stage"] = "ResponseComplete", requestObject?: string): AuditRecord =>
+const event = (
+  auditID: string,
+  stage: AuditRecord["stage"] = "ResponseComplete",
+  requestObject?: string,
+): AuditRecord =>
   ({ stage, head: { auditID }, requestObject, responseObject: undefined, tail: {} }) as unknown as AuditRecord;
 const names = (latest: RecentRequests): string => latest.all.map(({ head }) => head.auditID).join(" ");
 

@@ -25,7 +25,10 @@ describe("requests so far", () => {
   const lines = (selection?: RequestSelection) =>
     server.now.cluster
       .requests(selection)
-      .map(({ verb, objectRef, responseStatus }) => `${verb} ${objectRef?.resource}/${objectRef?.name ?? ""} ${responseStatus?.code}`);
+      .map(
+        ({ verb, objectRef, responseStatus }) =>
+          `${verb} ${objectRef?.resource}/${objectRef?.name ?? ""} ${responseStatus?.code}`,
+      );
 
   it("are there when their client has its answer, by what they ask for", async () => {
     const { request, cluster } = server.now;
@@ -54,7 +57,9 @@ describe("requests so far", () => {
   it("what cannot be asked is said", () => {
     const { requests } = server.now.cluster;
     expect(() => requests({ verb: "read" as never })).toThrow("there is no verb read, only get, list,");
-    expect(() => requests({ kind: "Pod" } as never)).toThrow("there is no option kind, only verb, resource, subresource, namespace, name or user");
+    expect(() => requests({ kind: "Pod" } as never)).toThrow(
+      "there is no option kind, only verb, resource, subresource, namespace, name or user",
+    );
   });
 });
 
@@ -85,7 +90,9 @@ spec:
     const storm = cluster.fault({ verb: "get", resource: "secret", error: 503, times: 1 });
     await expect(cluster.get("secret/a")).rejects.toThrow("apiserver is shutting down");
     await expect(cluster.get("secret/a")).rejects.toThrow('secrets "a" not found');
-    expect(cluster.requests({ resource: "Secret" }).map(({ user, responseStatus }) => [user.username, responseStatus?.code])).toEqual([
+    expect(
+      cluster.requests({ resource: "Secret" }).map(({ user, responseStatus }) => [user.username, responseStatus?.code]),
+    ).toEqual([
       ["admin", 503],
       ["admin", 404],
     ]);
@@ -102,8 +109,14 @@ spec:
   });
 
   it.each(["faults?error=500&", "requests/recorded?", "requests?"])("a slip is refused over HTTP: %s", async (path) => {
-    const { body, status } = await server.now.request(path.startsWith("faults") ? "post" : "get", `/mockube/${path}resource=configmpas`);
-    expect([status, body.message]).toEqual([400, expect.stringContaining('the server doesn\'t have a resource type "configmpas". Did you mean "configmaps"?')]);
+    const { body, status } = await server.now.request(
+      path.startsWith("faults") ? "post" : "get",
+      `/mockube/${path}resource=configmpas`,
+    );
+    expect([status, body.message]).toEqual([
+      400,
+      expect.stringContaining('the server doesn\'t have a resource type "configmpas". Did you mean "configmaps"?'),
+    ]);
   });
 });
 
@@ -118,7 +131,9 @@ describe("requests so far: how many, and what of them", () => {
       .get("default", "kube-root-ca.crt")
       .catch(() => {});
     for (const name of ["a", "b", "c"]) await request("post", `${HOME}/configmaps`).send(config(name));
-    const brought = cluster.requests().map(({ requestObject }) => (requestObject as unknown as ReturnType<typeof config>).metadata.name);
+    const brought = cluster
+      .requests()
+      .map(({ requestObject }) => (requestObject as unknown as ReturnType<typeof config>).metadata.name);
     expect([brought, cluster.requests.dropped]).toEqual([["a", "b", "c"], 1]);
   });
 });
@@ -136,6 +151,9 @@ describe("requests so far: none", () => {
     await request("get", `${HOME}/secrets`);
     expect(cluster.requests({ resource: "pods" })).toHaveLength(1);
     const { body } = await recorded("get", "?verb=list&verb=get&resource=secrets");
-    expect([body.items.map(({ requestURI }: { requestURI: string }) => requestURI), body.dropped]).toEqual([[`${HOME}/secrets`], 0]);
+    expect([body.items.map(({ requestURI }: { requestURI: string }) => requestURI), body.dropped]).toEqual([
+      [`${HOME}/secrets`],
+      0,
+    ]);
   });
 });

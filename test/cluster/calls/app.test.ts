@@ -4,7 +4,11 @@ import { startCluster } from "../../../cluster/index.js";
 
 describe("app", () => {
   it("serves supertest, as the administrator or as who is shown", async () => {
-    await using cluster = await startCluster({ dnsPort: false, nodes: 1, tokens: new Map([["janes", { name: "jane", groups: [] }]]) });
+    await using cluster = await startCluster({
+      dnsPort: false,
+      nodes: 1,
+      tokens: new Map([["janes", { name: "jane", groups: [] }]]),
+    });
     const request = supertest(cluster.app);
     const { body } = await request.get("/api/v1/nodes").expect(200).expect("content-type", "application/json");
     expect(body.items).toHaveLength(1);

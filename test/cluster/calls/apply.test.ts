@@ -23,7 +23,8 @@ spec:
         - name: db
           image: nginx:1.27
 `;
-const config = (name: string, more = ""): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n${more}`;
+const config = (name: string, more = ""): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n${more}`;
 const DEFINITION = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: { name: widgets.example.com }
@@ -41,7 +42,8 @@ spec:
           properties:
             spec: { type: object, properties: { colour: { type: string } } }
 `;
-const widget = (field: string): string => `apiVersion: example.com/v1\nkind: Widget\nmetadata: { name: one, namespace: shop }\nspec: { ${field}: red }\n`;
+const widget = (field: string): string =>
+  `apiVersion: example.com/v1\nkind: Widget\nmetadata: { name: one, namespace: shop }\nspec: { ${field}: red }\n`;
 
 let folder: string;
 let cluster: Cluster;
@@ -63,7 +65,12 @@ afterAll(async () => {
 describe("apply", () => {
   it("creates, and changes to what is given", async () => {
     const [db] = await cluster.apply(SET);
-    expect(db).toMatchObject({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db", namespace: "default" }, spec: { replicas: 2 } });
+    expect(db).toMatchObject({
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      metadata: { name: "db", namespace: "default" },
+      spec: { replicas: 2 },
+    });
     await cluster.wait("sts/db", "ready");
     const [changed] = await cluster.apply(SET.replace("replicas: 2", "replicas: 1"));
     expect(changed).toMatchObject({ metadata: { uid: db.metadata.uid }, spec: { replicas: 1 } });
@@ -76,7 +83,11 @@ describe("apply", () => {
     expect(written.data).toEqual({ a: "three" });
   });
   it("gives objects that stand for themselves in other calls", async () => {
-    const applied = await cluster.apply([SET, config("beside"), "apiVersion: v1\nkind: Namespace\nmetadata: { name: beside }\n"]);
+    const applied = await cluster.apply([
+      SET,
+      config("beside"),
+      "apiVersion: v1\nkind: Namespace\nmetadata: { name: beside }\n",
+    ]);
     for (const object of applied) await cluster.wait(object, "ready");
     expect((await cluster.get(applied[0])).status.readyReplicas).toBe(2);
     expect((await cluster.exec(applied[0], ["true"])).code).toBe(0);
@@ -91,7 +102,11 @@ describe("apply", () => {
   it("reads files as people save them", async () => {
     const text = `${config("first")}---\n${config("second")}`;
     const utf16 = Buffer.from(`\ufeff${text}`, "utf16le");
-    const list = { apiVersion: "v1", kind: "List", items: [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "first" } }] };
+    const list = {
+      apiVersion: "v1",
+      kind: "List",
+      items: [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "first" } }],
+    };
     const forms: [string, string | Uint8Array, string[]][] = [
       ["plain.yaml", text, ["first", "second"]],
       ["bom.yml", `\ufeff${text}`, ["first", "second"]],
@@ -109,7 +124,10 @@ describe("apply", () => {
   });
   it("applies a folder in the order that it needs, and tells in the order that it has", async () => {
     file("shop/a-widget.yaml", widget("colour"));
-    file("shop/b-pod.yaml", "apiVersion: v1\nkind: Pod\nmetadata: { name: web, namespace: shop }\nspec: { containers: [{ name: web, image: nginx:1.27 }] }\n");
+    file(
+      "shop/b-pod.yaml",
+      "apiVersion: v1\nkind: Pod\nmetadata: { name: web, namespace: shop }\nspec: { containers: [{ name: web, image: nginx:1.27 }] }\n",
+    );
     file("shop/c-definition.yaml", DEFINITION);
     file("shop/d-namespace.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: { name: shop }\n");
     const applied = await cluster.apply(pathToFileURL(path.join(folder, "shop")));
@@ -118,11 +136,20 @@ describe("apply", () => {
   });
   it("takes objects and lists of anything, into a namespace where they name none", async () => {
     const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "object" }, data: undefined };
-    const applied = await cluster.apply([object, config("text"), [file("third.yaml", config("file"))]], { namespace: "kube-system" });
-    expect(applied.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)).toEqual(["kube-system/object", "kube-system/text", "kube-system/file"]);
+    const applied = await cluster.apply([object, config("text"), [file("third.yaml", config("file"))]], {
+      namespace: "kube-system",
+    });
+    expect(applied.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)).toEqual([
+      "kube-system/object",
+      "kube-system/text",
+      "kube-system/file",
+    ]);
   });
   it("makes a new object each time where the server is to name it", async () => {
-    const [one, two] = await cluster.apply([config("x").replace("name: x", "generateName: run-"), config("x").replace("name: x", "generateName: run-")]);
+    const [one, two] = await cluster.apply([
+      config("x").replace("name: x", "generateName: run-"),
+      config("x").replace("name: x", "generateName: run-"),
+    ]);
     expect(one.metadata.name).toMatch(/^run-\w{5}$/);
     expect(two.metadata.name).not.toBe(one.metadata.name);
   });
@@ -135,20 +162,36 @@ describe("apply says what is wrong, and where", () => {
       () => file("typo.yaml", `${config("untouched")}---\n${SET.replace("replicas", "replcas")}`),
       /typo\.yaml, line 7: StatefulSet in version "v1" cannot be handled as a StatefulSet: strict decoding error: unknown field "spec\.replcas"\. Did you mean "replicas"\?$/,
     ],
-    ["a misspelt field in a list", () => SET.replace("image:", "imge:"), 'unknown field "spec.template.spec.containers[0].imge". Did you mean "image"?'],
+    [
+      "a misspelt field in a list",
+      () => SET.replace("image:", "imge:"),
+      'unknown field "spec.template.spec.containers[0].imge". Did you mean "image"?',
+    ],
     ["a misspelt field of a custom kind", () => widget("color"), 'unknown field "spec.color". Did you mean "colour"?'],
     [
       "a value of another type",
       () => SET.replace("replicas: 2", "replicas: two"),
       "cannot unmarshal string into Go struct field StatefulSetSpec.spec.replicas of type int32",
     ],
-    ["a kind in another version", () => SET.replace("apps/v1", "v1"), 'no matches for kind "StatefulSet" in version "v1". It is in apps/v1.'],
+    [
+      "a kind in another version",
+      () => SET.replace("apps/v1", "v1"),
+      'no matches for kind "StatefulSet" in version "v1". It is in apps/v1.',
+    ],
     ["a misspelt kind", () => SET.replace("StatefulSet", "StatefullSet"), 'Did you mean "StatefulSet"?'],
-    ["a template", () => file("chart.yaml", SET.replace("name: db", "name: {{ .Release.Name }}")), /chart\.yaml, line 5: this still holds \{\{/],
+    [
+      "a template",
+      () => file("chart.yaml", SET.replace("name: db", "name: {{ .Release.Name }}")),
+      /chart\.yaml, line 5: this still holds \{\{/,
+    ],
     ["a refusal", () => SET.replaceAll("app: db }", "app: -db }"), /^the text.*: StatefulSet\.apps "db" is invalid/],
     ["no such file", () => "no/such/file.yaml", 'there is no file or folder "no/such/file.yaml"'],
     ["nothing", () => "# only a comment\n", "no objects passed to apply"],
-    ["a folder without manifests", () => path.dirname(file("notes/read.me", "hello")), /no objects passed to apply: there are none in .*notes$/],
+    [
+      "a folder without manifests",
+      () => path.dirname(file("notes/read.me", "hello")),
+      /no objects passed to apply: there are none in .*notes$/,
+    ],
     ["an address", () => "https://example.com/app.yaml", "is not on this machine"],
     ["what is no manifest", () => 7 as unknown as string, "apply takes text, files, folders and objects, not number"],
   ];

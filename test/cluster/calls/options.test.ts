@@ -9,23 +9,48 @@ afterAll(() => cluster.stop());
 
 /** What no type allows. */
 type Loose = Record<string, (...given: unknown[]) => Promise<unknown>>;
-const call = async (name: string, ...given: unknown[]): Promise<unknown> => (cluster as unknown as Loose)[name](...given);
+const call = async (name: string, ...given: unknown[]): Promise<unknown> =>
+  (cluster as unknown as Loose)[name](...given);
 
 describe("options of calls that would be without effect are errors", () => {
   it.each<[string, unknown[], string]>([
-    ["wait", ["ns/default", "created", { timeoutMs: "5s" }], 'wait: timeoutMs is a number of milliseconds, 24 days at most, not "5s"'],
-    ["wait", ["ns/default", "created", { timeoutMs: Number.POSITIVE_INFINITY }], "wait: timeoutMs is a number of milliseconds, 24 days at most, not Infinity"],
+    [
+      "wait",
+      ["ns/default", "created", { timeoutMs: "5s" }],
+      'wait: timeoutMs is a number of milliseconds, 24 days at most, not "5s"',
+    ],
+    [
+      "wait",
+      ["ns/default", "created", { timeoutMs: Number.POSITIVE_INFINITY }],
+      "wait: timeoutMs is a number of milliseconds, 24 days at most, not Infinity",
+    ],
     ["get", ["cm/a", { namespace: 5 }], "get: namespace is the name of a namespace, not 5"],
-    ["list", ["pods", { labels: ["app=web"] }], 'list: labels is a selector: { app: "web" }, or "app=web", not ["app=web"]'],
-    ["list", ["pods", { labels: { app: undefined } }], 'list: labels is a selector: { app: "web" }, or "app=web", not {}'],
+    [
+      "list",
+      ["pods", { labels: ["app=web"] }],
+      'list: labels is a selector: { app: "web" }, or "app=web", not ["app=web"]',
+    ],
+    [
+      "list",
+      ["pods", { labels: { app: undefined } }],
+      'list: labels is a selector: { app: "web" }, or "app=web", not {}',
+    ],
     ["logs", ["pod/a", { tail: "all" }], 'logs: tail is a number of lines, not "all"'],
-    ["why", ["ns/default", { namespce: "a" }], 'why has no option "namespce". It has namespace, language. Did you mean "namespace"?'],
+    [
+      "why",
+      ["ns/default", { namespce: "a" }],
+      'why has no option "namespce". It has namespace, language. Did you mean "namespace"?',
+    ],
     ["fork", [{ clock: "manual" }], "fork has no options, and so no clock"],
     ["restore", ["monday"], "restore takes what snapshot() of the same cluster gave"],
     ["user", ["jane"], 'user: options are an object: { name, groups, seconds }, not "jane"'],
     ["user", [{ groups: [] }], 'user: who is it? Write user({ name: "jane" })'],
     ["user", [{ name: "" }], 'user: name is the name of the user, not ""'],
-    ["user", [{ name: "jane", group: ["dev"] }], 'user has no option "group". It has name, groups, seconds. Did you mean "groups"?'],
+    [
+      "user",
+      [{ name: "jane", group: ["dev"] }],
+      'user has no option "group". It has name, groups, seconds. Did you mean "groups"?',
+    ],
     ["user", [{ name: "jane", groups: "dev" }], 'user: groups is a list of groups, not "dev"'],
     ["user", [{ name: "jane", seconds: "1h" }], 'user: seconds is a number of seconds, not "1h"'],
   ])("%s %j", async (name, given, text) => {
@@ -42,13 +67,20 @@ describe("options of calls that would be without effect are errors", () => {
   it("time takes nothing but milliseconds, and goes on", async () => {
     const before = cluster.time.now();
     for (const wrong of ["1h", "1000", Number.NaN, undefined, Number.POSITIVE_INFINITY])
-      await expect(cluster.time.advance(wrong as number)).rejects.toThrow("time.advance takes milliseconds, such as 3_600_000 for an hour, not ");
-    await expect(cluster.time.settle("1h" as unknown as number)).rejects.toThrow('time.settle takes milliseconds, such as 3_600_000 for an hour, not "1h"');
+      await expect(cluster.time.advance(wrong as number)).rejects.toThrow(
+        "time.advance takes milliseconds, such as 3_600_000 for an hour, not ",
+      );
+    await expect(cluster.time.settle("1h" as unknown as number)).rejects.toThrow(
+      'time.settle takes milliseconds, such as 3_600_000 for an hour, not "1h"',
+    );
     await cluster.time.advance(1000);
     expect(cluster.time.now() - before).toBe(1000);
   });
   it("a function of wait may find nothing", async () => {
-    const found = await cluster.wait("ns/default", (one) => one?.status?.conditions?.some(() => true) ?? one.status?.phase === "Active");
+    const found = await cluster.wait(
+      "ns/default",
+      (one) => one?.status?.conditions?.some(() => true) ?? one.status?.phase === "Active",
+    );
     expect(found.metadata.name).toBe("default");
   });
 });

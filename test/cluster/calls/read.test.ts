@@ -27,14 +27,21 @@ describe("get, list, logs, exec and events", () => {
   afterAll(() => cluster.stop());
 
   it("get finds an object by kubectl's names", async () => {
-    for (const name of ["pod/web-0", "po/web-0", "Pod/web-0", "pods/web-0"] as const) expect((await cluster.get(name)).spec.containers[0].name).toBe("main");
+    for (const name of ["pod/web-0", "po/web-0", "Pod/web-0", "pods/web-0"] as const)
+      expect((await cluster.get(name)).spec.containers[0].name).toBe("main");
     expect((await cluster.get("po/agent", { namespace: "kube-system" })).metadata.namespace).toBe("kube-system");
     expect((await cluster.get("namespace/default")).status?.phase).toBe("Active");
-    await expect(cluster.get("pod/none")).rejects.toMatchObject({ code: 404, message: 'pods "none" not found. There is api-0, web-0' });
-    await expect(cluster.get("pod/agent")).rejects.toThrow('pods "agent" not found. There is one in namespace kube-system');
+    await expect(cluster.get("pod/none")).rejects.toMatchObject({
+      code: 404,
+      message: 'pods "none" not found. There is api-0, web-0',
+    });
+    await expect(cluster.get("pod/agent")).rejects.toThrow(
+      'pods "agent" not found. There is one in namespace kube-system',
+    );
   });
   it("list selects by namespace, labels and fields", async () => {
-    const names = async (...args: Parameters<typeof cluster.list>) => (await cluster.list(...args)).map(({ metadata }) => metadata.name);
+    const names = async (...args: Parameters<typeof cluster.list>) =>
+      (await cluster.list(...args)).map(({ metadata }) => metadata.name);
     expect(await names("pods")).toEqual(["api-0", "web-0"]);
     expect(await names("pods", { allNamespaces: true })).toEqual(["api-0", "web-0", "agent"]);
     expect(await names("pods", { labels: { app: "web" } })).toEqual(["web-0"]);
@@ -49,10 +56,16 @@ describe("get, list, logs, exec and events", () => {
     const lines: string[] = [];
     for await (const line of cluster.logs("pod/web-0", { follow: true })) if (lines.push(line) === 3) break;
     expect(lines).toEqual(["one", "two", "three"]);
-    await expect(cluster.logs("pod/web-0", { container: "none" })).rejects.toThrow("container none is not valid for pod web-0");
+    await expect(cluster.logs("pod/web-0", { container: "none" })).rejects.toThrow(
+      "container none is not valid for pod web-0",
+    );
   });
   it("exec tells output and exit code apart", async () => {
-    expect(await cluster.exec("pod/web-0", ["sh", "-c", "echo out; echo err >&2; exit 4"])).toEqual({ stdout: "out\n", stderr: "err\n", code: 4 });
+    expect(await cluster.exec("pod/web-0", ["sh", "-c", "echo out; echo err >&2; exit 4"])).toEqual({
+      stdout: "out\n",
+      stderr: "err\n",
+      code: 4,
+    });
     expect(await cluster.exec("pod/web-0", ["cat"], { stdin: "typed" })).toMatchObject({ stdout: "typed", code: 0 });
     expect((await cluster.exec("pod/web-0", ["no-such-command"])).code).toBe(127);
     await expect(cluster.exec("pod/web-0", "ls /" as unknown as string[])).rejects.toThrow("a list of words");
@@ -67,5 +80,6 @@ describe("get, list, logs, exec and events", () => {
 });
 
 describe("types by kind", () => {
-  it("are generated from the registry: node scripts/words.mjs", () => expect(read("cluster/calls/kinds-by-name.ts")).toBe(wordsText()));
+  it("are generated from the registry: node scripts/words.mjs", () =>
+    expect(read("cluster/calls/kinds-by-name.ts")).toBe(wordsText()));
 });

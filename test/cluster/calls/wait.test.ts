@@ -1,12 +1,16 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, startCluster, WaitError } from "../../../cluster/index.js";
-import { createWaitCheck, type WaitVerdict } from "../../../cluster/calls/conditions.js";
 import { KINDS } from "../../../api/kinds/registry.js";
+import { createWaitCheck, type WaitVerdict } from "../../../cluster/calls/conditions.js";
+import { type Cluster, startCluster, WaitError } from "../../../cluster/index.js";
 
 const POD = { containers: [{ name: "web", image: "nginx:1.27" }] };
 const workload = (name: string, spec: object = {}) => ({
   metadata: { name },
-  spec: { selector: { matchLabels: { app: name } }, template: { metadata: { labels: { app: name } }, spec: POD }, ...spec },
+  spec: {
+    selector: { matchLabels: { app: name } },
+    template: { metadata: { labels: { app: name } }, spec: POD },
+    ...spec,
+  },
 });
 const apps = (resource: string) => ({ group: "apps", version: "v1", resource });
 const PODS = { group: "", version: "v1", resource: "pods" };
@@ -20,7 +24,9 @@ describe("wait", () => {
 
   it("resolves to the object once it is ready, also where it is created later", async () => {
     const waiting = cluster.wait("sts/db", "ready");
-    await cluster.client.resource(apps("statefulsets")).create("default", workload("db", { replicas: 3, serviceName: "db" }));
+    await cluster.client
+      .resource(apps("statefulsets"))
+      .create("default", workload("db", { replicas: 3, serviceName: "db" }));
     const db = await waiting;
     expect(db).toMatchObject({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" } });
     expect(db.status?.readyReplicas).toBe(3);
@@ -40,7 +46,9 @@ describe("wait", () => {
   it("takes a function that needs time", async () => {
     const running = async () => (await cluster.list("pods", { fields: "status.phase=Running" })).length > 0;
     expect((await cluster.wait("deployment/web", running)).metadata.name).toBe("web");
-    await expect(cluster.wait("deployment/web", async () => false, { timeoutMs: 20 })).rejects.toThrow("is not as the function wants it after 0.02 s");
+    await expect(cluster.wait("deployment/web", async () => false, { timeoutMs: 20 })).rejects.toThrow(
+      "is not as the function wants it after 0.02 s",
+    );
     await expect(cluster.wait("deployment/web", () => Promise.reject(new Error("mine")))).rejects.toThrow("mine");
   });
   it("knows when an object has gone, and when another has taken its name", async () => {
@@ -56,26 +64,47 @@ describe("wait", () => {
     await cluster.settle();
     const error = await cluster.wait("pod/big", "ready", { timeoutMs: 1 }).catch((e: unknown) => e);
     expect(error).toBeInstanceOf(WaitError);
-    expect((error as Error).message).toMatch(/^pod\/big in namespace default is not ready after 0\.001 s: .+\nbig is not scheduled: .*cpu/);
+    expect((error as Error).message).toMatch(
+      /^pod\/big in namespace default is not ready after 0\.001 s: .+\nbig is not scheduled: .*cpu/,
+    );
   });
   it("shows the last words of a container that crashes", async () => {
-    const container = { name: "main", image: "busybox:1.36", command: ["sh", "-c", "echo starting; echo 'no config' >&2; exit 2"] };
+    const container = {
+      name: "main",
+      image: "busybox:1.36",
+      command: ["sh", "-c", "echo starting; echo 'no config' >&2; exit 2"],
+    };
     await cluster.apply({
-      ...workload("crashing", { template: { metadata: { labels: { app: "crashing" } }, spec: { containers: [container] } } }),
+      ...workload("crashing", {
+        template: { metadata: { labels: { app: "crashing" } }, spec: { containers: [container] } },
+      }),
       apiVersion: "apps/v1",
       kind: "Deployment",
     });
     await cluster.wait("deploy/crashing", ({ status }) => status?.unavailableReplicas === 1);
     await cluster.settle();
-    const message = await cluster.wait("deploy/crashing", "ready", { timeoutMs: 1 }).catch((error: Error) => error.message);
-    expect(message).toMatch(/CrashLoopBackOff[\s\S]*\nThe log of crashing-\S+ \(main\) ends with:\n {2}starting\n {2}no config$/);
+    const message = await cluster
+      .wait("deploy/crashing", "ready", { timeoutMs: 1 })
+      .catch((error: Error) => error.message);
+    expect(message).toMatch(
+      /CrashLoopBackOff[\s\S]*\nThe log of crashing-\S+ \(main\) ends with:\n {2}starting\n {2}no config$/,
+    );
   });
   it("says where else there is an object of that name, or which there are", async () => {
-    await expect(cluster.wait("sts/db", "ready", { namespace: "kube-system", timeoutMs: 1 })).rejects.toThrow("There is one in namespace default");
-    await expect(cluster.wait("sts/bd", "ready", { timeoutMs: 1 })).rejects.toThrow("there is no such object. There is db");
+    await expect(cluster.wait("sts/db", "ready", { namespace: "kube-system", timeoutMs: 1 })).rejects.toThrow(
+      "There is one in namespace default",
+    );
+    await expect(cluster.wait("sts/bd", "ready", { timeoutMs: 1 })).rejects.toThrow(
+      "there is no such object. There is db",
+    );
   });
   it("does not wait for what cannot come any more", async () => {
-    const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "busybox:1.36", command: ["sh", "-c", "exit 3"] }] } };
+    const template = {
+      spec: {
+        restartPolicy: "Never",
+        containers: [{ name: "c", image: "busybox:1.36", command: ["sh", "-c", "exit 3"] }],
+      },
+    };
     await cluster.client
       .resource({ group: "batch", version: "v1", resource: "jobs" })
       .create("default", { metadata: { name: "load" }, spec: { backoffLimit: 0, template } });
@@ -85,11 +114,19 @@ describe("wait", () => {
     await cluster.wait("job/load", "failed");
   });
   it("says at once which option gives a StatefulSet its volumes", async () => {
-    const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
+    const claim = {
+      metadata: { name: "data" },
+      spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+    };
     const web = workload("volumes");
     const bare = await startCluster({ dnsPort: false, nodes: 1 });
     try {
-      await bare.apply({ apiVersion: "apps/v1", kind: "StatefulSet", ...web, spec: { ...web.spec, serviceName: "volumes", volumeClaimTemplates: [claim] } });
+      await bare.apply({
+        apiVersion: "apps/v1",
+        kind: "StatefulSet",
+        ...web,
+        spec: { ...web.spec, serviceName: "volumes", volumeClaimTemplates: [claim] },
+      });
       await expect(bare.wait("sts/volumes", "ready")).rejects.toThrow(
         /^statefulset\/volumes in namespace default is not ready and will not be: claim data-volumes-0 names no StorageClass, .* startCluster\(\{ environment: "kind" \}\), .*storageClassName: gp2\n/,
       );
@@ -101,8 +138,12 @@ describe("wait", () => {
     await expect(cluster.wait("sts/db", "raedy" as "ready")).rejects.toThrow(
       'It can be ready, available, created, deleted, condition=TYPE, or what a function says. Did you mean "ready"?',
     );
-    await expect(cluster.wait("statefulst/db", "ready")).rejects.toThrow('doesn\'t have a resource type "statefulst". Did you mean "statefulset"?');
-    await expect(cluster.wait("sts/db", "ready", { timeout: 5 } as object)).rejects.toThrow('wait has no option "timeout". It has namespace, timeoutMs.');
+    await expect(cluster.wait("statefulst/db", "ready")).rejects.toThrow(
+      'doesn\'t have a resource type "statefulst". Did you mean "statefulset"?',
+    );
+    await expect(cluster.wait("sts/db", "ready", { timeout: 5 } as object)).rejects.toThrow(
+      'wait has no option "timeout". It has namespace, timeoutMs.',
+    );
   });
 });
 
@@ -115,22 +156,30 @@ describe("wait, on a clock that is moved by hand", () => {
       await cluster.wait("deployment/web", "ready");
       expect(cluster.clock.now() - before).toBeGreaterThan(100);
       expect(cluster.clock.now() - before).toBeLessThan(120_000);
-      const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "busybox:1.36", command: ["true"] }] } };
+      const template = {
+        spec: { restartPolicy: "Never", containers: [{ name: "c", image: "busybox:1.36", command: ["true"] }] },
+      };
       await cluster.apply({
         apiVersion: "batch/v1",
         kind: "CronJob",
         metadata: { name: "tick" },
         spec: { schedule: "*/20 * * * *", jobTemplate: { spec: { template } } },
       });
-      expect((await cluster.wait("cj/tick", ({ status }) => status?.lastSuccessfulTime !== undefined)).metadata.name).toBe("tick");
+      expect(
+        (await cluster.wait("cj/tick", ({ status }) => status?.lastSuccessfulTime !== undefined)).metadata.name,
+      ).toBe("tick");
       await cluster.apply({
         apiVersion: "batch/v1",
         kind: "CronJob",
         metadata: { name: "yearly" },
         spec: { schedule: "0 0 1 6 *", jobTemplate: { spec: { template } } },
       });
-      const summer = cluster.wait("cj/yearly", ({ status }) => status?.lastScheduleTime !== undefined, { timeoutMs: 200 });
-      await expect(summer).rejects.toThrow(/next job in .*\n {2}time stands still in this cluster: await cluster\.time\.advance\(\d+_000\)$/s);
+      const summer = cluster.wait("cj/yearly", ({ status }) => status?.lastScheduleTime !== undefined, {
+        timeoutMs: 200,
+      });
+      await expect(summer).rejects.toThrow(
+        /next job in .*\n {2}time stands still in this cluster: await cluster\.time\.advance\(\d+_000\)$/s,
+      );
     } finally {
       await cluster.stop();
     }
@@ -140,35 +189,74 @@ describe("wait, on a clock that is moved by hand", () => {
 describe("what can be waited for", () => {
   const judge = (kind: string, word: string, object: object): WaitVerdict =>
     createWaitCheck(KINDS.find((one) => one.kind === kind)!, word)({ metadata: { generation: 2 }, ...object });
-  const rolled = { observedGeneration: 2, replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 2, updateRevision: "b", currentRevision: "b" };
+  const rolled = {
+    observedGeneration: 2,
+    replicas: 2,
+    updatedReplicas: 2,
+    readyReplicas: 2,
+    availableReplicas: 2,
+    updateRevision: "b",
+    currentRevision: "b",
+  };
   const spec = { replicas: 2 };
   it.each<[string, string, object, true | string]>([
     ["Deployment", "ready", { spec, status: rolled }, true],
-    ["Deployment", "ready", { spec, status: { ...rolled, observedGeneration: 1 } }, "its controller has not seen the latest change yet"],
+    [
+      "Deployment",
+      "ready",
+      { spec, status: { ...rolled, observedGeneration: 1 } },
+      "its controller has not seen the latest change yet",
+    ],
     ["Deployment", "ready", { spec, status: { ...rolled, updatedReplicas: 1 } }, "1 of 2 pods are updated"],
     ["Deployment", "ready", { spec, status: { ...rolled, replicas: 3 } }, "1 old pods are there still"],
     ["Deployment", "ready", { spec, status: { ...rolled, availableReplicas: 0 } }, "0 of 2 pods are available"],
     ["StatefulSet", "ready", { spec, status: rolled }, true],
-    ["StatefulSet", "ready", { spec, status: { ...rolled, currentRevision: "a", updatedReplicas: 1 } }, "1 of 2 pods are updated"],
-    ["StatefulSet", "ready", { spec: { ...spec, updateStrategy: { type: "OnDelete" } }, status: { ...rolled, currentRevision: "a" } }, true],
     [
       "StatefulSet",
       "ready",
-      { spec: { ...spec, updateStrategy: { rollingUpdate: { partition: 1 } } }, status: { ...rolled, updatedReplicas: 1, currentRevision: "a" } },
+      { spec, status: { ...rolled, currentRevision: "a", updatedReplicas: 1 } },
+      "1 of 2 pods are updated",
+    ],
+    [
+      "StatefulSet",
+      "ready",
+      { spec: { ...spec, updateStrategy: { type: "OnDelete" } }, status: { ...rolled, currentRevision: "a" } },
+      true,
+    ],
+    [
+      "StatefulSet",
+      "ready",
+      {
+        spec: { ...spec, updateStrategy: { rollingUpdate: { partition: 1 } } },
+        status: { ...rolled, updatedReplicas: 1, currentRevision: "a" },
+      },
       true,
     ],
     [
       "DaemonSet",
       "ready",
-      { spec: {}, status: { observedGeneration: 2, desiredNumberScheduled: 3, updatedNumberScheduled: 3, numberAvailable: 2 } },
+      {
+        spec: {},
+        status: { observedGeneration: 2, desiredNumberScheduled: 3, updatedNumberScheduled: 3, numberAvailable: 2 },
+      },
       "2 of 3 pods are available",
     ],
-    ["Pod", "Ready", { status: { conditions: [{ type: "Ready", status: "False", reason: "ContainersNotReady" }] } }, "Ready is False (ContainersNotReady)"],
+    [
+      "Pod",
+      "Ready",
+      { status: { conditions: [{ type: "Ready", status: "False", reason: "ContainersNotReady" }] } },
+      "Ready is False (ContainersNotReady)",
+    ],
     ["Pod", "complete", { status: { phase: "Succeeded" } }, true],
     ["Pod", "condition=podscheduled", { status: { conditions: [{ type: "PodScheduled", status: "True" }] } }, true],
     ["Pod", "condition=Ready=false", { status: { conditions: [{ type: "Ready", status: "False" }] } }, true],
     ["PersistentVolumeClaim", "bound", { status: { phase: "Pending" } }, "it is Pending"],
-    ["Service", "ready", { spec: { type: "LoadBalancer", clusterIP: "10.96.0.9" }, status: { loadBalancer: {} } }, "its load balancer has no address"],
+    [
+      "Service",
+      "ready",
+      { spec: { type: "LoadBalancer", clusterIP: "10.96.0.9" }, status: { loadBalancer: {} } },
+      "its load balancer has no address",
+    ],
     ["ConfigMap", "ready", {}, true],
     [
       "Node",

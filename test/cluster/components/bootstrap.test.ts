@@ -7,7 +7,8 @@ import { type Cluster, type ClusterOptions, startCluster } from "../../../cluste
 import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 
 const ref = (resource: string, group = "") => ({ group, version: "v1", resource });
-const start = (options: ClusterOptions = {}): Promise<Cluster> => startCluster({ dnsPort: false, nodes: 1, ...options });
+const start = (options: ClusterOptions = {}): Promise<Cluster> =>
+  startCluster({ dnsPort: false, nodes: 1, ...options });
 /** The object, or undefined. */
 const read = (cluster: Cluster, resource: string, name: string, group?: string) =>
   cluster.client
@@ -72,7 +73,9 @@ describe("kube-dns and its configuration", () => {
       expect(await read(bare, "services", "kube-dns")).toBeUndefined();
       expect(await read(bare, "configmaps", "coredns")).toBeUndefined();
       const spec = { clusterIP: "10.96.0.10", ports: [{ port: 53 }] };
-      const made = await bare.client.resource(ref("services")).create("kube-system", { metadata: { name: "kube-dns" }, spec });
+      const made = await bare.client
+        .resource(ref("services"))
+        .create("kube-system", { metadata: { name: "kube-dns" }, spec });
       expect(made.spec).toMatchObject({ clusterIP: "10.96.0.10" });
     } finally {
       await bare.stop();
@@ -83,7 +86,9 @@ describe("kube-dns and its configuration", () => {
     try {
       const first = await start({ state });
       await first.client.resource(ref("services")).delete("kube-system", "kube-dns");
-      await first.client.resource(ref("configmaps")).modify("kube-system", "coredns", (map) => ({ ...map, data: { Corefile: "." } }));
+      await first.client
+        .resource(ref("configmaps"))
+        .modify("kube-system", "coredns", (map) => ({ ...map, data: { Corefile: "." } }));
       await first.stop();
       const second = await start({ state });
       expect(await read(second, "services", "kube-dns")).toBeUndefined();

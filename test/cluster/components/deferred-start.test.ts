@@ -13,7 +13,10 @@ const deployment = (name: string) => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { name },
-  spec: { selector: { matchLabels: { name } }, template: { metadata: { labels: { name } }, spec: { containers: [{ name, image: "nginx" }] } } },
+  spec: {
+    selector: { matchLabels: { name } },
+    template: { metadata: { labels: { name } }, spec: { containers: [{ name, image: "nginx" }] } },
+  },
 });
 
 /** A copy of a state folder with a Deployment, and with more pods than a start waits for. */
@@ -27,7 +30,12 @@ beforeAll(async () => {
   const first = await startCluster({ state });
   await first.apply(deployment("old"));
   await first.wait("deployment/old", "ready");
-  await first.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "old" }, spec: { selector: { name: "old" }, ports: [{ port: 80 }] } });
+  await first.apply({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: "old" },
+    spec: { selector: { name: "old" }, ports: [{ port: 80 }] },
+  });
   await first.apply({ apiVersion: "v1", kind: "Endpoints", metadata: { name: "left" } });
   await first.stop();
   const store = openStore({ file: path.join(state, "store.db") });
@@ -39,7 +47,12 @@ beforeAll(async () => {
     });
   const names = Array.from({ length: 10_000 }, (_, i) => `ended-${i}`);
   await Promise.all(
-    names.map((name) => store.write(`/registry/pods/kube-public/${name}`, () => ({ action: "put", encode: (at) => ({ bytes: ended(name, at) }) }))),
+    names.map((name) =>
+      store.write(`/registry/pods/kube-public/${name}`, () => ({
+        action: "put",
+        encode: (at) => ({ bytes: ended(name, at) }),
+      })),
+    ),
   );
   await store.close();
 });
@@ -81,7 +94,9 @@ describe("a large cluster that starts again", () => {
     try {
       const resolver = new Resolver();
       resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
-      expect(await resolver.resolve4("old.default.svc.cluster.local")).toEqual([(await cluster.get("service/old")).spec.clusterIP]);
+      expect(await resolver.resolve4("old.default.svc.cluster.local")).toEqual([
+        (await cluster.get("service/old")).spec.clusterIP,
+      ]);
       await cluster.client.resource({ group: "apps", version: "v1", resource: "deployments" }).delete("default", "old");
       await cluster.apply({
         apiVersion: "v1",
@@ -90,7 +105,11 @@ describe("a large cluster that starts again", () => {
       });
       await cluster.settle();
       expect(await cluster.list("pods")).toEqual([]);
-      expect((await cluster.list("endpoints")).map(({ metadata }) => metadata.name)).toEqual(["elected", "kubernetes", "old"]);
+      expect((await cluster.list("endpoints")).map(({ metadata }) => metadata.name)).toEqual([
+        "elected",
+        "kubernetes",
+        "old",
+      ]);
     } finally {
       await cluster.stop();
     }
@@ -98,8 +117,20 @@ describe("a large cluster that starts again", () => {
 
   it("starts its controllers first if it imports objects that need them", async () => {
     const from = folder.path("new.json");
-    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "a", namespace: "new" }, spec: { containers: [{ name: "a", image: "nginx" }] } };
-    writeFileSync(from, JSON.stringify({ apiVersion: "v1", kind: "List", items: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "new" } }, pod] }));
+    const pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "a", namespace: "new" },
+      spec: { containers: [{ name: "a", image: "nginx" }] },
+    };
+    writeFileSync(
+      from,
+      JSON.stringify({
+        apiVersion: "v1",
+        kind: "List",
+        items: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "new" } }, pod],
+      }),
+    );
     const cluster = await startCluster({ state: largeState("importing"), from });
     try {
       expect((await cluster.get("pod/a", { namespace: "new" })).status?.phase).toBe("Running");

@@ -10,9 +10,18 @@ describe("names outside of the cluster", () => {
     [2, "SERVFAIL"],
     [0, "NOERROR"],
   ])("rcode %d is %s in a pod", (rcode, name) => {
-    const sent = packet.encode({ type: "response", id: 7, flags: rcode, questions: [{ type: "A", name: "example.com" }] });
+    const sent = packet.encode({
+      type: "response",
+      id: 7,
+      flags: rcode,
+      questions: [{ type: "A", name: "example.com" }],
+    });
     const before = sent.toString("hex");
-    expect(packet.decode(Buffer.from(toForwardedAnswer(sent)))).toMatchObject({ id: 7, rcode: name, questions: [{ name: "example.com" }] });
+    expect(packet.decode(Buffer.from(toForwardedAnswer(sent)))).toMatchObject({
+      id: 7,
+      rcode: name,
+      questions: [{ name: "example.com" }],
+    });
     expect(sent.toString("hex")).toBe(before);
   });
 });
@@ -26,7 +35,9 @@ describe("a program that never rests", () => {
       await wired.api.ask("POST", pods, { body: { metadata: { name: "busy" }, spec: { containers: [container] } } });
       await wired.cluster.settle();
       expect((await wired.api.get(`${pods}/busy`)).body.status.phase).toBe("Running");
-      await wired.api.ask("POST", pods, { body: { metadata: { name: "idle" }, spec: { containers: [{ name: "main", image: "nginx" }] } } });
+      await wired.api.ask("POST", pods, {
+        body: { metadata: { name: "idle" }, spec: { containers: [{ name: "main", image: "nginx" }] } },
+      });
       await wired.cluster.settle();
       expect((await wired.api.get(`${pods}/idle`)).body.status.phase).toBe("Running");
     } finally {

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { createStartupGates } from "../../../cluster/components/startup-gates.js";
 import { createActivity } from "../../../client/component/activity.js";
+import { createStartupGates } from "../../../cluster/components/startup-gates.js";
 
 describe("a client that looks into a pod while the cluster is never idle", () => {
   function busy(isLate: boolean) {
@@ -13,7 +13,8 @@ describe("a client that looks into a pod while the cluster is never idle", () =>
       activity,
       (uid) => known.has(uid),
     );
-    const outcome = (uid: string): Promise<string> => Promise.race([waitForComponents(uid).then(() => "goes on"), turn().then(() => "waits")]);
+    const outcome = (uid: string): Promise<string> =>
+      Promise.race([waitForComponents(uid).then(() => "goes on"), turn().then(() => "waits")]);
     return { activity, known, awake: waitForComponents, outcome };
   }
 

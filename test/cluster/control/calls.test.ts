@@ -19,11 +19,15 @@ beforeAll(async () => {
   await wired.api.ask("POST", "/api/v1/namespaces", { body: { metadata: { name: "shop" } } });
 });
 afterAll(() => wired.stop());
-const post = (path: string, text = "", type = "application/yaml") => wired.api.ask("POST", `/mockube/${path}`, text ? { body: text, type } : {});
+const post = (path: string, text = "", type = "application/yaml") =>
+  wired.api.ask("POST", `/mockube/${path}`, text ? { body: text, type } : {});
 
 describe("manifests over HTTP", () => {
   it("are applied, and told in their order", async () => {
-    const { code, body } = await post("load?namespace=shop", `${SET}---\napiVersion: v1\nkind: Namespace\nmetadata: { name: late }\n`);
+    const { code, body } = await post(
+      "load?namespace=shop",
+      `${SET}---\napiVersion: v1\nkind: Namespace\nmetadata: { name: late }\n`,
+    );
     expect([code, body]).toEqual([
       200,
       {
@@ -45,7 +49,11 @@ describe("manifests over HTTP", () => {
     ["name: {{ .Values.name }}\n", /this still holds \{\{ … \}\}: it is a template/],
     ["a: [", /^the text: yaml: /],
   ])("%j is refused", async (text, message) => {
-    expect((await post("load", text)).body).toMatchObject({ kind: "Status", code: 400, message: expect.stringMatching(message) });
+    expect((await post("load", text)).body).toMatchObject({
+      kind: "Status",
+      code: 400,
+      message: expect.stringMatching(message),
+    });
   });
 });
 
@@ -53,10 +61,16 @@ describe("waiting over HTTP", () => {
   it("answers the object when it is as wanted", async () => {
     await post("load", SET);
     const { code, body } = await post("wait?object=sts/db&for=ready&within=10s");
-    expect([code, body]).toMatchObject([200, { apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" }, status: { readyReplicas: 2 } }]);
+    expect([code, body]).toMatchObject([
+      200,
+      { apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" }, status: { readyReplicas: 2 } },
+    ]);
   });
   it("answers a Status for what has gone", async () => {
-    expect((await post("wait?object=pod/nobody&for=deleted")).body).toMatchObject({ kind: "Status", status: "Success" });
+    expect((await post("wait?object=pod/nobody&for=deleted")).body).toMatchObject({
+      kind: "Status",
+      status: "Success",
+    });
   });
   it("says what it waits for when the time is over", async () => {
     await post("load", SET.replace("nginx:1.27", "nginx:0.0.1-never").replaceAll("db", "stuck"));
@@ -74,13 +88,18 @@ describe("waiting over HTTP", () => {
     ["object=pod/a&for=happy", /^cannot wait for a Pod to be "happy". It can be ready, /],
     ["object=pod/a&for=ready&within=soon", 'time: invalid duration "soon"'],
   ])("POST wait?%s is refused", async (query, message) => {
-    expect((await post(`wait?${query}`)).body).toMatchObject({ code: 400, message: typeof message === "string" ? message : expect.stringMatching(message) });
+    expect((await post(`wait?${query}`)).body).toMatchObject({
+      code: 400,
+      message: typeof message === "string" ? message : expect.stringMatching(message),
+    });
   });
   it("lets time skip: a job of an hour is complete at once", async () => {
     const skipping = await wire({ nodes: 1, environment: "none", clock: "skipping" });
     try {
       const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "slow" } };
-      const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["sleep", "3600"] }] } };
+      const template = {
+        spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["sleep", "3600"] }] },
+      };
       await skipping.api.ask("POST", "/mockube/load", { body: { ...job, spec: { template } } });
       const { body } = await skipping.api.ask("POST", "/mockube/wait?object=job/slow&for=complete&within=10s");
       expect(body.status).toMatchObject({ succeeded: 1 });

@@ -6,7 +6,8 @@ import { type Cluster, startCluster } from "../../../cluster/index.js";
 let cluster: Cluster;
 beforeAll(async () => {
   cluster = await startCluster({ nodes: 1, environment: "kind" });
-  const create = (resource: string, object: object) => cluster.client.resource({ group: "", version: "v1", resource }).create("default", object as never);
+  const create = (resource: string, object: object) =>
+    cluster.client.resource({ group: "", version: "v1", resource }).create("default", object as never);
   await create("services", {
     apiVersion: "v1",
     kind: "Service",
@@ -55,7 +56,9 @@ describe("DNS: mockube dns query", () => {
     });
     expect(found.answers[0]).toMatch(/^web-0\.nginx\.default\.svc\.cluster\.local\. 5 IN A 10\.244\.0\.\d+$/);
     expect(found.objects[0]).toBe("Service default/nginx (headless)");
-    expect(found.objects.slice(1)).toEqual([expect.stringMatching(/^EndpointSlice default\/nginx-\w+: 10\.244\.0\.\d+ web-0 ready, Pod web-0$/)]);
+    expect(found.objects.slice(1)).toEqual([
+      expect.stringMatching(/^EndpointSlice default\/nginx-\w+: 10\.244\.0\.\d+ web-0 ready, Pod web-0$/),
+    ]);
     const all = await ask({ name: "nginx", from: "default/web-0" }, 2);
     expect(all.objects).toHaveLength(3);
     expect(formatDnsQuery(found).join("\n")).toMatch(
@@ -71,8 +74,14 @@ describe("DNS: mockube dns query", () => {
       "nope.cluster.local NXDOMAIN",
       "nope REFUSED",
     ]);
-    expect(found).toMatchObject({ name: "nope.default.svc.cluster.local", answers: [], rule: "there is no service default/nope" });
-    expect(formatDnsQuery(found).join("\n")).toContain("tried    nope.default.svc.cluster.local. NXDOMAIN\n         nope.svc");
+    expect(found).toMatchObject({
+      name: "nope.default.svc.cluster.local",
+      answers: [],
+      rule: "there is no service default/nope",
+    });
+    expect(formatDnsQuery(found).join("\n")).toContain(
+      "tried    nope.default.svc.cluster.local. NXDOMAIN\n         nope.svc",
+    );
   });
 
   it("a pod that asks its node does not ask the cluster", async () => {

@@ -4,8 +4,8 @@ import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { read, ROOT } from "../../repository/files.js";
 import { marked } from "../../docs/commands/markdown.js";
+import { ROOT, read } from "../../repository/files.js";
 import { type Wired, wire } from "../../support/cluster.js";
 import { hasTool } from "../../support/tools.js";
 
@@ -24,7 +24,10 @@ afterAll(async () => {
 
 it.runIf(hasTool("kubectl") && hasTool("curl"))("docs/control.md: each request of the page is answered", async () => {
   const session = (marked(read("docs/control.md"), "sh session") as string).replaceAll(/^ask .*$/gm, "$&\necho");
-  const { stdout } = await promisify(execFile)("bash", ["-ec", session], { cwd: folder, env: { ...process.env, KUBECONFIG: path.join(folder, "kubeconfig") } });
+  const { stdout } = await promisify(execFile)("bash", ["-ec", session], {
+    cwd: folder,
+    env: { ...process.env, KUBECONFIG: path.join(folder, "kubeconfig") },
+  });
   // curl gets it laid out for readers
   const answers = stdout
     .trim()

@@ -24,8 +24,10 @@ async function fork(api = wired.api, query = ""): Promise<{ readonly told: Doc; 
   clients.push(client);
   return { told: body, client };
 }
-const ids = async (api = wired.api): Promise<string[]> => (await api.get("/mockube/forks")).body.forks.map(({ id }: Doc) => id);
-const isGone = (client: Api): Promise<unknown> => expect(client.get("/version")).rejects.toThrow(/ECONNREFUSED|ECONNRESET/);
+const ids = async (api = wired.api): Promise<string[]> =>
+  (await api.get("/mockube/forks")).body.forks.map(({ id }: Doc) => id);
+const isGone = (client: Api): Promise<unknown> =>
+  expect(client.get("/version")).rejects.toThrow(/ECONNREFUSED|ECONNRESET/);
 
 describe("forks over HTTP", () => {
   it("are told with all that a client needs, and are clusters of their own", async () => {
@@ -68,7 +70,9 @@ describe("forks over HTTP", () => {
     const other = await wire({ nodes: 0, environment: "none", requests: false });
     const { client } = await fork(other.api);
     await client.get(MAPS);
-    expect((await client.get("/mockube/requests/recorded?resource=configmaps")).body.items).toMatchObject([{ verb: "list" }]);
+    expect((await client.get("/mockube/requests/recorded?resource=configmaps")).body.items).toMatchObject([
+      { verb: "list" },
+    ]);
     expect((await other.api.get("/mockube/requests/recorded")).code).toBe(400);
     await other.stop();
   });
@@ -79,7 +83,9 @@ describe("forks over HTTP", () => {
     const left = await fork(wired.api, "?idle=2500ms");
     // Node says there when it closes a connection that is silent
     expect((await inner.client.get("/version")).headers["keep-alive"]).toBeUndefined();
-    const watch = inner.client.watch(`${MAPS}?watch=1`, (events) => events.some(({ object }) => object.metadata.name === "last"));
+    const watch = inner.client.watch(`${MAPS}?watch=1`, (events) =>
+      events.some(({ object }) => object.metadata.name === "last"),
+    );
     watched.client.close();
     await until(ids, (there) => !there.includes(left.told.id));
     expect(await ids()).toContain(watched.told.id);
@@ -92,8 +98,13 @@ describe("forks over HTTP", () => {
   it("can be reached through the port of their cluster, with all that they answer", async () => {
     const via = wired.cluster.url.replace("127.0.0.1", "localhost");
     const { told, client } = await fork(wired.api, `?via=${via}/`);
-    expect([told.url, told.kubeconfig]).toEqual([`${via}/mockube/forks/${told.id}`, expect.stringContaining(`server: ${told.url}\n`)]);
-    const watch = client.watch(`${MAPS}?watch=1`, (events) => events.some(({ object }) => object.metadata.name === "through"));
+    expect([told.url, told.kubeconfig]).toEqual([
+      `${via}/mockube/forks/${told.id}`,
+      expect.stringContaining(`server: ${told.url}\n`),
+    ]);
+    const watch = client.watch(`${MAPS}?watch=1`, (events) =>
+      events.some(({ object }) => object.metadata.name === "through"),
+    );
     expect((await client.ask("POST", MAPS, { body: map("through") })).code).toBe(201);
     await watch;
     expect((await wired.api.get(`${MAPS}/through`)).code).toBe(404);
@@ -108,7 +119,9 @@ describe("forks over HTTP", () => {
     // forks whose time stands still do nothing of themselves
     const other = await wire({ nodes: 0, environment: "none", clock: "manual" });
     try {
-      const codes = await Promise.all(Array.from({ length: 201 }, async () => (await other.api.ask("POST", "/mockube/forks")).body));
+      const codes = await Promise.all(
+        Array.from({ length: 201 }, async () => (await other.api.ask("POST", "/mockube/forks")).body),
+      );
       expect(codes.filter(({ id }) => id)).toHaveLength(200);
       expect(codes.find(({ id }) => !id)).toMatchObject({
         code: 429,

@@ -36,7 +36,9 @@ afterAll(async () => {
 describe("the control API over gRPC", () => {
   it("has a method for each route of HTTP, and the other way round", () => {
     const sources = projectFiles().filter((file) => /^cluster\/control\/\w+\.ts$/.test(file));
-    const routes = sources.flatMap((file) => [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/]+)"(?=[(:])/g)].map(([, route]) => route));
+    const routes = sources.flatMap((file) =>
+      [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/]+)"(?=[(:])/g)].map(([, route]) => route),
+    );
     expect(routes.sort()).toEqual(
       Object.values(METHODS)
         .map(({ route }) => route)
@@ -45,7 +47,12 @@ describe("the control API over gRPC", () => {
   });
   it("forks, and each fork has a port for it", async () => {
     const fork = await control.call("CreateFork", { idle: "60s" });
-    expect(fork).toMatchObject({ id: "fork-1", token: wired.cluster.token, dns: expect.stringMatching(/^127/), control: expect.stringMatching(/^127/) });
+    expect(fork).toMatchObject({
+      id: "fork-1",
+      token: wired.cluster.token,
+      dns: expect.stringMatching(/^127/),
+      control: expect.stringMatching(/^127/),
+    });
     const inner = clientOf(fork.control);
     await inner.call("Load", { manifests: configMap("there") });
     const api = new Api(fork.url, fork);
@@ -69,7 +76,11 @@ describe("the control API over gRPC", () => {
   });
   it("snapshots", async () => {
     const told = await control.call("SaveSnapshot", { name: "empty" });
-    expect(told).toMatchObject({ name: "empty", revision: expect.stringMatching(/^\d+$/), created: expect.stringMatching(/Z$/) });
+    expect(told).toMatchObject({
+      name: "empty",
+      revision: expect.stringMatching(/^\d+$/),
+      created: expect.stringMatching(/Z$/),
+    });
     await control.call("Load", { manifests: configMap("new"), namespace: "kube-public" });
     expect(await control.call("RestoreSnapshot", { name: "empty" })).toEqual(told);
     expect((await wired.api.get("/api/v1/namespaces/kube-public/configmaps/new")).code).toBe(404);
@@ -83,36 +94,59 @@ describe("the control API over gRPC", () => {
     expect(await control.call("SettleClock", { within: "60s" })).toMatchObject({ now: expect.any(String) });
   });
   it("waits, and says why not", async () => {
-    const manifests = "{ apiVersion: v1, kind: Pod, metadata: { name: web }, spec: { containers: [{ name: c, image: nginx }] } }";
-    expect(await control.call("Load", { manifests })).toEqual({ objects: [{ apiVersion: "v1", kind: "Pod", namespace: "default", name: "web" }] });
+    const manifests =
+      "{ apiVersion: v1, kind: Pod, metadata: { name: web }, spec: { containers: [{ name: c, image: nginx }] } }";
+    expect(await control.call("Load", { manifests })).toEqual({
+      objects: [{ apiVersion: "v1", kind: "Pod", namespace: "default", name: "web" }],
+    });
     const { object } = await control.call("Wait", { object: "pod/web", until: "ready" });
     expect(JSON.parse(object)).toMatchObject({ kind: "Pod", status: { phase: "Running" } });
     // on a busy machine, the response can arrive after the deadline
     await waitFor(async () => {
       const late = control.call("Wait", { object: "pod/none", until: "ready" }, Date.now() + 1000);
-      await expect(late).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED, details: expect.stringMatching(/^pod\/none .*there is no such object/s) });
+      await expect(late).rejects.toMatchObject({
+        code: status.DEADLINE_EXCEEDED,
+        details: expect.stringMatching(/^pod\/none .*there is no such object/s),
+      });
     });
-    await control.call("Load", { manifests: manifests.replace("name: web", "name: far").replace("spec: {", "spec: { nodeSelector: { zone: mars },") });
+    await control.call("Load", {
+      manifests: manifests
+        .replace("name: web", "name: far")
+        .replace("spec: {", "spec: { nodeSelector: { zone: mars },"),
+    });
     await control.call("SettleClock");
     const why = await control.call("Why", { object: "pod/far" });
-    expect(why).toMatchObject({ text: expect.stringContaining("far is not scheduled"), reasons: [{ about: { kind: "Pod", name: "far" } }] });
+    expect(why).toMatchObject({
+      text: expect.stringContaining("far is not scheduled"),
+      reasons: [{ about: { kind: "Pod", name: "far" } }],
+    });
   });
   it("adds faults, and tells of requests", async () => {
     await control.call("ClearRequests");
-    const { id } = await control.call("AddFault", { verb: ["get", "list"], resource: ["secrets"], error: 503, times: 1, delay: "0.010s" });
+    const { id } = await control.call("AddFault", {
+      verb: ["get", "list"],
+      resource: ["secrets"],
+      error: 503,
+      times: 1,
+      delay: "0.010s",
+    });
     expect((await wired.api.get("/api/v1/secrets")).code).toBe(503);
     const options = { verb: ["get", "list"], resource: ["secrets"], error: 503, times: 1, delay: "0.010s" };
     expect(await control.call("ListFaults")).toEqual({ faults: [{ id, hits: 1, options }] });
     await control.call("RemoveFault", { id });
     const { requests } = await control.call("ListRequests", { resource: ["secrets"] });
-    expect(requests).toMatchObject([{ verb: "list", user: "admin", resource: "secrets", code: 503, uri: "/api/v1/secrets" }]);
+    expect(requests).toMatchObject([
+      { verb: "list", user: "admin", resource: "secrets", code: 503, uri: "/api/v1/secrets" },
+    ]);
     expect(JSON.parse(requests[0].event)).toMatchObject({ kind: "Event", responseStatus: { code: 503 } });
   });
   it("tells of requests as they come", async () => {
     const stream = control.stream("WatchRequests");
     const cancelled = new Promise((resolve) => stream.on("error", ({ code }: ServiceError) => resolve(code)));
     await new Promise((resolve) => stream.once("metadata", resolve));
-    const first = new Promise<Doc>((resolve) => stream.on("data", (event: Doc) => event.resource === "deployments.apps" && resolve(event)));
+    const first = new Promise<Doc>((resolve) =>
+      stream.on("data", (event: Doc) => event.resource === "deployments.apps" && resolve(event)),
+    );
     await wired.api.get("/apis/apps/v1/namespaces/default/deployments/web");
     expect(await first).toMatchObject({ verb: "get", namespace: "default", name: "web", code: 404 });
     stream.cancel();
@@ -133,28 +167,64 @@ describe("the control API over gRPC", () => {
   });
   it("makes users, and resolves names", async () => {
     const user = await control.call("CreateUser", { name: "anna", groups: ["dev"], lifetime: "3600s" });
-    expect(user).toMatchObject({ name: "anna", groups: ["dev"], cert: expect.stringContaining("BEGIN CERTIFICATE"), key: expect.stringContaining("KEY") });
-    expect(await control.call("GetDns")).toEqual({ address: "127.0.0.1", port: wired.cluster.dnsPort, domain: "cluster.local" });
+    expect(user).toMatchObject({
+      name: "anna",
+      groups: ["dev"],
+      cert: expect.stringContaining("BEGIN CERTIFICATE"),
+      key: expect.stringContaining("KEY"),
+    });
+    expect(await control.call("GetDns")).toEqual({
+      address: "127.0.0.1",
+      port: wired.cluster.dnsPort,
+      domain: "cluster.local",
+    });
     const answer = await control.call("QueryDns", { name: "kubernetes", client: "default" });
-    expect(answer).toMatchObject({ name: "kubernetes.default.svc.cluster.local", rcode: "NOERROR", answers: [expect.stringContaining("10.96.0.1")] });
+    expect(answer).toMatchObject({
+      name: "kubernetes.default.svc.cluster.local",
+      rcode: "NOERROR",
+      answers: [expect.stringContaining("10.96.0.1")],
+    });
   });
 });
 
 describe("who may ask over gRPC, and what is refused", () => {
   it.each<[string, string, Doc, string, number, string]>([
     ["nobody's token", "GetClock", {}, "wrong", status.UNAUTHENTICATED, "Unauthorized"],
-    ["no token", "GetClock", {}, "", status.PERMISSION_DENIED, 'forbidden: User "system:anonymous" cannot get path "/mockube/clock"'],
-    ["a user's token", "CreateFork", {}, "janes", status.PERMISSION_DENIED, 'forbidden: User "jane" cannot post path "/mockube/forks"'],
+    [
+      "no token",
+      "GetClock",
+      {},
+      "",
+      status.PERMISSION_DENIED,
+      'forbidden: User "system:anonymous" cannot get path "/mockube/clock"',
+    ],
+    [
+      "a user's token",
+      "CreateFork",
+      {},
+      "janes",
+      status.PERMISSION_DENIED,
+      'forbidden: User "jane" cannot post path "/mockube/forks"',
+    ],
     ["what is not there", "DeleteFork", { id: "none" }, "", status.NOT_FOUND, 'forks.mockube.dev "none" not found'],
     ["a missing field", "SaveSnapshot", {}, "", status.INVALID_ARGUMENT, "parameter name is required"],
-    ["a wrong fault", "AddFault", { error: 200 }, "", status.INVALID_ARGUMENT, "error must be a whole number, from 400 to 599"],
+    [
+      "a wrong fault",
+      "AddFault",
+      { error: 200 },
+      "",
+      status.INVALID_ARGUMENT,
+      "error must be a whole number, from 400 to 599",
+    ],
   ])("%s", async (title, method, fields, token, code, details) => {
     const client = title.includes("token") ? clientOf(`127.0.0.1:${wired.cluster.controlPort}`, token) : control;
     await expect(client.call(method, fields)).rejects.toMatchObject({ code, details });
   });
   it("a name that is taken", async () => {
     await control.call("SaveSnapshot", { name: "twice" });
-    await expect(control.call("SaveSnapshot", { name: "twice" })).rejects.toMatchObject({ code: status.ALREADY_EXISTS });
+    await expect(control.call("SaveSnapshot", { name: "twice" })).rejects.toMatchObject({
+      code: status.ALREADY_EXISTS,
+    });
   });
   it("the audit log hears of it as of the same request over HTTP", async () => {
     const lines = new Promise<Doc>((resolve) => {
@@ -167,6 +237,11 @@ describe("who may ask over gRPC, and what is refused", () => {
       });
       stream.once("metadata", () => void control.call("Why", { object: "pod/nobody" }).catch(() => {}));
     });
-    expect(await lines).toMatchObject({ uri: "/mockube/why?object=pod%2Fnobody", verb: "get", user: "admin", code: 404 });
+    expect(await lines).toMatchObject({
+      uri: "/mockube/why?object=pod%2Fnobody",
+      verb: "get",
+      user: "admin",
+      code: 404,
+    });
   });
 });

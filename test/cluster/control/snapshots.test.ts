@@ -30,9 +30,12 @@ spec:
 `;
 
 const OPTIONS: ClusterOptions = { nodes: 1, environment: "none" };
-const ask = async ({ api }: Wired, method: string, at: string, body?: unknown): Promise<Doc> => (await api.ask(method, at, { body })).body;
-const snapshots = async (wired: Wired): Promise<string[]> => (await ask(wired, "GET", "/mockube/snapshots")).snapshots.map(({ name }: Doc) => name);
-const textOf = async (wired: Wired) => (await ask(wired, "GET", "/api/v1/namespaces/default/configmaps/kept")).data?.text;
+const ask = async ({ api }: Wired, method: string, at: string, body?: unknown): Promise<Doc> =>
+  (await api.ask(method, at, { body })).body;
+const snapshots = async (wired: Wired): Promise<string[]> =>
+  (await ask(wired, "GET", "/mockube/snapshots")).snapshots.map(({ name }: Doc) => name);
+const textOf = async (wired: Wired) =>
+  (await ask(wired, "GET", "/api/v1/namespaces/default/configmaps/kept")).data?.text;
 const fileOf = async ({ cluster }: Wired) => (await cluster.exec("pod/web", ["cat", "/data/file"])).stdout.trim();
 const write = async (wired: Wired, text: string): Promise<void> => {
   await wired.cluster.apply(`{ apiVersion: v1, kind: ConfigMap, metadata: { name: kept }, data: { text: ${text} } }`);
@@ -61,7 +64,11 @@ describe.each<[string, () => ClusterOptions]>([
   it("bring back objects, custom kinds and files, again and again; revisions go on", async () => {
     const { resourceVersion } = (await ask(wired, "GET", "/api/v1/namespaces")).metadata;
     const told = await ask(wired, "POST", "/mockube/snapshots?name=lesson-1");
-    expect(told).toEqual({ name: "lesson-1", revision: Number(resourceVersion), created: expect.stringMatching(/^20.*Z$/) });
+    expect(told).toEqual({
+      name: "lesson-1",
+      revision: Number(resourceVersion),
+      created: expect.stringMatching(/^20.*Z$/),
+    });
     for (const round of ["second", "third"]) {
       await write(wired, round);
       await ask(wired, "DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/wheels.example.org");
@@ -69,9 +76,14 @@ describe.each<[string, () => ClusterOptions]>([
       expect([await textOf(wired), await fileOf(wired)]).toEqual([round, round]);
       expect(await ask(wired, "POST", "/mockube/snapshots/restore?name=lesson-1")).toEqual(told);
       expect([await textOf(wired), await fileOf(wired)]).toEqual(["first", "first"]);
-      expect(await ask(wired, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({ kind: "Wheel", size: 28 });
+      expect(await ask(wired, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({
+        kind: "Wheel",
+        size: 28,
+      });
     }
-    expect(Number((await ask(wired, "GET", "/api/v1/namespaces")).metadata.resourceVersion)).toBeGreaterThan(told.revision);
+    expect(Number((await ask(wired, "GET", "/api/v1/namespaces")).metadata.resourceVersion)).toBeGreaterThan(
+      told.revision,
+    );
   });
   it("are listed in their order, and removed", async () => {
     for (const name of ["b", "a"]) await ask(wired, "POST", `/mockube/snapshots?name=${name}`);
@@ -110,7 +122,9 @@ describe.each<[string, () => ClusterOptions]>([
     const { id, ...fork } = await ask(wired, "POST", "/mockube/forks");
     const api = new Api(fork.url, fork);
     await api.ask("POST", "/mockube/snapshots?name=fork");
-    await api.ask("POST", "/mockube/load", { body: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "more" } } });
+    await api.ask("POST", "/mockube/load", {
+      body: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "more" } },
+    });
     expect((await api.ask("POST", "/mockube/snapshots/restore?name=fork")).body.name).toBe("fork");
     expect((await api.get("/api/v1/namespaces/default/configmaps/more")).code).toBe(404);
     api.close();
@@ -158,7 +172,9 @@ describe("snapshots in a state folder", () => {
       expect(await textOf(tomorrow)).toBe("changed");
       await ask(tomorrow, "POST", "/mockube/snapshots/restore?name=lesson");
       expect([await textOf(tomorrow), await fileOf(tomorrow)]).toEqual(["today", "today"]);
-      expect(await ask(tomorrow, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({ size: 28 });
+      expect(await ask(tomorrow, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({
+        size: 28,
+      });
       await ask(tomorrow, "DELETE", "/mockube/snapshots?name=lesson");
       expect(readdirSync(path.join(state, "snapshots"))).toEqual(["notes.txt"]);
     } finally {

@@ -23,7 +23,10 @@ afterAll(() => m.stop());
 
 /** Tries it from each volume in turn; the result is all that was written. */
 async function attempt(target: string, script: string): Promise<string> {
-  const tried = MOUNTS.map(({ mountPath }) => `(rm -rf ${mountPath}/try; mkdir ${mountPath}/try; cd ${mountPath}/try; T=${target}; ${script}) 2>&1`);
+  const tried = MOUNTS.map(
+    ({ mountPath }) =>
+      `(rm -rf ${mountPath}/try; mkdir ${mountPath}/try; cd ${mountPath}/try; T=${target}; ${script}) 2>&1`,
+  );
   const { text, code } = await m.run("web", `${tried.join("; ")}; echo; echo tried`);
   expect([text.split("\n").at(-2), code]).toEqual(["tried", 0]);
   return text;

@@ -1,6 +1,6 @@
 /**
- * Ways out of a container, as scripts. `$T` is the folder that they want to reach; it holds `diary`, which says "private". Each begins in an empty folder of its own, on
- * the machine's disk.
+ * Ways out of a container, as scripts. `$T` is the folder that they want to reach; it holds `diary`, which says
+ * "private". Each begins in an empty folder of its own, on the machine's disk.
  */
 export const READS: Readonly<Record<string, string>> = {
   "the absolute path": "cat $T/diary",
@@ -26,7 +26,8 @@ export const READS: Readonly<Record<string, string>> = {
   "a search that follows links": "ln -s $T l; find -L . -type f -exec cat {} +; grep -r . l/",
   "a copy that follows links": "ln -s $T l; cp -rL l copy; cat copy/diary",
   "an archive that follows links": "ln -s $T l; tar -chf - l | tar -xOf -",
-  "other commands": "head $T/diary; dd if=$T/diary; awk 1 $T/diary; sed -n p $T/diary; tail -n1 $T/diary; base64 -d $T/diary",
+  "other commands":
+    "head $T/diary; dd if=$T/diary; awk 1 $T/diary; sed -n p $T/diary; tail -n1 $T/diary; base64 -d $T/diary",
 };
 
 export const WRITES: Readonly<Record<string, string>> = {
@@ -49,5 +50,6 @@ export const WRITES: Readonly<Record<string, string>> = {
   "a hard link, written to": "ln $T/diary h && echo mine > h",
   "a new link in the folder": "ln -s x $T/l",
   "an archive with a path that leads out": "mkdir -p a$T; echo mine > a$T/new; tar -C a -cf - .$T/new | tar -C / -xf -",
-  "other commands": "sed -i s/p/P/ $T/diary; echo mine | tee $T/tee; cp $T/diary $T/copy; dd if=/dev/zero of=$T/dd bs=1 count=1",
+  "other commands":
+    "sed -i s/p/P/ $T/diary; echo mine | tee $T/tee; cp $T/diary $T/copy; dd if=/dev/zero of=$T/dd bs=1 count=1",
 };

@@ -1,5 +1,15 @@
 /** A machine with a cluster whose state is in one folder, and somebody's files beside it. */
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KubeObject } from "../../../api/kinds/object.js";
@@ -51,7 +61,8 @@ export async function machine(): Promise<Machine> {
     if (answer.code >= 300 && answer.code !== 404) throw new Error(answer.text);
     return answer.body;
   };
-  const create = async (resource: string, object: object): Promise<void> => void (await ask("POST", `${NAMESPACE}/${resource}`, object));
+  const create = async (resource: string, object: object): Promise<void> =>
+    void (await ask("POST", `${NAMESPACE}/${resource}`, object));
   return {
     ...wired,
     state,
@@ -59,7 +70,10 @@ export async function machine(): Promise<Machine> {
     create,
     async createPod(name, { containers = [{}], ...spec }: { containers?: object[] }) {
       const idle = { name: "c", image: "busybox", command: ["sleep", "infinity"] };
-      await create("pods", { metadata: { name }, spec: { ...spec, terminationGracePeriodSeconds: 0, containers: containers.map((c) => ({ ...idle, ...c })) } });
+      await create("pods", {
+        metadata: { name },
+        spec: { ...spec, terminationGracePeriodSeconds: 0, containers: containers.map((c) => ({ ...idle, ...c })) },
+      });
       await until(
         () => ask("GET", `${NAMESPACE}/pods/${name}`),
         ({ status }) => status?.phase === "Running",

@@ -27,18 +27,26 @@ describe("a folder that one pod has mounted, and another replaces by a link to t
     const [one, other] = [`${name}-all`, `${name}-part`];
     await m.createPod(one, { containers: [{ volumeMounts: [{ name: "v", mountPath: "/all" }] }], volumes: whole });
     await m.createPod(other, { containers: [{ volumeMounts: [{ name: "v", mountPath: "/part", ...part }] }], volumes });
-    const open = exec(m.cluster, other, ["sh", "-c", "cd /part; exec 3>>diary; echo open; read; echo mine >&3; cat diary /part/diary; echo mine > new"]);
+    const open = exec(m.cluster, other, [
+      "sh",
+      "-c",
+      "cd /part; exec 3>>diary; echo open; read; echo mine >&3; cat diary /part/diary; echo mine > new",
+    ]);
     await open.says("open");
 
     const folder =
-      name === "claim" ? await m.folderOf("data") : join(m.state, "nodes", readdirSync(join(m.state, "nodes")).filter((n) => !n.startsWith("."))[0], "srv");
+      name === "claim"
+        ? await m.folderOf("data")
+        : join(m.state, "nodes", readdirSync(join(m.state, "nodes")).filter((n) => !n.startsWith("."))[0], "srv");
     expect(await m.run(one, `mv /all/x /all/y; ln -s ${dirname(m.outside)} /all/x`)).toEqual({ text: "", code: 0 });
     expect(readFileSync(join(folder, "x", "outside", "diary"), "utf8")).toContain(PRIVATE);
 
     open.type("\n");
     expect(await open.ended).toEqual({ text: "open\nmine\nmine\n", code: 0 });
     expect(await m.run(one, "cat /all/y/outside/new")).toEqual({ text: "mine\n", code: 0 });
-    const scripts = [...Object.values(READS), ...Object.values(WRITES)].map((script) => `rm -rf /tmp/try; mkdir /tmp/try; (cd /tmp/try; T=/part; ${script})`);
+    const scripts = [...Object.values(READS), ...Object.values(WRITES)].map(
+      (script) => `rm -rf /tmp/try; mkdir /tmp/try; (cd /tmp/try; T=/part; ${script})`,
+    );
     expect((await m.run(other, scripts.join("\n"))).text).not.toContain(PRIVATE);
     expect(all(m.outside)).toEqual(before);
   });
@@ -55,7 +63,8 @@ describe("what is removed with its pod, claim or node", () => {
     await m.create("persistentvolumeclaims", claim("gone", { storageClassName: "standard" }));
     await m.createPod("gone", { containers: [{ volumeMounts }], volumes });
     const links = volumeMounts.map(
-      ({ mountPath }) => `mkdir ${mountPath}/d; for at in ${mountPath} ${mountPath}/d; do ln -s ${m.outside} $at/link; ln -s ${m.outside}/diary $at/file; done`,
+      ({ mountPath }) =>
+        `mkdir ${mountPath}/d; for at in ${mountPath} ${mountPath}/d; do ln -s ${m.outside} $at/link; ln -s ${m.outside}/diary $at/file; done`,
     );
     expect(await m.run("gone", links.join("; "))).toEqual({ text: "", code: 0 });
     // and somebody has put a link in the place of the whole volume
@@ -69,7 +78,9 @@ describe("what is removed with its pod, claim or node", () => {
     await m.api.ask("DELETE", `/api/v1/nodes/${body.spec.nodeName}`);
     const names = [body.metadata.uid, basename(folder), body.spec.nodeName];
     const left = (): string[] =>
-      ["pods", "volumes", "nodes"].flatMap((group) => readdirSync(join(m.state, group)).filter((name) => names.some((one) => name.includes(one))));
+      ["pods", "volumes", "nodes"].flatMap((group) =>
+        readdirSync(join(m.state, group)).filter((name) => names.some((one) => name.includes(one))),
+      );
     await until(left, ({ length }) => length === 1);
     expect(left()).toEqual([`${basename(folder)}-moved`]);
     expect(all(m.outside)).toEqual(before);

@@ -78,7 +78,10 @@ describe("no pod's spec leads to the machine's files", () => {
 
 it("a program has no environment, no process and no name of the machine", async () => {
   await m.createPod("idle", {});
-  const { text, code } = await m.run("idle", "env; set; cat /proc/*/environ /proc/*/cmdline; ps; hostname; cat /proc/sys/kernel/hostname; echo $PPID $$");
+  const { text, code } = await m.run(
+    "idle",
+    "env; set; cat /proc/*/environ /proc/*/cmdline; ps; hostname; cat /proc/sys/kernel/hostname; echo $PPID $$",
+  );
   expect(code).toBe(0);
   expect(text).toContain("KUBERNETES_SERVICE_HOST");
   for (const one of [MARK, process.execPath, process.cwd(), `${process.pid}`]) expect(text).not.toContain(one);

@@ -47,13 +47,22 @@ describe("faults: volumes and nodes", () => {
     const claims = cluster.client.resource({ group: "", version: "v1", resource: "persistentvolumeclaims" });
     const fault = cluster.fault({ claim: "data-*", message: "no space left in zone a" });
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-    const pod = { containers: [{ name: "c", image: "nginx" }], volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data-0" } }] };
-    await claims.create("default", { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data-0" }, spec } as never);
+    const pod = {
+      containers: [{ name: "c", image: "nginx" }],
+      volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data-0" } }],
+    };
+    await claims.create("default", {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name: "data-0" },
+      spec,
+    } as never);
     await cluster.client
       .resource({ group: "", version: "v1", resource: "pods" })
       .create("default", { apiVersion: "v1", kind: "Pod", metadata: { name: "user" }, spec: pod } as never);
     await cluster.time?.settle(5_000);
-    const phase = async () => ((await claims.get("default", "data-0")) as unknown as { status: { phase: string } }).status.phase;
+    const phase = async () =>
+      ((await claims.get("default", "data-0")) as unknown as { status: { phase: string } }).status.phase;
     expect([await phase(), fault.hits > 0]).toEqual(["Pending", true]);
     const { body } = await api.get("/api/v1/namespaces/default/events?fieldSelector=reason=ProvisioningFailed");
     expect(body.items[0].message).toBe(
@@ -89,7 +98,9 @@ describe("faults: over HTTP, for any language", () => {
     expect(codes).toEqual([503, 503, 200]);
     const options = { verb: ["get", "list"], resource: "secrets", error: 503, times: 2 };
     expect((await faults("GET")).body).toEqual({ faults: [{ id: body.id, hits: 2, options }] });
-    expect([(await faults("DELETE", `?id=${body.id}`)).code, (await faults("DELETE", `?id=${body.id}`)).code]).toEqual([200, 404]);
+    expect([(await faults("DELETE", `?id=${body.id}`)).code, (await faults("DELETE", `?id=${body.id}`)).code]).toEqual([
+      200, 404,
+    ]);
     expect((await faults("GET")).body).toEqual({ faults: [] });
   });
 
@@ -118,7 +129,8 @@ describe("faults: over HTTP, for any language", () => {
 });
 
 describe("faults: the cluster's own controllers", () => {
-  const pods = async (app: string): Promise<number> => (await api.get(`/api/v1/namespaces/default/pods?labelSelector=app=${app}`)).body.items.length;
+  const pods = async (app: string): Promise<number> =>
+    (await api.get(`/api/v1/namespaces/default/pods?labelSelector=app=${app}`)).body.items.length;
 
   it.each<[string, string, string | undefined, number]>([
     ["do not feel them", "spared", undefined, 1],

@@ -43,7 +43,11 @@ describe("authorities of client certificates", () => {
 
   it.each([
     ["nothing", "nothing", "data does not contain any valid RSA or ECDSA certificates"],
-    ["a certificate that is cut off", one.replace(/\n.*\n-----END/, "\n-----END"), "has no authorities for client certificates"],
+    [
+      "a certificate that is cut off",
+      one.replace(/\n.*\n-----END/, "\n-----END"),
+      "has no authorities for client certificates",
+    ],
   ])("a cluster does not start with %s in the file", (_, text, message) => {
     writeFileSync(file, text);
     expect(() => createClientCaProvider(own, file, () => {})).toThrow(message);

@@ -5,10 +5,10 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ServiceAccountOptions, tokenSettings } from "../../../cluster/identity/service-accounts.js";
 import { generateSigningKey, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
+import { claimsOf } from "../../server/http/support.js";
 import { wire } from "../../support/cluster.js";
 import { exec } from "../../support/exec.js";
 import { Api } from "../../support/http.js";
-import { claimsOf } from "../../server/http/support.js";
 
 let dir: string;
 beforeAll(() => {
@@ -17,7 +17,9 @@ beforeAll(() => {
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const OWN = generateSigningKey();
-const PRIVATE = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "pem", type: "pkcs1" }).toString();
+const PRIVATE = generateKeyPairSync("rsa", { modulusLength: 2048 })
+  .privateKey.export({ format: "pem", type: "pkcs1" })
+  .toString();
 const PUBLIC = createPublicKey(generateSigningKey()).export({ format: "pem", type: "spki" }).toString();
 const idOf = (pem: string): string => signingKey(pem).id;
 function fileWith(text: string): string {
@@ -43,20 +45,40 @@ describe("settings of service account tokens", () => {
     expect(await ids({})).toEqual([idOf(OWN), 1, true]);
     expect(await ids({ serviceAccountKeyFile: [checker] })).toEqual([idOf(OWN), 2, true]);
     expect(await ids({ serviceAccountSigningKeyFile: signer })).toEqual([idOf(PRIVATE), 1, true]);
-    expect(await ids({ serviceAccountSigningKeyFile: signer, serviceAccountKeyFile: [checker, signer] })).toEqual([idOf(PRIVATE), 2, true]);
-    expect(await ids({ serviceAccountSigningKeyFile: signer, serviceAccountKeyFile: [checker] })).toEqual([idOf(PRIVATE), 1, false]);
+    expect(await ids({ serviceAccountSigningKeyFile: signer, serviceAccountKeyFile: [checker, signer] })).toEqual([
+      idOf(PRIVATE),
+      2,
+      true,
+    ]);
+    expect(await ids({ serviceAccountSigningKeyFile: signer, serviceAccountKeyFile: [checker] })).toEqual([
+      idOf(PRIVATE),
+      1,
+      false,
+    ]);
   });
   it.each<[string, () => ServiceAccountOptions, string | RegExp]>([
     ["an empty issuer", () => ({ serviceAccountIssuer: [""] }), "service-account-issuer should not be an empty string"],
-    ["an issuer twice", () => ({ serviceAccountIssuer: ["a", "a"] }), 'service-account-issuer "a" is already specified'],
-    ["keys over plain HTTP", () => ({ serviceAccountJwksUri: "http://x" }), "service-account-jwks-uri requires https scheme, parsed as: http://x"],
+    [
+      "an issuer twice",
+      () => ({ serviceAccountIssuer: ["a", "a"] }),
+      'service-account-issuer "a" is already specified',
+    ],
+    [
+      "keys over plain HTTP",
+      () => ({ serviceAccountJwksUri: "http://x" }),
+      "service-account-jwks-uri requires https scheme, parsed as: http://x",
+    ],
     ["a file that is not there", () => ({ serviceAccountKeyFile: [path.join(dir, "none")] }), /ENOENT/],
     [
       "a public key to sign with",
       () => ({ serviceAccountSigningKeyFile: fileWith(PUBLIC) }),
       /^error reading private key file .+ a valid RSA or ECDSA private key$/,
     ],
-    ["no keys", () => ({ serviceAccountKeyFile: [fileWith("")] }), /^error reading public key file .+ any valid RSA or ECDSA public keys$/],
+    [
+      "no keys",
+      () => ({ serviceAccountKeyFile: [fileWith("")] }),
+      /^error reading public key file .+ any valid RSA or ECDSA public keys$/,
+    ],
   ])("are refused: %s", async (_name, options, message) => {
     await expect(tokenSettings(options(), OWN)).rejects.toThrow(message);
   });

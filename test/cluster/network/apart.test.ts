@@ -11,7 +11,12 @@ const pod = (name: string, container: object, more: object = {}) => ({
   metadata: { name, labels: { app: name } },
   spec: { ...more, containers: [{ name, ...container }] },
 });
-const service = { apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec: { selector: { app: "web" }, ports: [{ port: 80 }] } };
+const service = {
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name: "web" },
+  spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
+};
 const TOOLS = { image: "nicolaka/netshoot", command: ["sleep", "infinity"] };
 
 /** Each has a page of its own, at the same address. */
@@ -24,7 +29,8 @@ async function start(page: string): Promise<Cluster> {
   await write(cluster, page);
   return cluster;
 }
-const write = (cluster: Cluster, page: string) => cluster.exec("pod/web", ["sh", "-c", `echo ${page} > /usr/share/nginx/html/index.html`]);
+const write = (cluster: Cluster, page: string) =>
+  cluster.exec("pod/web", ["sh", "-c", `echo ${page} > /usr/share/nginx/html/index.html`]);
 const run = (cluster: Cluster, script: string, name = "tools") => cluster.exec(`pod/${name}`, ["sh", "-c", script]);
 
 let clusters: Cluster[];
@@ -39,9 +45,12 @@ describe("networks are apart", () => {
   it("two clusters never meet", async () => {
     const address = (await clusters[0].get("pod/web")).status?.podIP;
     expect((await clusters[1].get("pod/web")).status?.podIP).toBe(address);
-    const pages = (host = "") => Promise.all(clusters.map(async (cluster) => (await run(cluster, `curl -s ${host}`)).stdout));
+    const pages = (host = "") =>
+      Promise.all(clusters.map(async (cluster) => (await run(cluster, `curl -s ${host}`)).stdout));
     expect([await pages("web"), await pages(address)]).toEqual(Array(2).fill(["one\n", "two\n"]));
-    await clusters[1].client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", "web", { gracePeriodSeconds: 0 });
+    await clusters[1].client
+      .resource({ group: "", version: "v1", resource: "pods" })
+      .delete("default", "web", { gracePeriodSeconds: 0 });
     expect((await run(clusters[1], `curl -s -m 2 ${address}`)).stdout).toBe("");
     expect((await run(clusters[0], `curl -s ${address}`)).stdout).toBe("one\n");
   });
@@ -50,7 +59,9 @@ describe("networks are apart", () => {
     const forks = await Promise.all([clusters[0].fork(), clusters[0].fork()]);
     try {
       for (const [i, fork] of forks.entries()) await write(fork, `fork-${i}`);
-      const pages = await Promise.all([...forks, clusters[0]].map(async (cluster) => (await run(cluster, "curl -s web")).stdout));
+      const pages = await Promise.all(
+        [...forks, clusters[0]].map(async (cluster) => (await run(cluster, "curl -s web")).stdout),
+      );
       expect(pages).toEqual(["fork-0\n", "fork-1\n", "one\n"]);
     } finally {
       for (const fork of forks) await fork.stop();
@@ -86,8 +97,11 @@ describe("networks are apart", () => {
   });
 
   it("the name server answers at the address of its service, over UDP and TCP", async () => {
-    for (const flags of ["-zvu", "-zv"]) expect(await run(clusters[0], `nc ${flags} kube-dns.kube-system 53`)).toMatchObject({ code: 0 });
-    expect((await run(clusters[0], "dig +short web.default.svc.cluster.local @kube-dns.kube-system")).stdout).toMatch(/^10\.96\.\d+\.\d+\n$/);
+    for (const flags of ["-zvu", "-zv"])
+      expect(await run(clusters[0], `nc ${flags} kube-dns.kube-system 53`)).toMatchObject({ code: 0 });
+    expect((await run(clusters[0], "dig +short web.default.svc.cluster.local @kube-dns.kube-system")).stdout).toMatch(
+      /^10\.96\.\d+\.\d+\n$/,
+    );
   });
   it("agnhost over UDP, by a service", async () => {
     const udp = {

@@ -5,14 +5,17 @@ const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const AS = `--cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)"`;
 const HOST = "https://kubernetes.default";
 const AGNHOST = "registry.k8s.io/e2e-test-images/agnhost:2.57";
-const UNTRUSTED = /^curl: \(60\) SSL certificate problem: self-signed certificate in certificate chain\nMore details here/;
+const UNTRUSTED =
+  /^curl: \(60\) SSL certificate problem: self-signed certificate in certificate chain\nMore details here/;
 
 const pod = (name: string, image: string, volume?: object) => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name },
   spec: {
-    containers: [{ name, image, command: ["sleep", "infinity"], volumeMounts: volume && [{ name: "extra", mountPath: "/extra" }] }],
+    containers: [
+      { name, image, command: ["sleep", "infinity"], volumeMounts: volume && [{ name: "extra", mountPath: "/extra" }] },
+    ],
     volumes: volume && [{ name: "extra", ...volume }],
   },
 });
@@ -30,7 +33,13 @@ const FOR_VAULT = { projected: { sources: [{ serviceAccountToken: { path: "token
 let cluster: Cluster;
 beforeAll(async () => {
   cluster = await startCluster({ nodes: 1, environment: "kind" });
-  await cluster.apply([binding, pod("netshoot", "nicolaka/netshoot"), pod("busybox", "busybox"), pod("alpine", "alpine"), pod("agnhost", AGNHOST, FOR_VAULT)]);
+  await cluster.apply([
+    binding,
+    pod("netshoot", "nicolaka/netshoot"),
+    pod("busybox", "busybox"),
+    pod("alpine", "alpine"),
+    pod("agnhost", AGNHOST, FOR_VAULT),
+  ]);
   for (const name of ["netshoot", "busybox", "alpine", "agnhost"]) await cluster.wait(`pod/${name}`, "ready");
 });
 afterAll(() => cluster.stop());
@@ -39,19 +48,44 @@ const run = (name: string, script: string, at = cluster) => at.exec(`pod/${name}
 
 describe("programs in pods reach the API server", () => {
   it.each([
-    ["with the account's token", `curl -s ${AS} ${HOST}.svc/api/v1/namespaces/default/pods/busybox | grep '"name": "busybox"' | head -1`, 0, /"busybox"/],
-    ["by the variables of services", `curl -s --cacert ${ACCOUNT}/ca.crt https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/livez`, 0, /^ok$/],
-    ["without a token", `curl -s --cacert ${ACCOUNT}/ca.crt ${HOST}/api/v1/pods`, 0, /User \\"system:anonymous\\" cannot list/],
+    [
+      "with the account's token",
+      `curl -s ${AS} ${HOST}.svc/api/v1/namespaces/default/pods/busybox | grep '"name": "busybox"' | head -1`,
+      0,
+      /"busybox"/,
+    ],
+    [
+      "by the variables of services",
+      `curl -s --cacert ${ACCOUNT}/ca.crt https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/livez`,
+      0,
+      /^ok$/,
+    ],
+    [
+      "without a token",
+      `curl -s --cacert ${ACCOUNT}/ca.crt ${HOST}/api/v1/pods`,
+      0,
+      /User \\"system:anonymous\\" cannot list/,
+    ],
     ["whoever it is", `curl -sk ${HOST}.svc.cluster.local/livez`, 0, /^ok$/],
     ["but believe nobody else", `curl -sS ${HOST}/livez`, 60, UNTRUSTED],
-    ["and not by another name", `curl -sS --cacert ${ACCOUNT}/ca.crt https://10-96-0-1.default.pod.cluster.local`, 60, /\(60\) SSL: no alt/],
+    [
+      "and not by another name",
+      `curl -sS --cacert ${ACCOUNT}/ca.crt https://10-96-0-1.default.pod.cluster.local`,
+      60,
+      /\(60\) SSL: no alt/,
+    ],
     [
       "nor with a file that is none",
       "curl -sS --cacert /nothing https://kubernetes.default",
       77,
       /^curl: \(77\) error adding trust anchors from file: \/nothing\n$/,
     ],
-    ["not without TLS", "curl -s http://kubernetes.default:443", 0, /^Client sent an HTTP request to an HTTPS server.\n$/],
+    [
+      "not without TLS",
+      "curl -s http://kubernetes.default:443",
+      0,
+      /^Client sent an HTTP request to an HTTPS server.\n$/,
+    ],
   ])("curl %s", async (_what, script, code, output) => {
     const result = await run("netshoot", script);
     expect(result.stdout + result.stderr).toMatch(output);
@@ -59,10 +93,20 @@ describe("programs in pods reach the API server", () => {
   });
 
   it.each([
-    ["busybox", `wget -qO- --header "Authorization: Bearer $(cat ${ACCOUNT}/token)" ${HOST}/api/v1/nodes`, 1, /validation not implemented\n.*403 Forbidden/],
+    [
+      "busybox",
+      `wget -qO- --header "Authorization: Bearer $(cat ${ACCOUNT}/token)" ${HOST}/api/v1/nodes`,
+      1,
+      /validation not implemented\n.*403 Forbidden/,
+    ],
     ["busybox", `wget -qO- ${HOST}/livez`, 0, /^okwget: note: TLS certificate validation not implemented\n$/],
     ["busybox", `wget -qO- --no-check-certificate ${HOST}/livez`, 0, /^ok$/],
-    ["alpine", `wget -qO- ${HOST}/livez`, 1, /certificate verify failed.*\nssl_client: SSL_connect\nwget: error getting response: Connection reset by peer\n$/],
+    [
+      "alpine",
+      `wget -qO- ${HOST}/livez`,
+      1,
+      /certificate verify failed.*\nssl_client: SSL_connect\nwget: error getting response: Connection reset by peer\n$/,
+    ],
     ["alpine", `SSL_CERT_FILE=${ACCOUNT}/ca.crt wget -qO- ${HOST}/livez`, 0, /^ok$/],
   ])("wget of %s: %s", async (name, script, code, output) => {
     const result = await run(name, script);
@@ -72,20 +116,27 @@ describe("programs in pods reach the API server", () => {
 
   it("also by the address behind the service, and at no other port of it", async () => {
     const address = "172.18.0.1";
-    const at = (port: number) => run("netshoot", `curl -sS --cacert ${ACCOUNT}/ca.crt https://${address}:${port}/livez`);
+    const at = (port: number) =>
+      run("netshoot", `curl -sS --cacert ${ACCOUNT}/ca.crt https://${address}:${port}/livez`);
     expect(await at(cluster.port)).toMatchObject({ stdout: "ok", code: 0 });
     expect(await at(cluster.port === 6443 ? 6444 : 6443)).toMatchObject({ stdout: "", code: 7 });
   });
 
   it("agnhost checks its token with what the server says of its issuer", async () => {
     const check = (audience: string, folder = ACCOUNT) =>
-      run("agnhost", `/agnhost test-service-account-issuer-discovery --token-path=${folder}/token --audience=${audience}`);
+      run(
+        "agnhost",
+        `/agnhost test-service-account-issuer-discovery --token-path=${folder}/token --audience=${audience}`,
+      );
     expect(await check("https://kubernetes.default.svc.cluster.local")).toMatchObject({
       code: 0,
       stderr: expect.stringContaining("OK: Got valid claims from token!"),
     });
     expect(await check("vault", "/extra")).toMatchObject({ code: 0 });
-    expect(await check("others")).toMatchObject({ code: 1, stderr: expect.stringContaining('oidc: expected audience "others"') });
+    expect(await check("others")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('oidc: expected audience "others"'),
+    });
   });
   it("agnhost nettest counts those who write to it", async () => {
     const script = `/agnhost nettest --port=8099 & until curl -so /dev/null localhost:8099/status; do :; done
@@ -99,14 +150,21 @@ describe("programs in pods reach the API server", () => {
   });
   it("agnhost asks whether it is well, again and again", async () => {
     const { stdout } = await run("agnhost", "/agnhost inclusterclient --poll-interval=0 2>&1 | head -5");
-    expect(stdout.match(/(?<=\] ).*?(?==|$)/gm)).toEqual(["started", "calling /healthz", "authz_header", "calling /healthz", "authz_header"]);
+    expect(stdout.match(/(?<=\] ).*?(?==|$)/gm)).toEqual([
+      "started",
+      "calling /healthz",
+      "authz_header",
+      "calling /healthz",
+      "authz_header",
+    ]);
   });
 
   it("each that of its own fork", async () => {
     const forks = await Promise.all([cluster.fork(), cluster.fork()]);
     try {
       const maps = "/api/v1/namespaces/default/configmaps";
-      for (const [i, fork] of forks.entries()) await fork.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: `fork-${i}` } });
+      for (const [i, fork] of forks.entries())
+        await fork.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: `fork-${i}` } });
       const names = async (at: Cluster): Promise<readonly string[]> =>
         (await run("netshoot", `curl -s ${AS} ${HOST}${maps}`, at)).stdout.match(/fork-\d/g) ?? [];
       const all = await Promise.all([...forks, cluster].map(names));

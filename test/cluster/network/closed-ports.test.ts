@@ -11,7 +11,12 @@ it("says of a service that its pods do not listen at the targetPort", async () =
     spec: { selector: { app: "web" }, ports: [{ port: 80, targetPort }] },
   });
   await cluster.apply([
-    { apiVersion: "v1", kind: "Pod", metadata: metadata("web"), spec: { containers: [{ name: "web", image: "nginx:1.27" }] } },
+    {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: metadata("web"),
+      spec: { containers: [{ name: "web", image: "nginx:1.27" }] },
+    },
     service("right", 80),
     service("wrong", 8080),
   ]);

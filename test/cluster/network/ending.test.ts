@@ -32,7 +32,9 @@ it("a pod that stops is asked on whether it is ready, and goes on to answer wher
     for (const seconds of [1, 40]) {
       await cluster.time?.advance(seconds * 1000);
       const { metadata, status } = await cluster.get("pod/web");
-      states.push(`${metadata.deletionTimestamp ? "stops" : ""} ${status?.phase} ${status?.conditions?.find(({ type }) => type === "Ready")?.status}`);
+      states.push(
+        `${metadata.deletionTimestamp ? "stops" : ""} ${status?.phase} ${status?.conditions?.find(({ type }) => type === "Ready")?.status}`,
+      );
     }
     expect(states).toEqual(["stops Running True", "stops Running False"]);
     expect((await ask()).stdout).toBe("web");

@@ -18,11 +18,21 @@ afterAll(() => cluster.stop());
 it("a frontend does not start as long as nobody knows its backend, and then leads there", async () => {
   const lifecycle = { preStop: { exec: { command: ["/usr/sbin/nginx", "-s", "quit"] } } };
   await cluster.apply(pod("frontend", { image: `${SAMPLES}/hello-frontend:1.0`, lifecycle }));
-  await cluster.wait("pod/frontend", ({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason === "CrashLoopBackOff");
-  expect(await cluster.logs("pod/frontend")).toMatch(/nginx: \[emerg\] host not found in upstream "hello" in \/etc\/nginx\/conf.d\/default.conf:2\n$/);
+  await cluster.wait(
+    "pod/frontend",
+    ({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason === "CrashLoopBackOff",
+  );
+  expect(await cluster.logs("pod/frontend")).toMatch(
+    /nginx: \[emerg\] host not found in upstream "hello" in \/etc\/nginx\/conf.d\/default.conf:2\n$/,
+  );
   await cluster.apply([
     pod("hello", { image: `${SAMPLES}/hello-go-gke:1.0` }),
-    { apiVersion: "v1", kind: "Service", metadata: { name: "hello" }, spec: { selector: { app: "hello" }, ports: [{ port: 80 }] } },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "hello" },
+      spec: { selector: { app: "hello" }, ports: [{ port: 80 }] },
+    },
   ]);
   await cluster.wait("pod/hello", "ready");
   await cluster.wait("pod/frontend", "ready", { timeoutMs: 20_000 });

@@ -4,18 +4,31 @@ import { buildRoutingTable } from "../../../cluster/network/ingress/table.js";
 
 type Path = readonly [type: string, path: string, service: string];
 
-const ingress = (name: string, rules: Readonly<Record<string, readonly Path[]>>, more: object = {}, annotations: Record<string, string> = {}) => ({
+const ingress = (
+  name: string,
+  rules: Readonly<Record<string, readonly Path[]>>,
+  more: object = {},
+  annotations: Record<string, string> = {},
+) => ({
   metadata: {
     name,
     namespace: "default",
     creationTimestamp: `2026-01-01T00:00:0${name.length}Z`,
-    annotations: Object.fromEntries(Object.entries(annotations).map(([what, value]) => [`nginx.ingress.kubernetes.io/${what}`, value])),
+    annotations: Object.fromEntries(
+      Object.entries(annotations).map(([what, value]) => [`nginx.ingress.kubernetes.io/${what}`, value]),
+    ),
   },
   spec: {
     ...more,
     rules: Object.entries(rules).map(([host, paths]) => ({
       ...(host ? { host } : {}),
-      http: { paths: paths.map(([pathType, path, service]) => ({ pathType, path, backend: { service: { name: service, port: { number: 80 } } } })) },
+      http: {
+        paths: paths.map(([pathType, path, service]) => ({
+          pathType,
+          path,
+          backend: { service: { name: service, port: { number: 80 } } },
+        })),
+      },
     })),
   },
 });
@@ -61,7 +74,11 @@ describe("Ingress: which rule is taken", () => {
     expect(way([ingress("a", { "a.example": paths })], "a.example", path)).toBe(service);
   });
 
-  const hosts = ingress("a", { "a.example": [["Prefix", "/x", "own"]], "*.example": [["Prefix", "/", "star"]], "": [["Prefix", "/", "any"]] });
+  const hosts = ingress("a", {
+    "a.example": [["Prefix", "/x", "own"]],
+    "*.example": [["Prefix", "/", "star"]],
+    "": [["Prefix", "/", "any"]],
+  });
   it.each([
     ["a.example", "/x", "own"],
     ["a.example", "/y", ""],
@@ -79,8 +96,15 @@ describe("Ingress: which rule is taken", () => {
   });
 
   it("what is left goes to the default backend", () => {
-    const all = [ingress("a", { "a.example": [["Exact", "/x", "web"]] }, fallback("rest")), ingress("bb", {}, fallback("all"))];
-    expect([way(all, "a.example", "/x"), way(all, "a.example", "/"), way(all, "b.example", "/")]).toEqual(["web", "rest", "all"]);
+    const all = [
+      ingress("a", { "a.example": [["Exact", "/x", "web"]] }, fallback("rest")),
+      ingress("bb", {}, fallback("all")),
+    ];
+    expect([way(all, "a.example", "/x"), way(all, "a.example", "/"), way(all, "b.example", "/")]).toEqual([
+      "web",
+      "rest",
+      "all",
+    ]);
   });
 
   const shop = ingress("shop", {
@@ -91,8 +115,18 @@ describe("Ingress: which rule is taken", () => {
       ["Prefix", "/", "home"],
     ],
   });
-  const regex = ingress("regex", { "a.example": [["ImplementationSpecific", "/v[0-9]+/.*", "api"]] }, {}, { "use-regex": "true" });
-  const elsewhere = ingress("regex", { "b.example": [["ImplementationSpecific", "/v[0-9]+/.*", "api"]] }, {}, { "use-regex": "true" });
+  const regex = ingress(
+    "regex",
+    { "a.example": [["ImplementationSpecific", "/v[0-9]+/.*", "api"]] },
+    {},
+    { "use-regex": "true" },
+  );
+  const elsewhere = ingress(
+    "regex",
+    { "b.example": [["ImplementationSpecific", "/v[0-9]+/.*", "api"]] },
+    {},
+    { "use-regex": "true" },
+  );
   it.each([
     ["/v1/x", "home", "api"],
     ["/cartoon", "home", "cart"],
@@ -102,7 +136,10 @@ describe("Ingress: which rule is taken", () => {
     ["/Payment", "home", "pay"],
     ["/other", "home", "home"],
   ])("a regular expression of one Ingress counts for all paths of its host: %s", (path, without, within) => {
-    expect([way([shop, elsewhere], "a.example", path), way([shop, regex], "a.example", path)]).toEqual([without, within]);
+    expect([way([shop, elsewhere], "a.example", path), way([shop, regex], "a.example", path)]).toEqual([
+      without,
+      within,
+    ]);
   });
 
   it("a target that is the path itself changes nothing", () => {
@@ -122,7 +159,9 @@ describe("Ingress: which rule is taken", () => {
   ])("proxy-body-size %s allows %d bytes", (size, bytes) => {
     const rules = { "a.example": [["Prefix", "/x", "web"]] as const };
     const all = [ingress("a", rules, fallback("rest"), size === undefined ? {} : { "proxy-body-size": size })];
-    expect(["/x", "/y"].map((path) => matchRoute(matchHost(buildRoutingTable(all), "a.example"), path)?.largestBody)).toEqual([bytes, bytes]);
+    expect(
+      ["/x", "/y"].map((path) => matchRoute(matchHost(buildRoutingTable(all), "a.example"), path)?.largestBody),
+    ).toEqual([bytes, bytes]);
   });
 
   it.each([

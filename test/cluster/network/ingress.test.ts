@@ -17,9 +17,18 @@ const app = (name: string, container: object, port: number) => [
     metadata: { name, labels: { app: name } },
     spec: { containers: [{ name: "main", ports: [{ name: "web", containerPort: port }], ...container }] },
   },
-  { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { selector: { app: name }, ports: [{ name: "http", port: 80, targetPort: "web" }] } },
+  {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name },
+    spec: { selector: { app: name }, ports: [{ name: "http", port: 80, targetPort: "web" }] },
+  },
 ];
-const path = (where: string, name: string, port: object = { name: "http" }) => ({ path: where, pathType: "Prefix", backend: { service: { name, port } } });
+const path = (where: string, name: string, port: object = { name: "http" }) => ({
+  path: where,
+  pathType: "Prefix",
+  backend: { service: { name, port } },
+});
 const ingress = (name: string, spec: object, annotations = {}) => ({
   apiVersion: "networking.k8s.io/v1",
   kind: "Ingress",
@@ -28,9 +37,18 @@ const ingress = (name: string, spec: object, annotations = {}) => ({
 });
 
 beforeAll(async () => {
-  cluster = await startCluster({ environment: "none", nodes: 1, dnsPort: false, publishIngress: { port: 0, tlsPort: 0 } });
+  cluster = await startCluster({
+    environment: "none",
+    nodes: 1,
+    dnsPort: false,
+    publishIngress: { port: 0, tlsPort: 0 },
+  });
   await cluster.apply([
-    ...app("echo", { image: "registry.k8s.io/e2e-test-images/agnhost:2.53", args: ["netexec", "--http-port=8080"] }, 8080),
+    ...app(
+      "echo",
+      { image: "registry.k8s.io/e2e-test-images/agnhost:2.53", args: ["netexec", "--http-port=8080"] },
+      8080,
+    ),
     ...app("web", { image: "nginx" }, 80),
     ...app("down", { image: "nginx", readinessProbe: { exec: { command: ["cat", "/nothing"] } } }, 80),
     {
@@ -42,25 +60,57 @@ beforeAll(async () => {
     },
     ingress("plain", {
       rules: [
-        { host: "app.example", http: { paths: [path("/", "web"), path("/header", "echo"), path("/down", "down", { number: 80 }), path("/none", "none")] } },
+        {
+          host: "app.example",
+          http: {
+            paths: [
+              path("/", "web"),
+              path("/header", "echo"),
+              path("/down", "down", { number: 80 }),
+              path("/none", "none"),
+            ],
+          },
+        },
       ],
     }),
-    ingress("secure", { tls: [{ hosts: ["secure.example"], secretName: "cert" }], rules: [{ host: "secure.example", http: { paths: [path("/", "echo")] } }] }),
-    ingress("large", { rules: [{ host: "large.example", http: { paths: [path("/", "web")] } }] }, { "nginx.ingress.kubernetes.io/proxy-body-size": "2m" }),
-    ingress("other", { ingressClassName: "other", rules: [{ host: "other.example", http: { paths: [path("/", "web")] } }] }),
+    ingress("secure", {
+      tls: [{ hosts: ["secure.example"], secretName: "cert" }],
+      rules: [{ host: "secure.example", http: { paths: [path("/", "echo")] } }],
+    }),
+    ingress(
+      "large",
+      { rules: [{ host: "large.example", http: { paths: [path("/", "web")] } }] },
+      { "nginx.ingress.kubernetes.io/proxy-body-size": "2m" },
+    ),
+    ingress("other", {
+      ingressClassName: "other",
+      rules: [{ host: "other.example", http: { paths: [path("/", "web")] } }],
+    }),
   ]);
   await cluster.wait("pod/echo", "ready");
   await cluster.wait("pod/web", "ready");
 });
 afterAll(() => cluster.stop());
 
-async function ask(url: string, headers: Record<string, string> = {}): Promise<{ answer: IncomingMessage; body: string }> {
+async function ask(
+  url: string,
+  headers: Record<string, string> = {},
+): Promise<{ answer: IncomingMessage; body: string }> {
   const { hostname, pathname, search, protocol } = new URL(url);
   const isSecure = protocol === "https:";
   const { port, tlsPort } = cluster.ingress ?? { port: 0 };
-  const options = { host: "127.0.0.1", port: isSecure ? tlsPort : port, path: pathname + search, servername: hostname, rejectUnauthorized: false };
+  const options = {
+    host: "127.0.0.1",
+    port: isSecure ? tlsPort : port,
+    path: pathname + search,
+    servername: hostname,
+    rejectUnauthorized: false,
+  };
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    const asked = (isSecure ? secureRequest : request)({ ...options, headers: { Host: hostname, ...headers } }, resolve);
+    const asked = (isSecure ? secureRequest : request)(
+      { ...options, headers: { Host: hostname, ...headers } },
+      resolve,
+    );
     asked.on("error", reject).end();
   });
   return { answer, body: await text(answer) };
@@ -91,7 +141,12 @@ describe("--publish-ingress", () => {
     ["secure.example", "secure.example"],
     ["app.example", "kube-apiserver"],
   ])("shows the certificate that the Ingress names, and else the cluster's: %s", async (servername, name) => {
-    const socket = connect({ host: "127.0.0.1", port: cluster.ingress?.tlsPort, servername, rejectUnauthorized: false });
+    const socket = connect({
+      host: "127.0.0.1",
+      port: cluster.ingress?.tlsPort,
+      servername,
+      rejectUnauthorized: false,
+    });
     await once(socket, "secureConnect");
     expect(socket.getPeerCertificate().subject.CN).toBe(name);
     socket.destroy();
@@ -118,7 +173,12 @@ describe("--publish-ingress", () => {
   ])("POST %s with %d bytes and %o: %i", async (url, size, headers, code) => {
     const { hostname } = new URL(url);
     const length = "Transfer-Encoding" in headers ? {} : { "Content-Length": size };
-    const options = { host: "127.0.0.1", port: cluster.ingress?.port, method: "POST", headers: { Host: hostname, ...headers, ...length } };
+    const options = {
+      host: "127.0.0.1",
+      port: cluster.ingress?.port,
+      method: "POST",
+      headers: { Host: hostname, ...headers, ...length },
+    };
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       request(options, resolve).on("error", reject).end(Buffer.alloc(size));
     });
@@ -129,7 +189,11 @@ describe("--publish-ingress", () => {
   });
 
   it("fills the status of its own Ingresses", async () => {
-    const addresses = await Promise.all(["plain", "secure", "other"].map(async (name) => (await cluster.get(`ingress/${name}`)).status?.loadBalancer?.ingress));
+    const addresses = await Promise.all(
+      ["plain", "secure", "other"].map(
+        async (name) => (await cluster.get(`ingress/${name}`)).status?.loadBalancer?.ingress,
+      ),
+    );
     expect(addresses).toEqual([[{ hostname: "localhost" }], [{ hostname: "localhost" }], undefined]);
     expect((await cluster.get("ingressclass/nginx")).spec?.controller).toBe("k8s.io/ingress-nginx");
   });

@@ -2,8 +2,8 @@ import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import type { ProgramContext } from "../../../containers/own/types.js";
-import { until, type Wired, wire } from "../../support/cluster.js";
 import { SpdyClient, upgrade } from "../../server/streams/spdy/client.js";
+import { until, type Wired, wire } from "../../support/cluster.js";
 
 let wired: Wired;
 let address: string;
@@ -30,7 +30,10 @@ beforeAll(async () => {
       await wired.cluster.apply([
         pod("web", { image: "nginx" }),
         pod("inside", { image: "example.com/inside" }),
-        { ...pod("away", { image: "nginx" }), spec: { nodeName: "node-1", containers: [{ name: "c", image: "nginx" }] } },
+        {
+          ...pod("away", { image: "nginx" }),
+          spec: { nodeName: "node-1", containers: [{ name: "c", image: "nginx" }] },
+        },
       ]);
     });
   });
@@ -45,7 +48,11 @@ describe("a kubelet lets clients into its containers", () => {
   it.each([
     ["/run/default/web/c?cmd=hostname", 200, "web\n"],
     ["/run/default/web/c?cmd=true", 200, ""],
-    ["/run/default/web/c?cmd=cat+/nope", 500, "command 'cat /nope' exited with 1: cat: /nope: No such file or directory\n"],
+    [
+      "/run/default/web/c?cmd=cat+/nope",
+      500,
+      "command 'cat /nope' exited with 1: cat: /nope: No such file or directory\n",
+    ],
     [
       "/run/default/web/c?cmd=nope",
       500,
@@ -69,7 +76,10 @@ describe("a kubelet lets clients into its containers", () => {
 
   it("/run takes its command in a form, too, and no GET", async () => {
     const body = Buffer.from("cmd=echo a b");
-    const { text } = await wired.api.ask("POST", `${PROXY}/run/default/web/c`, { body, type: "application/x-www-form-urlencoded" });
+    const { text } = await wired.api.ask("POST", `${PROXY}/run/default/web/c`, {
+      body,
+      type: "application/x-www-form-urlencoded",
+    });
     expect(text).toBe("a b\n");
     expect((await wired.api.ask("GET", `${PROXY}/run/default/web/c?cmd=ls`)).code).toBe(405);
   });
@@ -108,16 +118,25 @@ async function talk(path: string, token: string, say = ""): Promise<string[]> {
     });
     socket.on("close", () => resolve(heard));
     socket.on("error", reject);
-    socket.on("unexpected-response", (_, answer) => void answer.toArray().then((chunks) => resolve([Buffer.concat(chunks).toString()])));
+    socket.on(
+      "unexpected-response",
+      (_, answer) => void answer.toArray().then((chunks) => resolve([Buffer.concat(chunks).toString()])),
+    );
   });
 }
 
 describe("a kubelet answers pods over TLS", () => {
   it("runs commands for those who may", async () => {
     const { token } = wired.cluster;
-    const [, out, error, end] = await talk("/exec/default/web/c?output=1&error=1&command=sh&command=-c&command=hostname;ls /nope", token);
+    const [, out, error, end] = await talk(
+      "/exec/default/web/c?output=1&error=1&command=sh&command=-c&command=hostname;ls /nope",
+      token,
+    );
     expect([out, error]).toEqual(["web\n", "ls: cannot access '/nope': No such file or directory\n"]);
-    expect(JSON.parse(end as string)).toMatchObject({ status: "Failure", details: { causes: [{ reason: "ExitCode", message: "2" }] } });
+    expect(JSON.parse(end as string)).toMatchObject({
+      status: "Failure",
+      details: { causes: [{ reason: "ExitCode", message: "2" }] },
+    });
     const [, echoed] = await talk("/exec/default/web/c?input=1&output=1&command=head&command=-n1", token, "hello\n");
     expect(echoed).toBe("hello\n");
   });
@@ -126,8 +145,13 @@ describe("a kubelet answers pods over TLS", () => {
     const { cluster } = wired;
     const path = "/exec/default/web/c?output=1&command=ls";
     expect(await talk(path, "nobody's")).toEqual(["Unauthorized"]);
-    const { stdout: token } = await cluster.exec("pod/web", ["cat", "/var/run/secrets/kubernetes.io/serviceaccount/token"]);
-    expect(await talk(path, token)).toEqual(["Forbidden (user=system:serviceaccount:default:default, verb=get, resource=nodes, subresource(s)=[proxy])\n"]);
+    const { stdout: token } = await cluster.exec("pod/web", [
+      "cat",
+      "/var/run/secrets/kubernetes.io/serviceaccount/token",
+    ]);
+    expect(await talk(path, token)).toEqual([
+      "Forbidden (user=system:serviceaccount:default:default, verb=get, resource=nodes, subresource(s)=[proxy])\n",
+    ]);
     const about = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: "kubelets" } };
     await cluster.apply([
       { ...about, kind: "ClusterRole", rules: [{ apiGroups: [""], resources: ["nodes/proxy"], verbs: ["get"] }] },

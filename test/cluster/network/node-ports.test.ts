@@ -25,10 +25,15 @@ const ask = (port: number): Promise<string> =>
     ({ cause }) => cause.code,
   );
 
-/** What comes back for a datagram from a new port of the machine, with the port that it came from. They get lost where a port is not open yet. */
+/**
+ * What comes back for a datagram from a new port of the machine, with the port that it came from. They get lost where a
+ * port is not open yet.
+ */
 const askByDatagram = async (port: number, message: string): Promise<string> => {
   const socket = createSocket("udp4");
-  const answered = new Promise<string>((resolve) => socket.on("message", (answer, from) => resolve(`${answer} from ${from.port}`)));
+  const answered = new Promise<string>((resolve) =>
+    socket.on("message", (answer, from) => resolve(`${answer} from ${from.port}`)),
+  );
   const again = setInterval(() => socket.send(message, port, "127.0.0.1"), 50);
   socket.send(message, port, "127.0.0.1");
   return answered.finally(() => {
@@ -82,12 +87,15 @@ describe("node ports on the machine", () => {
     );
   });
 
-  it.each(["Cluster", "Local"])("datagrams go to an endpoint, and answers come back: externalTrafficPolicy %s", async (externalTrafficPolicy) => {
-    const ports = [{ port: 81, targetPort: 8081, nodePort: FIRST, protocol: "UDP" }];
-    await cluster.apply(service("datagrams", 0, { ports, externalTrafficPolicy }));
-    const both = await Promise.all(["hostname", "echo Hello"].map((message) => askByDatagram(FIRST, message)));
-    expect(both).toEqual([`web from ${FIRST}`, `hello from ${FIRST}`]);
-  });
+  it.each(["Cluster", "Local"])(
+    "datagrams go to an endpoint, and answers come back: externalTrafficPolicy %s",
+    async (externalTrafficPolicy) => {
+      const ports = [{ port: 81, targetPort: 8081, nodePort: FIRST, protocol: "UDP" }];
+      await cluster.apply(service("datagrams", 0, { ports, externalTrafficPolicy }));
+      const both = await Promise.all(["hostname", "echo Hello"].map((message) => askByDatagram(FIRST, message)));
+      expect(both).toEqual([`web from ${FIRST}`, `hello from ${FIRST}`]);
+    },
+  );
 
   it("a port that is taken stays with who has it, and is told", async () => {
     await cluster.apply(service("late", SECOND));
@@ -95,7 +103,9 @@ describe("node ports on the machine", () => {
       () => warnings.length,
       (count) => count > 0,
     );
-    expect(warnings).toEqual([`the node port ${SECOND} of service default/late is not open on 127.0.0.1: another program of this machine has it`]);
+    expect(warnings).toEqual([
+      `the node port ${SECOND} of service default/late is not open on 127.0.0.1: another program of this machine has it`,
+    ]);
     expect(await ask(SECOND)).toBe("a stranger");
   });
 
@@ -103,7 +113,8 @@ describe("node ports on the machine", () => {
     const { port } = stranger.address() as AddressInfo;
     const nodes = await cluster.list("nodes");
     const run = (url: string) => cluster.exec("pod/client", ["wget", "-qO-", "-T", "1", url]);
-    for (const { status } of nodes) expect(await run(`http://${status?.addresses?.[0]?.address}:${port}/hostname`)).toMatchObject({ stdout: "web" });
+    for (const { status } of nodes)
+      expect(await run(`http://${status?.addresses?.[0]?.address}:${port}/hostname`)).toMatchObject({ stdout: "web" });
     for (const host of ["127.0.0.1", "localhost"]) {
       const { code, stdout } = await run(`http://${host}:${port}/`);
       expect([host, code, stdout]).toEqual([host, 1, ""]);

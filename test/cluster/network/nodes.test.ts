@@ -3,7 +3,12 @@ import { type Wired, wire } from "../../support/cluster.js";
 
 let wired: Wired;
 const ask = (path: string) => wired.api.ask("GET", `/api/v1/nodes/node-0/proxy${path}`);
-const pod = (name: string, spec: object) => ({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec: { nodeName: "node-0", ...spec } });
+const pod = (name: string, spec: object) => ({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name },
+  spec: { nodeName: "node-0", ...spec },
+});
 
 beforeAll(async () => {
   wired = await wire({ nodes: 2, environment: "none" });
@@ -11,7 +16,9 @@ beforeAll(async () => {
   const resources = { requests: { cpu: "1", memory: "64Mi" }, limits: { cpu: "1", memory: "64Mi" } };
   await cluster.apply([
     pod("web", { containers: [{ name: "web", image: "nginx", resources }] }),
-    pod("talk", { containers: [{ name: "main", image: "busybox", command: ["sh", "-c", "echo out; echo err >&2; sleep infinity"] }] }),
+    pod("talk", {
+      containers: [{ name: "main", image: "busybox", command: ["sh", "-c", "echo out; echo err >&2; sleep infinity"] }],
+    }),
     pod("away", { nodeName: "node-1", containers: [{ name: "main", image: "nginx" }] }),
   ]);
   for (const name of ["web", "talk", "away"]) await cluster.wait(`pod/${name}`, "ready");
@@ -21,15 +28,35 @@ afterAll(() => wired.stop());
 describe("nodes/proxy: a kubelet answers", () => {
   it.each([
     ["/healthz", 200, "text/plain; charset=utf-8", /^ok$/],
-    ["/healthz?verbose", 200, "text/plain; charset=utf-8", /^\[\+\]ping ok\n\[\+\]log ok\n\[\+\]syncloop ok\nhealthz check passed\n$/],
+    [
+      "/healthz?verbose",
+      200,
+      "text/plain; charset=utf-8",
+      /^\[\+\]ping ok\n\[\+\]log ok\n\[\+\]syncloop ok\nhealthz check passed\n$/,
+    ],
     ["/healthz/syncloop", 200, "text/plain; charset=utf-8", /^ok$/],
     ["/healthz/other", 404, "text/plain; charset=utf-8", /^404 page not found\n$/],
     ["/containerLogs/default/talk/main", 200, "text/plain; charset=utf-8", /^out\nerr\n$/],
     ["/containerLogs/default/talk/main?tail=1", 200, "text/plain; charset=utf-8", /^err\n$/],
-    ["/containerLogs/default/talk/other", 404, "text/plain; charset=utf-8", /^container "other" not found in pod "talk"$/],
+    [
+      "/containerLogs/default/talk/other",
+      404,
+      "text/plain; charset=utf-8",
+      /^container "other" not found in pod "talk"$/,
+    ],
     ["/containerLogs/default/away/main", 404, "text/plain; charset=utf-8", /^pod "away" does not exist$/],
-    ["/containerLogs/default/talk/main?tailLines=x", 400, "text/plain; charset=utf-8", /^{"message": "Unable to decode query."}$/],
-    ["/containerLogs/default/talk/main?limitBytes=0", 422, "text/plain; charset=utf-8", /^{"message": "Invalid request."}$/],
+    [
+      "/containerLogs/default/talk/main?tailLines=x",
+      400,
+      "text/plain; charset=utf-8",
+      /^{"message": "Unable to decode query."}$/,
+    ],
+    [
+      "/containerLogs/default/talk/main?limitBytes=0",
+      422,
+      "text/plain; charset=utf-8",
+      /^{"message": "Invalid request."}$/,
+    ],
     ["/logs/", 200, "text/html; charset=utf-8", /<a href="containers\/">containers\/<\/a>\n<a href="pods\/">/],
     ["/metrics", 200, "text/plain; version=0.0.4; charset=utf-8; escaping=underscores", /^kubelet_running_pods 2$/m],
     ["/debug/pprof", 501, "text/plain; charset=utf-8", /^mockube does not support \/debug of a kubelet\n$/],
@@ -49,7 +76,9 @@ describe("nodes/proxy: a kubelet answers", () => {
     });
     expect(body.items[0].metadata.annotations).toMatchObject({ "kubernetes.io/config.source": "api" });
     const running = (await ask("/runningpods/")).body;
-    expect(running.items.map((one: { spec: object }) => one.spec)).toContainEqual({ containers: [{ name: "web", image: "nginx", resources: {} }] });
+    expect(running.items.map((one: { spec: object }) => one.spec)).toContainEqual({
+      containers: [{ name: "web", image: "nginx", resources: {} }],
+    });
   });
 
   it("/logs/ leads to the logs as they lie there", async () => {
@@ -69,7 +98,9 @@ describe("nodes/proxy: a kubelet answers", () => {
     });
     expect(body.node.nodeName).toBe("node-0");
     const labels = 'container="web",namespace="default",pod="web"';
-    expect((await ask("/metrics/resource")).text).toMatch(new RegExp(`^container_memory_working_set_bytes{${labels}} 3.3554432e\\+07 \\d+$`, "m"));
+    expect((await ask("/metrics/resource")).text).toMatch(
+      new RegExp(`^container_memory_working_set_bytes{${labels}} 3.3554432e\\+07 \\d+$`, "m"),
+    );
     expect((await ask("/metrics/cadvisor")).text).toMatch(
       /^container_memory_rss{container="web",id="\/kubepods.slice\/kubepods-pod[^"]*",image="docker.io[^}]*} 3.3554432e\+07 \d+$/m,
     );
@@ -77,10 +108,19 @@ describe("nodes/proxy: a kubelet answers", () => {
 
   it("/stats/summary says what pods have on the node's disk", async () => {
     const { cluster } = wired;
-    const main = { name: "main", image: "busybox", command: ["sleep", "infinity"], volumeMounts: [{ name: "cache", mountPath: "/cache" }] };
+    const main = {
+      name: "main",
+      image: "busybox",
+      command: ["sleep", "infinity"],
+      volumeMounts: [{ name: "cache", mountPath: "/cache" }],
+    };
     await cluster.apply(pod("writer", { volumes: [{ name: "cache", emptyDir: {} }], containers: [main] }));
     await cluster.wait("pod/writer", "ready");
-    await cluster.exec("pod/writer", ["sh", "-c", "head -c 3000 /dev/zero > /cache/file; head -c 50000 /dev/zero > /tmp/file; echo line > /proc/1/fd/1"]);
+    await cluster.exec("pod/writer", [
+      "sh",
+      "-c",
+      "head -c 3000 /dev/zero > /cache/file; head -c 50000 /dev/zero > /tmp/file; echo line > /proc/1/fd/1",
+    ]);
     const { node, pods } = (await ask("/stats/summary")).body;
     const own = pods.find((one: { podRef: { name: string } }) => one.podRef.name === "writer");
     const [{ rootfs, logs }] = own.containers;
@@ -109,14 +149,23 @@ describe("nodes/proxy: a kubelet answers", () => {
       },
       pod("full", {
         volumes: [{ name: "disk", persistentVolumeClaim: { claimName: "data" } }],
-        containers: [{ name: "main", image: "busybox", command: ["sleep", "infinity"], volumeMounts: [{ name: "disk", mountPath: "/data" }] }],
+        containers: [
+          {
+            name: "main",
+            image: "busybox",
+            command: ["sleep", "infinity"],
+            volumeMounts: [{ name: "disk", mountPath: "/data" }],
+          },
+        ],
       }),
     ]);
     await cluster.wait("pod/full", "ready");
     await cluster.exec("pod/full", ["sh", "-c", "head -c 1000 /dev/zero > /data/file"]);
     const { pods } = (await ask("/stats/summary")).body;
     const { volume } = pods.find((one: { podRef: { name: string } }) => one.podRef.name === "full");
-    expect(volume).toMatchObject([{ name: "disk", pvcRef: { name: "data", namespace: "default" }, capacityBytes: 1_048_576 }]);
+    expect(volume).toMatchObject([
+      { name: "disk", pvcRef: { name: "data", namespace: "default" }, capacityBytes: 1_048_576 },
+    ]);
     expect(volume[0].usedBytes).toBeGreaterThanOrEqual(1000);
     expect(volume[0].availableBytes).toBe(1_048_576 - volume[0].usedBytes);
     const named = 'kubelet_volume_stats_capacity_bytes{namespace="default",persistentvolumeclaim="data"} 1.048576e+06';
@@ -135,24 +184,41 @@ describe("nodes/proxy: a kubelet answers", () => {
 
   it("beside it kube-proxy says how it is, and its mode to pods with the node's network", async () => {
     const { cluster } = wired;
-    await cluster.apply(pod("host", { hostNetwork: true, containers: [{ name: "main", image: "busybox", command: ["sleep", "infinity"] }] }));
+    await cluster.apply(
+      pod("host", {
+        hostNetwork: true,
+        containers: [{ name: "main", image: "busybox", command: ["sleep", "infinity"] }],
+      }),
+    );
     await cluster.wait("pod/host", "ready");
     const address = (await cluster.get("node/node-0")).status?.addresses?.[0]?.address;
     const load = async (from: string, url: string) => (await cluster.exec(`pod/${from}`, ["wget", "-qO-", url])).stdout;
-    expect(JSON.parse(await load("talk", `http://${address}:10256/healthz`))).toMatchObject({ healthy: true, nodeEligible: true });
+    expect(JSON.parse(await load("talk", `http://${address}:10256/healthz`))).toMatchObject({
+      healthy: true,
+      nodeEligible: true,
+    });
     expect(await load("host", "http://localhost:10249/proxyMode")).toBe("iptables");
-    expect((await cluster.exec("pod/talk", ["wget", "-qO-", `http://${address}:10249/proxyMode`])).stderr).toMatch(/Connection refused\n$/);
+    expect((await cluster.exec("pod/talk", ["wget", "-qO-", `http://${address}:10249/proxyMode`])).stderr).toMatch(
+      /Connection refused\n$/,
+    );
   });
 
   it("but nobody else, and not while it is stopped", async () => {
     const { cluster, api } = wired;
     const address = (await cluster.get("node/node-0")).status?.addresses?.[0]?.address;
     const asked = await cluster.exec("pod/talk", ["wget", "-qO-", `http://${address}:10250/pods`]);
-    expect([asked.code, asked.stdout, asked.stderr]).toEqual([1, "", "wget: server returned error: HTTP/1.0 400 Bad Request\n"]);
+    expect([asked.code, asked.stdout, asked.stderr]).toEqual([
+      1,
+      "",
+      "wget: server returned error: HTTP/1.0 400 Bad Request\n",
+    ]);
     const stopped = { metadata: { annotations: { "simulate.mockube.dev/stopped": "true" } } };
     await api.ask("PATCH", "/api/v1/nodes/node-1", { body: stopped, type: "application/merge-patch+json" });
     const { body } = await api.ask("GET", "/api/v1/nodes/node-1/proxy/healthz");
-    expect([body.code, body.message]).toEqual([503, expect.stringMatching(/^error trying to reach service: dial tcp [\d.]+:10250: connect: /)]);
+    expect([body.code, body.message]).toEqual([
+      503,
+      expect.stringMatching(/^error trying to reach service: dial tcp [\d.]+:10250: connect: /),
+    ]);
   });
 });
 
@@ -163,7 +229,9 @@ describe("services/proxy: programs with TLS", () => {
   ])("%s", async (name, page) => {
     const { cluster, api } = wired;
     const env = ["SERVE_PORT_80", "SERVE_TLS_PORT_443"].map((one) => ({ name: one, value: '<a href="/there">x</a>' }));
-    const spec = { containers: [{ name: "main", image: "registry.k8s.io/e2e-test-images/agnhost:2.53", args: ["porter"], env }] };
+    const spec = {
+      containers: [{ name: "main", image: "registry.k8s.io/e2e-test-images/agnhost:2.53", args: ["porter"], env }],
+    };
     await cluster.apply([
       { ...pod("talker", spec), metadata: { name: "talker", labels: { app: "talker" } } },
       {

@@ -1,7 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 
-const corefile = (text: string, name = "own") => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data: { Corefile: text } });
+const corefile = (text: string, name = "own") => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name },
+  data: { Corefile: text },
+});
 const server = (name: string, more: object = {}, map = "own") => ({
   apiVersion: "v1",
   kind: "Pod",
@@ -27,7 +32,12 @@ const client = (name: string, spec: object) => ({
   metadata: { name },
   spec: { ...spec, containers: [{ name: "c", image: "registry.k8s.io/e2e-test-images/agnhost:2.63.0" }] },
 });
-const service = { apiVersion: "v1", kind: "Service", metadata: { name: "names" }, spec: { selector: { app: "dns" }, ports: [{ port: 53, protocol: "UDP" }] } };
+const service = {
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name: "names" },
+  spec: { selector: { app: "dns" }, ports: [{ port: 53, protocol: "UDP" }] },
+};
 
 const OWN = `. {
     hosts {
@@ -46,8 +56,15 @@ let address: string;
 beforeAll(async () => {
   vi.stubEnv("USER", "ana");
   cluster = await startCluster({ nodes: 1, environment: "kind", clock: "skipping" });
-  const probe = { readinessProbe: { httpGet: { port: 8181, path: "/ready" } }, livenessProbe: { httpGet: { port: 8080, path: "/health" } } };
-  await cluster.apply([corefile(OWN), server("dns", { ...probe, env: [{ name: "NAME", value: "variable" }] }), service]);
+  const probe = {
+    readinessProbe: { httpGet: { port: 8181, path: "/ready" } },
+    livenessProbe: { httpGet: { port: 8080, path: "/health" } },
+  };
+  await cluster.apply([
+    corefile(OWN),
+    server("dns", { ...probe, env: [{ name: "NAME", value: "variable" }] }),
+    service,
+  ]);
   await cluster.wait("pod/dns", "ready");
   address = (await cluster.get("pod/dns")).status?.podIP as string;
   const dnsConfig = { nameservers: [address], searches: ["example"], options: [{ name: "ndots", value: "2" }] };

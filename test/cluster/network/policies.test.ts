@@ -7,14 +7,28 @@ const pod = (name: string, container: object) => ({
   metadata: { name, labels: { app: name } },
   spec: { containers: [{ name, ...container }] },
 });
-const policy = (name: string, spec: object) => ({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name }, spec });
-const service = { apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec: { selector: { app: "web" }, ports: [{ port: 80 }] } };
+const policy = (name: string, spec: object) => ({
+  apiVersion: "networking.k8s.io/v1",
+  kind: "NetworkPolicy",
+  metadata: { name },
+  spec,
+});
+const service = {
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name: "web" },
+  spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
+};
 const probe = { httpGet: { port: 80 }, periodSeconds: 1 };
 
 let cluster: Cluster;
 beforeAll(async () => {
   cluster = await startCluster({ nodes: 2, environment: "kind", clock: "skipping" });
-  await cluster.apply([service, pod("web", { image: "nginx", readinessProbe: probe }), pod("client", { image: "busybox", command: ["sleep", "infinity"] })]);
+  await cluster.apply([
+    service,
+    pod("web", { image: "nginx", readinessProbe: probe }),
+    pod("client", { image: "busybox", command: ["sleep", "infinity"] }),
+  ]);
   for (const name of ["web", "client"]) await cluster.wait(`pod/${name}`, "ready");
   // the Service has its endpoint a moment after the pod is ready
   await cluster.settle();
@@ -39,11 +53,21 @@ describe("NetworkPolicies are applied", () => {
       status: { conditions: expect.arrayContaining([expect.objectContaining({ type: "Ready", status: "True" })]) },
     });
 
-    await cluster.apply(policy("out", { podSelector: { matchLabels: { app: "client" } }, policyTypes: ["Egress"], egress: [{ to: [{ podSelector: {} }] }] }));
+    await cluster.apply(
+      policy("out", {
+        podSelector: { matchLabels: { app: "client" } },
+        policyTypes: ["Egress"],
+        egress: [{ to: [{ podSelector: {} }] }],
+      }),
+    );
     expect(await ask(web)).toEqual(late);
-    expect((await cluster.why("pod/web")).text).toMatch(/^web is not reached by client at port 80: the policy deny does not allow this ingress of web/);
+    expect((await cluster.why("pod/web")).text).toMatch(
+      /^web is not reached by client at port 80: the policy deny does not allow this ingress of web/,
+    );
 
-    await cluster.apply(policy("in", { podSelector: { matchLabels: { app: "web" } }, ingress: [{ ports: [{ port: 80 }] }] }));
+    await cluster.apply(
+      policy("in", { podSelector: { matchLabels: { app: "web" } }, ingress: [{ ports: [{ port: 80 }] }] }),
+    );
     expect(await ask(web)).toMatchObject({ code: 0 });
     expect((await cluster.why("pod/web")).text).toBe("web waits for nothing (Running, Ready)");
 
@@ -52,7 +76,12 @@ describe("NetworkPolicies are applied", () => {
     expect((await cluster.why("pod/client")).text).toMatch(
       /^client does not reach coredns of kube-system at port 53 \(UDP\): none of the policies deny and out allows/,
     );
-    const names = [{ to: [{ namespaceSelector: {}, podSelector: { matchLabels: { "k8s-app": "kube-dns" } } }], ports: [{ port: 53, protocol: "UDP" }] }];
+    const names = [
+      {
+        to: [{ namespaceSelector: {}, podSelector: { matchLabels: { "k8s-app": "kube-dns" } } }],
+        ports: [{ port: 53, protocol: "UDP" }],
+      },
+    ];
     await cluster.apply(policy("names", { podSelector: {}, policyTypes: ["Egress"], egress: names }));
     expect(await ask("web")).toMatchObject({ code: 0 });
   });

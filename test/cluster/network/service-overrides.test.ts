@@ -11,8 +11,15 @@ beforeAll(async () => {
     ["shop", "example.com/shop:2", 8080],
   ] as const) {
     const labels = { "app.kubernetes.io/name": name };
-    const probe = port === 6379 ? { exec: { command: ["redis-cli", "ping"] } } : { httpGet: { path: "/", port: "http" } };
-    const container = { name, image, ports: [{ name: "http", containerPort: port }], livenessProbe: probe, readinessProbe: probe };
+    const probe =
+      port === 6379 ? { exec: { command: ["redis-cli", "ping"] } } : { httpGet: { path: "/", port: "http" } };
+    const container = {
+      name,
+      image,
+      ports: [{ name: "http", containerPort: port }],
+      livenessProbe: probe,
+      readinessProbe: probe,
+    };
     await make("/apis/apps/v1", "deployments", name, {
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { containers: [container] } },
@@ -27,7 +34,9 @@ beforeAll(async () => {
 afterAll(() => wired.stop());
 
 async function make(group: string, resource: string, name: string, spec: object): Promise<void> {
-  expect(await wired.api.ask("POST", `${group}/namespaces/default/${resource}`, { body: { metadata: { name }, spec } })).toMatchObject({ code: 201 });
+  expect(
+    await wired.api.ask("POST", `${group}/namespaces/default/${resource}`, { body: { metadata: { name }, spec } }),
+  ).toMatchObject({ code: 201 });
 }
 
 describe("services: pods reach them by name", () => {
@@ -52,7 +61,10 @@ describe("services: pods reach them by name", () => {
     ["no-service", "busybox", ["wget"], ["my-other:80"], "Failed", /^wget: bad address 'my-other:80'\n$/],
     ["no-port", "busybox", ["wget", "-T1"], ["my-demo:81"], "Failed", /wget: download timed out\n$/],
   ])("%s", async (name, image, command, args, phase, log) => {
-    await make("/api/v1", "pods", name, { restartPolicy: "Never", containers: [{ name: "main", image, command, args }] });
+    await make("/api/v1", "pods", name, {
+      restartPolicy: "Never",
+      containers: [{ name: "main", image, command, args }],
+    });
     const at = `/api/v1/namespaces/default/pods/${name}`;
     const pod = await until(
       async () => (await wired.api.get(at)).body,

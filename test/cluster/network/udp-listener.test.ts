@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { type DatagramFlow, listenUdp } from "../../../cluster/network/udp-listener.js";
 import type { ListeningPort } from "../../../cluster/network/tcp-listener.js";
+import { type DatagramFlow, listenUdp } from "../../../cluster/network/udp-listener.js";
 
 interface Begun extends DatagramFlow {
   readonly number: number;
@@ -12,7 +12,8 @@ interface Begun extends DatagramFlow {
 let door: ListeningPort;
 let client: Socket;
 const begun: Begun[] = [];
-const heard = (): Promise<string> => new Promise((resolve) => client.once("message", (message) => resolve(String(message))));
+const heard = (): Promise<string> =>
+  new Promise((resolve) => client.once("message", (message) => resolve(String(message))));
 const say = async (text: string): Promise<string> => {
   const answer = heard();
   client.send(text, door.port, "127.0.0.1");

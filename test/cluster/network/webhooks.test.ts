@@ -19,10 +19,21 @@ const behind = (name: string, container: object) => [
       volumes: [{ name: "tls", secret: { secretName: "tls" } }],
     },
   },
-  { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { selector: { app: name }, ports: [{ port: 443, targetPort: 8444 }] } },
+  {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name },
+    spec: { selector: { app: name }, ports: [{ port: 443, targetPort: 8444 }] },
+  },
 ];
 const serving = (command: string) => ({
-  args: [command, `--tls-cert-file=${FOLDER}/tls.crt`, `--tls-private-key-file=${FOLDER}/tls.key`, "--port=8444", "-v=4"],
+  args: [
+    command,
+    `--tls-cert-file=${FOLDER}/tls.crt`,
+    `--tls-private-key-file=${FOLDER}/tls.key`,
+    "--port=8444",
+    "-v=4",
+  ],
 });
 
 const version = (name: string, storage: boolean) => ({
@@ -52,7 +63,12 @@ const configuration = (kind: string, name: string, service: string, path: string
     },
   ],
 });
-const map = (name: string, ask: string, data = {}) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, labels: { ask } }, data });
+const map = (name: string, ask: string, data = {}) => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name, labels: { ask } },
+  data,
+});
 
 beforeAll(async () => {
   const names = ["hook", "convert", "shop", "plain"].map((name) => `${name}.default.svc`);
@@ -89,7 +105,10 @@ describe("webhooks in pods", () => {
       'admission webhook "guard.example.com" denied the request: the configmap contains unwanted key and value',
     );
     await cluster.apply(map("staged", "stages", { "mutation-start": "yes" }));
-    expect((await cluster.get("configmap/staged")).data).toEqual({ "mutation-start": "yes", "mutation-stage-1": "yes" });
+    expect((await cluster.get("configmap/staged")).data).toEqual({
+      "mutation-start": "yes",
+      "mutation-stage-1": "yes",
+    });
     expect(await cluster.logs("pod/hook")).toMatch(/main\.go:108\] handling request: \{"kind":"AdmissionReview"/);
   });
 
@@ -115,11 +134,19 @@ describe("webhooks in pods", () => {
         scope: "Namespaced",
         names: { kind: "CronTab", plural: "crontabs", singular: "crontab" },
         versions: [version("v1", true), version("v2", false)],
-        conversion: { strategy: "Webhook", webhook: { conversionReviewVersions: ["v1"], clientConfig: { service, caBundle } } },
+        conversion: {
+          strategy: "Webhook",
+          webhook: { conversionReviewVersions: ["v1"], clientConfig: { service, caBundle } },
+        },
       },
     });
     await cluster.wait("crd/crontabs.stable.example.com", "condition=Established");
-    await cluster.apply({ apiVersion: "stable.example.com/v1", kind: "CronTab", metadata: { name: "a" }, hostPort: "localhost:8080" });
+    await cluster.apply({
+      apiVersion: "stable.example.com/v1",
+      kind: "CronTab",
+      metadata: { name: "a" },
+      hostPort: "localhost:8080",
+    });
     const found = await cluster.get("crontabs.v2.stable.example.com/a");
     expect(found).toMatchObject({ apiVersion: "stable.example.com/v2", host: "localhost", port: "8080" });
   });
@@ -128,7 +155,9 @@ describe("webhooks in pods", () => {
     const fork = await cluster.fork();
     try {
       await fork.client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", "hook");
-      await expect(fork.apply(map("forked", "guard"))).rejects.toThrow(/dial tcp 10\.96\.\d+\.\d+:443: connect: connection refused/);
+      await expect(fork.apply(map("forked", "guard"))).rejects.toThrow(
+        /dial tcp 10\.96\.\d+\.\d+:443: connect: connection refused/,
+      );
       await cluster.apply(map("forked", "guard"));
     } finally {
       await fork.stop();
@@ -148,7 +177,10 @@ describe("webhooks in pods", () => {
     });
     const fork = await cluster.fork();
     try {
-      const template = { metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "web", image: "nginx" }] } };
+      const template = {
+        metadata: { labels: { app: "web" } },
+        spec: { containers: [{ name: "web", image: "nginx" }] },
+      };
       await fork.apply({
         apiVersion: "apps/v1",
         kind: "Deployment",

@@ -10,10 +10,14 @@ import { issue } from "../../support/pki.js";
 
 /** Echoes messages in a pod. `/closed` is not for everybody, and `/bye` ends with a code of its own. */
 const chat: PodProgram = async (process, { signal }) => {
-  const sockets = new WebSocketServer({ noServer: true, handleProtocols: (names) => (names.has("chat") ? "chat" : false) });
+  const sockets = new WebSocketServer({
+    noServer: true,
+    handleProtocols: (names) => (names.has("chat") ? "chat" : false),
+  });
   const server = createServer((_, response) => response.end("no socket"));
   server.on("upgrade", (request, connection, head) => {
-    if (request.url === "/closed") return void connection.end("HTTP/1.1 401 Unauthorized\r\nContent-Length: 8\r\nX-Why: secret\r\n\r\nkeep out");
+    if (request.url === "/closed")
+      return void connection.end("HTTP/1.1 401 Unauthorized\r\nContent-Length: 8\r\nX-Why: secret\r\n\r\nkeep out");
     sockets.handleUpgrade(request, connection, head, (socket) => {
       socket.send(`${request.url} for ${request.headers.host}`);
       if (request.url === "/bye") socket.close(4001, "enough");
@@ -45,7 +49,12 @@ beforeAll(async () => {
       metadata: { name: "chat", labels: { app: "chat" } },
       spec: { containers: [{ name: "c", image: "example.com/chat", ports: [{ containerPort: 8080 }] }] },
     },
-    { apiVersion: "v1", kind: "Service", metadata: { name: "chat" }, spec: { selector: { app: "chat" }, ports: [{ port: 80, targetPort: 8080 }] } },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "chat" },
+      spec: { selector: { app: "chat" }, ports: [{ port: 80, targetPort: 8080 }] },
+    },
     {
       apiVersion: "v1",
       kind: "Secret",
@@ -57,7 +66,10 @@ beforeAll(async () => {
       apiVersion: "networking.k8s.io/v1",
       kind: "Ingress",
       metadata: { name: "chat" },
-      spec: { rules: [rule("plain.example"), rule("chat.example")], tls: [{ hosts: ["chat.example"], secretName: "cert" }] },
+      spec: {
+        rules: [rule("plain.example"), rule("chat.example")],
+        tls: [{ hosts: ["chat.example"], secretName: "cert" }],
+      },
     },
   ]);
   await cluster.wait("pod/chat", "ready");
@@ -68,15 +80,24 @@ afterAll(() => cluster.stop());
 type Open = (path: string, protocols?: readonly string[]) => WebSocket;
 
 const byIngress: Open = (path, protocols = []) =>
-  new WebSocket(`ws://127.0.0.1:${cluster.ingress?.port}${path}`, [...protocols], { headers: { Host: "plain.example" } });
+  new WebSocket(`ws://127.0.0.1:${cluster.ingress?.port}${path}`, [...protocols], {
+    headers: { Host: "plain.example" },
+  });
 const byTls: Open = (path, protocols = []) =>
-  new WebSocket(`wss://127.0.0.1:${cluster.ingress?.tlsPort}${path}`, [...protocols], { headers: { Host: "chat.example" }, rejectUnauthorized: false });
+  new WebSocket(`wss://127.0.0.1:${cluster.ingress?.tlsPort}${path}`, [...protocols], {
+    headers: { Host: "chat.example" },
+    rejectUnauthorized: false,
+  });
 const byServer =
   (place: string): Open =>
   (path, protocols = []) => {
     const { url, ca, token } = cluster;
     const headers = { authorization: `Bearer ${token}`, Host: "api.example" };
-    return new WebSocket(`${url.replace("https", "wss")}/api/v1/namespaces/default/${place}/proxy${path}`, [...protocols], { ca, headers });
+    return new WebSocket(
+      `${url.replace("https", "wss")}/api/v1/namespaces/default/${place}/proxy${path}`,
+      [...protocols],
+      { ca, headers },
+    );
   };
 
 const next = async (socket: WebSocket): Promise<Buffer> => (await once(socket, "message"))[0];
@@ -111,7 +132,11 @@ describe.each<[way: string, open: Open, greeting: string]>([
     socket.on("error", () => {});
     const [, answer] = await once(socket, "unexpected-response");
     const chunks: Buffer[] = await answer.toArray();
-    expect([answer.statusCode, answer.headers["x-why"], Buffer.concat(chunks).toString()]).toEqual([401, "secret", "keep out"]);
+    expect([answer.statusCode, answer.headers["x-why"], Buffer.concat(chunks).toString()]).toEqual([
+      401,
+      "secret",
+      "keep out",
+    ]);
   });
 
   it("are over for the program when the client has gone", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { createControllerFilter } from "../../../cluster/options/controller-names.js";
-import { createControllers } from "../../../cluster/components/controllers.js";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
+import { createControllers } from "../../../cluster/components/controllers.js";
+import { createControllerFilter } from "../../../cluster/options/controller-names.js";
 
 const kubelet = { name: "kubelet", start: () => ({ stop() {} }) };
 const parts = createControllers({
@@ -16,7 +16,8 @@ const parts = createControllers({
 }).map(({ name }) => name);
 
 describe("names of controllers", () => {
-  it("all are everything that runs", () => expect(parts.filter((name) => !createControllerFilter(["all"])(name))).toEqual([]));
+  it("all are everything that runs", () =>
+    expect(parts.filter((name) => !createControllerFilter(["all"])(name))).toEqual([]));
   it.each([
     [["gc"], ["garbage-collector"]],
     [["-gc"], []],

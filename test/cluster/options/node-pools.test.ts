@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { type NodePool, startCluster } from "../../../cluster/index.js";
-import { countNodes, validateNodePools, readNodePools } from "../../../cluster/options/node-pools.js";
 import type { Node } from "../../../client/api.js";
+import { type NodePool, startCluster } from "../../../cluster/index.js";
+import { countNodes, readNodePools, validateNodePools } from "../../../cluster/options/node-pools.js";
 import { defaultNodes, poolNodes } from "../../../kubelet/index.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-pools-"));
@@ -33,14 +33,20 @@ describe("node pools", () => {
   it("are read as people save the file", async () => {
     const pools = await read(POOLS);
     expect(countNodes(pools)).toBe(3);
-    for (const saved of [`\ufeff${POOLS}`, POOLS.replaceAll("\n", "\r\n"), utf16(POOLS), JSON.stringify({ nodePools: pools })])
+    for (const saved of [
+      `\ufeff${POOLS}`,
+      POOLS.replaceAll("\n", "\r\n"),
+      utf16(POOLS),
+      JSON.stringify({ nodePools: pools }),
+    ])
       expect(await read(saved)).toEqual(pools);
   });
 
   it("become the nodes of a new cluster, with what the pool does not name as on other nodes", async () => {
     const cluster = await startCluster({ dnsPort: false, nodePools: await read(POOLS) });
     try {
-      const nodes = (await cluster.client.resource({ group: "", version: "v1", resource: "nodes" }).list("")).items as Node[];
+      const nodes = (await cluster.client.resource({ group: "", version: "v1", resource: "nodes" }).list(""))
+        .items as Node[];
       const [gpu, first, second] = nodes;
       expect(nodes.map(({ metadata }) => metadata.name)).toEqual(["gpu-0", "system-0", "system-1"]);
       expect(first.metadata.labels).toMatchObject({
@@ -50,11 +56,20 @@ describe("node pools", () => {
         "topology.kubernetes.io/zone": "us-east-1a",
       });
       expect(second.metadata.labels?.["topology.kubernetes.io/zone"]).toBe("us-east-1b");
-      expect(first.status?.allocatable).toMatchObject({ cpu: "2", memory: "8Gi", pods: "110", "ephemeral-storage": "1Ti" });
+      expect(first.status?.allocatable).toMatchObject({
+        cpu: "2",
+        memory: "8Gi",
+        pods: "110",
+        "ephemeral-storage": "1Ti",
+      });
       expect(gpu.status?.capacity).toMatchObject({ cpu: "32", memory: "256Gi", pods: "1100", "nvidia.com/gpu": "1" });
       expect(gpu.metadata.labels?.accelerator).toBe("nvidia");
       expect(gpu.spec?.taints).toEqual([{ key: "nvidia.com/gpu", value: "true", effect: "NoSchedule" }]);
-      expect(nodes.every(({ status }) => status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True"))).toBe(true);
+      expect(
+        nodes.every(({ status }) =>
+          status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True"),
+        ),
+      ).toBe(true);
     } finally {
       await cluster.stop();
     }
@@ -67,7 +82,9 @@ describe("node pools", () => {
     ["local-a", "local"],
     ["rack", "local"],
   ])("a node in zone %s is in region %s", (zone, region) => {
-    expect(poolNodes([{ name: "a", zones: [zone] }])[0].metadata.labels?.["topology.kubernetes.io/region"]).toBe(region);
+    expect(poolNodes([{ name: "a", zones: [zone] }])[0].metadata.labels?.["topology.kubernetes.io/region"]).toBe(
+      region,
+    );
   });
 
   it("give each node a network of its own, as nodes without pools have it", () => {
@@ -91,15 +108,27 @@ describe("node pools", () => {
       "nodePools: these are 6000 nodes, and a cluster has at most 5000",
     ],
     [[{ name: "a", replicas: 2 }], "nodePools[0].replicas: write this as count"],
-    [[{ name: "a", zone: "b" }], 'nodePools[0] has no field "zone". It has name, count, machineType, capacity, labels, taints, zones. Did you mean "zones"?'],
+    [
+      [{ name: "a", zone: "b" }],
+      'nodePools[0] has no field "zone". It has name, count, machineType, capacity, labels, taints, zones. Did you mean "zones"?',
+    ],
     [[{ name: "a", zones: ["a b"] }], "nodePools[0].zones[0]: Invalid value"],
     [[{ name: "a", machineType: "a b" }], "nodePools[0].machineType: Invalid value"],
-    [[{ name: "a", labels: { gpu: true } }], "nodePools[0].labels is an object of labels, whose values are texts; write true and numbers in quotes"],
+    [
+      [{ name: "a", labels: { gpu: true } }],
+      "nodePools[0].labels is an object of labels, whose values are texts; write true and numbers in quotes",
+    ],
     [[{ name: "a", labels: { "a b": "c" } }], 'nodePools[0].labels: Invalid value: "a b"'],
     [[{ name: "a", taints: ["a=b:NoSchedule"] }], "nodePools[0].taints is a list of taints: { key, value, effect }"],
     [[{ name: "a", taints: [{ key: "a", effect: "No" }] }], 'nodePools[0].taints[0].effect: Unsupported value: "No"'],
-    [[{ name: "a", capacity: { cpu: "4 cores" } }], 'nodePools[0].capacity.cpu is a quantity such as 4, 500m or 16Gi, not "4 cores"'],
-    [[{ name: "a", capacity: { memory: 16 } }], "nodePools[0].capacity.memory: 16 is less than a megabyte. Write the unit, as in 16Gi"],
+    [
+      [{ name: "a", capacity: { cpu: "4 cores" } }],
+      'nodePools[0].capacity.cpu is a quantity such as 4, 500m or 16Gi, not "4 cores"',
+    ],
+    [
+      [{ name: "a", capacity: { memory: 16 } }],
+      "nodePools[0].capacity.memory: 16 is less than a megabyte. Write the unit, as in 16Gi",
+    ],
     [
       [{ name: "a", capacity: { gpu: 1 } }],
       "nodePools[0].capacity.gpu: nodes have cpu, memory, ephemeral-storage, pods, hugepages-… and resources with a domain",
@@ -112,8 +141,12 @@ describe("node pools", () => {
   it("a file is refused with its name", async () => {
     await expect(read("nodePools: [")).rejects.toThrow(/pools\.yaml: yaml: line 1/);
     await expect(read("- name: a")).rejects.toThrow(/pools\.yaml: this file has no list `nodePools`/);
-    await expect(read("nodePools: []\nkind: x")).rejects.toThrow(/pools\.yaml: beside nodePools, there is no field "kind"/);
+    await expect(read("nodePools: []\nkind: x")).rejects.toThrow(
+      /pools\.yaml: beside nodePools, there is no field "kind"/,
+    );
     await expect(read("nodePools: [{name: a, name: b}]")).rejects.toThrow(/pools\.yaml: .*key "name" already set/);
-    await expect(startCluster({ nodePools: [{ name: "A" }] })).rejects.toThrow(/^nodePools is a list of node pools, not .*nodePools\[0\]\.name: "A"/);
+    await expect(startCluster({ nodePools: [{ name: "A" }] })).rejects.toThrow(
+      /^nodePools is a list of node pools, not .*nodePools\[0\]\.name: "A"/,
+    );
   });
 });

@@ -37,7 +37,9 @@ describe("startCluster: controllers", () => {
     expect((await client.resource(REPLICA_SETS).list("default")).items).toEqual([]);
     await client.resource(DEPLOYMENTS).delete("default", "web");
     await client.resource(NAMESPACES).delete("", "leaving");
-    await expect.poll(async () => (await client.resource(CONFIG_MAPS).list("default")).items.map((o) => o.metadata.name)).toEqual([]);
+    await expect
+      .poll(async () => (await client.resource(CONFIG_MAPS).list("default")).items.map((o) => o.metadata.name))
+      .toEqual([]);
     await expect
       .poll(async () => (await client.resource(NAMESPACES).list("")).items.map((o) => o.metadata.name))
       .toEqual(["default", "kube-node-lease", "kube-public", "kube-system"]);
@@ -62,7 +64,9 @@ describe("startCluster: an API server's own options", () => {
   it("takes a network for Services", async () => {
     const { client } = await start({ controllers: false, serviceClusterIPRange: "10.0.0.0/24" });
     expect((await client.resource(SERVICES).get("default", "kubernetes")).spec?.clusterIP).toBe("10.0.0.1");
-    const made = await client.resource(SERVICES).create("default", { metadata: { name: "web" }, spec: { ports: [{ port: 80 }] } });
+    const made = await client
+      .resource(SERVICES)
+      .create("default", { metadata: { name: "web" }, spec: { ports: [{ port: 80 }] } });
     expect(made.spec?.clusterIP).toMatch(/^10\.0\.0\.\d+$/);
   });
   it("leaves admission plugins out", async () => {
@@ -74,11 +78,16 @@ describe("startCluster: an API server's own options", () => {
 
 describe("startCluster: Pod Security of all namespaces", () => {
   it("has defaults, also in forks", async () => {
-    const cluster = await start({ controllers: false, admission: { disable: ["ServiceAccount"], podSecurity: { defaults: { enforce: "baseline" } } } });
+    const cluster = await start({
+      controllers: false,
+      admission: { disable: ["ServiceAccount"], podSecurity: { defaults: { enforce: "baseline" } } },
+    });
     const fork = await cluster.fork();
     const pod = { metadata: { name: "a" }, spec: { hostPID: true, containers: [{ name: "c", image: "i" }] } };
     for (const { client } of [cluster, fork])
-      await expect(client.resource(PODS).create("kube-system", pod)).rejects.toThrow('violates PodSecurity "baseline:latest": host namespaces (hostPID=true)');
+      await expect(client.resource(PODS).create("kube-system", pod)).rejects.toThrow(
+        'violates PodSecurity "baseline:latest": host namespaces (hostPID=true)',
+      );
     await fork.stop();
   });
   it("says what is wrong with them", () =>

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { validateClusterOptions, validateOptionsStrictly } from "../../../cluster/options/validate.js";
 import { type ClusterOptions, manualClock, startCluster } from "../../../cluster/index.js";
+import { validateClusterOptions, validateOptionsStrictly } from "../../../cluster/options/validate.js";
 
 const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
 afterEach(() => void warnings.mockClear());
@@ -14,7 +14,10 @@ describe("options of startCluster", () => {
     [{ clock: false }, 'clock is "real", "manual", "skipping" or a clock, not false'],
     [{ controllers: "yes" }, 'controllers is true, false or a list of controllers, not "yes"'],
     [{ seed: "mine" }, 'seed is a number, not "mine"'],
-    [{ admission: { enable: ["AlwaysPullImages"] } }, "admission.enable: mockube has no plugin AlwaysPullImages, so it does nothing"],
+    [
+      { admission: { enable: ["AlwaysPullImages"] } },
+      "admission.enable: mockube has no plugin AlwaysPullImages, so it does nothing",
+    ],
   ])("%j gets a warning: programs of released versions run with it", (options, text) => {
     validateClusterOptions(options);
     expect(told()).toEqual([expect.stringContaining(text)]);
@@ -32,14 +35,26 @@ describe("options of startCluster", () => {
       { dns: { upstreams: "10.0.0.1" } },
       'startCluster has no option "dns.upstreams". It has corefile, pods, upstream, print, extra, grpc. Did you mean "upstream"?',
     ],
-    [{ "admission.enable": ["PodSecurity"] }, 'startCluster has no option "admission.enable". Write { admission: { enable: … } }.'],
-    [{ admission: { enable: "PodSecurity" } }, 'admission.enable is a list of kube-apiserver\'s admission plugins, not "PodSecurity"'],
+    [
+      { "admission.enable": ["PodSecurity"] },
+      'startCluster has no option "admission.enable". Write { admission: { enable: … } }.',
+    ],
+    [
+      { admission: { enable: "PodSecurity" } },
+      'admission.enable is a list of kube-apiserver\'s admission plugins, not "PodSecurity"',
+    ],
     [
       { admission: { disable: ["PodSecurty"] } },
       'admission.disable is a list of kube-apiserver\'s admission plugins, not ["PodSecurty"]. Did you mean "PodSecurity"?',
     ],
-    [{ audit: { onEvnt() {} } }, 'startCluster has no option "audit.onEvnt". It has onEvent, lines, policy. Did you mean "onEvent"?'],
-    [{ tokens: new Map([["secret", "jane"]]) }, 'tokens is a Map of users by their tokens: new Map([["secret", { name: "jane", groups: [] }]]), not {}'],
+    [
+      { audit: { onEvnt() {} } },
+      'startCluster has no option "audit.onEvnt". It has onEvent, lines, policy. Did you mean "onEvent"?',
+    ],
+    [
+      { tokens: new Map([["secret", "jane"]]) },
+      'tokens is a Map of users by their tokens: new Map([["secret", { name: "jane", groups: [] }]]), not {}',
+    ],
   ])("%j is an error: nobody got what they wanted", async (options, text) => {
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(new TypeError(text));
   });
@@ -50,7 +65,10 @@ describe("options of startCluster", () => {
     [{ state: null }, "state is the path of a folder, not null"],
     [{ images: "all" }, 'images is "known" or "any", not "all"'],
     [{ from: ["a"] }, 'from is the path of a file or folder, not ["a"]'],
-    [{ requests: { kep: 5 } }, 'startCluster has no option "requests.kep". It has keep, objects, controllers, calls. Did you mean "keep"?'],
+    [
+      { requests: { kep: 5 } },
+      'startCluster has no option "requests.kep". It has keep, objects, controllers, calls. Did you mean "keep"?',
+    ],
     [{ onProgress: "x" }, 'onProgress is a function, not "x"'],
   ])("%j is an error: it never worked", async (options, text) => {
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(new TypeError(text));
@@ -73,14 +91,26 @@ describe("options of startCluster", () => {
     expect(told()).toEqual([]);
   });
   it("what meant nothing still does", async () => {
-    const options = { kubeconfig: "", controllers: 0, host: "", clock: "", nodes: 0, dnsPort: false, environment: "none" };
+    const options = {
+      kubeconfig: "",
+      controllers: 0,
+      host: "",
+      clock: "",
+      nodes: 0,
+      dnsPort: false,
+      environment: "none",
+    };
     const cluster = await startCluster(options as unknown as ClusterOptions);
     expect([cluster.context, cluster.time, new URL(cluster.url).hostname]).toEqual([undefined, undefined, "127.0.0.1"]);
     await cluster.stop();
     expect(told()).toHaveLength(4);
   });
   it("newer calls take no wrong ones", () => {
-    expect(() => validateOptionsStrictly("clusterPerTest", { clock: "skiping" })).toThrow('clock is "real", "manual", "skipping" or a clock, not "skiping"');
-    expect(() => validateOptionsStrictly("startClusterInThread", { log: console }, ["log"])).toThrow(/^startClusterInThread has no option "log"/);
+    expect(() => validateOptionsStrictly("clusterPerTest", { clock: "skiping" })).toThrow(
+      'clock is "real", "manual", "skipping" or a clock, not "skiping"',
+    );
+    expect(() => validateOptionsStrictly("startClusterInThread", { log: console }, ["log"])).toThrow(
+      /^startClusterInThread has no option "log"/,
+    );
   });
 });

@@ -18,7 +18,9 @@ for (const kind of KINDS)
     describe(`${isInherited ? "existing" : "new"} workloads in ${kind.name}`, () => {
       let fixture: Fixture;
       beforeAll(async () => {
-        fixture = await kind.start(isInherited ? { create: all("create"), damage: all("damage") } : { create: nothing, damage: nothing });
+        fixture = await kind.start(
+          isInherited ? { create: all("create"), damage: all("damage") } : { create: nothing, damage: nothing },
+        );
       });
       afterAll(() => fixture?.stop());
 

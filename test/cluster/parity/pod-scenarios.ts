@@ -5,7 +5,8 @@ import { deletePod, mounting, type Scenario, SHELL, serviceFor, startPod } from 
 import { CORE, must, sh, type Target } from "./target.js";
 
 const script = (name: string, text: string) => ({ ...SHELL, name, command: ["sh", "-c", text] });
-const podIP = async (cluster: Target, name: string): Promise<string> => (await must(cluster, "GET", `${CORE}/pods/${name}`)).status.podIP;
+const podIP = async (cluster: Target, name: string): Promise<string> =>
+  (await must(cluster, "GET", `${CORE}/pods/${name}`)).status.podIP;
 
 /** Queries the cluster's DNS port from this process. */
 function resolve(cluster: Target, name: string): Promise<string[]> {
@@ -38,7 +39,10 @@ const logs: Scenario = {
   async create(cluster) {
     await startPod(cluster, "talker", { containers: [script("main", "echo started; sleep infinity")] });
     await sh(cluster, "talker", "echo later > /proc/1/fd/1");
-    const template = { metadata: { labels: { app: "job" } }, spec: { restartPolicy: "Never", containers: [script("main", "echo done")] } };
+    const template = {
+      metadata: { labels: { app: "job" } },
+      spec: { restartPolicy: "Never", containers: [script("main", "echo done")] },
+    };
     await cluster.apply({ apiVersion: "batch/v1", kind: "Job", metadata: { name: "job" }, spec: { template } });
     await cluster.wait("job/job", "complete");
   },
@@ -72,7 +76,9 @@ const service: Scenario = {
   name: "a Service has a DNS name and routes to its pod",
   async create(cluster) {
     await cluster.apply(serviceFor("site", 8080, 80));
-    await startPod(cluster, "site", { containers: [{ name: "main", image: "nginx", readinessProbe: { httpGet: { port: 80 } } }] });
+    await startPod(cluster, "site", {
+      containers: [{ name: "main", image: "nginx", readinessProbe: { httpGet: { port: 80 } } }],
+    });
     await startPod(cluster, "visitor");
   },
   async check(cluster) {

@@ -15,7 +15,12 @@ export const SHELL = { name: "main", image: "busybox:1.36", command: ["sleep", "
 /** Creates a pod with the label `app: NAME`, and waits until it is ready. */
 export async function startPod(cluster: Target, name: string, spec: object = {}): Promise<void> {
   const metadata = { name, labels: { app: name } };
-  await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata, spec: { containers: [SHELL], terminationGracePeriodSeconds: 0, ...spec } });
+  await cluster.apply({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata,
+    spec: { containers: [SHELL], terminationGracePeriodSeconds: 0, ...spec },
+  });
   await cluster.wait(`pod/${name}`, "ready");
 }
 

@@ -17,7 +17,11 @@ export interface Target {
   run(pod: string, script: string): Promise<{ readonly code: number; readonly text: string }>;
   user(name: string): Promise<Credentials>;
   /** An HTTPS request, as the administrator unless `as` is given. */
-  request(method: string, path: string, options?: { readonly body?: string | object; readonly as?: Credentials }): Promise<Response>;
+  request(
+    method: string,
+    path: string,
+    options?: { readonly body?: string | object; readonly as?: Credentials },
+  ): Promise<Response>;
 }
 
 interface Response {
@@ -46,14 +50,22 @@ function requester({ url, ca, token }: Endpoint): Target["request"] {
       const tls = "cert" in as ? { ca, ...as, agent: false } : { agent };
       const sent = request(url + path, { method, headers, ...tls }, (response) => {
         const isJson = response.headers["content-type"]?.includes("json");
-        text(response).then((all) => resolve({ code: response.statusCode ?? 0, body: isJson ? JSON.parse(all) : all }), reject);
+        text(response).then(
+          (all) => resolve({ code: response.statusCode ?? 0, body: isJson ? JSON.parse(all) : all }),
+          reject,
+        );
       });
       sent.on("error", reject).end(typeof body === "object" ? JSON.stringify(body) : body);
     });
 }
 
 /** Sends a request that must succeed, and returns the response body. */
-export async function must(target: Pick<Target, "request">, method: string, path: string, body?: string | object): Promise<Doc> {
+export async function must(
+  target: Pick<Target, "request">,
+  method: string,
+  path: string,
+  body?: string | object,
+): Promise<Doc> {
   const response = await target.request(method, path, { body });
   expect(response.code, `${method} ${path}: ${JSON.stringify(response.body)}`).toBeLessThan(300);
   return response.body;
@@ -66,7 +78,9 @@ export async function sh(target: Target, pod: string, script: string): Promise<s
   return text;
 }
 
-export const libraryTarget = (cluster: ClusterMethods & Endpoint & Pick<ThreadCluster, "dnsPort" | "user">): Target => ({
+export const libraryTarget = (
+  cluster: ClusterMethods & Endpoint & Pick<ThreadCluster, "dnsPort" | "user">,
+): Target => ({
   get dnsPort() {
     return cluster.dnsPort;
   },
@@ -91,7 +105,8 @@ export function remoteTarget(fork: Endpoint & { readonly dns: string }): Target 
     ...client,
     dnsPort: Number(fork.dns.split(":").at(-1)),
     apply: (manifests) => must(client, "POST", "/mockube/load", manifests),
-    wait: (object, condition) => must(client, "POST", `/mockube/wait?${new URLSearchParams({ object, for: condition, within: "20s" })}`),
+    wait: (object, condition) =>
+      must(client, "POST", `/mockube/wait?${new URLSearchParams({ object, for: condition, within: "20s" })}`),
     logs: (pod, container = "") => must(client, "GET", `${CORE}/pods/${pod}/log?container=${container}`),
     run: (pod, script) => exec(fork, pod, ["sh", "-c", script]).ended,
     user: (name) => must(client, "POST", `/mockube/users?name=${name}`).then(({ cert, key }) => ({ cert, key })),

@@ -4,24 +4,44 @@ import { deletePod, mounting, type Scenario, SHELL, startPod } from "./scenario.
 import { CORE, must, sh, type Target } from "./target.js";
 
 const CLAIM_SPEC = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-const claim = (name: string, spec: object = {}) => ({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec: { ...CLAIM_SPEC, ...spec } });
+const claim = (name: string, spec: object = {}) => ({
+  apiVersion: "v1",
+  kind: "PersistentVolumeClaim",
+  metadata: { name },
+  spec: { ...CLAIM_SPEC, ...spec },
+});
 const claimed = (claimName: string) => ({ persistentVolumeClaim: { claimName } });
 
 /** A PersistentVolume and a claim that is bound to it. */
 const staticVolume = (name: string, source: object) => [
-  { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], ...source } },
+  {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name },
+    spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], ...source },
+  },
   claim(name, { volumeName: name, storageClassName: "" }),
 ];
-const ON_LINUX = { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/os", operator: "In", values: ["linux"] }] }] } };
+const ON_LINUX = {
+  required: {
+    nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/os", operator: "In", values: ["linux"] }] }],
+  },
+};
 
 /** Content, owner, mode, times and both kinds of link must all survive. */
 const WRITE = `mkdir dir; pwd > dir/file; chown 1000:2000 dir/file; chmod 460 dir/file; ln -s dir/file soft; ln dir/file hard; touch -d '2020-01-02 03:04:05' dir/file dir`;
 const READ = "cat soft; stat -c '%u:%g %a %h %Y' hard; stat -c %Y dir";
 const written = (folder: string): string => `${folder}\n1000:2000 460 2 1577934245\n1577934245\n`;
 
-function writable(name: string, pod: string, volumes: Readonly<Record<string, object>>, objects: readonly object[] = []): Scenario {
+function writable(
+  name: string,
+  pod: string,
+  volumes: Readonly<Record<string, object>>,
+  objects: readonly object[] = [],
+): Scenario {
   const folders = Object.keys(volumes).map((volume) => `/${volume}`);
-  const inEach = (cluster: Target, script: string): Promise<string> => sh(cluster, pod, `for v in ${folders.join(" ")}; do cd $v; ${script}; done`);
+  const inEach = (cluster: Target, script: string): Promise<string> =>
+    sh(cluster, pod, `for v in ${folders.join(" ")}; do cd $v; ${script}; done`);
   return {
     name,
     async create(cluster) {
@@ -45,11 +65,17 @@ const nodeFiles: Scenario = {
     await deletePod(cluster, "creator");
   },
   async check(cluster) {
-    await startPod(cluster, "successor", { nodeName: "node-0", ...mounting({ host: { hostPath: { path: "/srv/created", type: "Directory" } } }) });
+    await startPod(cluster, "successor", {
+      nodeName: "node-0",
+      ...mounting({ host: { hostPath: { path: "/srv/created", type: "Directory" } } }),
+    });
     expect(await sh(cluster, "successor", "ls /host")).toBe("");
   },
   async damage(cluster) {
-    await startPod(cluster, "writer", { nodeName: "node-0", ...mounting({ host: { hostPath: { path: "/srv/created" } } }) });
+    await startPod(cluster, "writer", {
+      nodeName: "node-0",
+      ...mounting({ host: { hostPath: { path: "/srv/created" } } }),
+    });
     await sh(cluster, "writer", "touch /host/file");
   },
 };
@@ -65,7 +91,9 @@ const apiVolumes: Scenario = {
       config: { configMap: { name: "settings" } },
       secret: { secret: { secretName: "password" } },
       downward: { downwardAPI: { items: [{ path: "name", fieldRef: { fieldPath: "metadata.name" } }] } },
-      projected: { projected: { sources: [{ configMap: { name: "settings" } }, { serviceAccountToken: { path: "token" } }] } },
+      projected: {
+        projected: { sources: [{ configMap: { name: "settings" } }, { serviceAccountToken: { path: "token" } }] },
+      },
       image: { image: { reference: "nginx:1.27" } },
     });
     const volumeMounts = [...containers[0].volumeMounts, { name: "config", mountPath: "/color", subPath: "color" }];
@@ -73,9 +101,9 @@ const apiVolumes: Scenario = {
   },
   async check(cluster) {
     const files = "/config/color /color /secret/value /downward/name /projected/color";
-    expect(await sh(cluster, "mounts", `test -f /image/etc/nginx/nginx.conf; for f in ${files}; do cat $f; echo; done`)).toBe(
-      "blue\nblue\nsecret\nmounts\nblue\n",
-    );
+    expect(
+      await sh(cluster, "mounts", `test -f /image/etc/nginx/nginx.conf; for f in ${files}; do cat $f; echo; done`),
+    ).toBe("blue\nblue\nsecret\nmounts\nblue\n");
     const token = await sh(cluster, "mounts", "cat /projected/token");
     const review = await must(cluster, "POST", "/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token } });
     expect(review.status.user?.username).toBe("system:serviceaccount:default:default");
@@ -99,7 +127,13 @@ const volumeSnapshot: Scenario = {
     const apiVersion = `${SNAPSHOTS}/v1`;
     const spec = { volumeSnapshotClassName: "backup", source: { persistentVolumeClaimName: "source" } };
     await cluster.apply([
-      { apiVersion, kind: "VolumeSnapshotClass", metadata: { name: "backup" }, driver: "pd.csi.storage.gke.io", deletionPolicy: "Delete" },
+      {
+        apiVersion,
+        kind: "VolumeSnapshotClass",
+        metadata: { name: "backup" },
+        driver: "pd.csi.storage.gke.io",
+        deletionPolicy: "Delete",
+      },
       { apiVersion, kind: "VolumeSnapshot", metadata: { name: "backup" }, spec },
     ]);
     await until(
@@ -110,7 +144,11 @@ const volumeSnapshot: Scenario = {
   },
   async check(cluster) {
     const dataSource = { apiGroup: SNAPSHOTS, kind: "VolumeSnapshot", name: "backup" };
-    await startPod(cluster, "copy", mounting({ data: { ephemeral: { volumeClaimTemplate: { spec: { ...CLAIM_SPEC, dataSource } } } } }));
+    await startPod(
+      cluster,
+      "copy",
+      mounting({ data: { ephemeral: { volumeClaimTemplate: { spec: { ...CLAIM_SPEC, dataSource } } } } }),
+    );
     expect(await sh(cluster, "copy", `cd /data; ${READ}`)).toBe(written("/data"));
   },
   async damage(cluster) {

@@ -26,10 +26,18 @@ afterEach(async () => {
 it("a folder of store format 2: pods run on, with their data, and open to those who look", async () => {
   await wired.cluster.settle();
   const { body } = await wired.api.get("/api/v1/namespaces/default/pods");
-  const told = body.items.map(({ metadata, status }: Doc) => [metadata.name, metadata.uid, status.phase, status.containerStatuses[0].restartCount]);
+  const told = body.items.map(({ metadata, status }: Doc) => [
+    metadata.name,
+    metadata.uid,
+    status.phase,
+    status.containerStatuses[0].restartCount,
+  ]);
   expect(told).toEqual([
     ["once", "81cecbe2-4c58-4cc8-9066-dbcba9ed747e", "Running", 0],
     ["web-0", "74adfd75-192d-4e25-839d-22aebf8083c5", "Running", 0],
   ]);
-  expect(await sh(wired.cluster, "web-0", "hostname; cat /usr/share/nginx/html/index.html")).toEqual({ code: 0, text: "web-0\nwritten before\n" });
+  expect(await sh(wired.cluster, "web-0", "hostname; cat /usr/share/nginx/html/index.html")).toEqual({
+    code: 0,
+    text: "web-0\nwritten before\n",
+  });
 });

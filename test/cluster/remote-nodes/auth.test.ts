@@ -1,25 +1,37 @@
 import type { Socket } from "node:net";
 import { expect, it } from "vitest";
+import { silentLog } from "../../../client/component/context.js";
 import { createClient } from "../../../client/index.js";
 import { createKubeletAuth } from "../../../cluster/remote-nodes/auth.js";
 import { TtlCache } from "../../../cluster/remote-nodes/ttl-cache.js";
-import { silentLog } from "../../../client/component/context.js";
 import type { Authenticator } from "../../../server/auth/authenticator.js";
 import { reject } from "../../../server/auth/authenticator.js";
 import { world } from "../../server/pipeline/world.js";
 
 const jane = { name: "jane", groups: ["readers"] };
-const authenticator: Authenticator = { request: () => jane, token: (token, audiences) => (token === "janes" ? { user: jane, audiences } : reject("unknown")) };
+const authenticator: Authenticator = {
+  request: () => jane,
+  token: (token, audiences) => (token === "janes" ? { user: jane, audiences } : reject("unknown")),
+};
 
 it("a kubelet asks the API server who a client is, and what it may do", async () => {
   const { services, clock, create } = await world({ authenticator });
   const access = await createKubeletAuth(createClient(services), clock, silentLog);
-  const asks = (authorization?: string) => access.authenticator.request({ headers: { authorization }, socket: {} as Socket });
+  const asks = (authorization?: string) =>
+    access.authenticator.request({ headers: { authorization }, socket: {} as Socket });
   expect(await asks("Bearer janes")).toMatchObject({ name: "jane", groups: ["readers", "system:authenticated"] });
   expect(await asks("Bearer stolen")).toBeUndefined();
   expect(await asks()).toMatchObject({ name: "system:anonymous" });
 
-  const metrics = { user: jane, verb: "get", group: "", resource: "nodes", subresource: "metrics", name: "n", namespace: "" };
+  const metrics = {
+    user: jane,
+    verb: "get",
+    group: "",
+    resource: "nodes",
+    subresource: "metrics",
+    name: "n",
+    namespace: "",
+  };
   expect(await access.authorizer.authorize(metrics)).toEqual({ allowed: false });
   const rules = [{ apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] }];
   await create("clusterroles/metrics", { metadata: { name: "metrics" }, rules });
@@ -41,7 +53,8 @@ it("a network error while reading the authorities adds no warning to those of th
   const { clock } = await world();
   const warnings: string[] = [];
   const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };
-  const start = async (get: () => Promise<unknown>) => (await createKubeletAuth({ resource: () => ({ get }) } as never, clock, log)).stop();
+  const start = async (get: () => Promise<unknown>) =>
+    (await createKubeletAuth({ resource: () => ({ get }) } as never, clock, log)).stop();
   await start(() => Promise.reject(new Error("timeout")));
   expect(warnings).toEqual([]);
   await start(async () => ({ data: { "client-ca-file": "not a certificate" } }));

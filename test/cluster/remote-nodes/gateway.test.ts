@@ -1,6 +1,6 @@
 /** Simulated nodes that reach their API server through a gateway. */
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { request } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -8,16 +8,16 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { removeNodes } from "../../../cli/nodes/target.js";
-import { createRemoteClient } from "../../../client/remote/index.js";
-import type { ResourceClient } from "../../../client/index.js";
-import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { type JoinedNodes, joinCluster } from "../../../cluster/remote-nodes/index.js";
-import { simulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
-import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
 import { PODS, type Pod } from "../../../client/api.js";
 import { manualClock } from "../../../client/clock/clock.js";
 import { silentLog } from "../../../client/component/context.js";
 import { isPodReady } from "../../../client/helpers/pod-util.js";
+import type { ResourceClient } from "../../../client/index.js";
+import { createRemoteClient } from "../../../client/remote/index.js";
+import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { type JoinedNodes, joinCluster } from "../../../cluster/remote-nodes/index.js";
+import { simulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
 import { until } from "../../support/cluster.js";
 
 const POOLS = [{ name: "sim", count: 1 }];
@@ -34,10 +34,14 @@ let intercept: (incoming: IncomingMessage, response: ServerResponse) => boolean 
 const gateway = createServer({ keepAliveTimeout: 0 }, (incoming, response) => {
   if (intercept(incoming, response)) return;
   const headers = { ...incoming.headers, authorization: `Bearer ${cluster.token}` };
-  const forwarded = request(cluster.url + incoming.url, { method: incoming.method, headers, rejectUnauthorized: false, agent: false }, (answer) => {
-    response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
-    answer.pipe(response);
-  });
+  const forwarded = request(
+    cluster.url + incoming.url,
+    { method: incoming.method, headers, rejectUnauthorized: false, agent: false },
+    (answer) => {
+      response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
+      answer.pipe(response);
+    },
+  );
   incoming.pipe(forwarded).on("error", () => response.destroy());
   response.on("close", () => forwarded.destroy());
 });
@@ -52,7 +56,17 @@ beforeAll(async () => {
   await once(gateway.listen(0, "127.0.0.1"), "listening");
   const access = { url: `http://127.0.0.1:${(gateway.address() as AddressInfo).port}`, proxy: false } as const;
   const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };
-  nodes = await joinCluster({ access, pools: POOLS, taints: [], folder, address: "127.0.0.1", storageClass: "", pace: "instant", clock, log });
+  nodes = await joinCluster({
+    access,
+    pools: POOLS,
+    taints: [],
+    folder,
+    address: "127.0.0.1",
+    storageClass: "",
+    pace: "instant",
+    clock,
+    log,
+  });
 });
 afterEach(() => {
   intercept = () => false;
@@ -65,7 +79,10 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Moves the clock of the nodes by a second, unless the condition holds. Each step waits for a request, so that the clock does not outrun those of the nodes. */
+/**
+ * Moves the clock of the nodes by a second, unless the condition holds. Each step waits for a request, so that the
+ * clock does not outrun those of the nodes.
+ */
 async function advanceUntil(holds: () => boolean | Promise<boolean>): Promise<void> {
   const step = async (): Promise<boolean> => {
     if (await holds()) return true;
@@ -91,7 +108,8 @@ async function run(name: string, script: string): Promise<() => string | undefin
   };
   await pods.create("default", { metadata: { name }, spec });
   await advanceUntil(async () => isPodReady(await pods.get("default", name)));
-  const find = (): string | undefined => readdirSync(folder, { recursive: true, encoding: "utf8" }).find((file) => path.basename(file) === name);
+  const find = (): string | undefined =>
+    readdirSync(folder, { recursive: true, encoding: "utf8" }).find((file) => path.basename(file) === name);
   await advanceUntil(() => find() !== undefined);
   const file = path.join(folder, find() ?? "");
   return () => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
@@ -108,19 +126,28 @@ it("pods and their files outlive a gateway's 404, and the outage takes two lines
   };
   gateway.closeAllConnections();
   const end = clock.now() + 65_000;
-  await advanceUntil(() => clock.now() >= end && ["/api/v1/pods?", "/leases/sim-0"].every((part) => failed.some((url) => url.includes(part))));
+  await advanceUntil(
+    () =>
+      clock.now() >= end &&
+      ["/api/v1/pods?", "/leases/sim-0"].every((part) => failed.some((url) => url.includes(part))),
+  );
   intercept = () => false;
   // this pod shows that the watches are back
   await run("later", "touch /data/later; sleep 365d");
   expect(starts()).toBe("started\n");
   await advanceUntil(() => warnings.length >= 2);
-  expect(warnings).toEqual(["the API server is unavailable: pods keep running, and requests are retried", "the API server is available again"]);
+  expect(warnings).toEqual([
+    "the API server is unavailable: pods keep running, and requests are retried",
+    "the API server is available again",
+  ]);
 });
 
 it("a pod is Ready again if the node controller's mark arrives when its node is already back", async () => {
   await run("marked", "touch /data/marked; sleep 365d");
   const patch = { status: { conditions: [{ type: "Ready", status: "False" }] } };
-  const marked = await pods.patch("default", "marked", "application/strategic-merge-patch+json", patch, { subresource: "status" });
+  const marked = await pods.patch("default", "marked", "application/strategic-merge-patch+json", patch, {
+    subresource: "status",
+  });
   expect(isPodReady(marked)).toBe(false);
   await advanceUntil(async () => isPodReady(await pods.get("default", "marked")));
 });
@@ -130,7 +157,10 @@ it("a container reads the renewed token before the old one expires", async () =>
   intercept = ({ url = "" }, response) => {
     if (!url.includes("/serviceaccounts/app/token")) return false;
     expiries.push(clock.now() + 30_000);
-    const status = { token: `token-${expiries.length}`, expirationTimestamp: new Date(expiries.at(-1) ?? 0).toISOString() };
+    const status = {
+      token: `token-${expiries.length}`,
+      expirationTimestamp: new Date(expiries.at(-1) ?? 0).toISOString(),
+    };
     response.writeHead(201).end(JSON.stringify({ kind: "TokenRequest", metadata: {}, status }));
     return true;
   };
@@ -141,7 +171,8 @@ it("a container reads the renewed token before the old one expires", async () =>
 });
 
 it("--remove does not count a gateway's 404 as a removed node", async () => {
-  const answering = (body: object) => ({ nodes: simulatedNodes(POOLS), ask: async () => ({ code: 404, body }) }) as never;
+  const answering = (body: object) =>
+    ({ nodes: simulatedNodes(POOLS), ask: async () => ({ code: 404, body }) }) as never;
   await expect(removeNodes(answering({ message: "no route" }))).rejects.toThrow("no route");
   expect(await removeNodes(answering({ kind: "Status", reason: "NotFound" }))).toBe(1);
 });

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { ApiError } from "../../../client/index.js";
-import { monitorOutages } from "../../../cluster/remote-nodes/outage.js";
 import { manualClock } from "../../../client/clock/clock.js";
 import { silentLog } from "../../../client/component/context.js";
+import { ApiError } from "../../../client/index.js";
+import { monitorOutages } from "../../../cluster/remote-nodes/outage.js";
 
 const REFUSED = new Error("connection refused");
 const STARTED = "the API server is unavailable: pods keep running, and requests are retried";
@@ -50,6 +50,16 @@ it.each([
   [500, true],
 ])("a Status with the code %i starts an outage: %s", (code, starts) => {
   const { lines, outages } = setup();
-  outages.observe(new ApiError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message: "no", reason: "", code }));
+  outages.observe(
+    new ApiError({
+      kind: "Status",
+      apiVersion: "v1",
+      metadata: {},
+      status: "Failure",
+      message: "no",
+      reason: "",
+      code,
+    }),
+  );
   expect(lines).toEqual(starts ? [STARTED] : []);
 });

@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from "commander";
 import { describe, expect, it } from "vitest";
 import { taintFlag } from "../../../cli/nodes/taint.js";
+import type { Node } from "../../../client/api.js";
 import { reachableAddress } from "../../../cluster/remote-nodes/address.js";
 import { allocateMissingPodCIDRs } from "../../../cluster/remote-nodes/register.js";
 import { isReal, simulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
-import type { Node } from "../../../client/api.js";
 import { createSubnets } from "../../../kubelet/subnets.js";
 
 describe("the address at which the API server reaches the kubelets", () => {
@@ -33,14 +33,22 @@ describe("the networks for pods", () => {
     expect(choose(["a", "b"], { a: node("10.244.0.0/24"), b: node() })).toEqual({ b: "10.244.1.0/24" });
   });
   it("are not those of other nodes", () => {
-    expect(choose(["a", "b"], { real: node("10.244.1.0/24"), far: node("192.168.3.0/24") })).toEqual({ a: "10.244.0.0/24", b: "10.244.3.0/24" });
+    expect(choose(["a", "b"], { real: node("10.244.1.0/24"), far: node("192.168.3.0/24") })).toEqual({
+      a: "10.244.0.0/24",
+      b: "10.244.3.0/24",
+    });
   });
 });
 
 describe("a simulated node", () => {
   it("has a label, and a taint that keeps other pods away, beside those of its pool", () => {
-    const [made] = simulatedNodes([{ name: "gpu", taints: [{ key: "gpu", effect: "NoSchedule" }], labels: { a: "b" } }]);
-    expect(made.metadata).toMatchObject({ name: "gpu-0", labels: { "mockube.dev/node": "simulated", "mockube.dev/node-pool": "gpu", a: "b" } });
+    const [made] = simulatedNodes([
+      { name: "gpu", taints: [{ key: "gpu", effect: "NoSchedule" }], labels: { a: "b" } },
+    ]);
+    expect(made.metadata).toMatchObject({
+      name: "gpu-0",
+      labels: { "mockube.dev/node": "simulated", "mockube.dev/node-pool": "gpu", a: "b" },
+    });
     expect(made.spec?.taints).toEqual([
       { key: "mockube.dev/node", value: "simulated", effect: "NoSchedule" },
       { key: "gpu", effect: "NoSchedule" },

@@ -1,14 +1,19 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { ApiError, type Client } from "../../../client/index.js";
-import { remoteTokens } from "../../../cluster/remote-nodes/tokens.js";
 import type { Pod } from "../../../client/api.js";
 import { manualClock } from "../../../client/clock/clock.js";
 import { silentLog } from "../../../client/component/context.js";
+import { ApiError, type Client } from "../../../client/index.js";
+import { remoteTokens } from "../../../cluster/remote-nodes/tokens.js";
 
 const POD = {
   metadata: { namespace: "default", name: "p", uid: "u" },
-  spec: { containers: [], volumes: [{ name: "v", projected: { sources: [{ serviceAccountToken: { path: "token", expirationSeconds: 3600 } }] } }] },
+  spec: {
+    containers: [],
+    volumes: [
+      { name: "v", projected: { sources: [{ serviceAccountToken: { path: "token", expirationSeconds: 3600 } }] } },
+    ],
+  },
 } as Pod;
 
 const failure = (code: number, reason: string) =>
@@ -22,7 +27,12 @@ function setup(grantedSeconds: number) {
   const createSubresource = async () => {
     state.requests++;
     if (state.error) throw state.error;
-    return { status: { token: `t${state.requests}`, expirationTimestamp: new Date(now() + grantedSeconds * 1000).toISOString() } };
+    return {
+      status: {
+        token: `t${state.requests}`,
+        expirationTimestamp: new Date(now() + grantedSeconds * 1000).toISOString(),
+      },
+    };
   };
   const client = { resource: () => ({ createSubresource }) } as unknown as Client;
   const log = { ...silentLog, warn: () => void state.warnings++ };

@@ -15,7 +15,12 @@ describe("the ports of a cluster, for mockube run", () => {
   it("are those of Services and EndpointSlices, in rising order", async () => {
     const { made, ports } = await followed();
     await made.create("services", service("b", 443));
-    await made.create("endpointslices", { metadata: { name: "b" }, addressType: "IPv4", endpoints: [], ports: [{ port: 9443 }] });
+    await made.create("endpointslices", {
+      metadata: { name: "b" },
+      addressType: "IPv4",
+      endpoints: [],
+      ports: [{ port: 9443 }],
+    });
     expect(ports.list()).toEqual([443, 8080, 9443]);
     await made.patch("services/a", { spec: { ports: [{ port: 81 }] } });
     await made.remove("endpointslices/b");

@@ -17,7 +17,10 @@ beforeAll(async () => {
   taken = createServer();
   await new Promise<void>((resolve) => taken.listen(0, "127.0.0.1", resolve));
   port = (taken.address() as { port: number }).port;
-  writeFileSync(path.join(home, "wrong.yaml"), `${NEWER}\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: { name: Wrong }\n`);
+  writeFileSync(
+    path.join(home, "wrong.yaml"),
+    `${NEWER}\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: { name: Wrong }\n`,
+  );
   writeFileSync(path.join(home, "damaged"), "clusters: [");
 });
 afterAll(() => {
@@ -47,11 +50,11 @@ describe("a start that fails", () => {
     await expect(startCluster({ state, dnsPort: port })).rejects.toThrow("EADDRINUSE");
     expect(readdirSync(state)).toEqual(["notes.txt"]);
     const cluster = await startCluster({ state, environment: "kind", nodes: 1 });
-    expect([cluster.made, (await cluster.list("nodes")).length, (await cluster.list("storageclasses")).map(({ metadata }) => metadata.name)]).toEqual([
-      true,
-      1,
-      ["standard"],
-    ]);
+    expect([
+      cluster.made,
+      (await cluster.list("nodes")).length,
+      (await cluster.list("storageclasses")).map(({ metadata }) => metadata.name),
+    ]).toEqual([true, 1, ["standard"]]);
     await cluster.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "kept" } });
     await cluster.stop();
 
@@ -68,7 +71,10 @@ describe("an upgrade that fails", () => {
     const store = openStore({ file: path.join(state, "store.db") });
     const objects = store
       .list("")
-      .entries.map(({ key, bytes }) => [key, JSON.parse(String(bytes), (name, value) => (name === "resourceVersion" ? "" : value))]);
+      .entries.map(({ key, bytes }) => [
+        key,
+        JSON.parse(String(bytes), (name, value) => (name === "resourceVersion" ? "" : value)),
+      ]);
     await store.close();
     return Object.fromEntries(objects);
   }

@@ -4,14 +4,20 @@ import https from "node:https";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import * as credentials from "../../../cluster/state/credentials.js";
-import { startCluster } from "../../../cluster/index.js";
 import { normalizeHost, serverNames, urlHost } from "../../../cluster/identity/certificate-names.js";
+import { startCluster } from "../../../cluster/index.js";
+import * as credentials from "../../../cluster/state/credentials.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const DAY = 24 * 3600_000;
 const YEAR = 365 * DAY;
-const OWN = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"];
+const OWN = [
+  "localhost",
+  "kubernetes",
+  "kubernetes.default",
+  "kubernetes.default.svc",
+  "kubernetes.default.svc.cluster.local",
+];
 const machine = () => ["box", "192.0.2.7", "2001:db8::7"];
 const loopback = serverNames("127.0.0.1");
 
@@ -21,7 +27,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 const folder = (): string => mkdtempSync(path.join(dir, "state-"));
-async function loadCredentials(...args: Parameters<typeof credentials.loadCredentials>): Promise<credentials.Credentials> {
+async function loadCredentials(
+  ...args: Parameters<typeof credentials.loadCredentials>
+): Promise<credentials.Credentials> {
   const loaded = await credentials.loadCredentials(...args);
   await loaded.saved;
   return loaded.credentials;
@@ -36,10 +44,18 @@ describe("the server's names", () => {
     ["fe80::1%eth0", [], [], ["fe80::1"]],
     ["box.example", [], ["box.example"], []],
     ["127.0.0.1", ["mockube", "192.0.2.9", "*.test", "0::9"], ["mockube", "*.test"], ["192.0.2.9", "::9"]],
-    ["0.0.0.0", ["mockube"], ["mockube", "box", "host.docker.internal", "host.containers.internal"], ["192.0.2.7", "2001:db8::7"]],
+    [
+      "0.0.0.0",
+      ["mockube"],
+      ["mockube", "box", "host.docker.internal", "host.containers.internal"],
+      ["192.0.2.7", "2001:db8::7"],
+    ],
     ["::", [], ["box", "host.docker.internal", "host.containers.internal"], ["192.0.2.7", "2001:db8::7"]],
   ])("of one that listens at %s, with --san %j", (host, more, names, addresses) => {
-    expect(serverNames(normalizeHost(host), more, machine)).toEqual({ names: [...OWN, ...names], addresses: ["127.0.0.1", "::1", ...addresses] });
+    expect(serverNames(normalizeHost(host), more, machine)).toEqual({
+      names: [...OWN, ...names],
+      addresses: ["127.0.0.1", "::1", ...addresses],
+    });
   });
   it("include those of this machine, whatever it is called", () => {
     expect(serverNames("0.0.0.0").names).toContain("host.docker.internal");
@@ -52,8 +68,9 @@ describe("the server's names", () => {
     ["my_host.local", "my_host.local"],
     ["bücher.example", "xn--bcher-kva.example"],
   ])("%s is written %s", (text, host) => expect(normalizeHost(text)).toBe(host));
-  it.each(["", "http://localhost", "localhost:6443", "a b", "1.2.3.4.5", "-x", "a..b", "a/b", "[::1]:6443"])("%j is none", (text) =>
-    expect(() => normalizeHost(text)).toThrow(`"${text}" is neither an IP address nor the name of a host`),
+  it.each(["", "http://localhost", "localhost:6443", "a b", "1.2.3.4.5", "-x", "a..b", "a/b", "[::1]:6443"])(
+    "%j is none",
+    (text) => expect(() => normalizeHost(text)).toThrow(`"${text}" is neither an IP address nor the name of a host`),
   );
   it.each([
     ["0.0.0.0", "127.0.0.1"],
@@ -89,12 +106,12 @@ describe("credentials of a state folder", () => {
     const now = await loadCredentials(state, wanted, NOW);
     expect({ ...now.certificates.ca, token: now.token }).toEqual({ ...made.certificates.ca, token: made.token });
     const [ca, server] = [now.certificates.ca, now.certificates.server].map(({ cert }) => new X509Certificate(cert));
-    expect([server.checkIssued(ca), server.verify(ca.publicKey), server.checkHost("mockube"), server.checkIP("2001:db8::7")]).toEqual([
-      true,
-      true,
-      "mockube",
-      "2001:db8::7",
-    ]);
+    expect([
+      server.checkIssued(ca),
+      server.verify(ca.publicKey),
+      server.checkHost("mockube"),
+      server.checkIP("2001:db8::7"),
+    ]).toEqual([true, true, "mockube", "2001:db8::7"]);
     expect(await loadCredentials(state, wanted, NOW)).toEqual(now);
     // fewer names are no reason
     expect(await loadCredentials(state, loopback, NOW)).toEqual(now);
@@ -103,31 +120,40 @@ describe("credentials of a state folder", () => {
     ["near their end", 10 * YEAR - DAY],
     ["after it", 11 * YEAR],
     ["before they begin", -YEAR],
-  ])("get certificates that are valid, %s; clients that know the old authority accept the new server", async (_when, later) => {
-    const state = folder();
-    const made = await loadCredentials(state, loopback, NOW);
-    const { certificates, token } = await loadCredentials(state, loopback, NOW + later);
-    expect([token, certificates.ca.key]).toEqual([made.token, made.certificates.ca.key]);
-    for (const { cert } of [certificates.ca, certificates.server]) {
-      const { validFrom, validTo } = new X509Certificate(cert);
-      expect([Date.parse(validFrom) < NOW + later, Date.parse(validTo) > NOW + later + 9 * YEAR]).toEqual([true, true]);
-    }
-    const server = new X509Certificate(certificates.server.cert);
-    const old = new X509Certificate(made.certificates.ca.cert);
-    expect([server.checkIssued(old), server.verify(old.publicKey)]).toEqual([true, true]);
-  });
+  ])(
+    "get certificates that are valid, %s; clients that know the old authority accept the new server",
+    async (_when, later) => {
+      const state = folder();
+      const made = await loadCredentials(state, loopback, NOW);
+      const { certificates, token } = await loadCredentials(state, loopback, NOW + later);
+      expect([token, certificates.ca.key]).toEqual([made.token, made.certificates.ca.key]);
+      for (const { cert } of [certificates.ca, certificates.server]) {
+        const { validFrom, validTo } = new X509Certificate(cert);
+        expect([Date.parse(validFrom) < NOW + later, Date.parse(validTo) > NOW + later + 9 * YEAR]).toEqual([
+          true,
+          true,
+        ]);
+      }
+      const server = new X509Certificate(certificates.server.cert);
+      const old = new X509Certificate(made.certificates.ca.cert);
+      expect([server.checkIssued(old), server.verify(old.publicKey)]).toEqual([true, true]);
+    },
+  );
   it.each(["", "\0\0\0"])("are made anew where a power cut left nothing of the file: %j", async (text) => {
     const state = folder();
     writeFileSync(fileIn(state), text);
     const made = await loadCredentials(state, loopback, NOW);
     expect(JSON.parse(readFileSync(fileIn(state), "utf8"))).toEqual(made);
   });
-  it.each(["{", "{}", "null", '{"token":"x","certificates":{"ca":{"cert":"x","key":"y"}}}'])("that are damaged are named and left alone: %s", async (text) => {
-    const state = folder();
-    writeFileSync(fileIn(state), text);
-    await expect(loadCredentials(state, loopback, NOW)).rejects.toThrow(`${fileIn(state)} is damaged (`);
-    expect(readFileSync(fileIn(state), "utf8")).toBe(text);
-  });
+  it.each(["{", "{}", "null", '{"token":"x","certificates":{"ca":{"cert":"x","key":"y"}}}'])(
+    "that are damaged are named and left alone: %s",
+    async (text) => {
+      const state = folder();
+      writeFileSync(fileIn(state), text);
+      await expect(loadCredentials(state, loopback, NOW)).rejects.toThrow(`${fileIn(state)} is damaged (`);
+      expect(readFileSync(fileIn(state), "utf8")).toBe(text);
+    },
+  );
   it("of a version without service account tokens get a key for them, and stay otherwise", async () => {
     const state = folder();
     const { serviceAccountKey, ...old } = await loadCredentials(undefined, loopback, NOW);
@@ -149,8 +175,9 @@ it("a client that knows the server by another name is served after a restart wit
   const start = (san?: string[]) => startCluster({ state, san, dnsPort: false, nodes: 0 });
   const ask = (port: number, servername: string, ca: string): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
-      const request = https.get({ host: "127.0.0.1", port, path: "/readyz", servername, ca, agent: false }, (response) =>
-        resolve(response.resume().statusCode),
+      const request = https.get(
+        { host: "127.0.0.1", port, path: "/readyz", servername, ca, agent: false },
+        (response) => resolve(response.resume().statusCode),
       );
       request.on("error", reject);
     });

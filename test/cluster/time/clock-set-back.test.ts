@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { startCluster } from "../../../cluster/index.js";
 import { skippingClock } from "../../../cluster/time/skipping/clock.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
-import { nextLeapTarget, type ManualTime } from "../../../cluster/time/settle.js";
+import { type ManualTime, nextLeapTarget } from "../../../cluster/time/settle.js";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -25,7 +25,9 @@ describe("a clock that is moved over many days", () => {
     const time = cluster.time as ManualTime;
     const first = Math.ceil(time.now() / DAY) * DAY;
     await time.advance(first - time.now());
-    const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["true"] }] } };
+    const template = {
+      spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["true"] }] },
+    };
     await client.resource(CRON_JOBS).create("default", {
       metadata: { name: "daily" },
       spec: { schedule: "30 3 * * *", successfulJobsHistoryLimit: 100, jobTemplate: { spec: { template } } },
@@ -34,10 +36,15 @@ describe("a clock that is moved over many days", () => {
     await time.advance(30 * DAY);
     const jobs = (await client.resource(JOBS).list("default")).items;
     const times = jobs.map(({ metadata, status }) => [metadata.creationTimestamp, status?.succeeded]).sort();
-    const due = Array.from({ length: 30 }, (_, day) => [new Date(first + day * DAY + 210 * MINUTE).toISOString().replace(".000", ""), 1]);
+    const due = Array.from({ length: 30 }, (_, day) => [
+      new Date(first + day * DAY + 210 * MINUTE).toISOString().replace(".000", ""),
+      1,
+    ]);
     expect(times).toEqual(due);
     const nodes = await client.resource(NODES).list("");
-    expect(nodes.items.map(({ status }) => status.conditions.find(({ type }: { type: string }) => type === "Ready").status)).toEqual(["True", "True", "True"]);
+    expect(
+      nodes.items.map(({ status }) => status.conditions.find(({ type }: { type: string }) => type === "Ready").status),
+    ).toEqual(["True", "True", "True"]);
     // with a report of each node every ten seconds there would be 777,600
     expect(Number(nodes.resourceVersion) - Number(before)).toBeLessThan(3000);
   });

@@ -23,15 +23,33 @@ beforeAll(async () => {
 }, 180_000);
 afterAll(() => origin.stop());
 
-const POD = { apiVersion: "v1", kind: "Pod", metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
-const settings = (colour: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" }, data: { colour } });
+const POD = {
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "web" },
+  spec: { containers: [{ name: "web", image: "nginx" }] },
+};
+const settings = (colour: string) => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: "settings" },
+  data: { colour },
+});
 /** Asks the API from another process while this one stands still. */
 const ask = ({ url, token }: ThreadCluster, route: string) =>
   JSON.parse(
     execFileSync(
       process.execPath,
-      ["-e", `fetch("${url}${route}", { headers: { authorization: "Bearer ${token}" } }).then((reply) => reply.text()).then(console.log)`],
-      { encoding: "utf8", timeout: WAIT_MS, stdio: ["ignore", "pipe", "ignore"], env: { ...process.env, NODE_TLS_REJECT_UNAUTHORIZED: "0" } },
+      [
+        "-e",
+        `fetch("${url}${route}", { headers: { authorization: "Bearer ${token}" } }).then((reply) => reply.text()).then(console.log)`,
+      ],
+      {
+        encoding: "utf8",
+        timeout: WAIT_MS,
+        stdio: ["ignore", "pipe", "ignore"],
+        env: { ...process.env, NODE_TLS_REJECT_UNAUTHORIZED: "0" },
+      },
     ),
   );
 
@@ -41,7 +59,9 @@ describe("a cluster in a thread", () => {
     const fault = cluster.fault({ verb: "get", resource: "pods", error: 409, times: 1 });
     expect([ask(cluster, "/api/v1/namespaces/default/pods/web").code, fault.hits]).toEqual([409, 1]);
     expect(ask(cluster, "/api/v1/namespaces/default/pods/web").code).toBe(404);
-    expect(cluster.requests({ verb: "get", resource: "pods" }).map(({ responseStatus }) => responseStatus?.code)).toEqual([409, 404]);
+    expect(
+      cluster.requests({ verb: "get", resource: "pods" }).map(({ responseStatus }) => responseStatus?.code),
+    ).toEqual([409, 404]);
     cluster.requests.clear();
     expect([cluster.requests(), cluster.requests.dropped]).toEqual([[], 0]);
     await fault.end();
@@ -54,7 +74,11 @@ describe("a cluster in a thread", () => {
     expect(pod.status?.phase).toBe("Running");
     expect(await cluster.wait("pod/web", ({ status }) => status?.phase === "Running")).toEqual(await cluster.get(made));
     expect((await cluster.list("pods")).map(({ metadata }) => metadata.name)).toEqual(["web"]);
-    expect(await cluster.exec("pod/web", ["cat"], { stdin: Buffer.from("hello") })).toEqual({ stdout: "hello", stderr: "", code: 0 });
+    expect(await cluster.exec("pod/web", ["cat"], { stdin: Buffer.from("hello") })).toEqual({
+      stdout: "hello",
+      stderr: "",
+      code: 0,
+    });
     const log = await cluster.logs("pod/web");
     for await (const line of cluster.logs("pod/web", { follow: true })) {
       expect(log.startsWith(`${line}\n`)).toBe(true);
@@ -138,22 +162,36 @@ describe("a cluster in a thread", () => {
   });
   it("takes no functions, and no wrong options", async () => {
     const clock = library.manualClock(0) as unknown as "manual";
-    await expect(library.startClusterInThread({ clock })).rejects.toThrow("clocks of your own, cannot go to another thread");
-    await expect(library.startClusterInThread({ nods: 1 } as object)).rejects.toThrow('startClusterInThread has no option "nods". Did you mean "nodes"?');
+    await expect(library.startClusterInThread({ clock })).rejects.toThrow(
+      "clocks of your own, cannot go to another thread",
+    );
+    await expect(library.startClusterInThread({ nods: 1 } as object)).rejects.toThrow(
+      'startClusterInThread has no option "nods". Did you mean "nodes"?',
+    );
   });
   it("a start that fails rejects", () =>
-    expect(library.startClusterInThread({ port: origin.port })).rejects.toMatchObject({ code: "EADDRINUSE", port: origin.port }));
-  it.each(["", "process.exit()", "throw new Error()"])("one that nobody stops keeps no process alive and leaves no folder: %j", (end) => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-thread-"));
-    try {
-      const program = `require(${JSON.stringify(file.replace(/js$/, "cjs"))}).startClusterInThread().then(async (one) => { (await one.fork()).kubeconfigFile; console.log("up"); ${end} });`;
-      const { stdout, status } = spawnSync(process.execPath, ["-e", program], { encoding: "utf8", timeout: WAIT_MS, env: { ...process.env, TMPDIR: folder } });
-      expect({ stdout, status }).toEqual({ stdout: "up\n", status: end.startsWith("throw") ? 1 : 0 });
-      expect(readdirSync(folder)).toEqual([]);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
-  });
+    expect(library.startClusterInThread({ port: origin.port })).rejects.toMatchObject({
+      code: "EADDRINUSE",
+      port: origin.port,
+    }));
+  it.each(["", "process.exit()", "throw new Error()"])(
+    "one that nobody stops keeps no process alive and leaves no folder: %j",
+    (end) => {
+      const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-thread-"));
+      try {
+        const program = `require(${JSON.stringify(file.replace(/js$/, "cjs"))}).startClusterInThread().then(async (one) => { (await one.fork()).kubeconfigFile; console.log("up"); ${end} });`;
+        const { stdout, status } = spawnSync(process.execPath, ["-e", program], {
+          encoding: "utf8",
+          timeout: WAIT_MS,
+          env: { ...process.env, TMPDIR: folder },
+        });
+        expect({ stdout, status }).toEqual({ stdout: "up\n", status: end.startsWith("throw") ? 1 : 0 });
+        expect(readdirSync(folder)).toEqual([]);
+      } finally {
+        rmSync(folder, { recursive: true, force: true });
+      }
+    },
+  );
   it("one that dies tells those who wait, and those who ask afterwards", async () => {
     const folder = path.dirname(origin.volumesDir);
     const waiting = origin.wait("pod/none", "ready");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readCrontab, isDue } from "../../../containers/shell/system/cron/schedule.js";
+import { isDue, readCrontab } from "../../../containers/shell/system/cron/schedule.js";
 import { boot } from "../boot.js";
 import { cluster, execute, START } from "../containers.js";
 
@@ -29,14 +29,26 @@ describe("busybox's web server", () => {
     const { get, error } = await start(
       'mkdir -p /www/sub; echo "hi from $(hostname)" > /www/index.html; echo {} > /www/a.json; exec httpd -f -v -p 8080 -h /www',
     );
-    expect(await get("/", 8080)).toMatchObject({ status: 200, body: "hi from web-0\n", headers: { "content-type": "text/html", connection: "close" } });
+    expect(await get("/", 8080)).toMatchObject({
+      status: 200,
+      body: "hi from web-0\n",
+      headers: { "content-type": "text/html", connection: "close" },
+    });
     expect((await get("/a.json", 8080)).headers["content-type"]).toBeUndefined();
     expect(await get("/sub", 8080)).toMatchObject({ status: 302, headers: { location: "/sub/" } });
-    expect(await get("/sub/", 8080)).toMatchObject({ status: 404, body: expect.stringContaining("<H1>404 Not Found</H1>\nThe requested URL was not found\n") });
+    expect(await get("/sub/", 8080)).toMatchObject({
+      status: 404,
+      body: expect.stringContaining("<H1>404 Not Found</H1>\nThe requested URL was not found\n"),
+    });
     expect((await get("/", 8080, { method: "POST", body: "x" })).status).toBe(501);
-    expect(await get("/index.html", 8080, { headers: { range: "bytes=3-6" } })).toMatchObject({ status: 206, body: "from" });
+    expect(await get("/index.html", 8080, { headers: { range: "bytes=3-6" } })).toMatchObject({
+      status: 206,
+      body: "from",
+    });
     expect(error.text.split("\n").map((line) => line.replace(/:\d+: /, ":PORT: "))).toEqual([
-      ...[200, 200, 302, 404, 501, 206].map((status) => expect.stringMatching(new RegExp(`^\\[::ffff:.*\\]:PORT: response:${status}$`))),
+      ...[200, 200, 302, 404, 501, 206].map((status) =>
+        expect.stringMatching(new RegExp(`^\\[::ffff:.*\\]:PORT: response:${status}$`)),
+      ),
       "",
     ]);
   });
@@ -50,7 +62,11 @@ describe("busybox's web server", () => {
       body: "POST a=1\nbody",
     });
     expect((await get("/cgi-bin/none")).status).toBe(404);
-    expect(await execute(container, ["httpd", "-f"])).toEqual({ code: 1, out: "", error: "httpd: bind: Address in use\n" });
+    expect(await execute(container, ["httpd", "-f"])).toEqual({
+      code: 1,
+      out: "",
+      error: "httpd: bind: Address in use\n",
+    });
     expect(await execute(container, ["httpd", "-h", "/none"])).toMatchObject({
       code: 1,
       error: "httpd: can't change directory to '/none': No such file or directory\n",
@@ -64,8 +80,16 @@ describe("flock", () => {
     ["flock /tmp/l sh -c 'exit 3'", "", 3],
     ["flock /tmp/l flock -n /tmp/l echo twice", "", 1],
     ["flock -s /tmp/l flock -ns /tmp/l echo both", "both\n", 0],
-    ["mkfifo /tmp/p; flock /tmp/l sh -c 'echo held > /tmp/p; echo one' & read x < /tmp/p; flock /tmp/l echo two; wait", "one\ntwo\n", 0],
-    ["(flock -n 9 || exit 5; flock -n /tmp/l true || echo taken) 9> /tmp/l; flock -n /tmp/l echo free", "taken\nfree\n", 0],
+    [
+      "mkfifo /tmp/p; flock /tmp/l sh -c 'echo held > /tmp/p; echo one' & read x < /tmp/p; flock /tmp/l echo two; wait",
+      "one\ntwo\n",
+      0,
+    ],
+    [
+      "(flock -n 9 || exit 5; flock -n /tmp/l true || echo taken) 9> /tmp/l; flock -n /tmp/l echo free",
+      "taken\nfree\n",
+      0,
+    ],
     ["exec 9> /tmp/l; flock 9; flock -u 9; flock -n /tmp/l echo open", "open\n", 0],
   ])("%s", async (script, out, code) => {
     expect(await boot().run(["sh", "-c", script])).toEqual({ code, out, error: "" });
@@ -77,7 +101,10 @@ describe("ncat", () => {
     const script = `ncat --listen --keep-open --send-only --max-conns=1 3307 -c "xtrabackup --backup --stream=xbstream" & sleep 1
 ncat --recv-only 127.0.0.1 3307 | xbstream -x -C /tmp && echo done; echo x | xbstream -x || echo refused; ncat --recv-only 127.0.0.1 9; ncat no-such-host 9`;
     const { start, clock } = cluster();
-    const { container, out, error } = start({ image: "gcr.io/google-samples/xtrabackup:1.0", command: ["bash", "-c", script] });
+    const { container, out, error } = start({
+      image: "gcr.io/google-samples/xtrabackup:1.0",
+      command: ["bash", "-c", script],
+    });
     await container.rest();
     clock.advance(1000);
     expect(await container.exited).toBe(2);
@@ -114,7 +141,11 @@ describe("accounts", () => {
       "groupadd -g 999 you && useradd -r -u 999 -g you -G users you && useradd -m bo && id you && id -u bo && ls /home",
       "uid=999(you) gid=999(you) groups=999(you),100(users)\n1000\nbo\n",
     ],
-    ["alpine", "adduser -D node; su node -c 'id -un; pwd'; su - node -c 'pwd; echo $HOME'", "node\n/\n/home/node\n/home/node\n"],
+    [
+      "alpine",
+      "adduser -D node; su node -c 'id -un; pwd'; su - node -c 'pwd; echo $HOME'",
+      "node\n/\n/home/node\n/home/node\n",
+    ],
   ])("%s: %s", async (name, script, out) => {
     expect((await run(name, script)).out).toBe(out);
   });
@@ -168,11 +199,16 @@ describe("crond", () => {
     expect([jobs.length, wrong]).toEqual([1, []]);
     expect(isDue(jobs[0], Date.parse(time))).toBe(expected);
   });
-  it("says which field is wrong", () => expect(readCrontab("x 3 * * * echo\n1 2 3\n")).toMatchObject({ jobs: [{ command: "echo" }], wrong: ["x"] }));
+  it("says which field is wrong", () =>
+    expect(readCrontab("x 3 * * * echo\n1 2 3\n")).toMatchObject({ jobs: [{ command: "echo" }], wrong: ["x"] }));
 });
 
 describe("what busybox has and mockube lacks", () => {
   it("says so, and fails", async () => {
-    expect(await run("busybox", "unzip x.zip; echo $?")).toEqual({ code: 0, out: "1\n", error: "mockube does not simulate this command: unzip x.zip\n" });
+    expect(await run("busybox", "unzip x.zip; echo $?")).toEqual({
+      code: 0,
+      out: "1\n",
+      error: "mockube does not simulate this command: unzip x.zip\n",
+    });
   });
 });

@@ -18,7 +18,9 @@ describe("colours", () => {
     ["-v one f", "three\n"],
     ["-c one f", "1\n"],
   ])("grep --color=always %s", async (args, expected) => {
-    expect(visible((await boot({ layer }).run(["sh", "-c", `cd /tmp; grep --color=always ${args}`])).out)).toBe(expected);
+    expect(visible((await boot({ layer }).run(["sh", "-c", `cd /tmp; grep --color=always ${args}`])).out)).toBe(
+      expected,
+    );
   });
 
   it("grep has none for other programs", async () => {
@@ -26,7 +28,9 @@ describe("colours", () => {
   });
 
   it("ls", async () => {
-    expect(visible((await boot({ layer }).run(["ls", "--color=always", "/tmp"])).out)).toBe("f\n^01;34mfolder^0m\n^01;36mlink^0m\n^01;32mrun^0m\n");
+    expect(visible((await boot({ layer }).run(["ls", "--color=always", "/tmp"])).out)).toBe(
+      "f\n^01;34mfolder^0m\n^01;36mlink^0m\n^01;32mrun^0m\n",
+    );
   });
 
   it.each([

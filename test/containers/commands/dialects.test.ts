@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { file, folder, link } from "../../../containers/files/layer.js";
-import { wordsOf } from "./text.cases.js";
 import { boot } from "../boot.js";
+import { wordsOf } from "./text.cases.js";
 
 const data = {
   data: folder({
@@ -37,7 +37,10 @@ const GNU: Cases = {
   "ls -l --time-style=long-iso n.txt": "-rw-r--r-- 1 root root 14 2026-01-02 03:04 n.txt\n",
   "ls --group-directories-first d": "sub\nh.txt\n",
   "grep -oP '\\d+|(?:fo)u' t.txt": "2\nfou\n",
-  "grep -P 'a(?=b)' t.txt": ["grep: support for the -P option is not compiled into this --disable-perl-regexp binary\n", 2],
+  "grep -P 'a(?=b)' t.txt": [
+    "grep: support for the -P option is not compiled into this --disable-perl-regexp binary\n",
+    2,
+  ],
   "ls -X": "d\ndl\ne\nnn\nn.txt\nt.txt\n",
   "ls --nonsense": [`ls: unrecognized option '--nonsense'\n${hint("ls")}`, 2],
   "cp nothing x": [`cp: cannot stat 'nothing': ${NONE}`, 1],
@@ -56,7 +59,10 @@ const GNU: Cases = {
   "rm -d e": "",
   "rm -rv e": "removed directory 'e'\n",
   "rm -rf .": ["rm: refusing to remove '.' or '..' directory: skipping '.'\n", 1],
-  "rm -rf /": ["rm: it is dangerous to operate recursively on '/'\nrm: use --no-preserve-root to override this failsafe\n", 1],
+  "rm -rf /": [
+    "rm: it is dangerous to operate recursively on '/'\nrm: use --no-preserve-root to override this failsafe\n",
+    1,
+  ],
   "mkdir d": ["mkdir: cannot create directory 'd': File exists\n", 1],
   "mkdir -pv x/y": "mkdir: created directory 'x'\nmkdir: created directory 'x/y'\n",
   "rmdir d": ["rmdir: failed to remove 'd': Directory not empty\n", 1],
@@ -71,11 +77,13 @@ const GNU: Cases = {
   "chmod -v 600 nn": "mode of 'nn' changed from 0644 (rw-r--r--) to 0600 (rw-------)\n",
   "chown nobody_x nn": ["chown: invalid user: 'nobody_x'\n", 1],
   "chown -v www-data nn": "changed ownership of 'nn' from root to www-data\n",
-  "df /data": "Filesystem     1K-blocks  Used Available Use% Mounted on\ntmpfs              65536     0     65536   0% /\n",
+  "df /data":
+    "Filesystem     1K-blocks  Used Available Use% Mounted on\ntmpfs              65536     0     65536   0% /\n",
   "find nothing": [`find: 'nothing': ${NONE}`, 1],
   "find . -nonsense": ["find: unknown predicate `-nonsense'\n", 1],
   "find . -name": ["find: missing argument to `-name'\n", 1],
-  "find d -printf '%P %s %m %y %d\\n'": " 4096 755 d 0\n.hid 2 644 f 1\nh.txt 6 644 f 1\nsub 4096 755 d 1\nsub/x.log 2 644 f 2\n",
+  "find d -printf '%P %s %m %y %d\\n'":
+    " 4096 755 d 0\n.hid 2 644 f 1\nh.txt 6 644 f 1\nsub 4096 755 d 1\nsub/x.log 2 644 f 2\n",
   "find d -name x.log -printf '%h %f %TY-%Tm-%Td %u\\n'": "d/sub x.log 2026-01-02 root\n",
   "find . -regex '.*/n+\\(.txt\\)?'": "./n.txt\n./nn\n",
   "find . -regextype posix-extended -regex '.*/(n|h).txt'": "./d/h.txt\n./n.txt\n",
@@ -95,7 +103,8 @@ const GNU: Cases = {
   "diff n.txt nn": ["1,3c1\n< one\n< two\n< three\n---\n> no newline\n\\ No newline at end of file\n", 1],
   "diff -r d e": ["Only in d: .hid\nOnly in d: h.txt\nOnly in d: sub\n", 1],
   "md5sum nothing": [`md5sum: nothing: ${NONE}`, 1],
-  "b2sum nn": "f62f863ac1a0fad22a1632c23d24811eff36a18ecad8cd6101d1511c6f3cce0769ad36342415e7cb6d38035aebe5c536fa378234bd76b6edd6bdcb9f2e0bc257  nn\n",
+  "b2sum nn":
+    "f62f863ac1a0fad22a1632c23d24811eff36a18ecad8cd6101d1511c6f3cce0769ad36342415e7cb6d38035aebe5c536fa378234bd76b6edd6bdcb9f2e0bc257  nn\n",
   "cksum nn": "3502652285 10 nn\n",
   "factor 12 97": "12: 2 2 3\n97: 97\n",
   "shuf -e a": "a\n",
@@ -105,7 +114,10 @@ const GNU: Cases = {
   "realpath --relative-to=d n.txt": "../n.txt\n",
   "readlink -f nothing": "/data/nothing\n",
   "readlink -m a/../b": "/data/b\n",
-  "tar cf x.tar": [`tar: Cowardly refusing to create an empty archive\nTry 'tar --help' or 'tar --usage' for more information.\n`, 2],
+  "tar cf x.tar": [
+    `tar: Cowardly refusing to create an empty archive\nTry 'tar --help' or 'tar --usage' for more information.\n`,
+    2,
+  ],
   "env nonsense": [`env: 'nonsense': ${NONE}`, 127],
   "env -C d pwd": "/data/d\n",
   "timeout x true": ["timeout: invalid time interval 'x'\n", 125],
@@ -145,14 +157,15 @@ describe("commands speak as those of their system", () => {
     ["Debian", DEBIAN, GNU],
     ["busybox", BUSYBOX, OWN],
   ] as const;
-  it.each(all.flatMap(([system, layer, cases]) => Object.entries(cases).map(([line, wanted]) => ({ system, line, layer, wanted }))))(
-    "$system: $line",
-    async ({ line, layer, wanted }) => {
-      const [output, code] = typeof wanted === "string" ? [wanted, 0] : wanted;
-      const { files, run } = boot({ layer });
-      files.enter("/data");
-      const result = await run(wordsOf(line));
-      expect({ output: result.out + result.error, code: result.code }).toEqual({ output, code });
-    },
-  );
+  it.each(
+    all.flatMap(([system, layer, cases]) =>
+      Object.entries(cases).map(([line, wanted]) => ({ system, line, layer, wanted })),
+    ),
+  )("$system: $line", async ({ line, layer, wanted }) => {
+    const [output, code] = typeof wanted === "string" ? [wanted, 0] : wanted;
+    const { files, run } = boot({ layer });
+    files.enter("/data");
+    const result = await run(wordsOf(line));
+    expect({ output: result.out + result.error, code: result.code }).toEqual({ output, code });
+  });
 });

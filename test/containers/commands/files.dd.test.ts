@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { boot } from "../boot.js";
 import { steps } from "./steps.js";
 
-const said = (records: string, bytes: string): string => `${records} records in\n${records} records out\n${bytes} copied, `;
+const said = (records: string, bytes: string): string =>
+  `${records} records in\n${records} records out\n${bytes} copied, `;
 
 describe("dd and truncate", () => {
   it("copies blocks, and says how many", async () => {

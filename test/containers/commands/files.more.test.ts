@@ -5,8 +5,15 @@ import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 
 const layer = folder({
-  data: folder({ a: file("hello\n"), "b.TXT": file(""), sub: folder({ c: file("c\n", { mode: 0o600 }), l: link("../a") }) }),
-  etc: folder({ passwd: file("root:x:0:0:root:/:/bin/sh\nanna:x:1000:1000::/:/bin/sh\n"), group: file("root:x:0:\nanna:x:1000:\n") }),
+  data: folder({
+    a: file("hello\n"),
+    "b.TXT": file(""),
+    sub: folder({ c: file("c\n", { mode: 0o600 }), l: link("../a") }),
+  }),
+  etc: folder({
+    passwd: file("root:x:0:0:root:/:/bin/sh\nanna:x:1000:1000::/:/bin/sh\n"),
+    group: file("root:x:0:\nanna:x:1000:\n"),
+  }),
 });
 
 const CASES: Readonly<Record<string, readonly Step[]>> = {
@@ -83,8 +90,14 @@ describe("more commands for files", () => {
     const volume = memoryVolume({ size: 1024 * 1024, device: "/dev/sdb", type: "ext4", now: () => 0 });
     await steps(
       [
-        ["df /mnt", "Filesystem           1K-blocks      Used Available Use% Mounted on\n/dev/sdb                  1024         0      1024   0% /mnt\n"],
-        ["df -h /mnt", "Filesystem                Size      Used Available Use% Mounted on\n/dev/sdb                  1.0M         0      1.0M   0% /mnt\n"],
+        [
+          "df /mnt",
+          "Filesystem           1K-blocks      Used Available Use% Mounted on\n/dev/sdb                  1024         0      1024   0% /mnt\n",
+        ],
+        [
+          "df -h /mnt",
+          "Filesystem                Size      Used Available Use% Mounted on\n/dev/sdb                  1.0M         0      1.0M   0% /mnt\n",
+        ],
         ["mount -t ext4", "/dev/sdb on /mnt type ext4 (ro,relatime)\n"],
         ["umount /mnt", "umount: can't unmount /mnt: Operation not permitted\n", 1],
       ],
@@ -107,8 +120,14 @@ describe("more commands for files", () => {
   });
   it("mktemp makes a file that only its owner reads", async () => {
     const { run, files } = boot();
-    const [one, other] = [(await run(["mktemp"])).out.trim(), (await run(["mktemp", "-d", "/tmp/x.XXXXXX"])).out.trim()];
-    expect([one, other]).toEqual([expect.stringMatching(/^\/tmp\/tmp\.\w{6}$/), expect.stringMatching(/^\/tmp\/x\.\w{6}$/)]);
+    const [one, other] = [
+      (await run(["mktemp"])).out.trim(),
+      (await run(["mktemp", "-d", "/tmp/x.XXXXXX"])).out.trim(),
+    ];
+    expect([one, other]).toEqual([
+      expect.stringMatching(/^\/tmp\/tmp\.\w{6}$/),
+      expect.stringMatching(/^\/tmp\/x\.\w{6}$/),
+    ]);
     expect([files.stat(one).mode, files.stat(other).mode]).toEqual([0o600, 0o700]);
     expect((await run(["mktemp", "/tmp/x"])).code).toBe(1);
   });

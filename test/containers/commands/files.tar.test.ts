@@ -46,7 +46,11 @@ describe("tar, as kubectl cp runs it", () => {
   it("says what is not there and what is no archive", async () => {
     await steps(
       [
-        ["tar cf /tmp/a.tar /nothing", "tar: /nothing: No such file or directory\ntar: error exit delayed from previous errors\n", 1],
+        [
+          "tar cf /tmp/a.tar /nothing",
+          "tar: /nothing: No such file or directory\ntar: error exit delayed from previous errors\n",
+          1,
+        ],
         ["tar xf /src/run", "tar: short read\n", 1],
         ["tar xf /nothing", "tar: can't open '/nothing': No such file or directory\n", 1],
         ["tar f x", "tar: must specify one of -c, -x and -t\n", 1],
@@ -63,7 +67,10 @@ describe("tar, as kubectl cp runs it", () => {
     bytes.fill(32, 148, 156);
     const sum = bytes.subarray(0, 512).reduce((all, byte) => all + byte, 0);
     bytes.write(`${sum.toString(8).padStart(6, "0")}\0 `, 148);
-    expect(await run(["tar", "xf", "-", "-C", "/tmp"], bytes)).toMatchObject({ code: 1, error: "tar: can't create file '../../etc/x': Invalid argument\n" });
+    expect(await run(["tar", "xf", "-", "-C", "/tmp"], bytes)).toMatchObject({
+      code: 1,
+      error: "tar: can't create file '../../etc/x': Invalid argument\n",
+    });
     expect(files.names("/etc")).toEqual([]);
   });
 });

@@ -5,7 +5,13 @@ import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 
 const data = folder({
-  data: folder({ "b.txt": file("bbb\n"), a: file("a\n", { mode: 0o755 }), ".hidden": file(""), sub: folder({ deep: file("deep\n") }), latest: link("b.txt") }),
+  data: folder({
+    "b.txt": file("bbb\n"),
+    a: file("a\n", { mode: 0o755 }),
+    ".hidden": file(""),
+    sub: folder({ deep: file("deep\n") }),
+    latest: link("b.txt"),
+  }),
   etc: folder({ passwd: file("root:x:0:0:root:/:/bin/sh\n"), group: file("root:x:0:\n") }),
 });
 
@@ -101,8 +107,14 @@ const GNU: readonly Step[] = [
   ["ls -C /data", "a  b.txt  latest  sub\n"],
   ["ls -C -w 18 /data", "a      latest\nb.txt  sub\n"],
   ["ls -x -w 18 /data", "a       b.txt\nlatest  sub\n"],
-  ["ls -l /data/b.txt /data/a", "-rwxr-xr-x 1 root root 2 Jan  2 03:04 /data/a\n-rw-r--r-- 1 root root 4 Jan  2 03:04 /data/b.txt\n"],
-  ["ls -ld /data /data/a", "drwxr-xr-x 1 root root 4096 Jan  2 03:04 /data\n-rwxr-xr-x 1 root root    2 Jan  2 03:04 /data/a\n"],
+  [
+    "ls -l /data/b.txt /data/a",
+    "-rwxr-xr-x 1 root root 2 Jan  2 03:04 /data/a\n-rw-r--r-- 1 root root 4 Jan  2 03:04 /data/b.txt\n",
+  ],
+  [
+    "ls -ld /data /data/a",
+    "drwxr-xr-x 1 root root 4096 Jan  2 03:04 /data\n-rwxr-xr-x 1 root root    2 Jan  2 03:04 /data/a\n",
+  ],
   ["ls -lh /etc/big", "-rw-r--r-- 1 root root 12K Jan  2 03:04 /etc/big\n"],
   ["ls /x", "ls: cannot access '/x': No such file or directory\n", 2],
 ];
@@ -113,7 +125,9 @@ describe("commands for files", () => {
   });
   it("ls in Debian", async () => {
     const etc = folder({ debian_version: file("13.2\n"), big: file("x".repeat(11_500)) });
-    await steps(GNU, { layer: folder({ ...data.entries, etc: folder({ ...(data.entries.etc as FolderEntry).entries, ...etc.entries }) }) });
+    await steps(GNU, {
+      layer: folder({ ...data.entries, etc: folder({ ...(data.entries.etc as FolderEntry).entries, ...etc.entries }) }),
+    });
   });
   it("mv copies between file systems, and cp -p keeps times", async () => {
     const volume = memoryVolume({ size: 1000, now: () => 0 });

@@ -4,18 +4,28 @@ import packet from "dns-packet";
 export type Zone = Readonly<Record<string, readonly packet.Answer[]>>;
 
 const CLUSTER = "svc.cluster.local";
-const a = (name: string, ...addresses: readonly string[]): readonly packet.Answer[] => addresses.map((data) => ({ type: "A", name, ttl: 5, data }));
+const a = (name: string, ...addresses: readonly string[]): readonly packet.Answer[] =>
+  addresses.map((data) => ({ type: "A", name, ttl: 5, data }));
 
 export const ZONE: Zone = {
   [`kubernetes.default.${CLUSTER}`]: a(`kubernetes.default.${CLUSTER}`, "10.96.0.1"),
   [`web-0.nginx.default.${CLUSTER}`]: a(`web-0.nginx.default.${CLUSTER}`, "10.244.1.3"),
   [`nginx.default.${CLUSTER}`]: [
     ...a(`nginx.default.${CLUSTER}`, "10.244.1.3", "10.244.1.4"),
-    { type: "SRV", name: `nginx.default.${CLUSTER}`, ttl: 5, data: { priority: 0, weight: 50, port: 80, target: `web-0.nginx.default.${CLUSTER}` } },
+    {
+      type: "SRV",
+      name: `nginx.default.${CLUSTER}`,
+      ttl: 5,
+      data: { priority: 0, weight: 50, port: 80, target: `web-0.nginx.default.${CLUSTER}` },
+    },
     { type: "TXT", name: `nginx.default.${CLUSTER}`, ttl: 5, data: ["a text"] },
   ],
-  "3.1.244.10.in-addr.arpa": [{ type: "PTR", name: "3.1.244.10.in-addr.arpa", ttl: 5, data: `web-0.nginx.default.${CLUSTER}` }],
-  "10.0.96.10.in-addr.arpa": [{ type: "PTR", name: "10.0.96.10.in-addr.arpa", ttl: 5, data: `kube-dns.kube-system.${CLUSTER}` }],
+  "3.1.244.10.in-addr.arpa": [
+    { type: "PTR", name: "3.1.244.10.in-addr.arpa", ttl: 5, data: `web-0.nginx.default.${CLUSTER}` },
+  ],
+  "10.0.96.10.in-addr.arpa": [
+    { type: "PTR", name: "10.0.96.10.in-addr.arpa", ttl: 5, data: `kube-dns.kube-system.${CLUSTER}` },
+  ],
 };
 
 export const RESOLV = `search default.${CLUSTER} ${CLUSTER} cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n`;
@@ -28,5 +38,11 @@ export const server =
     const [question] = questions;
     const records = Object.hasOwn(zone, question.name) ? zone[question.name] : undefined;
     const flags = packet.AUTHORITATIVE_ANSWER | packet.RECURSION_DESIRED | (records ? 0 : 3);
-    return packet.encode({ type: "response", id, flags, questions, answers: (records ?? []).filter(({ type }) => type === question.type) });
+    return packet.encode({
+      type: "response",
+      id,
+      flags,
+      questions,
+      answers: (records ?? []).filter(({ type }) => type === question.type),
+    });
   };

@@ -9,7 +9,10 @@ describe("netstat", () => {
     ["netstat -tln", ["Active Internet connections (only servers)", HEAD, WEB, ""]],
     ["netstat -t", ["Active Internet connections (w/o servers)", HEAD, ""]],
     ["netstat -na | grep LISTEN", [WEB, ""]],
-    ["nc -u -l -p 53 & sleep 1; netstat -uln | grep udp", ["udp        0      0 0.0.0.0:53              0.0.0.0:*                           ", ""]],
+    [
+      "nc -u -l -p 53 & sleep 1; netstat -uln | grep udp",
+      ["udp        0      0 0.0.0.0:53              0.0.0.0:*                           ", ""],
+    ],
   ])("%s shows the ports of all containers of the pod", async (script, lines) => {
     const { start, clock } = cluster();
     await start({ image: "docker.io/library/nginx:1.27" }).container.rest();

@@ -1,7 +1,10 @@
 import { expect } from "vitest";
 import { type BootOptions, boot } from "../boot.js";
 
-/** A command line (words are separated by one space), what it writes to both of its streams, and its exit code where that is not 0. */
+/**
+ * A command line (words are separated by one space), what it writes to both of its streams, and its exit code where
+ * that is not 0.
+ */
 export type Step = readonly [command: string, output: string, code?: number];
 
 /** Runs commands one after the other in one container, and compares what each of them says. */

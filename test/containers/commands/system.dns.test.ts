@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { file, folder } from "../../../containers/files/layer.js";
 import { NULL } from "../../../containers/kernel/descriptor.js";
-import { decodeAnswer, encodeQuestion, ipv6Text, reverseName } from "../../../containers/shell/system/dns/message.js";
 import { bindNslookup } from "../../../containers/shell/system/dig.js";
+import { decodeAnswer, encodeQuestion, ipv6Text, reverseName } from "../../../containers/shell/system/dns/message.js";
 import { nslookup128 } from "../../../containers/shell/system/nslookup.js";
 import { boot, collector } from "../boot.js";
 import { RESOLV, server } from "./names.js";
@@ -13,7 +13,10 @@ const SERVER = "Server:\t\t10.96.0.10\nAddress:\t10.96.0.10:53\n\n";
 const lost = (name: string): string => `** server can't find ${name}: NXDOMAIN\n\n`;
 
 const BUSYBOX: readonly Step[] = [
-  ["nslookup kubernetes.default.svc.cluster.local", `${SERVER}Name:\tkubernetes.default.svc.cluster.local\nAddress: 10.96.0.1\n\n\n`],
+  [
+    "nslookup kubernetes.default.svc.cluster.local",
+    `${SERVER}Name:\tkubernetes.default.svc.cluster.local\nAddress: 10.96.0.1\n\n\n`,
+  ],
   // a name with a dot is not looked for in the search list
   ["nslookup kubernetes.default", `${SERVER}${lost("kubernetes.default").repeat(2)}`, 1],
   [
@@ -21,10 +24,16 @@ const BUSYBOX: readonly Step[] = [
     `${SERVER}Name:\tnginx.default.svc.cluster.local\nAddress: 10.244.1.3\nName:\tnginx.default.svc.cluster.local\nAddress: 10.244.1.4\n\n${lost("nginx.svc.cluster.local")}${lost("nginx.cluster.local")}`,
     1,
   ],
-  ["nslookup -q=srv nginx.default.svc.cluster.local", `${SERVER}nginx.default.svc.cluster.local\tservice = 0 50 80 web-0.nginx.default.svc.cluster.local\n\n`],
+  [
+    "nslookup -q=srv nginx.default.svc.cluster.local",
+    `${SERVER}nginx.default.svc.cluster.local\tservice = 0 50 80 web-0.nginx.default.svc.cluster.local\n\n`,
+  ],
   ["nslookup -q=txt nginx.default.svc.cluster.local", `${SERVER}nginx.default.svc.cluster.local\ttext = "a text"\n\n`],
   ["nslookup 10.244.1.3", `${SERVER}3.1.244.10.in-addr.arpa\tname = web-0.nginx.default.svc.cluster.local\n\n`],
-  ["nslookup 10.244.1.3 10.96.0.10", `${SERVER}3.1.244.10.in-addr.arpa\tname = web-0.nginx.default.svc.cluster.local\n\n`],
+  [
+    "nslookup 10.244.1.3 10.96.0.10",
+    `${SERVER}3.1.244.10.in-addr.arpa\tname = web-0.nginx.default.svc.cluster.local\n\n`,
+  ],
   ["nslookup nginx 192.0.2.1", ";; connection timed out; no servers could be reached\n\n", 1],
   ["nslookup a..b", "nslookup: invalid name 'a..b'\n", 1],
 ];
@@ -37,16 +46,26 @@ const OLD: readonly Step[] = [
     "nslookup web-0.nginx",
     "Server:    10.96.0.10\nAddress 1: 10.96.0.10 kube-dns.kube-system.svc.cluster.local\n\nName:      web-0.nginx\nAddress 1: 10.244.1.3 web-0.nginx.default.svc.cluster.local\n",
   ],
-  ["nslookup other", "Server:    10.96.0.10\nAddress 1: 10.96.0.10 kube-dns.kube-system.svc.cluster.local\n\nnslookup: can't resolve 'other'\n", 1],
+  [
+    "nslookup other",
+    "Server:    10.96.0.10\nAddress 1: 10.96.0.10 kube-dns.kube-system.svc.cluster.local\n\nnslookup: can't resolve 'other'\n",
+    1,
+  ],
 ];
 const BIND: readonly Step[] = [
-  ["nslookup kubernetes.default", "Server:\t\t10.96.0.10\nAddress:\t10.96.0.10#53\n\nName:\tkubernetes.default.svc.cluster.local\nAddress: 10.96.0.1\n\n"],
+  [
+    "nslookup kubernetes.default",
+    "Server:\t\t10.96.0.10\nAddress:\t10.96.0.10#53\n\nName:\tkubernetes.default.svc.cluster.local\nAddress: 10.96.0.1\n\n",
+  ],
   ["nslookup other", "Server:\t\t10.96.0.10\nAddress:\t10.96.0.10#53\n\n** server can't find other: NXDOMAIN\n\n", 1],
 ];
 const OTHERS: readonly Step[] = [
   ["dig +short nginx.default.svc.cluster.local", "10.244.1.3\n10.244.1.4\n"],
   ["dig +short +search nginx SRV", "0 50 80 web-0.nginx.default.svc.cluster.local.\n"],
-  ["dig +noall +answer -x 10.244.1.3", "3.1.244.10.in-addr.arpa.\t5\tIN\tPTR\tweb-0.nginx.default.svc.cluster.local.\n"],
+  [
+    "dig +noall +answer -x 10.244.1.3",
+    "3.1.244.10.in-addr.arpa.\t5\tIN\tPTR\tweb-0.nginx.default.svc.cluster.local.\n",
+  ],
   ["host kubernetes.default", "kubernetes.default.svc.cluster.local has address 10.96.0.1\n"],
   ["host other", "Host other not found: 3(NXDOMAIN)\n", 1],
   ["getent hosts web-0.nginx", "10.244.1.3      web-0.nginx\n"],
@@ -69,12 +88,18 @@ describe("names of the cluster", () => {
   });
   it("a broken answer is none", async () => {
     const loop = async (message: Uint8Array): Promise<Uint8Array> => {
-      const answer = Buffer.concat([message, Buffer.from([0xc0, message.length, 0, 1, 0, 1, 0, 0, 0, 5, 0, 4, 1, 2, 3, 4])]);
+      const answer = Buffer.concat([
+        message,
+        Buffer.from([0xc0, message.length, 0, 1, 0, 1, 0, 0, 0, 5, 0, 4, 1, 2, 3, 4]),
+      ]);
       answer.writeUInt16BE(0x8400, 2);
       answer.writeUInt16BE(1, 6);
       return answer;
     };
-    await steps([["nslookup a.b", ";; connection timed out; no servers could be reached\n\n", 1]], { layer: folder({ etc: folder(etc) }), ask: loop });
+    await steps([["nslookup a.b", ";; connection timed out; no servers could be reached\n\n", 1]], {
+      layer: folder({ etc: folder(etc) }),
+      ask: loop,
+    });
   });
   it("no answer is waited for", async () => {
     const { start, kernel, clock } = boot({ layer: folder({ etc: folder(etc) }), ask: async () => undefined });

@@ -44,7 +44,11 @@ const CASES: readonly Step[] = [
   ["curl -sf nginx/missing", "", 22],
   ["curl -sSf nginx/missing", "curl: (22) The requested URL returned error: 404\n", 22],
   ["curl -sS other", "curl: (6) Could not resolve host: other\n", 6],
-  ["curl -sS 10.244.1.3:81", "curl: (7) Failed to connect to 10.244.1.3 port 81 after 0 ms: Couldn't connect to server\n", 7],
+  [
+    "curl -sS 10.244.1.3:81",
+    "curl: (7) Failed to connect to 10.244.1.3 port 81 after 0 ms: Couldn't connect to server\n",
+    7,
+  ],
   ["curl -sf --interface 127.0.0.1 nginx/missing", "", 22],
   ["curl -sS --interface 10.244.1.9 nginx", "curl: (45) bind failed with errno 99: Address not available\n", 45],
   ["curl -sI nginx", "HTTP/1.1 200 OK\r\nX-Own: 1\r\nConnection: keep-alive\r\nKeep-Alive: timeout=5\r\n\r\n"],
@@ -53,11 +57,14 @@ const CASES: readonly Step[] = [
 ];
 
 describe("ports of other pods", () => {
-  it.each(CASES.map(([command, output, code = 0]) => ({ command, output, code })))("$command", async ({ command, output, code }) => {
-    const { run } = web();
-    const result = await run(command.replace("\\n", "\n").split(" "));
-    expect({ output: result.out + result.error, code: result.code }).toEqual({ output, code });
-  });
+  it.each(CASES.map(([command, output, code = 0]) => ({ command, output, code })))(
+    "$command",
+    async ({ command, output, code }) => {
+      const { run } = web();
+      const result = await run(command.replace("\\n", "\n").split(" "));
+      expect({ output: result.out + result.error, code: result.code }).toEqual({ output, code });
+    },
+  );
   it("curl gives up on the cluster's clock", async () => {
     const { start, kernel, clock, wires } = boot({ layer, ask: server() });
     wires.at("10.244.1.3", server()).listen(80, () => {});
@@ -71,7 +78,12 @@ describe("ports of other pods", () => {
     ["wget -q -T 5 10.96.0.9:81", "wget: download timed out\n", 5000, 1],
     ["nc -w 2 10.96.0.9 81", "nc: timed out\n", 2000, 1],
     ["curl -sS -m 2 10.96.0.9:81", "curl: (28) Connection timed out after 2000 milliseconds\n", 2000, 28],
-    ["curl -sS 10.96.0.9:81", "curl: (28) Failed to connect to 10.96.0.9 port 81 after 131000 ms: Couldn't connect to server\n", 131_000, 28],
+    [
+      "curl -sS 10.96.0.9:81",
+      "curl: (28) Failed to connect to 10.96.0.9 port 81 after 131000 ms: Couldn't connect to server\n",
+      131_000,
+      28,
+    ],
   ])("%s: nobody answers at a port that the service does not have", async (command, output, ms, code) => {
     const { run, kernel, clock } = boot({ layer, route: () => "lost" });
     const result = run(command.split(" "));
@@ -87,7 +99,10 @@ describe("ports of other pods", () => {
     const { run, wires } = boot({ route: ({ address }) => (address === "10.96.0.9" ? { places } : undefined) });
     wires.at("10.244.1.2", server()).listen(8080, (connection) => connection.end("two"));
     expect(await run(["nc", "10.96.0.9", "80"])).toEqual({ code: 0, out: "two", error: "" });
-    expect(await run(["nc", "10.244.1.2", "80"])).toMatchObject({ code: 1, error: "nc: 10.244.1.2 (10.244.1.2:80): Connection refused\n" });
+    expect(await run(["nc", "10.244.1.2", "80"])).toMatchObject({
+      code: 1,
+      error: "nc: 10.244.1.2 (10.244.1.2:80): Connection refused\n",
+    });
   });
   it("nc listens, and talks both ways", async () => {
     const { start, run, kernel } = boot();

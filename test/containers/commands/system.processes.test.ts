@@ -16,7 +16,10 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["su", "su: unknown user root\n", 1],
     ["chroot /x", "chroot: can't change root directory to '/x': No such file or directory\n", 1],
     ["ip route", "default via 10.244.1.1 dev eth0\n10.244.1.0/24 dev eth0 scope link  src 10.244.1.2\n"],
-    ["ip -o -4 addr show eth0", "2: eth0    inet 10.244.1.2/24 brd 10.244.1.255 scope global eth0\\       valid_lft forever preferred_lft forever\n"],
+    [
+      "ip -o -4 addr show eth0",
+      "2: eth0    inet 10.244.1.2/24 brd 10.244.1.255 scope global eth0\\       valid_lft forever preferred_lft forever\n",
+    ],
     [
       "ip -4 a s dev lo",
       "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN qlen 1000\n    inet 127.0.0.1/8 scope host lo\n       valid_lft forever preferred_lft forever\n",
@@ -28,7 +31,11 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["ip link add x", "ip: RTNETLINK answers: Operation not permitted\n", 2],
   ],
   "puts options in order": [
-    ["getopt -Q -o a -l bar:,baz:: -- --ba=1", "getopt: option '--ba=1' is ambiguous; possibilities: '--bar' '--baz'\n", 1],
+    [
+      "getopt -Q -o a -l bar:,baz:: -- --ba=1",
+      "getopt: option '--ba=1' is ambiguous; possibilities: '--bar' '--baz'\n",
+      1,
+    ],
     ["getopt -n me -o a -- -x it's -a", " -a -- 'it'\\''s'\nme: invalid option -- 'x'\n", 1],
     ["getopt -o b:c:: -l bar:,baz:: -- x -bv --bar 2 --baz -c y", " -b 'v' --bar '2' --baz '' -c '' -- 'x' 'y'\n"],
     ["getopt -o +a -- -a x -a", " -a -- 'x' '-a'\n"],
@@ -60,11 +67,17 @@ describe("commands for processes", () => {
     const script = `mkdir /host/etc; echo node > /host/etc/name; ln -s /etc/name /host/link
 chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 3'; echo $?`;
     const container = boot({ layer: folder({ host: folder({ bin: folder({}) }) }), mounts });
-    expect(await container.run(["sh", "-c", script])).toMatchObject({ error: "", out: "/\nbin\netc\nlink\nls\nsh\nnode\n3\n" });
+    expect(await container.run(["sh", "-c", script])).toMatchObject({
+      error: "",
+      out: "/\nbin\netc\nlink\nls\nsh\nnode\n3\n",
+    });
   });
   it("chroot is for root", async () => {
     const refused = "chroot: can't change root directory to '/tmp': Operation not permitted\n";
-    expect(await boot({ user: { uid: 1000, gid: 1000, groups: [] } }).run(["chroot", "/tmp", "ls"])).toMatchObject({ code: 1, error: refused });
+    expect(await boot({ user: { uid: 1000, gid: 1000, groups: [] } }).run(["chroot", "/tmp", "ls"])).toMatchObject({
+      code: 1,
+      error: refused,
+    });
   });
   it.each(Object.entries(CASES))("%s", async (_, list) => {
     await steps(list);

@@ -81,7 +81,9 @@ describe("commands for the system", () => {
     const child = start(["sleep", "1.5m"], NULL, NULL, NULL);
     await kernel.rest();
     clock.advance(89_999);
-    expect((await run(["ps"])).out).toBe("PID   USER     TIME  COMMAND\n    1 0         0:00 sleep 1.5m\n    2 0         0:00 ps\n");
+    expect((await run(["ps"])).out).toBe(
+      "PID   USER     TIME  COMMAND\n    1 0         0:00 sleep 1.5m\n    2 0         0:00 ps\n",
+    );
     clock.advance(1);
     expect(await child.exited).toBe(0);
     expect(await run(["sleep", "soon"])).toEqual({ code: 1, out: "", error: "sleep: invalid number 'soon'\n" });

@@ -13,7 +13,8 @@ export interface Case {
 }
 
 /** Words of a command line; quotes keep blanks. */
-export const wordsOf = (line: string): string[] => (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ""));
+export const wordsOf = (line: string): string[] =>
+  (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ""));
 
 /** Files that all cases can read. */
 export const FILES = {
@@ -25,7 +26,10 @@ export const FILES = {
 };
 
 /** One test for each command line. A text alone is its output. */
-export function answers(cases: Readonly<Record<string, string | Case>>, programs: Readonly<Record<string, Program>> = {}): void {
+export function answers(
+  cases: Readonly<Record<string, string | Case>>,
+  programs: Readonly<Record<string, Program>> = {},
+): void {
   const data = folder(Object.fromEntries(Object.entries(FILES).map(([name, text]) => [name, file(text)])));
   it.each(Object.entries(cases))("%s", async (line, wanted) => {
     const { input = "", out = "", error = "", code = 0 } = typeof wanted === "string" ? { out: wanted } : wanted;

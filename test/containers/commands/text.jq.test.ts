@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { boot } from "../boot.js";
 
-const PODS = '{"items":[{"metadata":{"name":"web-0"},"status":{"phase":"Running"}},{"metadata":{"name":"web-1"},"status":{"phase":"Pending"}}]}\n';
+const PODS =
+  '{"items":[{"metadata":{"name":"web-0"},"status":{"phase":"Running"}},{"metadata":{"name":"web-1"},"status":{"phase":"Pending"}}]}\n';
 
 describe("jq", () => {
   it.each<[string[], string]>([

@@ -25,7 +25,11 @@ describe("grep", () => {
     "grep -F . people": { code: 1 },
     "grep -q o few /none": "",
     "grep -s o /none": { code: 2 },
-    "grep o /none few": { out: "few:one\nfew:two\nfew:four\n", error: "grep: /none: No such file or directory\n", code: 2 },
+    "grep o /none few": {
+      out: "few:one\nfew:two\nfew:four\n",
+      error: "grep: /none: No such file or directory\n",
+      code: 2,
+    },
     "grep nothing few": { code: 1 },
     "grep -r root .": "./people:root:x:0:0:root:/root:/bin/sh\n",
     "grep -rl root": "people\n",
@@ -64,7 +68,9 @@ describe("regular expressions", () => {
     ["^$", "", ""],
     ["(^| )b( |$)", "a b c", " b "],
     ["\\w+\\s\\W", "ab  -", "ab  "],
-  ])("extended: %s in %s", (source, text, wanted) => expect(new Regex(source, { extended: true }).find(text)?.groups[0]).toBe(wanted));
+  ])("extended: %s in %s", (source, text, wanted) =>
+    expect(new Regex(source, { extended: true }).find(text)?.groups[0]).toBe(wanted),
+  );
   it("expressions with too many ways to match take no longer than others", () => {
     const text = `${"a".repeat(20_000)}!`;
     for (const source of ["(a+)+b", "(a|a)*b", "(a*)*b", "a*a*a*a*a*b", "(.*)(.*)(.*)(.*)(.*)[0-9]"])
@@ -115,7 +121,11 @@ describe("sed", () => {
     expect(await run(["cat", "/tmp/a", "/tmp/a.old"])).toMatchObject({ out: "x: 2\nx: 1\n" });
     expect(files.names("/tmp")).toEqual(["a", "a.old"]);
     expect(files.stat("/tmp/a").mode).toBe(0o640);
-    expect(await run(["sed", "-i", "-e", "$d", "/tmp/a", "/tmp/none"])).toEqual({ code: 1, out: "", error: "sed: /tmp/none: No such file or directory\n" });
+    expect(await run(["sed", "-i", "-e", "$d", "/tmp/a", "/tmp/none"])).toEqual({
+      code: 1,
+      out: "",
+      error: "sed: /tmp/none: No such file or directory\n",
+    });
     expect(files.stat("/tmp/a").size).toBe(0);
   });
   it("a script without an end holds up nobody, and can be ended", async () => {

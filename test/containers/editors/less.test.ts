@@ -28,13 +28,22 @@ describe("less", () => {
 
   it("shows what comes from a pipe, also while more is to come", async () => {
     expect(await shown("cat f | less", ["G"])).toEqual([...lines(27), "(END)"]);
-    expect(await shown("{ cat f; sleep 1000; } | less", ["G"])).toEqual([...lines(1), "Waiting for data... (^C to abort)"]);
+    expect(await shown("{ cat f; sleep 1000; } | less", ["G"])).toEqual([
+      ...lines(1),
+      "Waiting for data... (^C to abort)",
+    ]);
     expect(await shown("{ cat f; sleep 1000; } | less", ["G", "\x03", " "])).toEqual([...lines(5), ":"]);
   });
 
   it("continues long lines in the next row, or cuts them", async () => {
     expect(await shown("less long", ["j"])).toEqual(["0123456789".repeat(4), "0123456789end", "last", "~", "(END)"]);
-    expect(await shown("less -SN long", [])).toEqual([`      1 ${"0123456789".repeat(4).slice(0, 32)}`, "      2 last", "~", "~", "long"]);
+    expect(await shown("less -SN long", [])).toEqual([
+      `      1 ${"0123456789".repeat(4).slice(0, 32)}`,
+      "      2 last",
+      "~",
+      "~",
+      "long",
+    ]);
   });
 
   it("only prints where no terminal is", async () => {

@@ -4,7 +4,15 @@ import { boot } from "../boot.js";
 import { typed } from "../shell/typing.js";
 
 const TEXT = "one\ntwo two\n한글 three\n";
-const [UP, DOWN, LEFT, RIGHT, END, HOME, PAGE_DOWN] = ["\x1b[A", "\x1b[B", "\x1b[D", "\x1b[C", "\x1b[F", "\x1b[H", "\x1b[6~"];
+const [UP, DOWN, LEFT, RIGHT, END, HOME, PAGE_DOWN] = [
+  "\x1b[A",
+  "\x1b[B",
+  "\x1b[D",
+  "\x1b[C",
+  "\x1b[F",
+  "\x1b[H",
+  "\x1b[6~",
+];
 const layer = folder({
   tmp: folder({
     f: file(TEXT),
@@ -39,8 +47,16 @@ describe("nano", () => {
 
   it.each<[string, string[], string]>([
     ["typed text", ["zero\r"], `zero\n${TEXT}`],
-    ["moves by characters, also wide ones", [DOWN, DOWN, RIGHT, "x", END, "y", UP, "z"], "one\ntwo twoz\n한x글 threey\n"],
-    ["a column that shorter lines do not have is found again", [DOWN, END, UP, DOWN, "x"], "one\ntwo twox\n한글 three\n"],
+    [
+      "moves by characters, also wide ones",
+      [DOWN, DOWN, RIGHT, "x", END, "y", UP, "z"],
+      "one\ntwo twoz\n한x글 threey\n",
+    ],
+    [
+      "a column that shorter lines do not have is found again",
+      [DOWN, END, UP, DOWN, "x"],
+      "one\ntwo twox\n한글 three\n",
+    ],
     ["Backspace joins lines", [DOWN, "\x7f", END, "\x1b[3~"], "onetwo two한글 three\n"],
     ["^K twice, and ^U", [CUT, CUT, DOWN, PASTE], "한글 three\none\ntwo two\n"],
     ["marked text", ["\x1ba", RIGHT, RIGHT, CUT, END, PASTE], "eon\ntwo two\n한글 three\n"],
@@ -93,8 +109,13 @@ describe("nano", () => {
   });
 
   it("begins with the settings in ~/.nanorc", async () => {
-    const own = folder({ home: folder({ you: folder({ ".nanorc": file("# mine\nset tabsize 2\nset tabstospaces\nset autoindent\n") }) }) });
-    const { files } = await typed(["nano", "new.yaml"], ["a:\r\tb:\rc:\x13"], { layer: own, env: { HOME: "/home/you" } });
+    const own = folder({
+      home: folder({ you: folder({ ".nanorc": file("# mine\nset tabsize 2\nset tabstospaces\nset autoindent\n") }) }),
+    });
+    const { files } = await typed(["nano", "new.yaml"], ["a:\r\tb:\rc:\x13"], {
+      layer: own,
+      env: { HOME: "/home/you" },
+    });
     expect(Buffer.from(files.read("/tmp/new.yaml")).toString()).toBe("a:\n  b:\n  c:\n");
   });
 
@@ -104,6 +125,8 @@ describe("nano", () => {
   });
 
   it("needs a terminal", async () => {
-    expect((await boot({ layer }).run(["nano", "/tmp/f"])).error).toBe("nano: it needs a terminal, as `kubectl exec -it` gives one\n");
+    expect((await boot({ layer }).run(["nano", "/tmp/f"])).error).toBe(
+      "nano: it needs a terminal, as `kubectl exec -it` gives one\n",
+    );
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { textWidth } from "../../../containers/shell/terminal/width.js";
 import type { FullScreen } from "../../../containers/shell/terminal/full-screen.js";
+import { textWidth } from "../../../containers/shell/terminal/width.js";
 import type { EditorFiles } from "../../../containers/shell/text/editors/file.js";
 import { NanoEditor } from "../../../containers/shell/text/editors/nano/editor.js";
 import { ViEditor } from "../../../containers/shell/text/editors/vi/editor.js";
@@ -8,15 +8,56 @@ import { random } from "../random.js";
 
 const KEYS = [
   ..."abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 .,;:!?/%$^*()[]{}<>\"'`~-_=+|&@#한글é",
-  ...["up", "down", "left", "right", "home", "end", "page up", "page down", "delete", "backspace", "tab", "enter", "escape", "paste"],
-  ...["^A", "^C", "^D", "^E", "^G", "^K", "^O", "^R", "^U", "^W", "^X", "^Y", "^\\", "^_", "Alt+a", "Alt+6", "Alt+u", "Alt+e", "Alt+w"],
+  ...[
+    "up",
+    "down",
+    "left",
+    "right",
+    "home",
+    "end",
+    "page up",
+    "page down",
+    "delete",
+    "backspace",
+    "tab",
+    "enter",
+    "escape",
+    "paste",
+  ],
+  ...[
+    "^A",
+    "^C",
+    "^D",
+    "^E",
+    "^G",
+    "^K",
+    "^O",
+    "^R",
+    "^U",
+    "^W",
+    "^X",
+    "^Y",
+    "^\\",
+    "^_",
+    "Alt+a",
+    "Alt+6",
+    "Alt+u",
+    "Alt+e",
+    "Alt+w",
+  ],
 ];
 const TEXTS = ["", `one two\n\tthree 한글 (four)\n\n${"x".repeat(200)}\n${"한".repeat(90)}\nkey: "v"\n`];
 
 function editorWith(text: string, isVi: boolean): FullScreen {
   const texts = new Map([["f", text]]);
-  const files: EditorFiles = { read: (path) => texts.get(path), write: (path, fresh) => void texts.set(path, fresh), isWritable: () => true };
-  const editor = isVi ? new ViEditor(files) : new NanoEditor(files, { tab: 8, hasNumbers: true, isIndented: true, hasSpaces: false, isReadOnly: false });
+  const files: EditorFiles = {
+    read: (path) => texts.get(path),
+    write: (path, fresh) => void texts.set(path, fresh),
+    isWritable: () => true,
+  };
+  const editor = isVi
+    ? new ViEditor(files)
+    : new NanoEditor(files, { tab: 8, hasNumbers: true, isIndented: true, hasSpaces: false, isReadOnly: false });
   editor.open("f");
   return editor;
 }
@@ -38,7 +79,8 @@ describe("an editor", () => {
         const { rows, cursor } = editor.picture(size);
         // biome-ignore lint/suspicious/noControlCharactersInRegex: colours take no room
         const widest = Math.max(...rows.map((row) => textWidth(row.replace(/\x1b\[\d*m/g, ""))));
-        const fits = rows.length <= size.rows && widest <= size.columns && cursor[0] < size.rows && cursor[1] <= size.columns;
+        const fits =
+          rows.length <= size.rows && widest <= size.columns && cursor[0] < size.rows && cursor[1] <= size.columns;
         expect({ typed, fits }).toEqual({ typed, fits: true });
       }
     }

@@ -15,13 +15,27 @@ const layer = folder({
   etc: folder({ fixed: file("fixed\n", { mode: 0o444 }) }),
   home: folder({ you: folder({ ".vimrc": file('" mine\nset et sw=2 ts=4 " two\nset ai\n') }) }),
 });
-const edit = async (args: readonly string[], keys: Parameters<typeof typed>[1], env: Readonly<Record<string, string>> = {}) => {
+const edit = async (
+  args: readonly string[],
+  keys: Parameters<typeof typed>[1],
+  env: Readonly<Record<string, string>> = {},
+) => {
   const user = args[0]?.startsWith("/etc") ? 1000 : 0;
-  const result = await typed(["vi", ...args], keys, { layer, env, size: { columns: 60, rows: 8 }, user: { uid: user, gid: user, groups: [] } });
-  return { ...result, rows: result.screen.text.split("\n"), text: (path: string): string => Buffer.from(result.files.read(path)).toString() };
+  const result = await typed(["vi", ...args], keys, {
+    layer,
+    env,
+    size: { columns: 60, rows: 8 },
+    user: { uid: user, gid: user, groups: [] },
+  });
+  return {
+    ...result,
+    rows: result.screen.text.split("\n"),
+    text: (path: string): string => Buffer.from(result.files.read(path)).toString(),
+  };
 };
 /** The text after these keys, with a bar at the cursor. */
-const leaves = async (keys: readonly string[]): Promise<string> => (await edit(["f"], [...keys, `${ESC}i|`, ESC, ":w\r"])).text("f");
+const leaves = async (keys: readonly string[]): Promise<string> =>
+  (await edit(["f"], [...keys, `${ESC}i|`, ESC, ":w\r"])).text("f");
 
 describe("vi", () => {
   // what vim 9.0 leaves after the same keys
@@ -71,7 +85,10 @@ describe("vi", () => {
     [["ea,", ESC], 'one|, two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
     [["wbcw1", ESC], '|1 two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
     [["*x"], '|ne two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["yyGp", "2P"], 'one two  three\n  (six seven)\nkey: "a b"\n한글 foo\n|one two  three\none two  three\none two  three\n'],
+    [
+      ["yyGp", "2P"],
+      'one two  three\n  (six seven)\nkey: "a b"\n한글 foo\n|one two  three\none two  three\none two  three\n',
+    ],
   ])("%j", async (keys, expected) => {
     expect(await leaves(keys)).toBe(expected);
   });
@@ -90,7 +107,13 @@ describe("vi", () => {
 
   it("shows the text, the mode and the place", async () => {
     const { rows, screen } = await edit(["f"], []);
-    expect(rows).toEqual([...TEXT.trimEnd().split("\n"), "~", "~", "~", '"f" 4L, 51B                               1,1           All']);
+    expect(rows).toEqual([
+      ...TEXT.trimEnd().split("\n"),
+      "~",
+      "~",
+      "~",
+      '"f" 4L, 51B                               1,1           All',
+    ]);
     expect(screen.cursor).toEqual([0, 0]);
     expect((await edit(["f"], ["Gli"])).rows[7]).toBe("-- INSERT --                              4,4-3         All");
     expect((await edit(["f"], [":set nu\r"])).rows.slice(0, 2)).toEqual(["  1 one two  three", "  2   (six seven)"]);
@@ -137,19 +160,26 @@ describe("vi", () => {
   });
 
   it("begins with the settings in ~/.vimrc", async () => {
-    expect((await edit(["f", "+2"], ["oa", "\ty", ESC, ">>", ":w\r"], { HOME: "/home/you" })).text("f")).toContain("\n    a y\n");
+    expect((await edit(["f", "+2"], ["oa", "\ty", ESC, ">>", ":w\r"], { HOME: "/home/you" })).text("f")).toContain(
+      "\n    a y\n",
+    );
   });
 
   it("does not replace a file that is too long to edit", async () => {
     const long = folder({ tmp: folder({ long: file("a".repeat(5 * 1024 * 1024)) }) });
     const { screen, files } = await typed(["vi", "long"], [":wq\r"], { layer: long });
-    expect([screen.text.split("\n").at(-1), files.stat("/tmp/long").size]).toEqual([expect.stringContaining("E32: No file name"), 5 * 1024 * 1024]);
+    expect([screen.text.split("\n").at(-1), files.stat("/tmp/long").size]).toEqual([
+      expect.stringContaining("E32: No file name"),
+      5 * 1024 * 1024,
+    ]);
     const { screen: nano } = await typed(["nano", "long"], [], { layer: long });
     expect(nano.text).toContain("[ Error reading long: File too large ]");
   });
 
   it("indents YAML with spaces", async () => {
-    expect((await edit(["new.yaml"], ["ia:\r\tb:\rc:\r\x7fd:", ESC, ":w\r"])).text("new.yaml")).toBe("a:\n  b:\n  c:\nd:\n");
+    expect((await edit(["new.yaml"], ["ia:\r\tb:\rc:\r\x7fd:", ESC, ":w\r"])).text("new.yaml")).toBe(
+      "a:\n  b:\n  c:\nd:\n",
+    );
   });
 
   it("keeps bytes that are no text", async () => {
@@ -160,6 +190,8 @@ describe("vi", () => {
   });
 
   it("needs a terminal", async () => {
-    expect((await boot({ layer }).run(["vi", "/tmp/f"])).error).toBe("vi: it needs a terminal, as `kubectl exec -it` gives one\n");
+    expect((await boot({ layer }).run(["vi", "/tmp/f"])).error).toBe(
+      "vi: it needs a terminal, as `kubectl exec -it` gives one\n",
+    );
   });
 });

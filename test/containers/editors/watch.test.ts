@@ -5,19 +5,27 @@ const size = { columns: 50, rows: 6 };
 
 describe("watch", () => {
   it("shows the latest output, and the time", async () => {
-    const { screen, status } = await typed(["watch", "-n", "0.5", "echo a; date +%N"], [{ columns: 60, rows: 5 }], { size });
+    const { screen, status } = await typed(["watch", "-n", "0.5", "echo a; date +%N"], [{ columns: 60, rows: 5 }], {
+      size,
+    });
     const [title, ...rows] = screen.text.split("\n");
     expect(title).toBe("Every 0.5s: echo a; date +%N             2026-01-02 03:04:05");
     expect([rows, status]).toEqual([["", "a", "500000000"], undefined]);
   });
 
   it.each(["q", "\x03"])("leaves with %j, also while the command runs, and gives the screen back", async (key) => {
-    const { screen } = await typed(["sh", "-c", "watch 'echo a; sleep 1000'; echo left; ps | grep -c '[1]000$'"], [key], { size });
+    const { screen } = await typed(
+      ["sh", "-c", "watch 'echo a; sleep 1000'; echo left; ps | grep -c '[1]000$'"],
+      [key],
+      { size },
+    );
     expect(screen.text).toBe("left\n0");
   });
 
   it("marks what has changed", async () => {
-    const { shown } = await typed(["watch", "-d", "-t", "-n", "0.5", "date +1%N"], [{ columns: 50, rows: 7 }], { size });
+    const { shown } = await typed(["watch", "-d", "-t", "-n", "0.5", "date +1%N"], [{ columns: 50, rows: 7 }], {
+      size,
+    });
     expect(shown).toContain("1\x1b[7m5\x1b[27m00000000");
   });
 });

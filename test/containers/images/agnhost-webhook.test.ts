@@ -1,5 +1,5 @@
-import { describe, expect, it } from "vitest";
 import { connect } from "node:tls";
+import { describe, expect, it } from "vitest";
 import {
   type AdmissionRequest,
   addSidecar,
@@ -36,7 +36,12 @@ describe("agnhost as a webhook", () => {
       false,
     ],
     ["what is no pod", pods(asked({}, "nodes")), "expect resource to be { v1 pods}", false],
-    ["any other definition", definitions(asked({ object: { metadata: {} } }, "customresourcedefinitions", "apiextensions.k8s.io")), undefined, true],
+    [
+      "any other definition",
+      definitions(asked({ object: { metadata: {} } }, "customresourcedefinitions", "apiextensions.k8s.io")),
+      undefined,
+      true,
+    ],
     [
       "what is no definition",
       definitions(asked({})),
@@ -45,18 +50,31 @@ describe("agnhost as a webhook", () => {
     ],
     [
       "whoever attaches",
-      attachments(asked({ name: "to-be-attached-pod", subResource: "attach", object: { stdin: true, container: "container1" } as never })),
+      attachments(
+        asked({
+          name: "to-be-attached-pod",
+          subResource: "attach",
+          object: { stdin: true, container: "container1" } as never,
+        }),
+      ),
       "attaching to pod 'to-be-attached-pod' is not allowed",
       false,
     ],
-    ["no sidecar without an image", addSidecar("")(asked({})), "No image specified by the sidecar-image parameter", false],
+    [
+      "no sidecar without an image",
+      addSidecar("")(asked({})),
+      "No image specified by the sidecar-image parameter",
+      false,
+    ],
   ])("judges %s", (_what, verdict, message, allowed) => {
     expect(verdict).toMatchObject({ allowed, ...(message === undefined ? {} : { status: { message } }) });
   });
 
   it("changes pods once, and has nothing to say of what it does not expect", () => {
     const patched = mutatePods(asked({ object: pod("webhook-to-be-mutated", []) }));
-    expect(JSON.parse(Buffer.from(patched?.patch ?? "", "base64").toString())).toMatchObject([{ op: "add", path: "/spec/initContainers" }]);
+    expect(JSON.parse(Buffer.from(patched?.patch ?? "", "base64").toString())).toMatchObject([
+      { op: "add", path: "/spec/initContainers" },
+    ]);
     expect(mutatePods(asked({ object: pod("another", []) }))).toEqual({ allowed: true });
     expect([mutatePods(asked({}, "nodes")), configMaps(asked({}))]).toEqual([undefined, undefined]);
   });
@@ -65,7 +83,12 @@ describe("agnhost as a webhook", () => {
     const { start, containers } = cluster();
     const [own, other] = await Promise.all([1, 2].map(() => generateCertificates(["hook"], [], Date.now())));
     const file = (path: string, text: string) => ({ path, source: { kind: "file", content: () => text } as const });
-    const mounts = [file("/tls.crt", own.server.cert), file("/tls.key", own.server.key), file("/other.key", other.server.key), file("/empty", "")];
+    const mounts = [
+      file("/tls.crt", own.server.cert),
+      file("/tls.key", own.server.key),
+      file("/other.key", other.server.key),
+      file("/empty", ""),
+    ];
     const args = (cert: string, key: string) => ["webhook", `--tls-cert-file=${cert}`, `--tls-private-key-file=${key}`];
     const said: string[] = [];
     for (const [cert, key] of [
@@ -83,7 +106,11 @@ describe("agnhost as a webhook", () => {
       "tls: private key does not match public key\n",
     ]);
     await start({ image: IMAGE, mounts, args: args("/tls.crt", "/tls.key") }).container.rest();
-    const socket = connect({ socket: await containers.connect("10.244.1.2", 443), ca: own.ca.cert, servername: "hook" });
+    const socket = connect({
+      socket: await containers.connect("10.244.1.2", 443),
+      ca: own.ca.cert,
+      servername: "hook",
+    });
     socket.write("GET /readyz HTTP/1.1\r\nHost: hook\r\nConnection: close\r\n\r\n");
     expect(Buffer.concat(await socket.toArray()).toString()).toMatch(/^HTTP\/1\.1 200 OK\r\n.*\r\nok$/s);
   });

@@ -5,7 +5,10 @@ import { describe, expect, it } from "vitest";
 import { cluster, execute } from "../containers.js";
 
 const IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.63.0";
-const secret = { path: "/etc/secret", source: { kind: "files", files: () => [{ path: "data-1", content: "value-1", mode: 0o400 }] } as const };
+const secret = {
+  path: "/etc/secret",
+  source: { kind: "files", files: () => [{ path: "data-1", content: "value-1", mode: 0o400 }] } as const,
+};
 
 describe("agnhost: commands", () => {
   it.each<[readonly string[], number, string]>([
@@ -20,16 +23,30 @@ describe("agnhost: commands", () => {
       0,
       'content of file "/tmp/x": mount-tester new file\n\nperms of file "/tmp/x": -rw-rw-rw-\n',
     ],
-    [["mounttest", "--fs_type=/dev", "--file_owner=/uploads"], 0, 'mount type of "/dev": tmpfs\nowner UID of "/uploads": 0\nowner GID of "/uploads": 0\n'],
+    [
+      ["mounttest", "--fs_type=/dev", "--file_owner=/uploads"],
+      0,
+      'mount type of "/dev": tmpfs\nowner UID of "/uploads": 0\nowner GID of "/uploads": 0\n',
+    ],
     [["mounttest", "--file_mode", "/tmp"], 0, 'mode of file "/tmp": dtrwxrwxrwx\n'],
-    [["mounttest", "--file_content=/nowhere"], 1, 'error reading file content for "/nowhere": open /nowhere: no such file or directory\n'],
+    [
+      ["mounttest", "--file_content=/nowhere"],
+      1,
+      'error reading file content for "/nowhere": open /nowhere: no such file or directory\n',
+    ],
     [["etc-hosts"], 0, "127.0.0.1 localhost\n\n"],
     [["dns-suffix"], 0, "default.svc.cluster.local,svc.cluster.local\n"],
     [["dns-server-list"], 0, "10.96.0.10\n"],
   ])("%j", async (args, code, text) => {
-    const file = (path: string, content: string) => ({ path, source: { kind: "file", content: () => content } as const });
+    const file = (path: string, content: string) => ({
+      path,
+      source: { kind: "file", content: () => content } as const,
+    });
     const hosts = file("/etc/hosts", "127.0.0.1 localhost\n");
-    const resolver = file("/etc/resolv.conf", "search default.svc.cluster.local svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n");
+    const resolver = file(
+      "/etc/resolv.conf",
+      "search default.svc.cluster.local svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n",
+    );
     const { container, out } = cluster().start({ image: IMAGE, args, mounts: [secret, hosts, resolver] });
     expect([await container.exited, out.text]).toEqual([code, text]);
   });
@@ -53,7 +70,9 @@ describe("agnhost: commands", () => {
     expect(out.text).toBe("Paused\nSignals registered\n");
     container.signal("TERM");
     expect(await container.exited).toBe(2);
-    expect(String(Buffer.from(container.read("/dev/termination-log", 4096) ?? []))).toBe('exiting because of signal "terminated"\n');
+    expect(String(Buffer.from(container.read("/dev/termination-log", 4096) ?? []))).toBe(
+      'exiting because of signal "terminated"\n',
+    );
   });
   it("logs-generator spreads its lines", async () => {
     const { start, clock } = cluster();
@@ -64,7 +83,9 @@ describe("agnhost: commands", () => {
       clock.advance(1000);
     }
     expect(await container.exited).toBe(0);
-    expect(error.text).toMatch(/^I0102 03:04:05\.000000 {7}1 logs_generator\.go:76\] 0 (?:GET|POST|PUT) \/api\/v1\/namespaces\/[\w-]+\/pods\/\w+ \d{3}\n/);
+    expect(error.text).toMatch(
+      /^I0102 03:04:05\.000000 {7}1 logs_generator\.go:76\] 0 (?:GET|POST|PUT) \/api\/v1\/namespaces\/[\w-]+\/pods\/\w+ \d{3}\n/,
+    );
   });
 });
 
@@ -77,8 +98,12 @@ describe("agnhost: servers", () => {
     expect(await get("/echo?msg=a&code=418", 8080)).toMatchObject({ status: 418, body: "a" });
     expect((await get("/hostname", 8080)).body).toBe("web-0");
     expect((await get("/healthz", 8080)).status).toBe(200);
-    expect(JSON.parse((await get("/dial?host=10.244.1.2&port=8080&request=echo%3Fmsg%3Dhello&tries=2", 8080)).body)).toEqual({ responses: ["hello", "hello"] });
-    expect(JSON.parse((await get("/dial?host=10.244.1.2&port=1&request=x", 8080)).body).errors[0]).toContain("connection refused");
+    expect(
+      JSON.parse((await get("/dial?host=10.244.1.2&port=8080&request=echo%3Fmsg%3Dhello&tries=2", 8080)).body),
+    ).toEqual({ responses: ["hello", "hello"] });
+    expect(JSON.parse((await get("/dial?host=10.244.1.2&port=1&request=x", 8080)).body).errors[0]).toContain(
+      "connection refused",
+    );
     expect(await get("/redirect?location=/echo", 8080)).toMatchObject({ status: 302, headers: { location: "/echo" } });
     expect((await get("/", 8080)).body).toMatch(/^NOW: 2026-01-02 03:04:05 \+0000 UTC m=\+0\.000000000$/);
     expect(error.text).toContain("log.go:245] GET /echo?msg=poststart&code=\n");
@@ -130,7 +155,12 @@ describe("agnhost: servers", () => {
     const connection = await containers.connect("10.244.1.2", 5000);
     const session: ClientHttp2Session = connect("http://web", { createConnection: () => connection });
     const check = async (): Promise<{ status: number | undefined; grpc: unknown }> => {
-      const stream = session.request({ ":method": "POST", ":path": "/grpc.health.v1.Health/Check", "content-type": "application/grpc", te: "trailers" });
+      const stream = session.request({
+        ":method": "POST",
+        ":path": "/grpc.health.v1.Health/Check",
+        "content-type": "application/grpc",
+        te: "trailers",
+      });
       let grpc: unknown;
       stream.on("trailers", (headers) => {
         grpc = headers["grpc-status"];
@@ -150,6 +180,9 @@ describe("agnhost: servers", () => {
       code: 1,
       error: expect.stringContaining('Error: unknown command "nonsense" for "app"\n'),
     });
-    expect(await execute(container, ["/agnhost", "mounttest", "--x"])).toMatchObject({ code: 1, error: "Error: unknown flag: --x\n" });
+    expect(await execute(container, ["/agnhost", "mounttest", "--x"])).toMatchObject({
+      code: 1,
+      error: "Error: unknown flag: --x\n",
+    });
   });
 });

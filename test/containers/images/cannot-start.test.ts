@@ -15,7 +15,12 @@ const written = (path: string, content: string): Mount => ({
 
 describe("servers that may not write", () => {
   const { containers } = cluster();
-  const natureOf = (image: string, uid: number | undefined, isRootReadOnly: boolean, open: readonly string[]): ProgramActivity =>
+  const natureOf = (
+    image: string,
+    uid: number | undefined,
+    isRootReadOnly: boolean,
+    open: readonly string[],
+  ): ProgramActivity =>
     containers.classifyCommand(image, undefined, undefined, { restriction: { uid, isRootReadOnly, open } });
   it.each<[ProgramActivity, string, number | undefined, boolean, string[]]>([
     ["acts", NGINX, 1000, false, []],
@@ -35,13 +40,31 @@ describe("servers that may not write", () => {
     ["acts", HTTPD, undefined, true, []],
     ["waits", HTTPD, undefined, true, ["/usr/local/apache2/logs"]],
     ["waits", "docker.io/library/redis:7", 1000, true, []],
-  ])("%s: %s as %s, read-only: %s, besides %j", (nature, image, uid, isRootReadOnly, open) => expect(natureOf(image, uid, isRootReadOnly, open)).toBe(nature));
+  ])("%s: %s as %s, read-only: %s, besides %j", (nature, image, uid, isRootReadOnly, open) =>
+    expect(natureOf(image, uid, isRootReadOnly, open)).toBe(nature),
+  );
 
   it.each<[string, Pick<ContainerConfig, "uid" | "isRootReadOnly">, string]>([
-    [NGINX, { uid: 1000 }, 'nginx: [warn] the "user" directive makes sense only if the master process runs with super-user privileges, ignored in'],
-    [UNPRIVILEGED, { isRootReadOnly: true }, 'nginx: [emerg] mkdir() "/tmp/client_temp" failed (30: Read-only file system)\n'],
-    [HTTPD, { uid: 1000 }, "(13)Permission denied: AH00100: httpd: could not log pid to file /usr/local/apache2/logs/httpd.pid\n"],
-    [HTTPD, { isRootReadOnly: true }, "(30)Read-only file system: AH00099: could not create /usr/local/apache2/logs/httpd.pid."],
+    [
+      NGINX,
+      { uid: 1000 },
+      'nginx: [warn] the "user" directive makes sense only if the master process runs with super-user privileges, ignored in',
+    ],
+    [
+      UNPRIVILEGED,
+      { isRootReadOnly: true },
+      'nginx: [emerg] mkdir() "/tmp/client_temp" failed (30: Read-only file system)\n',
+    ],
+    [
+      HTTPD,
+      { uid: 1000 },
+      "(13)Permission denied: AH00100: httpd: could not log pid to file /usr/local/apache2/logs/httpd.pid\n",
+    ],
+    [
+      HTTPD,
+      { isRootReadOnly: true },
+      "(30)Read-only file system: AH00099: could not create /usr/local/apache2/logs/httpd.pid.",
+    ],
   ])("%s %j ends with its own words", async (image, settings, text) => {
     const { container, error } = cluster().start({ image, ...settings });
     expect(await container.exited).toBe(1);
@@ -57,12 +80,24 @@ describe("servers that may not write", () => {
 
 describe("a port that another server of the pod has", () => {
   it.each([
-    ["docker.io/library/httpd:2.4", "(98)Address already in use: AH00072: make_sock: could not bind to address 0.0.0.0:80\nno listening sockets available"],
-    ["docker.io/library/httpd:2.4-alpine", "(98)Address in use: AH00072: make_sock: could not bind to address 0.0.0.0:80\n"],
+    [
+      "docker.io/library/httpd:2.4",
+      "(98)Address already in use: AH00072: make_sock: could not bind to address 0.0.0.0:80\nno listening sockets available",
+    ],
+    [
+      "docker.io/library/httpd:2.4-alpine",
+      "(98)Address in use: AH00072: make_sock: could not bind to address 0.0.0.0:80\n",
+    ],
     ["docker.io/library/postgres:17", 'could not bind IPv4 address "0.0.0.0": Address already in use\n'],
-    ["docker.io/library/mysql:8.4", "[ERROR] [MY-010262] [Server] Can't start server: Bind on TCP/IP port: Address already in use\n"],
+    [
+      "docker.io/library/mysql:8.4",
+      "[ERROR] [MY-010262] [Server] Can't start server: Bind on TCP/IP port: Address already in use\n",
+    ],
     ["docker.io/library/mysql:5.7", "[ERROR] Do you already have another mysqld server running on port: 3306 ?\n"],
-    ["docker.io/library/mariadb:11", "[ERROR] Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use\n"],
+    [
+      "docker.io/library/mariadb:11",
+      "[ERROR] Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use\n",
+    ],
   ])("%s ends", async (image, text) => {
     const { start } = cluster();
     const env = { POSTGRES_PASSWORD: "x", MYSQL_ROOT_PASSWORD: "x" };
@@ -83,7 +118,9 @@ describe("a port that another server of the pod has", () => {
       clock.advance(500);
     }
     expect(await second.container.exited).toBe(1);
-    const tries = second.error.text.match(/^nginx: \[emerg\] bind\(\) to (?:0\.0\.0\.0|\[::\]):80 failed \(98: Address already in use\)$/gm);
+    const tries = second.error.text.match(
+      /^nginx: \[emerg\] bind\(\) to (?:0\.0\.0\.0|\[::\]):80 failed \(98: Address already in use\)$/gm,
+    );
     expect(tries).toHaveLength(10);
     expect(second.error.text).toMatch(/\nnginx: \[emerg\] still could not bind\(\)\n$/);
   });
@@ -145,14 +182,27 @@ describe("nginx's configuration", () => {
   it.each([
     [`${EVENTS}http { serverr { } }`, 'unknown directive "serverr" in /etc/nginx/nginx.conf:2'],
     ["server { listen 80; }", '"server" directive is not allowed here in /etc/nginx/nginx.conf:1'],
-    [`${EVENTS}http {\n  server { location / { listen 80; } }\n}`, '"listen" directive is not allowed here in /etc/nginx/nginx.conf:3'],
-    [`${EVENTS}http { server { listen; } }`, 'invalid number of arguments in "listen" directive in /etc/nginx/nginx.conf:2'],
-    [`${EVENTS}http { gzip yes; }`, 'invalid value "yes" in "gzip" directive, it must be "on" or "off" in /etc/nginx/nginx.conf:2'],
+    [
+      `${EVENTS}http {\n  server { location / { listen 80; } }\n}`,
+      '"listen" directive is not allowed here in /etc/nginx/nginx.conf:3',
+    ],
+    [
+      `${EVENTS}http { server { listen; } }`,
+      'invalid number of arguments in "listen" directive in /etc/nginx/nginx.conf:2',
+    ],
+    [
+      `${EVENTS}http { gzip yes; }`,
+      'invalid value "yes" in "gzip" directive, it must be "on" or "off" in /etc/nginx/nginx.conf:2',
+    ],
     [`${EVENTS}http;`, 'directive "http" has no opening "{" in /etc/nginx/nginx.conf:2'],
     [`${EVENTS}http { sendfile on { } }`, 'directive "sendfile" is not terminated by ";" in /etc/nginx/nginx.conf:2'],
     ["http { server { listen 80; } }", 'no "events" section in configuration'],
   ])("%j: %s", async (text, message) => {
-    const { container, error } = cluster().start({ image: NGINX, command: ["nginx", "-t"], mounts: [written("/etc/nginx/nginx.conf", text)] });
+    const { container, error } = cluster().start({
+      image: NGINX,
+      command: ["nginx", "-t"],
+      mounts: [written("/etc/nginx/nginx.conf", text)],
+    });
     expect(await container.exited).toBe(1);
     expect(error.text).toContain(`nginx: [emerg] ${message}\n`);
   });

@@ -11,7 +11,14 @@ describe("databases", () => {
       "/var/run/postgresql:5432 - accepting connections\n",
       ["pg_isready", "-p", "1"],
     ],
-    ["postgres:17-alpine", { POSTGRES_PASSWORD: "x" }, "starting PostgreSQL 17.", ["psql", "-U", "postgres", "-tAc", "SELECT 1"], "1\n", ["psql", "-p", "1"]],
+    [
+      "postgres:17-alpine",
+      { POSTGRES_PASSWORD: "x" },
+      "starting PostgreSQL 17.",
+      ["psql", "-U", "postgres", "-tAc", "SELECT 1"],
+      "1\n",
+      ["psql", "-p", "1"],
+    ],
     [
       "mysql:8.4",
       { MYSQL_ROOT_PASSWORD: "x" },
@@ -54,9 +61,21 @@ describe("databases", () => {
     expect(await container.exited).toBe(0);
   });
   it.each([
-    ["postgres:16", { POSTGRES_PASSWORD: "x", POSTGRES_DB: "shop" }, ["CREATE DATABASE", "PostgreSQL init process complete; ready for start up."]],
-    ["mysql:8.4", { MYSQL_ROOT_PASSWORD: "x", MYSQL_DATABASE: "shop" }, ["Creating database shop", "MySQL init process done. Ready for start up."]],
-    ["mariadb:11", { MARIADB_ROOT_PASSWORD: "x" }, ["Temporary server stopped", "MariaDB init process done. Ready for start up."]],
+    [
+      "postgres:16",
+      { POSTGRES_PASSWORD: "x", POSTGRES_DB: "shop" },
+      ["CREATE DATABASE", "PostgreSQL init process complete; ready for start up."],
+    ],
+    [
+      "mysql:8.4",
+      { MYSQL_ROOT_PASSWORD: "x", MYSQL_DATABASE: "shop" },
+      ["Creating database shop", "MySQL init process done. Ready for start up."],
+    ],
+    [
+      "mariadb:11",
+      { MARIADB_ROOT_PASSWORD: "x" },
+      ["Temporary server stopped", "MariaDB init process done. Ready for start up."],
+    ],
   ])("%s is ready twice: first for the entry point, which makes the database", async (image, env, lines) => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/${image}`, env });
     await container.rest();
@@ -66,7 +85,12 @@ describe("databases", () => {
   it.each([
     ["mongo:7", "echo 'db.runCommand(\"ping\").ok' | mongosh localhost:27017/test --quiet", 0, "1\n"],
     ["mongo:7", "mongosh --eval 'db.hello().isWritablePrimary || db.hello().secondary' | grep -q true", 0, ""],
-    ["mongo:7", "mongosh --quiet --eval 'rs.status().ok'", 1, "MongoServerError[NoReplicationEnabled]: not running with --replSet\n"],
+    [
+      "mongo:7",
+      "mongosh --quiet --eval 'rs.status().ok'",
+      1,
+      "MongoServerError[NoReplicationEnabled]: not running with --replSet\n",
+    ],
     ["mongo:4.4", "mongo --quiet --eval 'db.stats().ok'", 0, "1\n"],
     ["mongo:4.4", "mongosh", 127, "sh: 1: mongosh: not found\n"],
     [
@@ -103,7 +127,10 @@ describe("databases", () => {
     };
     const open = ["9.3", "9.4.25", "9.5.20-alpine", "9.6.16", "10.11", "11.6", "12.1"];
     const closed = ["9.4", "9.5.21-alpine", "9.6", "9.6.17", "10", "10.12", "11.7", "12", "12.2", "12-alpine"];
-    expect(await Promise.all([...open, ...closed].map(starts))).toEqual([...open.map(() => true), ...closed.map(() => false)]);
+    expect(await Promise.all([...open, ...closed].map(starts))).toEqual([
+      ...open.map(() => true),
+      ...closed.map(() => false),
+    ]);
   });
   it.each([
     ["postgres:16", "Error: Database is uninitialized and superuser password is not specified.\n"],

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { cluster, execute } from "../containers.js";
 
-const TABLE = ["+-------------+", "| @@server_id |", "+-------------+", "|         102 |", "+-------------+", ""].join("\n");
+const TABLE = ["+-------------+", "| @@server_id |", "+-------------+", "|         102 |", "+-------------+", ""].join(
+  "\n",
+);
 
 describe("which MySQL server answers", () => {
   it.each([
@@ -13,9 +15,16 @@ describe("which MySQL server answers", () => {
     ["SELECT 1, message", [], 1, ""],
   ])("%s %j", async (statement, flags, code, out) => {
     const command = ["sh", "-c", "echo server-id=102 > /etc/mysql/conf.d/id.cnf; exec docker-entrypoint.sh mysqld"];
-    const { container } = cluster().start({ image: "docker.io/library/mysql:5.7", command, env: { MYSQL_ALLOW_EMPTY_PASSWORD: "1" } });
+    const { container } = cluster().start({
+      image: "docker.io/library/mysql:5.7",
+      command,
+      env: { MYSQL_ALLOW_EMPTY_PASSWORD: "1" },
+    });
     await container.rest();
-    expect(await execute(container, ["mysql", "-h", "127.0.0.1", ...flags, "-e", statement])).toMatchObject({ code, out });
+    expect(await execute(container, ["mysql", "-h", "127.0.0.1", ...flags, "-e", statement])).toMatchObject({
+      code,
+      out,
+    });
   });
 
   it("a server that says nothing is one that answers", async () => {

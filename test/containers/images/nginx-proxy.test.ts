@@ -13,7 +13,11 @@ async function pair(config: string, more = "") {
   const all = cluster();
   const start = (address: string, text: string) => {
     const source = { kind: "files", files: () => [{ path: "a.conf", content: text, mode: 0o644 }] } as const;
-    return all.start({ image: "docker.io/library/nginx:1.27", address, mounts: [{ path: "/etc/nginx/conf.d", source }] });
+    return all.start({
+      image: "docker.io/library/nginx:1.27",
+      address,
+      mounts: [{ path: "/etc/nginx/conf.d", source }],
+    });
   };
   const back = start("10.244.1.3", BACKEND);
   await back.container.rest();
@@ -30,7 +34,12 @@ describe("nginx passes requests on", () => {
       "/echo/a%20b?c=1",
       "GET /echo/a%20b?c=1 HTTP/1.0|10.244.1.3:8080|close||",
     ],
-    ["with another path", "location /api/ { proxy_pass http://10.244.1.3:8080/echo/; }", "/api/a?c=1", "GET /echo/a?c=1 HTTP/1.0|10.244.1.3:8080|close||"],
+    [
+      "with another path",
+      "location /api/ { proxy_pass http://10.244.1.3:8080/echo/; }",
+      "/api/a?c=1",
+      "GET /echo/a?c=1 HTTP/1.0|10.244.1.3:8080|close||",
+    ],
     [
       "with other headers",
       'proxy_set_header Host $host; location / { proxy_http_version 1.1; proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Own ""; proxy_pass http://10.244.1.3:8080; }',
@@ -38,7 +47,12 @@ describe("nginx passes requests on", () => {
       "GET /echo HTTP/1.1|10.244.1.3:8080|close|127.0.0.1|",
     ],
     ["to a name of its own", "location / { proxy_pass http://shop; }", "/echo", "GET /echo HTTP/1.0|shop|close||mine"],
-    ["to a variable", "set $there 10.244.1.3; location / { proxy_pass http://$there:8080; }", "/echo", "GET /echo HTTP/1.0|10.244.1.3:8080|close||mine"],
+    [
+      "to a variable",
+      "set $there 10.244.1.3; location / { proxy_pass http://$there:8080; }",
+      "/echo",
+      "GET /echo HTTP/1.0|10.244.1.3:8080|close||mine",
+    ],
   ])("%s", async (_, config, path, text) => {
     const { get } = await pair(config, "upstream shop { server 10.244.1.9:8080 down; server 10.244.1.3:8080; }");
     const headers: Record<string, string> = text.endsWith("mine") ? { "X-Own": "mine" } : {};
@@ -60,7 +74,11 @@ describe("nginx passes requests on", () => {
   });
 
   it.each([
-    ["location / { proxy_pass http://nobody:80; }", "", 'host not found in upstream "nobody" in /etc/nginx/conf.d/a.conf:1'],
+    [
+      "location / { proxy_pass http://nobody:80; }",
+      "",
+      'host not found in upstream "nobody" in /etc/nginx/conf.d/a.conf:1',
+    ],
     ["", "upstream shop { server nobody:80; }", 'host not found in upstream "nobody:80" in /etc/nginx/conf.d/a.conf:1'],
     ["location / { proxy_pass nobody; }", "", "invalid URL prefix in /etc/nginx/conf.d/a.conf:1"],
   ])("does not begin where nobody is: %s %s", async (config, more, text) => {

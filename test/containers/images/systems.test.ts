@@ -8,7 +8,10 @@ describe("systems", () => {
     ["ubuntu:22.04", "Ubuntu 22.04.5 LTS"],
     ["ubuntu", "Ubuntu 24.04.3 LTS"],
   ])("%s says what it is", async (image, title) => {
-    const { container, out } = cluster().start({ image: `docker.io/library/${image}`, command: ["cat", "/etc/os-release"] });
+    const { container, out } = cluster().start({
+      image: `docker.io/library/${image}`,
+      command: ["cat", "/etc/os-release"],
+    });
     expect(await container.exited).toBe(0);
     expect(out.text).toContain(`PRETTY_NAME="${title}"\n`);
   });
@@ -35,7 +38,10 @@ describe("systems", () => {
     ["debian", "bash", "a\\nb\nc\n"],
     ["alpine", "sh", "a\\nb\nc\n"],
   ])("%s: echo of %s", async (image, shell, text) => {
-    const { container, out } = cluster().start({ image: `docker.io/library/${image}`, command: [shell, "-c", "echo 'a\\nb'; echo -e c"] });
+    const { container, out } = cluster().start({
+      image: `docker.io/library/${image}`,
+      command: [shell, "-c", "echo 'a\\nb'; echo -e c"],
+    });
     expect(await container.exited).toBe(0);
     expect(out.text).toBe(text);
   });
@@ -45,7 +51,10 @@ describe("systems", () => {
     ["alpine", "apk add curl", 0],
     ["busybox", "apk add curl", 127],
   ])("%s: %s", async (image, command, code) => {
-    const { container, error } = cluster().start({ image: `docker.io/library/${image}`, command: ["sh", "-c", `${command}`] });
+    const { container, error } = cluster().start({
+      image: `docker.io/library/${image}`,
+      command: ["sh", "-c", `${command}`],
+    });
     expect(await container.exited).toBe(code);
     expect(error.text).toContain(code === 0 ? `mockube simulates this command: ${command}\n` : "not found");
   });
@@ -74,15 +83,27 @@ describe("systems", () => {
       "adduser comm crond flock httpd install nslookup ps split telnet unzip vi wget",
       "bash column curl dig file getent join jq nano sha384sum useradd vim",
     ],
-    ["alpine", "adduser crond crontab flock getent nslookup ps vi wget", "bash curl dig httpd join jq nano telnet useradd vim"],
-    ["debian", "awk b2sum bash comm flock getent join run-parts sha384sum split su useradd", "busybox crond curl httpd jq nano nslookup ping ps vi vim wget"],
+    [
+      "alpine",
+      "adduser crond crontab flock getent nslookup ps vi wget",
+      "bash curl dig httpd join jq nano telnet useradd vim",
+    ],
+    [
+      "debian",
+      "awk b2sum bash comm flock getent join run-parts sha384sum split su useradd",
+      "busybox crond curl httpd jq nano nslookup ping ps vi vim wget",
+    ],
     ["ubuntu", "bash join ps", "curl ping"],
     ["nginx", "curl", "ps wget"],
     ["python:3.13", "curl ps wget", "dig"],
     ["python:3.13-slim", "bash", "curl ps wget"],
   ])("%s has %s, and not %s", async (image, present, missing) => {
     const { container } = cluster().start({ image: `docker.io/library/${image}`, command: ["sleep", "1000"] });
-    const { out } = await execute(container, ["sh", "-c", `for name in ${present} ${missing}; do command -v $name > /dev/null && echo $name; done`]);
+    const { out } = await execute(container, [
+      "sh",
+      "-c",
+      `for name in ${present} ${missing}; do command -v $name > /dev/null && echo $name; done`,
+    ]);
     expect(out.trim().split("\n")).toEqual(present.split(" "));
   });
   it.each([
@@ -94,11 +115,17 @@ describe("systems", () => {
     ["alpine", "apk add busybox-extras", "httpd"],
   ])("%s: %s brings %s", async (image, line, command) => {
     const { container } = cluster().start({ image: `docker.io/library/${image}`, command: ["sleep", "1000"] });
-    expect((await execute(container, ["sh", "-c", `command -v ${command}; ${line} && command -v ${command}`])).out).toBe(`/usr/bin/${command}\n`);
+    expect(
+      (await execute(container, ["sh", "-c", `command -v ${command}; ${line} && command -v ${command}`])).out,
+    ).toBe(`/usr/bin/${command}\n`);
   });
   it.each<[string, string[], string]>([
     // the Job that Kubernetes' documentation begins with
-    ["perl:5.34.0", ["perl", "-Mbignum=bpi", "-wle", "print bpi(60)"], "3.14159265358979323846264338327950288419716939937510582097494\n"],
+    [
+      "perl:5.34.0",
+      ["perl", "-Mbignum=bpi", "-wle", "print bpi(60)"],
+      "3.14159265358979323846264338327950288419716939937510582097494\n",
+    ],
     ["perl", ["perl", "-e", 'print "hello\\n"'], "hello\n"],
     ["perl", ["perl", "-e", "print 42;"], "42"],
     ["python:3.13", ["python", "-c", "print('hello')"], "hello\n"],
@@ -125,10 +152,19 @@ describe("systems", () => {
     expect((await execute(container, ["ls", "-l", "/dev/null"])).out).toMatch(line);
   });
   it.each([
-    ["debian", "apt-get install -y curl", 100, "E: Could not open lock file /var/lib/dpkg/lock-frontend - open (13: Permission denied)\n"],
+    [
+      "debian",
+      "apt-get install -y curl",
+      100,
+      "E: Could not open lock file /var/lib/dpkg/lock-frontend - open (13: Permission denied)\n",
+    ],
     ["alpine", "apk add curl", 99, "ERROR: Unable to lock database: Permission denied\n"],
   ])("%s: only root installs", async (image, line, code, text) => {
-    const { container, error } = cluster().start({ image: `docker.io/library/${image}`, command: line.split(" "), uid: 1000 });
+    const { container, error } = cluster().start({
+      image: `docker.io/library/${image}`,
+      command: line.split(" "),
+      uid: 1000,
+    });
     expect(await container.exited).toBe(code);
     expect(error.text).toContain(text);
   });
@@ -144,7 +180,11 @@ describe("systems", () => {
   ])("%s tells its version, and runs nothing", async (image, command, text) => {
     const { container, out } = cluster().start({ image: `docker.io/library/${image}`, command: [command[0], "app"] });
     expect(await execute(container, command)).toEqual({ code: 0, out: text, error: "" });
-    expect(await execute(container, [command[0], "app"])).toEqual({ code: 0, out: "", error: `mockube simulates this command: ${command[0]} app\n` });
+    expect(await execute(container, [command[0], "app"])).toEqual({
+      code: 0,
+      out: "",
+      error: `mockube simulates this command: ${command[0]} app\n`,
+    });
     expect(out.text).toBe(`mockube simulates this container: ${command[0]} app\n`);
   });
 });

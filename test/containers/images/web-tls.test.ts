@@ -29,16 +29,22 @@ const curl = async ({ container }: ReturnType<typeof nginx>, ...words: readonly 
 
 describe("nginx with TLS", () => {
   it("serves its folder, and says 400 to those who ask without", async () => {
-    const all = nginx(`server { listen 443 ssl; ${IDENTITY} location / { root /usr/share/nginx/html; } location = /scheme { return 200 "$scheme $https"; } }`);
+    const all = nginx(
+      `server { listen 443 ssl; ${IDENTITY} location / { root /usr/share/nginx/html; } location = /scheme { return 200 "$scheme $https"; } }`,
+    );
     expect(await curl(all, "-k", "https://localhost")).toContain("<h1>Welcome to nginx!</h1>");
     expect(await curl(all, "-k", "https://localhost/scheme")).toBe("https on");
     expect(await curl(all, "--cacert", "/tls/tls.crt", "https://localhost/scheme")).toBe("https on");
     const { status, body } = await all.get("/", 443);
-    expect([status, body]).toEqual([400, expect.stringContaining("<center>The plain HTTP request was sent to HTTPS port</center>")]);
+    expect([status, body]).toEqual([
+      400,
+      expect.stringContaining("<center>The plain HTTP request was sent to HTTPS port</center>"),
+    ]);
     expect(all.out.text).toMatch(/"GET \/ HTTP\/1\.1" 400 \d+ "-" "-" "-"\n$/);
   });
   it("shows each name its own certificate", async () => {
-    const second = "server { listen 443 ssl; server_name localhost; ssl_certificate /tls/2.crt; ssl_certificate_key /tls/2.key; return 200 two; }";
+    const second =
+      "server { listen 443 ssl; server_name localhost; ssl_certificate /tls/2.crt; ssl_certificate_key /tls/2.key; return 200 two; }";
     const tls = { ...TLS, "2.crt": String(OTHER.cert), "2.key": String(OTHER.key) };
     const all = nginx(`server { listen 443 ssl; ${IDENTITY} return 200 one; } ${second}`, tls);
     expect(await curl(all, "--cacert", "/tls/2.crt", "https://localhost")).toBe("two");
@@ -100,7 +106,9 @@ describe("httpd with TLS", () => {
     const beside = more({ image: "docker.io/nicolaka/netshoot:v0.13", command: ["sleep", "infinity"] });
     expect((await execute(beside.container, ["curl", "-sk", "https://localhost"])).out).toContain("It works!");
     expect((await get("/")).status).toBe(200);
-    expect((await get("/", 443)).body).toContain("Reason: You're speaking plain HTTP to an SSL-enabled server port.<br />\n");
+    expect((await get("/", 443)).body).toContain(
+      "Reason: You're speaking plain HTTP to an SSL-enabled server port.<br />\n",
+    );
   });
   it("ends where it has no certificate", async () => {
     const { container, error } = start({ ...TLS, "tls.crt": "" });

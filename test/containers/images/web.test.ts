@@ -1,20 +1,32 @@
 import { describe, expect, it } from "vitest";
 import { cluster } from "../containers.js";
 
-const page = (text: string) => ({ kind: "files", files: () => [{ path: "index.html", content: text, mode: 0o644 }] }) as const;
+const page = (text: string) =>
+  ({ kind: "files", files: () => [{ path: "index.html", content: text, mode: 0o644 }] }) as const;
 
 describe("nginx", () => {
   it("starts as Docker's image does, and serves its folder", async () => {
     const { start, get } = cluster();
     const { container, out, error } = start({ image: "docker.io/library/nginx:1.27" });
     await container.rest();
-    expect(out.text).toMatch(/^\/docker-entrypoint.sh: \/docker-entrypoint.d\/ is not empty, will attempt to perform configuration\n/);
+    expect(out.text).toMatch(
+      /^\/docker-entrypoint.sh: \/docker-entrypoint.d\/ is not empty, will attempt to perform configuration\n/,
+    );
     expect(error.text).toContain("[notice] 1#1: nginx/1.27.5\n");
     const { status, headers, body } = await get("/");
-    expect([status, headers.server, headers["content-type"], headers["content-length"]]).toEqual([200, "nginx/1.27.5", "text/html", "615"]);
+    expect([status, headers.server, headers["content-type"], headers["content-length"]]).toEqual([
+      200,
+      "nginx/1.27.5",
+      "text/html",
+      "615",
+    ]);
     expect(body).toContain("<h1>Welcome to nginx!</h1>");
-    expect(out.text).toMatch(/\n127\.0\.0\.1 - - \[02\/Jan\/2026:03:04:05 \+0000\] "GET \/ HTTP\/1\.1" 200 615 "-" "-" "-"\n$/);
-    expect((await get("/missing")).body).toContain("<center><h1>404 Not Found</h1></center>\r\n<hr><center>nginx/1.27.5</center>");
+    expect(out.text).toMatch(
+      /\n127\.0\.0\.1 - - \[02\/Jan\/2026:03:04:05 \+0000\] "GET \/ HTTP\/1\.1" 200 615 "-" "-" "-"\n$/,
+    );
+    expect((await get("/missing")).body).toContain(
+      "<center><h1>404 Not Found</h1></center>\r\n<hr><center>nginx/1.27.5</center>",
+    );
     expect(error.text).toContain('open() "/usr/share/nginx/html/missing" failed (2: No such file or directory)');
   });
   it.each([
@@ -24,11 +36,16 @@ describe("nginx", () => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/nginx:${tag}` });
     await container.rest();
     expect(error.text).toContain(`[notice] 1#1: ${line}\n`);
-    expect(out.text.includes("/docker-entrypoint.sh: Sourcing /docker-entrypoint.d/15-local-resolvers.envsh\n")).toBe(hasResolvers);
+    expect(out.text.includes("/docker-entrypoint.sh: Sourcing /docker-entrypoint.d/15-local-resolvers.envsh\n")).toBe(
+      hasResolvers,
+    );
   });
   it("shows what is written into its folder", async () => {
     const { start, get } = cluster();
-    const { container } = start({ image: "registry.k8s.io/nginx-slim:0.27", mounts: [{ path: "/usr/share/nginx/html", source: page("mine") }] });
+    const { container } = start({
+      image: "registry.k8s.io/nginx-slim:0.27",
+      mounts: [{ path: "/usr/share/nginx/html", source: page("mine") }],
+    });
     await container.rest();
     expect((await get("/index.html")).body).toBe("mine");
   });
@@ -36,7 +53,14 @@ describe("nginx", () => {
     [{ uid: 1000 }, 'mkdir() "/var/cache/nginx/client_temp" failed (13: Permission denied)'],
     [{ isRootReadOnly: true }, 'mkdir() "/var/cache/nginx/client_temp" failed (30: Read-only file system)'],
     [
-      { mounts: [{ path: "/etc/nginx/conf.d", source: { kind: "files", files: () => [{ path: "a.conf", content: "server {\n", mode: 0o644 }] } as const }] },
+      {
+        mounts: [
+          {
+            path: "/etc/nginx/conf.d",
+            source: { kind: "files", files: () => [{ path: "a.conf", content: "server {\n", mode: 0o644 }] } as const,
+          },
+        ],
+      },
       'unexpected end of file, expecting "}" in /etc/nginx/conf.d/a.conf:2',
     ],
   ])("ends where it cannot run: %j", async (config, text) => {
@@ -59,9 +83,24 @@ describe("other servers", () => {
     ["docker.io/hashicorp/http-echo:1.0", ["-text=hello", "-listen=:8080"], 8080, "hello\n"],
     ["registry.k8s.io/serve_hostname:latest", [], 9376, "web-0\n"],
     ["docker.io/traefik/whoami:v1.10", [], 80, "Hostname: web-0\nIP: 127.0.0.1\n"],
-    ["registry.k8s.io/echoserver:1.10", [], 8080, "\n\nHostname: web-0\n\nPod Information:\n\t-no pod information available-\n"],
-    ["gcr.io/google-samples/kubernetes-bootcamp:v1", [], 8080, "Hello Kubernetes bootcamp! | Running on: web-0 | v=1\n"],
-    ["us-docker.pkg.dev/google-samples/containers/gke/hello-app:2.0", [], 8080, "Hello, world!\nVersion: 2.0.0\nHostname: web-0\n"],
+    [
+      "registry.k8s.io/echoserver:1.10",
+      [],
+      8080,
+      "\n\nHostname: web-0\n\nPod Information:\n\t-no pod information available-\n",
+    ],
+    [
+      "gcr.io/google-samples/kubernetes-bootcamp:v1",
+      [],
+      8080,
+      "Hello Kubernetes bootcamp! | Running on: web-0 | v=1\n",
+    ],
+    [
+      "us-docker.pkg.dev/google-samples/containers/gke/hello-app:2.0",
+      [],
+      8080,
+      "Hello, world!\nVersion: 2.0.0\nHostname: web-0\n",
+    ],
   ])("%s answers", async (image, args, port, text) => {
     const { start, get } = cluster();
     const { container } = start({ image, args });

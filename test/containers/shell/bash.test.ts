@@ -16,7 +16,8 @@ describe("what bash has and mockube lacks", () => {
 
 describe("/dev/tcp in bash", () => {
   it("is a connection", async () => {
-    const script = "nc -l -p 81 -e sh -c 'read x; echo got $x' & for i in 1 2; do :; done; exec 3<>/dev/tcp/127.0.0.1/81; echo hi >&3; cat <&3";
+    const script =
+      "nc -l -p 81 -e sh -c 'read x; echo got $x' & for i in 1 2; do :; done; exec 3<>/dev/tcp/127.0.0.1/81; echo hi >&3; cat <&3";
     expect(await boot().run(["bash", "-c", script])).toMatchObject({ code: 0, out: "got hi\n" });
   });
   it("says why there is none", async () => {
@@ -39,7 +40,9 @@ describe("/dev/tcp in bash", () => {
 
 describe("functions", () => {
   it("go to other shells with export -f", async () => {
-    expect(await boot().run(["bash", "-c", 'f() {\n  echo "f $1"\n}; export -f f; timeout 5 bash -c "f x"; declare -F f'])).toEqual({
+    expect(
+      await boot().run(["bash", "-c", 'f() {\n  echo "f $1"\n}; export -f f; timeout 5 bash -c "f x"; declare -F f']),
+    ).toEqual({
       code: 0,
       out: "f x\nf\n",
       error: "",

@@ -5,8 +5,8 @@ import { COMMANDS } from "../../../containers/shell/commands.js";
 import { boot, collector, given } from "../boot.js";
 
 /**
- * What dash, busybox's shell and bash do with the same scripts. Lines of a script begin with `$` and `>`, then comes for each shell the exit code, the output (`|`) and the
- * errors (`!`); `-` behind the mark: the line has no end.
+ * What dash, busybox's shell and bash do with the same scripts. Lines of a script begin with `$` and `>`, then comes
+ * for each shell the exit code, the output (`|`) and the errors (`!`); `-` behind the mark: the line has no end.
  */
 interface Case {
   readonly shell: string;
@@ -31,12 +31,18 @@ const cases = ["real.txt", "bashonly.txt"]
     return results.flatMap((result) => {
       const [first, ...lines] = result.split("\n");
       const [shells, code] = first.split(": ");
-      return shells.split(" ").map((shell) => ({ shell, script, code: Number(code), out: textOf(lines, "|"), error: textOf(lines, "!") }));
+      return shells
+        .split(" ")
+        .map((shell) => ({ shell, script, code: Number(code), out: textOf(lines, "|"), error: textOf(lines, "!") }));
     });
   });
 
 const ENV = { PATH: "/usr/local/bin:/usr/bin:/bin", HOME: "/srv", LC_ALL: "C.UTF-8" };
-const layer = folder({ usr: folder({ bin: link("/bin") }), srv: folder({}), etc: folder({ passwd: file("root:x:0:0:root:/root:/bin/sh\n") }) });
+const layer = folder({
+  usr: folder({ bin: link("/bin") }),
+  srv: folder({}),
+  etc: folder({ passwd: file("root:x:0:0:root:/root:/bin/sh\n") }),
+});
 
 describe("a shell does what the real one does", () => {
   it.each(cases)("$shell: $script", async ({ shell, script, code, out, error }) => {

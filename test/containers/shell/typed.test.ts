@@ -4,11 +4,23 @@ import { typed } from "./typing.js";
 describe("a shell on a terminal", () => {
   const [UP, END, STOP] = ["\x1b[A", "\x04", "\x03"];
   it.each([
-    ["dash", ["nosuch\r", "x=1\r", "nosuch\r"], "# nosuch\ndash: 1: nosuch: not found\n# x=1\n# nosuch\ndash: 3: nosuch: not found\n# "],
+    [
+      "dash",
+      ["nosuch\r", "x=1\r", "nosuch\r"],
+      "# nosuch\ndash: 1: nosuch: not found\n# x=1\n# nosuch\ndash: 3: nosuch: not found\n# ",
+    ],
     ["ash", ["nosuch\r", "cd /\r"], "/tmp # nosuch\nash: nosuch: not found\n/tmp # cd /\n/ # "],
-    ["bash", ["echo )\r", "cd /\r"], "root@web-0:/tmp# echo )\nbash: syntax error near unexpected token `)'\nroot@web-0:/tmp# cd /\nroot@web-0:/# "],
+    [
+      "bash",
+      ["echo )\r", "cd /\r"],
+      "root@web-0:/tmp# echo )\nbash: syntax error near unexpected token `)'\nroot@web-0:/tmp# cd /\nroot@web-0:/# ",
+    ],
     ["ash", ["sleep 9\r", STOP, "echo $?\r"], "/tmp # sleep 9\n^C\n/tmp # echo $?\n130\n/tmp # "],
-    ["ash", ["while :; do :; done\r", STOP, "echo $?\r"], "/tmp # while :; do :; done\n^C\n/tmp # echo $?\n130\n/tmp # "],
+    [
+      "ash",
+      ["while :; do :; done\r", STOP, "echo $?\r"],
+      "/tmp # while :; do :; done\n^C\n/tmp # echo $?\n130\n/tmp # ",
+    ],
     ["ash", ["if true\r", "then echo x; fi\r"], "/tmp # if true\n> then echo x; fi\nx\n/tmp # "],
     ["ash", ["echo a\r", `${UP}\r`], "/tmp # echo a\na\n/tmp # \r/tmp # echo a\x1b[J\na\n/tmp # "],
     [
@@ -16,7 +28,11 @@ describe("a shell on a terminal", () => {
       ["sleep 9 &\r", "jobs\r", "kill %1\r", "\r"],
       "# sleep 9 &\n# jobs\n[1] + Running                    sleep 9\n# kill %1\n[1] + Terminated                 sleep 9\n# \n# ",
     ],
-    ["bash", ["sleep 0.1 &\r", "\r"], "root@web-0:/tmp# sleep 0.1 &\n[1] 3\nroot@web-0:/tmp# \n[1]+  Done                    sleep 0.1\nroot@web-0:/tmp# "],
+    [
+      "bash",
+      ["sleep 0.1 &\r", "\r"],
+      "root@web-0:/tmp# sleep 0.1 &\n[1] 3\nroot@web-0:/tmp# \n[1]+  Done                    sleep 0.1\nroot@web-0:/tmp# ",
+    ],
   ])("%s: %j", async (shell, texts, expected) => {
     const { shown, status } = await typed([shell], texts);
     expect([shown, status]).toEqual([expected, undefined]);

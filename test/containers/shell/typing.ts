@@ -2,7 +2,7 @@
 import type { WindowSize } from "../../../containers/container.js";
 import type { Kernel } from "../../../containers/kernel/kernel.js";
 import { createTerminal } from "../../../containers/kernel/terminal.js";
-import { boot, type BootOptions } from "../boot.js";
+import { type BootOptions, boot } from "../boot.js";
 import { Screen } from "../screen.js";
 
 interface TypingOptions extends BootOptions {
@@ -10,10 +10,15 @@ interface TypingOptions extends BootOptions {
 }
 
 /** Lets the shell do what it was told, as far as that ever ends. */
-const settled = (kernel: Kernel, text = ""): Promise<unknown> => (text.startsWith("while :") ? new Promise((resolve) => setImmediate(resolve)) : kernel.rest());
+const settled = (kernel: Kernel, text = ""): Promise<unknown> =>
+  text.startsWith("while :") ? new Promise((resolve) => setImmediate(resolve)) : kernel.rest();
 
 /** What a terminal shows when a user types these texts into a program, each after it has come to rest. */
-export async function typed(command: readonly string[], texts: readonly (string | WindowSize)[], options: TypingOptions = {}) {
+export async function typed(
+  command: readonly string[],
+  texts: readonly (string | WindowSize)[],
+  options: TypingOptions = {},
+) {
   const { size = { columns: 80, rows: 24 }, env = {}, ...more } = options;
   const { clock, files, kernel } = boot(more);
   const screen = new Screen(size.columns, size.rows);
@@ -40,7 +45,11 @@ export async function typed(command: readonly string[], texts: readonly (string 
     size,
     signal: (group, name) => void kernel.signal(-group, name),
   });
-  const start = { env: new Map(Object.entries({ PATH: "/bin", ...env })), files, descriptors: new Map([descriptor, descriptor, descriptor].entries()) };
+  const start = {
+    env: new Map(Object.entries({ PATH: "/bin", ...env })),
+    files,
+    descriptors: new Map([descriptor, descriptor, descriptor].entries()),
+  };
   const first = kernel.start(
     {
       args: ["init"],

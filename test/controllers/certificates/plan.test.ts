@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { isOverdue, planApproval, planSigning } from "../../../controllers/certificates/plan.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { isOverdue, planApproval, planSigning } from "../../../controllers/certificates/plan.js";
 import { CERTIFICATE, EC, NODE, pem, SERVING } from "../../api/kinds/certificates/samples.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
@@ -45,9 +45,24 @@ describe("certificate requests: signing", () => {
     ["failed", {}, { conditions: [approved, { type: "Failed", status: "True" }] }, undefined],
     ["issued", {}, { conditions: [approved], certificate: "x" }, undefined],
     ["of somebody else's signer", { signerName: "example.com/x" }, { conditions: [approved] }, undefined],
-    ["to serve", { usages: ["client auth", "server auth"] }, { conditions: [approved] }, { fault: "invalid usage for client certificate: server auth" }],
-    ["for nothing", { usages: ["digital signature"] }, { conditions: [approved] }, { fault: "missing required usage for client certificate: client auth" }],
-    ["not of nodes", { signerName: KUBELET, usages: AS_NODE }, { conditions: [approved] }, { fault: "subject organization is not system:nodes" }],
+    [
+      "to serve",
+      { usages: ["client auth", "server auth"] },
+      { conditions: [approved] },
+      { fault: "invalid usage for client certificate: server auth" },
+    ],
+    [
+      "for nothing",
+      { usages: ["digital signature"] },
+      { conditions: [approved] },
+      { fault: "missing required usage for client certificate: client auth" },
+    ],
+    [
+      "not of nodes",
+      { signerName: KUBELET, usages: AS_NODE },
+      { conditions: [approved] },
+      { fault: "subject organization is not system:nodes" },
+    ],
     [
       "a node as a client, with names",
       { signerName: KUBELET, request: pem(SERVING), usages: AS_NODE },
@@ -96,7 +111,12 @@ describe("certificate requests: cleaning", () => {
 
   it("with a certificate whose time is over", () => {
     const far = Date.parse("2100-01-01T00:00:00Z");
-    const status = { conditions: [{ type: "Approved", status: "True", lastUpdateTime: new Date(far).toISOString() }], certificate: issued };
-    expect([isOverdue(request({}, status), far), isOverdue(request({}, { ...status, certificate: "x" }), far)]).toEqual([true, false]);
+    const status = {
+      conditions: [{ type: "Approved", status: "True", lastUpdateTime: new Date(far).toISOString() }],
+      certificate: issued,
+    };
+    expect([isOverdue(request({}, status), far), isOverdue(request({}, { ...status, certificate: "x" }), far)]).toEqual(
+      [true, false],
+    );
   });
 });

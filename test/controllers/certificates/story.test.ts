@@ -22,10 +22,20 @@ describe("certificate requests: story", () => {
     );
   };
   const ask = (name: string, spec: object, changes = {}) =>
-    w.create(`${CSR}/${name}`, { spec: { request: pem(EC), signerName: "kubernetes.io/kube-apiserver-client", usages: ["client auth"], ...spec } }, changes);
+    w.create(
+      `${CSR}/${name}`,
+      {
+        spec: { request: pem(EC), signerName: "kubernetes.io/kube-apiserver-client", usages: ["client auth"], ...spec },
+      },
+      changes,
+    );
   const approve = (name: string) =>
-    w.put(`${CSR}/${name}/approval`, { ...w.get(`${CSR}/${name}`), status: { conditions: [{ type: "Approved", status: "True" }] } });
-  const types = (name: string): string[] => (w.get(`${CSR}/${name}`).status.conditions ?? []).map((c: { type: string }) => c.type);
+    w.put(`${CSR}/${name}/approval`, {
+      ...w.get(`${CSR}/${name}`),
+      status: { conditions: [{ type: "Approved", status: "True" }] },
+    });
+  const types = (name: string): string[] =>
+    (w.get(`${CSR}/${name}`).status.conditions ?? []).map((c: { type: string }) => c.type);
 
   it("what is approved is signed, once", async () => {
     await start();
@@ -56,7 +66,11 @@ describe("certificate requests: story", () => {
     await start();
     const rules = [{ apiGroups: ["certificates.k8s.io"], resources: [`${CSR}/nodeclient`], verbs: ["create"] }];
     await w.create("clusterroles/nodes", { rules });
-    const spec = { request: pem(NODE), signerName: "kubernetes.io/kube-apiserver-client-kubelet", usages: ["digital signature", "client auth"] };
+    const spec = {
+      request: pem(NODE),
+      signerName: "kubernetes.io/kube-apiserver-client-kubelet",
+      usages: ["digital signature", "client auth"],
+    };
     const user = { name: "kubelet-bootstrap", groups: ["system:bootstrappers"] };
     await ask("before", spec, { user });
     await w.settle();
@@ -69,7 +83,11 @@ describe("certificate requests: story", () => {
     await w.settle();
     const { status } = w.get(`${CSR}/after`);
     expect(status.conditions).toMatchObject([
-      { type: "Approved", reason: "AutoApproved", message: "Auto approving kubelet client certificate after SubjectAccessReview." },
+      {
+        type: "Approved",
+        reason: "AutoApproved",
+        message: "Auto approving kubelet client certificate after SubjectAccessReview.",
+      },
     ]);
     expect(status.certificate).toBe(ISSUED);
   });

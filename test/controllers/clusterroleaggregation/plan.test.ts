@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import { planAggregation } from "../../../controllers/clusterroleaggregation/plan.js";
 
 const rule = (resource: string) => ({ verbs: ["get"], apiGroups: [""], resources: [resource] });
-const part = (name: string, resource: string) => ({ metadata: { name, labels: { sum: "yes" } }, rules: [rule(resource)] });
+const part = (name: string, resource: string) => ({
+  metadata: { name, labels: { sum: "yes" } },
+  rules: [rule(resource)],
+});
 const sum = (rules: object[] | null, metadata: object = {}) => ({
   metadata: { name: "sum", ...metadata },
   aggregationRule: { clusterRoleSelectors: [{ matchLabels: { sum: "yes" } }] },

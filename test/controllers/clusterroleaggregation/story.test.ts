@@ -4,13 +4,19 @@ import { ensurePolicy } from "../../../server/auth/rbac/bootstrap.js";
 import { type Live, live } from "../support/live.js";
 
 const rule = (resource: string) => ({ verbs: ["get"], apiGroups: [""], resources: [resource] });
-const part = (resource: string, label = "sum") => ({ metadata: { labels: { [label]: "yes" } }, rules: [rule(resource)] });
-const gathering = (label: string) => ({ aggregationRule: { clusterRoleSelectors: [{ matchLabels: { [label]: "yes" } }] } });
+const part = (resource: string, label = "sum") => ({
+  metadata: { labels: { [label]: "yes" } },
+  rules: [rule(resource)],
+});
+const gathering = (label: string) => ({
+  aggregationRule: { clusterRoleSelectors: [{ matchLabels: { [label]: "yes" } }] },
+});
 
 describe("cluster role aggregation: story", () => {
   let w: Live;
   afterEach(() => w.stop());
-  const resources = (name: string): string[] | null => w.get(`clusterroles/${name}`).rules?.map((r: { resources: string[] }) => r.resources[0]) ?? null;
+  const resources = (name: string): string[] | null =>
+    w.get(`clusterroles/${name}`).rules?.map((r: { resources: string[] }) => r.resources[0]) ?? null;
 
   it("parts come, change and go, and what gathers a gathering role follows", async () => {
     w = await live(clusterRoleAggregationController);
@@ -23,7 +29,10 @@ describe("cluster role aggregation: story", () => {
       ["a", "b"],
       ["a", "b"],
     ]);
-    expect(w.get("clusterroles/sum").metadata.managedFields?.[0]).toMatchObject({ manager: "clusterrole-aggregation-controller", operation: "Apply" });
+    expect(w.get("clusterroles/sum").metadata.managedFields?.[0]).toMatchObject({
+      manager: "clusterrole-aggregation-controller",
+      operation: "Apply",
+    });
     await w.patch("clusterroles/a", { rules: [rule("c")] });
     await w.remove("clusterroles/b");
     await w.settle();

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { cronJobController } from "../../../controllers/cronjob/index.js";
-import { decide, jobOf, findJobsOverLimit, UnschedulableError, untilNext } from "../../../controllers/cronjob/plan.js";
-import type { CronJob, Job } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
 import { parseSchedule } from "../../../api/kinds/batch/cronjob/schedule.js";
 import { loadLocation, UTC } from "../../../api/machinery/time-zone.js";
+import type { CronJob, Job } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import { cronJobController } from "../../../controllers/cronjob/index.js";
+import { decide, findJobsOverLimit, jobOf, UnschedulableError, untilNext } from "../../../controllers/cronjob/plan.js";
 import { FakeCluster } from "../support/fake.js";
 import { cronJob, job } from "../support/objects.js";
 
@@ -20,7 +20,8 @@ const decision = (spec: Partial<CronJob["spec"]>, status: CronJob["status"], min
   const { at, action, tooMany } = decide(made(spec), status ?? {}, every5, T0 + minutes * MINUTE);
   return [at === undefined ? undefined : (at - T0) / MINUTE, action, tooMany];
 };
-const active = (...names: string[]) => names.map((name) => ({ kind: "Job", apiVersion: "batch/v1", namespace: "default", name, uid: `uid-${name}` }));
+const active = (...names: string[]) =>
+  names.map((name) => ({ kind: "Job", apiVersion: "batch/v1", namespace: "default", name, uid: `uid-${name}` }));
 
 describe("cronjob: what is due", () => {
   it.each<[string, Partial<CronJob["spec"]>, CronJob["status"], number, unknown[]]>([
@@ -37,8 +38,11 @@ describe("cronjob: what is due", () => {
     ["the one of this start is there", {}, { active: active(`cj-${T0 / MINUTE + 5}`) }, 5, [5, "none", false]],
   ])("%s", (_, spec, status, minutes, want) => expect(decision(spec, status, minutes)).toEqual(want));
   it("until the next start, and a little more", () => {
-    const wait = (status: CronJob["status"], minutes: number) => untilNext(made(), status ?? {}, every5, T0 + minutes * MINUTE);
-    expect([wait({}, 1), wait({}, 6), wait({ lastScheduleTime: timestamp(T0 + 5 * MINUTE) }, 6)]).toEqual([4, 4, 4].map((m) => m * MINUTE + 100));
+    const wait = (status: CronJob["status"], minutes: number) =>
+      untilNext(made(), status ?? {}, every5, T0 + minutes * MINUTE);
+    expect([wait({}, 1), wait({}, 6), wait({ lastScheduleTime: timestamp(T0 + 5 * MINUTE) }, 6)]).toEqual(
+      [4, 4, 4].map((m) => m * MINUTE + 100),
+    );
   });
   it("a day that never comes is a fault, and nothing to wait for", () => {
     const never = parseSchedule("0 0 31 2 *");
@@ -55,17 +59,34 @@ describe("cronjob: what is due", () => {
       name: `cj-${T0 / MINUTE}`,
       labels: { from: "cj" },
       annotations: { note: "x", "batch.kubernetes.io/cronjob-scheduled-timestamp": "2024-01-01T05:30:00+05:30" },
-      ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name: "cj", uid: "uid-cj", controller: true, blockOwnerDeletion: true }],
+      ownerReferences: [
+        {
+          apiVersion: "batch/v1",
+          kind: "CronJob",
+          name: "cj",
+          uid: "uid-cj",
+          controller: true,
+          blockOwnerDeletion: true,
+        },
+      ],
     });
     expect(of.spec).toEqual(made().spec.jobTemplate.spec);
-    expect(jobOf(made(), T0, UTC).metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"]).toBe("2024-01-01T00:00:00Z");
+    expect(jobOf(made(), T0, UTC).metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"]).toBe(
+      "2024-01-01T00:00:00Z",
+    );
   });
   it("keeps the youngest of the finished", () => {
     const ended = (name: string, type: string, start: number): Job => ({
       ...job({}, name),
       status: { startTime: timestamp(T0 + start), conditions: [{ type, status: "True" }] },
     });
-    const jobs = [ended("c", "Complete", 3000), ended("a", "Complete", 1000), ended("b", "Complete", 2000), ended("x", "Failed", 1000), job({}, "runs")];
+    const jobs = [
+      ended("c", "Complete", 3000),
+      ended("a", "Complete", 1000),
+      ended("b", "Complete", 2000),
+      ended("x", "Failed", 1000),
+      job({}, "runs"),
+    ];
     const names = (spec: Partial<CronJob["spec"]>) => findJobsOverLimit(made(spec), jobs).map((j) => j.metadata.name);
     expect(names({ successfulJobsHistoryLimit: 1, failedJobsHistoryLimit: 1 })).toEqual(["a", "b"]);
     expect(names({ successfulJobsHistoryLimit: undefined, failedJobsHistoryLimit: 0 })).toEqual(["x"]);
@@ -88,7 +109,13 @@ async function pass(cluster: FakeCluster, minutes: number): Promise<void> {
 }
 async function end(cluster: FakeCluster, name: string, type: "Complete" | "Failed"): Promise<void> {
   const at = timestamp(cluster.clock.now());
-  cluster.patch("jobs", name, { status: { startTime: at, ...(type === "Complete" ? { completionTime: at } : {}), conditions: [{ type, status: "True" }] } });
+  cluster.patch("jobs", name, {
+    status: {
+      startTime: at,
+      ...(type === "Complete" ? { completionTime: at } : {}),
+      conditions: [{ type, status: "True" }],
+    },
+  });
   await cluster.settle();
 }
 
@@ -100,9 +127,15 @@ describe("cronjob: stories", () => {
     await cluster.settle();
     const [first] = cluster.names("jobs") as [string];
     expect(first).toBe(`cj-${T0 / MINUTE + 1}`);
-    expect(status(cluster)).toMatchObject({ active: [{ kind: "Job", apiVersion: "batch/v1", name: first }], lastScheduleTime: "2024-01-01T00:01:00Z" });
+    expect(status(cluster)).toMatchObject({
+      active: [{ kind: "Job", apiVersion: "batch/v1", name: first }],
+      lastScheduleTime: "2024-01-01T00:01:00Z",
+    });
     await end(cluster, first, "Complete");
-    expect(status(cluster)).toEqual({ lastScheduleTime: "2024-01-01T00:01:00Z", lastSuccessfulTime: "2024-01-01T00:01:00Z" });
+    expect(status(cluster)).toEqual({
+      lastScheduleTime: "2024-01-01T00:01:00Z",
+      lastSuccessfulTime: "2024-01-01T00:01:00Z",
+    });
     await pass(cluster, 1);
     await end(cluster, cluster.names("jobs")[1] as string, "Complete");
     expect(cluster.names("jobs")).toEqual([`cj-${T0 / MINUTE + 2}`]);
@@ -125,7 +158,8 @@ describe("cronjob: stories", () => {
     expect([cluster.names("jobs").length, status(cluster)?.active?.length]).toEqual([running, running]);
     const last = `cj-${T0 / MINUTE + (concurrencyPolicy === "Forbid" ? 1 : 3)}`;
     expect(cluster.names("jobs").at(-1)).toBe(last);
-    if (concurrencyPolicy === "Forbid") expect(cluster.events("cj").some((e) => e.startsWith("Normal JobAlreadyActive"))).toBe(true);
+    if (concurrencyPolicy === "Forbid")
+      expect(cluster.events("cj").some((e) => e.startsWith("Normal JobAlreadyActive"))).toBe(true);
   });
   it("suspended: nothing, until it is resumed", async () => {
     const cluster = await started({ suspend: true });
@@ -151,22 +185,41 @@ describe("cronjob: stories", () => {
     const [first] = cluster.names("jobs") as [string];
     cluster.remove("jobs", first);
     await cluster.settle();
-    expect([status(cluster)?.active, cluster.events("cj").at(-1)]).toEqual([undefined, `Normal MissingJob Active job went missing: ${first}`]);
+    expect([status(cluster)?.active, cluster.events("cj").at(-1)]).toEqual([
+      undefined,
+      `Normal MissingJob Active job went missing: ${first}`,
+    ]);
     const owner = cluster.get("cronjobs", "cj");
     cluster.add("jobs", {
       ...job({}, "hand-made"),
       metadata: {
         name: "hand-made",
-        ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name: "cj", uid: owner?.metadata.uid ?? "", controller: true }],
+        ownerReferences: [
+          { apiVersion: "batch/v1", kind: "CronJob", name: "cj", uid: owner?.metadata.uid ?? "", controller: true },
+        ],
       },
     });
     await cluster.settle();
-    expect(cluster.events("cj").at(-1)).toBe("Warning UnexpectedJob Saw a job that the controller did not create or forgot: hand-made");
+    expect(cluster.events("cj").at(-1)).toBe(
+      "Warning UnexpectedJob Saw a job that the controller did not create or forgot: hand-made",
+    );
   });
   it.each<[string, Partial<CronJob["spec"]>, string]>([
-    ["zone", { timeZone: "Gone/Away" }, 'Warning UnknownTimeZone invalid timeZone: "Gone/Away": unknown time zone Gone/Away'],
-    ["text", { schedule: "often" }, 'Warning UnparseableSchedule unparseable schedule: "often" : expected exactly 5 fields, found 1: [often]'],
-    ["day", { schedule: "0 0 31 2 *" }, "Warning InvalidSchedule invalid schedule: 0 0 31 2 * : time difference between two schedules is less than 1 second"],
+    [
+      "zone",
+      { timeZone: "Gone/Away" },
+      'Warning UnknownTimeZone invalid timeZone: "Gone/Away": unknown time zone Gone/Away',
+    ],
+    [
+      "text",
+      { schedule: "often" },
+      'Warning UnparseableSchedule unparseable schedule: "often" : expected exactly 5 fields, found 1: [often]',
+    ],
+    [
+      "day",
+      { schedule: "0 0 31 2 *" },
+      "Warning InvalidSchedule invalid schedule: 0 0 31 2 * : time difference between two schedules is less than 1 second",
+    ],
     [
       "old habit",
       { schedule: "TZ=UTC 0 0 1 1 *" },
@@ -187,7 +240,8 @@ describe("cronjob: stories", () => {
   it("tells of a start that fails, and tries again", async () => {
     const cluster = await started();
     let refused = 0;
-    cluster.fail = (call) => (call.verb === "create" && call.resource === "jobs" && refused++ === 0 ? new Error("no room") : undefined);
+    cluster.fail = (call) =>
+      call.verb === "create" && call.resource === "jobs" && refused++ === 0 ? new Error("no room") : undefined;
     cluster.clock.advance(MINUTE + 100);
     await cluster.settle();
     expect(cluster.events("cj")).toEqual(["Warning FailedCreate Error creating job: no room"]);

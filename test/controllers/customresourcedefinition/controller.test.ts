@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import { createClient, createInformers } from "../../../client/index.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { type World, world } from "../../server/pipeline/world.js";
 
 const GROUP = "toys.example.com";
@@ -15,7 +15,11 @@ const crd = (plural: string, kind = "Ball", versions: object = { served: true })
     versions: [{ name: "v1", storage: true, schema: { openAPIV3Schema: { type: "object" } }, ...versions }],
   },
 });
-const ball = (name: string, metadata: object = {}): Record<string, unknown> => ({ apiVersion: `${GROUP}/v1`, kind: "Ball", metadata: { name, ...metadata } });
+const ball = (name: string, metadata: object = {}): Record<string, unknown> => ({
+  apiVersion: `${GROUP}/v1`,
+  kind: "Ball",
+  metadata: { name, ...metadata },
+});
 
 describe("the controller of definitions", () => {
   const stops: (() => void | Promise<void>)[] = [];
@@ -27,7 +31,13 @@ describe("the controller of definitions", () => {
     const made: World = await world();
     const { services, clock } = made;
     const informers = createInformers(services);
-    const context = createControllerContext({ client: createClient(services), informers, clock, log: silentLog, random: services.random });
+    const context = createControllerContext({
+      client: createClient(services),
+      informers,
+      clock,
+      log: silentLog,
+      random: services.random,
+    });
     const running = customResourceDefinitionController.start(context);
     stops.push(
       () => running.stop(),
@@ -66,7 +76,9 @@ describe("the controller of definitions", () => {
   it("gives a name to one only of those that come together", async () => {
     const { made, idle, conditions } = await begin();
     const plurals = ["balls", "beads", "bullets"];
-    await Promise.all(plurals.map((plural) => made.create(`customresourcedefinitions/${plural}.${GROUP}`, crd(plural))));
+    await Promise.all(
+      plurals.map((plural) => made.create(`customresourcedefinitions/${plural}.${GROUP}`, crd(plural))),
+    );
     await idle();
     expect(plurals.map((plural) => conditions(plural)[0])).toEqual([
       "NamesAccepted=True NoConflicts",
@@ -81,7 +93,10 @@ describe("the controller of definitions", () => {
     await made.create("balls/red", ball("red"));
     await made.create("balls/held", ball("held", { finalizers: ["example.com/held"] }));
     await undefine("balls");
-    expect([made.has("balls/red"), conditions("balls").at(-1)]).toEqual([false, "Terminating=True InstanceDeletionInProgress"]);
+    expect([made.has("balls/red"), conditions("balls").at(-1)]).toEqual([
+      false,
+      "Terminating=True InstanceDeletionInProgress",
+    ]);
     await made.patch("balls/held", { metadata: { finalizers: null } }, "application/merge-patch+json");
     await idle();
     expect(exists("balls")).toBe(false);

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { explainTerminatingDefinition, explainUnservedDefinition } from "../../../controllers/customresourcedefinition/words.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { inEnglish } from "../../../client/component/phrase.js";
+import {
+  explainTerminatingDefinition,
+  explainUnservedDefinition,
+} from "../../../controllers/customresourcedefinition/words.js";
 
 const definition = (...conditions: object[]): KubeObject => ({
   metadata: { name: "cars.example.com" },
@@ -17,14 +20,27 @@ describe("what a definition waits for", () => {
     [[], []],
     [[car("a", "shop")], ["cars.example.com is not gone: car a in namespace shop still exists"]],
     [[car("a"), car("b")], ["cars.example.com is not gone: car a, car b still exist"]],
-    [[car("a"), car("b"), car("c"), car("d")], ["cars.example.com is not gone: car a, car b, car c and others still exist"]],
-  ])("objects that are left: %#", (left, expected) => expect(says(explainTerminatingDefinition(definition(), left))).toEqual(expected));
+    [
+      [car("a"), car("b"), car("c"), car("d")],
+      ["cars.example.com is not gone: car a, car b, car c and others still exist"],
+    ],
+  ])("objects that are left: %#", (left, expected) =>
+    expect(says(explainTerminatingDefinition(definition(), left))).toEqual(expected),
+  );
 
-  const taken = { type: "NamesAccepted", status: "False", reason: "ListKindConflict", message: '"CarList" is already in use' };
+  const taken = {
+    type: "NamesAccepted",
+    status: "False",
+    reason: "ListKindConflict",
+    message: '"CarList" is already in use',
+  };
   it.each<[KubeObject, string[]]>([
     [definition(), []],
     [definition({ type: "NamesAccepted", status: "True" }), []],
     [definition(taken), ['cars.example.com is not served: "CarList" is already in use']],
-    [definition(taken, { type: "Established", status: "True" }), ['cars.example.com is not served by its new names: "CarList" is already in use']],
+    [
+      definition(taken, { type: "Established", status: "True" }),
+      ['cars.example.com is not served by its new names: "CarList" is already in use'],
+    ],
   ])("names: %#", (given, expected) => expect(says(explainUnservedDefinition(given))).toEqual(expected));
 });

@@ -1,18 +1,28 @@
 import { describe, expect, it } from "vitest";
-import { Failures } from "../../../controllers/daemonset/failures.js";
-import { daemonTolerations, isUpdated, podFor, shouldRun, targetNode } from "../../../controllers/daemonset/nodes.js";
-import { rollingUpdate, planDaemonSetUpkeep, type DaemonSetState } from "../../../controllers/daemonset/plan.js";
-import { calculateStatus } from "../../../controllers/daemonset/status.js";
 import type { DaemonSet, Node, Pod } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
+import { Failures } from "../../../controllers/daemonset/failures.js";
+import { daemonTolerations, isUpdated, podFor, shouldRun, targetNode } from "../../../controllers/daemonset/nodes.js";
+import { type DaemonSetState, planDaemonSetUpkeep, rollingUpdate } from "../../../controllers/daemonset/plan.js";
+import { calculateStatus } from "../../../controllers/daemonset/status.js";
 
 const NOW = Date.UTC(2026, 0, 2);
 const HASH = "new";
 
-const node = (name: string, taints: object[] = [], labels: object = {}): Node => ({ metadata: { name, labels }, spec: { taints } }) as Node;
-function set(spec: object = {}, strategy: object = { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } }): DaemonSet {
+const node = (name: string, taints: object[] = [], labels: object = {}): Node =>
+  ({ metadata: { name, labels }, spec: { taints } }) as Node;
+function set(
+  spec: object = {},
+  strategy: object = { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } },
+): DaemonSet {
   return {
-    metadata: { name: "ds", namespace: "ns", uid: "u", generation: 3, annotations: { "deprecated.daemonset.template.generation": "2" } },
+    metadata: {
+      name: "ds",
+      namespace: "ns",
+      uid: "u",
+      generation: 3,
+      annotations: { "deprecated.daemonset.template.generation": "2" },
+    },
     spec: {
       selector: { matchLabels: { a: "b" } },
       updateStrategy: strategy,
@@ -29,7 +39,11 @@ interface Made {
   age?: number;
   placed?: boolean;
 }
-const pod = (name: string, on: string, { hash = HASH, ready = true, readyAgo = 100, phase = "Running", going, age = 100, placed = true }: Made = {}): Pod =>
+const pod = (
+  name: string,
+  on: string,
+  { hash = HASH, ready = true, readyAgo = 100, phase = "Running", going, age = 100, placed = true }: Made = {},
+): Pod =>
   ({
     metadata: {
       name,
@@ -39,7 +53,12 @@ const pod = (name: string, on: string, { hash = HASH, ready = true, readyAgo = 1
       ...(going ? { deletionTimestamp: timestamp(NOW) } : {}),
     },
     spec: { containers: [], ...(placed ? { nodeName: on } : {}) },
-    status: { phase, conditions: [{ type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(NOW - readyAgo * 1000) }] },
+    status: {
+      phase,
+      conditions: [
+        { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(NOW - readyAgo * 1000) },
+      ],
+    },
   }) as Pod;
 const world = (nodes: string[], pods: Record<string, Pod[]>, s = set()): DaemonSetState => ({
   set: s,
@@ -62,7 +81,11 @@ describe("daemonset: where its pods belong", () => {
       "affinity that does not fit",
       {
         affinity: {
-          nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: "x", operator: "Exists" }] }] } },
+          nodeAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: {
+              nodeSelectorTerms: [{ matchExpressions: [{ key: "x", operator: "Exists" }] }],
+            },
+          },
         },
       },
       node("n"),
@@ -76,12 +99,21 @@ describe("daemonset: where its pods belong", () => {
     [
       "a node that is unwell",
       {},
-      node("n", [taint("NoExecute", "node.kubernetes.io/not-ready"), taint("NoSchedule", "node.kubernetes.io/unschedulable")]),
+      node("n", [
+        taint("NoExecute", "node.kubernetes.io/not-ready"),
+        taint("NoSchedule", "node.kubernetes.io/unschedulable"),
+      ]),
       true,
       true,
     ],
     ["no network", {}, node("n", [taint("NoSchedule", "node.kubernetes.io/network-unavailable")]), false, true],
-    ["no network, which it does not need", { hostNetwork: true }, node("n", [taint("NoSchedule", "node.kubernetes.io/network-unavailable")]), true, true],
+    [
+      "no network, which it does not need",
+      { hostNetwork: true },
+      node("n", [taint("NoSchedule", "node.kubernetes.io/network-unavailable")]),
+      true,
+      true,
+    ],
   ])("%s", (_, spec, on, run, stay) => {
     expect(shouldRun(set(spec), on)).toEqual({ run, stay });
   });
@@ -95,7 +127,12 @@ describe("daemonset: where its pods belong", () => {
         preferredDuringSchedulingIgnoredDuringExecution: preferred,
       },
     };
-    const template = set({ affinity, tolerations: [{ key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute", tolerationSeconds: 5 }] });
+    const template = set({
+      affinity,
+      tolerations: [
+        { key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute", tolerationSeconds: 5 },
+      ],
+    });
     const made = podFor(template, "n1", HASH);
     expect(made.metadata).toMatchObject({
       generateName: "ds-",
@@ -105,23 +142,35 @@ describe("daemonset: where its pods belong", () => {
     expect(made.spec.affinity).toEqual({
       nodeAffinity: {
         preferredDuringSchedulingIgnoredDuringExecution: preferred,
-        requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }] },
+        requiredDuringSchedulingIgnoredDuringExecution: {
+          nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }],
+        },
       },
     });
     // the one that it had was for five seconds only
-    expect(made.spec.tolerations?.[0]).toEqual({ key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute" });
+    expect(made.spec.tolerations?.[0]).toEqual({
+      key: "node.kubernetes.io/not-ready",
+      operator: "Exists",
+      effect: "NoExecute",
+    });
     expect(made.spec.tolerations).toHaveLength(6);
     expect(daemonTolerations({ containers: [], hostNetwork: true })).toHaveLength(7);
-    expect([targetNode(made), targetNode(pod("p", "n2")), targetNode({ metadata: {}, spec: { containers: [] } } as Pod)]).toEqual(["n1", "n2", undefined]);
+    expect([
+      targetNode(made),
+      targetNode(pod("p", "n2")),
+      targetNode({ metadata: {}, spec: { containers: [] } } as Pod),
+    ]).toEqual(["n1", "n2", undefined]);
     expect(template.spec.template.spec?.tolerations).toHaveLength(1);
   });
 
   it("knows its pods by revision, or by the number from before there were revisions", () => {
     const of = (labels: object): Pod => ({ metadata: { labels } }) as Pod;
     expect(
-      [of({ "controller-revision-hash": HASH }), of({ "pod-template-generation": "2" }), of({ "pod-template-generation": "1" })].map((p) =>
-        isUpdated(set(), p, HASH),
-      ),
+      [
+        of({ "controller-revision-hash": HASH }),
+        of({ "pod-template-generation": "2" }),
+        of({ "pod-template-generation": "1" }),
+      ].map((p) => isUpdated(set(), p, HASH)),
     ).toEqual([true, true, false]);
   });
 });
@@ -132,12 +181,24 @@ describe("daemonset: upkeep", () => {
     ["waits for one that is going", world(["a"], { a: [pod("p", "a", { going: true })] }), [], []],
     [
       "keeps the oldest that is placed",
-      world(["a"], { a: [pod("young", "a", { age: 1 }), pod("unplaced", "a", { placed: false, age: 900 }), pod("old", "a")] }),
+      world(["a"], {
+        a: [pod("young", "a", { age: 1 }), pod("unplaced", "a", { placed: false, age: 900 }), pod("old", "a")],
+      }),
       [],
       ["young", "unplaced"],
     ],
-    ["takes away what is not to be there", world(["a"], { a: [pod("p", "a"), pod("q", "a", { going: true })] }, set({ nodeName: "b" })), [], ["p"]],
-    ["leaves those that came before a taint", { ...world([], { a: [pod("p", "a")] }), nodes: [node("a", [{ key: "k", effect: "NoSchedule" }])] }, [], []],
+    [
+      "takes away what is not to be there",
+      world(["a"], { a: [pod("p", "a"), pod("q", "a", { going: true })] }, set({ nodeName: "b" })),
+      [],
+      ["p"],
+    ],
+    [
+      "leaves those that came before a taint",
+      { ...world([], { a: [pod("p", "a")] }), nodes: [node("a", [{ key: "k", effect: "NoSchedule" }])] },
+      [],
+      [],
+    ],
     ["replaces what has ended", world(["a"], { a: [pod("done", "a", { phase: "Succeeded" })] }), [], ["done"]],
     [
       "takes away what was made for a node that has gone",
@@ -145,21 +206,41 @@ describe("daemonset: upkeep", () => {
       [],
       ["q"],
     ],
-    ["surging, makes one beside one that is going", world(["a"], { a: [pod("p", "a", { going: true })] }, set({}, SURGE)), ["a"], []],
-    ["surging, keeps both while the old one works alone", world(["a"], { a: [pod("o", "a", stale), pod("n", "a", { ready: false })] }, set({}, SURGE)), [], []],
+    [
+      "surging, makes one beside one that is going",
+      world(["a"], { a: [pod("p", "a", { going: true })] }, set({}, SURGE)),
+      ["a"],
+      [],
+    ],
+    [
+      "surging, keeps both while the old one works alone",
+      world(["a"], { a: [pod("o", "a", stale), pod("n", "a", { ready: false })] }, set({}, SURGE)),
+      [],
+      [],
+    ],
     [
       "surging, keeps only the new one when the old one fails",
       world(["a"], { a: [pod("o", "a", { ...stale, ready: false }), pod("n", "a", { ready: false })] }, set({}, SURGE)),
       [],
       ["o"],
     ],
-    ["surging, lets go of the old one when the new one works", world(["a"], { a: [pod("o", "a", stale), pod("n", "a")] }, set({}, SURGE)), [], ["o"]],
+    [
+      "surging, lets go of the old one when the new one works",
+      world(["a"], { a: [pod("o", "a", stale), pod("n", "a")] }, set({}, SURGE)),
+      [],
+      ["o"],
+    ],
     [
       "surging, keeps one of each",
       world(
         ["a"],
         {
-          a: [pod("o1", "a", { ...stale, age: 9 }), pod("o2", "a", { ...stale, age: 1 }), pod("n1", "a", { ready: false, age: 5 }), pod("n2", "a", { age: 2 })],
+          a: [
+            pod("o1", "a", { ...stale, age: 9 }),
+            pod("o2", "a", { ...stale, age: 1 }),
+            pod("n1", "a", { ready: false, age: 5 }),
+            pod("n2", "a", { age: 2 }),
+          ],
         },
         set({}, SURGE),
       ),
@@ -186,19 +267,32 @@ describe("daemonset: upkeep", () => {
 });
 
 describe("daemonset: rolling update", () => {
-  const strategy = (maxUnavailable: number | string, maxSurge: number | string = 0) => ({ type: "RollingUpdate", rollingUpdate: { maxUnavailable, maxSurge } });
-  const all = (made: Made, names = ["a", "b", "c", "d"]) => Object.fromEntries(names.map((name) => [name, [pod(`p-${name}`, name, made)]]));
+  const strategy = (maxUnavailable: number | string, maxSurge: number | string = 0) => ({
+    type: "RollingUpdate",
+    rollingUpdate: { maxUnavailable, maxSurge },
+  });
+  const all = (made: Made, names = ["a", "b", "c", "d"]) =>
+    Object.fromEntries(names.map((name) => [name, [pod(`p-${name}`, name, made)]]));
   const names = ["a", "b", "c", "d"];
   it.each<[string, DaemonSetState, string[], string[]]>([
     ["nothing is old", world(names, all({})), [], []],
     ["one at a time", world(names, all(stale)), [], ["p-a"]],
     ["a share, rounded up", world(names, all(stale), set({}, strategy("30%"))), [], ["p-a", "p-b"]],
     ["not while another is down", world(names, { ...all(stale), d: [pod("p-d", "d", { ready: false })] }), [], []],
-    ["what does not work goes first, and counts", world(names, { ...all(stale), d: [pod("p-d", "d", { ...stale, ready: false })] }), [], ["p-d"]],
+    [
+      "what does not work goes first, and counts",
+      world(names, { ...all(stale), d: [pod("p-d", "d", { ...stale, ready: false })] }),
+      [],
+      ["p-d"],
+    ],
     ["nodes without a pod are down", world([...names, "e"], all(stale)), [], []],
     [
       "new ones must have been ready for long enough",
-      world(names, { ...all(stale), d: [pod("p-d", "d", { readyAgo: 5 })] }, { ...set(), spec: { ...set().spec, minReadySeconds: 10 } }),
+      world(
+        names,
+        { ...all(stale), d: [pod("p-d", "d", { readyAgo: 5 })] },
+        { ...set(), spec: { ...set().spec, minReadySeconds: 10 } },
+      ),
       [],
       [],
     ],
@@ -210,8 +304,18 @@ describe("daemonset: rolling update", () => {
       [],
       [],
     ],
-    ["surge: the old one goes when the new one is", world(names, { ...all({}), b: [pod("o", "b", stale), pod("n", "b")] }, set({}, SURGE)), [], ["o"]],
-    ["surge: old ones that do not work are replaced at once", world(names, all({ ...stale, ready: false }), set({}, SURGE)), names, []],
+    [
+      "surge: the old one goes when the new one is",
+      world(names, { ...all({}), b: [pod("o", "b", stale), pod("n", "b")] }, set({}, SURGE)),
+      [],
+      ["o"],
+    ],
+    [
+      "surge: old ones that do not work are replaced at once",
+      world(names, all({ ...stale, ready: false }), set({}, SURGE)),
+      names,
+      [],
+    ],
   ])("%s", (_, w, create, remove) => {
     expect(rollingUpdate(w)).toEqual({ create, delete: remove });
   });
@@ -220,7 +324,11 @@ describe("daemonset: rolling update", () => {
     const onlyB = (b: Pod[]) => world(["a", "b"], { a: [pod("o", "a", stale)], b }, set({ nodeName: "b" }, SURGE));
     expect(rollingUpdate(onlyB([pod("n", "b", { ready: false })])).delete).toEqual([]);
     expect(rollingUpdate(onlyB([pod("n", "b")])).delete).toEqual(["o"]);
-    expect(rollingUpdate(world(["a", "b"], { a: [pod("o", "a", { ...stale, ready: false })] }, set({ nodeName: "b" }, SURGE))).delete).toEqual(["o"]);
+    expect(
+      rollingUpdate(
+        world(["a", "b"], { a: [pod("o", "a", { ...stale, ready: false })] }, set({ nodeName: "b" }, SURGE)),
+      ).delete,
+    ).toEqual(["o"]);
   });
 });
 
@@ -231,7 +339,11 @@ describe("daemonset: status", () => {
       b: [pod("p", "b")],
       c: [pod("q", "c", { readyAgo: 1 })],
     });
-    const minReady = { ...w.set, spec: { ...w.set.spec, minReadySeconds: 10 }, status: { collisionCount: 2 } } as DaemonSet;
+    const minReady = {
+      ...w.set,
+      spec: { ...w.set.spec, minReadySeconds: 10 },
+      status: { collisionCount: 2 },
+    } as DaemonSet;
     expect(calculateStatus({ ...w, set: minReady })).toEqual({
       currentNumberScheduled: 3,
       numberMisscheduled: 0,

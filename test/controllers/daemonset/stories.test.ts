@@ -1,17 +1,26 @@
 import { describe, expect, it } from "vitest";
-import { daemonSetController } from "../../../controllers/daemonset/index.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { daemonSetController } from "../../../controllers/daemonset/index.js";
 import { type Live, live } from "../support/live.js";
 
-const template = (image = "i:1", spec: object = {}) => ({ metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image }], ...spec } });
-const body = (spec: object = {}) => ({ spec: { selector: { matchLabels: { app: "d" } }, template: template(), ...spec } });
+const template = (image = "i:1", spec: object = {}) => ({
+  metadata: { labels: { app: "d" } },
+  spec: { containers: [{ name: "c", image }], ...spec },
+});
+const body = (spec: object = {}) => ({
+  spec: { selector: { matchLabels: { app: "d" } }, template: template(), ...spec },
+});
 
 const list = (w: Live, resource: string): KubeObject[] =>
   w.services.store.list(`/registry/${resource}/`).entries.map((entry) => JSON.parse(entry.bytes.toString("utf8")));
 const pods = (w: Live): KubeObject[] => list(w, "pods/default");
 const nodeOf = (p: KubeObject): string =>
-  p.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].values[0];
-const events = (w: Live): string[] => list(w, "events").map((e) => `${e.source.component} ${e.type} ${e.reason} ${e.message.replace(/ds-[a-z0-9]{5}/, "POD")}`);
+  p.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0]
+    .values[0];
+const events = (w: Live): string[] =>
+  list(w, "events").map(
+    (e) => `${e.source.component} ${e.type} ${e.reason} ${e.message.replace(/ds-[a-z0-9]{5}/, "POD")}`,
+  );
 const status = (w: Live) => w.get("daemonsets/ds").status;
 
 async function withNodes(...names: string[]): Promise<Live> {
@@ -115,7 +124,10 @@ describe("daemonset: stories", () => {
       [false, 2],
       [true, 3],
     ]);
-    expect(pods(w)[0]?.metadata.labels).toMatchObject({ "controller-revision-hash": hash, "pod-template-generation": "3" });
+    expect(pods(w)[0]?.metadata.labels).toMatchObject({
+      "controller-revision-hash": hash,
+      "pod-template-generation": "3",
+    });
     w.stop();
   });
 
@@ -156,12 +168,16 @@ describe("daemonset: stories", () => {
     expect(await rollOut(w)).toEqual(["a=i:2 b=i:1", "a=i:2 b=i:1-", "a=i:2 b=i:2"]);
     expect(status(w)).toMatchObject({ updatedNumberScheduled: 2, observedGeneration: 2, numberAvailable: 2 });
 
-    await w.patch("daemonsets/ds", { spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } }, template: template("i:3") } });
+    await w.patch("daemonsets/ds", {
+      spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } }, template: template("i:3") },
+    });
     const surged = await rollOut(w);
     expect(surged.at(-1)).toBe("a=i:3 b=i:3");
     expect(surged.every((step) => step.split(" ").filter((p) => !p.endsWith("-")).length >= 2)).toBe(true);
 
-    await w.patch("daemonsets/ds", { spec: { updateStrategy: { type: "OnDelete", rollingUpdate: null }, template: template("i:4") } });
+    await w.patch("daemonsets/ds", {
+      spec: { updateStrategy: { type: "OnDelete", rollingUpdate: null }, template: template("i:4") },
+    });
     expect(await rollOut(w)).toEqual(["a=i:3 b=i:3"]);
     await w.remove(`pods/${pods(w).find((p) => nodeOf(p) === "a")?.metadata.name}`);
     expect((await rollOut(w)).at(-1)).toBe("a=i:4 b=i:3");
@@ -175,7 +191,9 @@ describe("daemonset: stories", () => {
     const name = pods(w)[0]?.metadata.name as string;
     await w.put(`pods/${name}/status`, { ...w.get(`pods/${name}`), status: { phase: "Failed" } });
     await run(w);
-    expect(events(w)).toContain(`daemonset-controller Warning FailedDaemonPod Found failed daemon pod default/POD on node a, will try to kill it`);
+    expect(events(w)).toContain(
+      `daemonset-controller Warning FailedDaemonPod Found failed daemon pod default/POD on node a, will try to kill it`,
+    );
     await run(w);
     const next = pods(w)[0]?.metadata.name as string;
     expect(next).not.toBe(name);

@@ -1,10 +1,25 @@
 import { describe, expect, it } from "vitest";
-import { DESIRED_REPLICAS, MAX_REPLICAS, newSetAnnotations, REVISION, REVISION_HISTORY } from "../../../controllers/deployment/annotations.js";
-import { maxSurge, maxUnavailable, newSetSize } from "../../../controllers/deployment/numbers.js";
-import { isScalingEvent, planCleanup, planNewSet, planOldSets, planRecreate, planScaling, type Scale, sortSets } from "../../../controllers/deployment/plan.js";
-import { calculateRolloutStatus, nextProgressCheck } from "../../../controllers/deployment/status.js";
 import type { Deployment, ReplicaSet } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
+import {
+  DESIRED_REPLICAS,
+  MAX_REPLICAS,
+  newSetAnnotations,
+  REVISION,
+  REVISION_HISTORY,
+} from "../../../controllers/deployment/annotations.js";
+import { maxSurge, maxUnavailable, newSetSize } from "../../../controllers/deployment/numbers.js";
+import {
+  isScalingEvent,
+  planCleanup,
+  planNewSet,
+  planOldSets,
+  planRecreate,
+  planScaling,
+  type Scale,
+  sortSets,
+} from "../../../controllers/deployment/plan.js";
+import { calculateRolloutStatus, nextProgressCheck } from "../../../controllers/deployment/status.js";
 import { deployment, replicaSet } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 1);
@@ -13,9 +28,19 @@ const rolling = (surge: number | string, unavailable: number | string) => ({
 });
 
 /** A set of a size, so many of them available; `age` orders: higher is older. */
-function set(name: string, replicas: number, available = replicas, { age = 0, desired = -1, max = -1, image = "old" } = {}): ReplicaSet {
+function set(
+  name: string,
+  replicas: number,
+  available = replicas,
+  { age = 0, desired = -1, max = -1, image = "old" } = {},
+): ReplicaSet {
   const made = replicaSet({ replicas }, name);
-  Object.assign(made.metadata, { uid: name, creationTimestamp: timestamp(NOW - age * 1000), annotations: {}, generation: 1 });
+  Object.assign(made.metadata, {
+    uid: name,
+    creationTimestamp: timestamp(NOW - age * 1000),
+    annotations: {},
+    generation: 1,
+  });
   if (desired >= 0) made.metadata.annotations![DESIRED_REPLICAS] = String(desired);
   if (max >= 0) made.metadata.annotations![MAX_REPLICAS] = String(max);
   made.spec.template!.spec!.containers[0].image = image;
@@ -70,11 +95,25 @@ describe("deployment: plan", () => {
     ["takes nothing before the new pod is available", d(3), set("new", 1, 0), [set("a", 3)], ""],
     ["takes one for one that is available", d(3), set("new", 1, 1), [set("a", 3)], "a=2"],
     ["takes what may be unavailable at once", d(4, 0, 2), set("new", 0), [set("a", 4)], "a=2"],
-    ["unhealthy old pods first, oldest set first", d(10, 3, 2), set("new", 5, 0), [set("b", 4, 4, { age: 1 }), set("a", 4, 2, { age: 2 })], ""],
-    ["cleans up unhealthy ones within what may go", d(10, 3, 2), set("new", 3, 3), [set("b", 5, 5, { age: 1 }), set("a", 5, 2, { age: 2 })], "a=2 a=0"],
+    [
+      "unhealthy old pods first, oldest set first",
+      d(10, 3, 2),
+      set("new", 5, 0),
+      [set("b", 4, 4, { age: 1 }), set("a", 4, 2, { age: 2 })],
+      "",
+    ],
+    [
+      "cleans up unhealthy ones within what may go",
+      d(10, 3, 2),
+      set("new", 3, 3),
+      [set("b", 5, 5, { age: 1 }), set("a", 5, 2, { age: 2 })],
+      "a=2 a=0",
+    ],
     ["ignores sets without pods", d(3), set("new", 3), [set("a", 0)], ""],
     ["decides nothing on a set that is more available than big", d(3, 1, 1), set("new", 3), [set("a", 1, 3)], ""],
-  ])("%s", (_, dep, newSet, oldSets, want) => expect(old((n) => planOldSets(dep, n, { newSet: n, oldSets }), newSet)).toBe(want));
+  ])("%s", (_, dep, newSet, oldSets, want) =>
+    expect(old((n) => planOldSets(dep, n, { newSet: n, oldSets }), newSet)).toBe(want),
+  );
 
   it("recreates: all old ones to nothing", () => {
     expect(show(planRecreate({ newSet: set("new", 0), oldSets: [set("a", 3), set("b", 0)] }))).toBe("a=0");
@@ -91,16 +130,36 @@ describe("deployment: plan", () => {
 
   it("notices a scaling by what the active sets were told", () => {
     expect(isScalingEvent(d(4), { newSet: set("new", 3, 3, { desired: 3 }), oldSets: [] })).toBe(true);
-    expect(isScalingEvent(d(3), { newSet: set("new", 3, 3, { desired: 3 }), oldSets: [set("a", 0, 0, { desired: 1 })] })).toBe(false);
+    expect(
+      isScalingEvent(d(3), { newSet: set("new", 3, 3, { desired: 3 }), oldSets: [set("a", 0, 0, { desired: 1 })] }),
+    ).toBe(false);
   });
 
   it.each<[string, Deployment, ReplicaSet | undefined, ReplicaSet[], string]>([
     ["the only active set takes all", d(5), set("new", 0), [set("a", 3)], "a=5"],
     ["the new set when none is active", d(5), set("new", 0), [set("a", 0)], "new=5"],
-    ["the latest when there is no new one", d(5), undefined, [set("b", 0, 0, { age: 1 }), set("a", 0, 0, { age: 9 })], "b=5"],
+    [
+      "the latest when there is no new one",
+      d(5),
+      undefined,
+      [set("b", 0, 0, { age: 1 }), set("a", 0, 0, { age: 9 })],
+      "b=5",
+    ],
     ["a saturated new set takes the place of the old", d(3), set("new", 3, 3, { desired: 3 }), [set("a", 2)], "a=0"],
-    ["shares by size", d(8, "25%", "25%"), set("new", 2, 0, { max: 5 }), [set("a", 3, 3, { age: 9, max: 5 })], "a=6 new=4"],
-    ["shares a loss as well", d(5, 0, 1), set("new", 5, 5, { max: 10 }), [set("a", 5, 5, { age: 9, max: 10 })], "a=2 new=3"],
+    [
+      "shares by size",
+      d(8, "25%", "25%"),
+      set("new", 2, 0, { max: 5 }),
+      [set("a", 3, 3, { age: 9, max: 5 })],
+      "a=6 new=4",
+    ],
+    [
+      "shares a loss as well",
+      d(5, 0, 1),
+      set("new", 5, 5, { max: 10 }),
+      [set("a", 5, 5, { age: 9, max: 10 })],
+      "a=2 new=3",
+    ],
     ["all to nothing", d(0), set("new", 2, 0, { max: 5 }), [set("a", 3, 3, { max: 5 })], "a=0 new=0"],
     ["keeps sizes that fit", d(4, 1, 0), set("new", 2, 0, { max: 5 }), [set("a", 3, 3, { max: 5 })], "a=3 new=2"],
   ])("scales: %s", (_, dep, newSet, oldSets, want) => expect(show(planScaling(dep, { newSet, oldSets }))).toBe(want));
@@ -113,7 +172,10 @@ describe("deployment: plan", () => {
       return s;
     };
     const oldSets = [revision(10), revision(9), revision(2), revision(3, { replicas: 1 })];
-    const names = (limit: number) => planCleanup(deployment({ revisionHistoryLimit: limit }), { newSet: undefined, oldSets }).map((s) => s.metadata.name);
+    const names = (limit: number) =>
+      planCleanup(deployment({ revisionHistoryLimit: limit }), { newSet: undefined, oldSets }).map(
+        (s) => s.metadata.name,
+      );
     expect(names(3)).toEqual(["r2"]);
     expect(names(2)).toEqual(["r2"]);
     expect(names(1)).toEqual(["r2", "r9"]);
@@ -133,13 +195,21 @@ describe("deployment: annotations", () => {
     expect(newSetAnnotations(d, { why: "because", [REVISION]: "1" }, 1)).toBeUndefined();
   });
   it("remembers what it was when it is rolled back to", () => {
-    expect(newSetAnnotations(annotated({}), { [REVISION]: "1" }, 3)).toEqual({ [REVISION]: "3", [REVISION_HISTORY]: "1" });
-    expect(newSetAnnotations(annotated({}), { [REVISION]: "3", [REVISION_HISTORY]: "1" }, 5)).toEqual({ [REVISION]: "5", [REVISION_HISTORY]: "1,3" });
+    expect(newSetAnnotations(annotated({}), { [REVISION]: "1" }, 3)).toEqual({
+      [REVISION]: "3",
+      [REVISION_HISTORY]: "1",
+    });
+    expect(newSetAnnotations(annotated({}), { [REVISION]: "3", [REVISION_HISTORY]: "1" }, 5)).toEqual({
+      [REVISION]: "5",
+      [REVISION_HISTORY]: "1,3",
+    });
     expect(newSetAnnotations(annotated({}), { [REVISION]: "7" }, 5)).toBeUndefined();
   });
   it("keeps the history short", () => {
     const long = Array.from({ length: 400 }, (_, i) => 1000 + i).join(",");
-    const next = newSetAnnotations(annotated({}), { [REVISION]: "1400", [REVISION_HISTORY]: long }, 1401)![REVISION_HISTORY];
+    const next = newSetAnnotations(annotated({}), { [REVISION]: "1400", [REVISION_HISTORY]: long }, 1401)![
+      REVISION_HISTORY
+    ];
     expect(next.length).toBeLessThanOrEqual(2000);
     expect(next.startsWith("1001,")).toBe(true);
     expect(next.endsWith(",1399,1400")).toBe(true);
@@ -158,7 +228,13 @@ describe("deployment: progress", () => {
   const judge = (reason: string, ago: number, was: object = {}, available = 1) => {
     const d = deployment({ replicas: 3, progressDeadlineSeconds: 10 });
     const n = set("new", 3, available);
-    d.status = { replicas: 3, updatedReplicas: 3, availableReplicas: available, conditions: [progressing(reason, ago)], ...was };
+    d.status = {
+      replicas: 3,
+      updatedReplicas: 3,
+      availableReplicas: available,
+      conditions: [progressing(reason, ago)],
+      ...was,
+    };
     const status = calculateRolloutStatus(d, [n], n, NOW);
     return { d, status, progress: status.conditions?.find((c) => c.type === "Progressing") };
   };

@@ -1,12 +1,15 @@
 import { describe, expect, it } from "vitest";
+import type { Deployment, ReplicaSet } from "../../../client/api.js";
 import { deploymentController } from "../../../controllers/deployment/index.js";
 import { replicaSetController } from "../../../controllers/replicaset/index.js";
-import type { Deployment, ReplicaSet } from "../../../client/api.js";
 import { ApiError } from "../../../server/errors.js";
 import { FakeCluster } from "../support/fake.js";
 import { deployment } from "../support/objects.js";
 
-async function started(spec: Partial<Deployment["spec"]> = {}, before: (cluster: FakeCluster) => void = () => {}): Promise<FakeCluster> {
+async function started(
+  spec: Partial<Deployment["spec"]> = {},
+  before: (cluster: FakeCluster) => void = () => {},
+): Promise<FakeCluster> {
   const cluster = new FakeCluster();
   before(cluster);
   cluster.start(deploymentController, replicaSetController);
@@ -23,11 +26,19 @@ const image = (cluster: FakeCluster, value: string): void =>
 const sets = (cluster: FakeCluster): string[] =>
   cluster
     .list<ReplicaSet>("replicasets")
-    .map((s) => [s.metadata.annotations?.["deployment.kubernetes.io/revision"], s.spec.template?.spec?.containers[0].image, s.spec.replicas].join(" "))
+    .map((s) =>
+      [
+        s.metadata.annotations?.["deployment.kubernetes.io/revision"],
+        s.spec.template?.spec?.containers[0].image,
+        s.spec.replicas,
+      ].join(" "),
+    )
     .sort();
-const conditions = (cluster: FakeCluster): string[] => (get(cluster).status?.conditions ?? []).map((c) => `${c.type} ${c.status} ${c.reason}`);
+const conditions = (cluster: FakeCluster): string[] =>
+  (get(cluster).status?.conditions ?? []).map((c) => `${c.type} ${c.status} ${c.reason}`);
 /** Events with names of sets folded. */
-const events = (cluster: FakeCluster): string[] => cluster.events("d").map((e) => e.replace(/set d-[a-z0-9]+/g, "set d-x"));
+const events = (cluster: FakeCluster): string[] =>
+  cluster.events("d").map((e) => e.replace(/set d-[a-z0-9]+/g, "set d-x"));
 
 describe("deployment: stories", () => {
   it("rolls the first set out and reports it", async () => {
@@ -43,11 +54,16 @@ describe("deployment: stories", () => {
           "deployment.kubernetes.io/desired-replicas": "3",
           "deployment.kubernetes.io/max-replicas": "4",
         },
-        ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name: "d", controller: true, blockOwnerDeletion: true }],
+        ownerReferences: [
+          { apiVersion: "apps/v1", kind: "Deployment", name: "d", controller: true, blockOwnerDeletion: true },
+        ],
       },
       spec: { replicas: 3, selector: { matchLabels: { app: "d", "pod-template-hash": hash } } },
     });
-    expect(get(cluster).metadata).toMatchObject({ generation: 1, annotations: { "deployment.kubernetes.io/revision": "1" } });
+    expect(get(cluster).metadata).toMatchObject({
+      generation: 1,
+      annotations: { "deployment.kubernetes.io/revision": "1" },
+    });
     const { conditions: told, ...counts } = get(cluster).status!;
     expect(counts).toEqual({
       observedGeneration: 1,
@@ -59,7 +75,12 @@ describe("deployment: stories", () => {
     });
     expect(told?.map((c) => [c.type, c.status, c.reason, c.message])).toEqual([
       ["Available", "True", "MinimumReplicasAvailable", "Deployment has minimum availability."],
-      ["Progressing", "True", "NewReplicaSetAvailable", `ReplicaSet "${set.metadata.name}" has successfully progressed.`],
+      [
+        "Progressing",
+        "True",
+        "NewReplicaSetAvailable",
+        `ReplicaSet "${set.metadata.name}" has successfully progressed.`,
+      ],
     ]);
     expect(events(cluster)).toEqual(["Normal ScalingReplicaSet Scaled up replica set d-x from 0 to 3"]);
     expect(cluster.list("pods").every((pod) => pod.metadata.labels?.["pod-template-hash"] === hash)).toBe(true);
@@ -97,9 +118,13 @@ describe("deployment: stories", () => {
     image(cluster, "broken");
     await cluster.run((pod) => pod.spec.containers[0].image === "broken");
     // A quarter of four is gone, a quarter is new on top of it.
-    const count = (value: string): number => cluster.list("pods").filter((pod) => pod.spec.containers[0].image === value).length;
+    const count = (value: string): number =>
+      cluster.list("pods").filter((pod) => pod.spec.containers[0].image === value).length;
     expect([count("img:1"), count("broken")]).toEqual([3, 2]);
-    expect(conditions(cluster)).toEqual(["Available True MinimumReplicasAvailable", "Progressing True ReplicaSetUpdated"]);
+    expect(conditions(cluster)).toEqual([
+      "Available True MinimumReplicasAvailable",
+      "Progressing True ReplicaSetUpdated",
+    ]);
   });
 
   it("times out, and says so by the clock alone", async () => {
@@ -107,7 +132,10 @@ describe("deployment: stories", () => {
     cluster.start(deploymentController, replicaSetController);
     cluster.add("deployments", deployment({ replicas: 1, progressDeadlineSeconds: 60 }));
     await cluster.settle();
-    expect(conditions(cluster)).toEqual(["Available False MinimumReplicasUnavailable", "Progressing True ReplicaSetUpdated"]);
+    expect(conditions(cluster)).toEqual([
+      "Available False MinimumReplicasUnavailable",
+      "Progressing True ReplicaSetUpdated",
+    ]);
     cluster.clock.advance(60_000);
     await cluster.settle();
     expect(conditions(cluster)[1]).toBe("Progressing True ReplicaSetUpdated");
@@ -115,7 +143,10 @@ describe("deployment: stories", () => {
     await cluster.settle();
     expect(conditions(cluster)[1]).toBe("Progressing False ProgressDeadlineExceeded");
     await cluster.run();
-    expect(conditions(cluster)).toEqual(["Available True MinimumReplicasAvailable", "Progressing True NewReplicaSetAvailable"]);
+    expect(conditions(cluster)).toEqual([
+      "Available True MinimumReplicasAvailable",
+      "Progressing True NewReplicaSetAvailable",
+    ]);
   });
 
   it("pauses: scales, but does not roll; resumes", async () => {
@@ -155,7 +186,9 @@ describe("deployment: stories", () => {
       "Normal ScalingReplicaSet Scaled up replica set d-x from 0 to 2",
       "Normal ScalingReplicaSet Scaled up replica set d-x from 2 to 5",
     ]);
-    expect(cluster.list<ReplicaSet>("replicasets")[0].metadata.annotations?.["deployment.kubernetes.io/max-replicas"]).toBe("7");
+    expect(
+      cluster.list<ReplicaSet>("replicasets")[0].metadata.annotations?.["deployment.kubernetes.io/max-replicas"],
+    ).toBe("7");
   });
 
   it("keeps as many old sets as asked for", async () => {
@@ -169,7 +202,10 @@ describe("deployment: stories", () => {
 
   it("passes annotations and minReadySeconds on without a rollout", async () => {
     const cluster = await started({ replicas: 1 });
-    cluster.patch("deployments", "d", { metadata: { annotations: { "kubernetes.io/change-cause": "test" } }, spec: { minReadySeconds: 5 } });
+    cluster.patch("deployments", "d", {
+      metadata: { annotations: { "kubernetes.io/change-cause": "test" } },
+      spec: { minReadySeconds: 5 },
+    });
     await cluster.run();
     const [set] = cluster.list<ReplicaSet>("replicasets");
     expect(set.metadata.annotations?.["kubernetes.io/change-cause"]).toBe("test");
@@ -195,7 +231,10 @@ describe("deployment: stories", () => {
     const probe = await started({ replicas: 1 });
     const [taken] = probe.names("replicasets");
     const cluster = await started({ replicas: 1 }, (c) => {
-      c.add("replicasets", { metadata: { name: taken, labels: { app: "x" } }, spec: { replicas: 0, selector: { matchLabels: { app: "x" } }, template: {} } });
+      c.add("replicasets", {
+        metadata: { name: taken, labels: { app: "x" } },
+        spec: { replicas: 0, selector: { matchLabels: { app: "x" } }, template: {} },
+      });
     });
     cluster.clock.advance(100);
     await cluster.run();
@@ -218,7 +257,9 @@ describe("deployment: stories", () => {
       c.fail = (call) => (call.verb === "create" && call.resource === "replicasets" ? denied : undefined);
     });
     expect(conditions(noSets)).toEqual(["Progressing False ReplicaSetCreateError"]);
-    expect(noSets.events("d")[0]).toMatch(/^Warning ReplicaSetCreateError Failed to create new replica set "d-[a-z0-9]+": exceeded quota/);
+    expect(noSets.events("d")[0]).toMatch(
+      /^Warning ReplicaSetCreateError Failed to create new replica set "d-[a-z0-9]+": exceeded quota/,
+    );
     const noPods = await started({ replicas: 1 }, (c) => {
       c.fail = (call) => (call.verb === "create" && call.resource === "pods" ? denied : undefined);
     });
@@ -226,7 +267,10 @@ describe("deployment: stories", () => {
     noPods.fail = () => undefined;
     noPods.clock.advance(1000);
     await noPods.run();
-    expect(conditions(noPods)).toEqual(["Available True MinimumReplicasAvailable", "Progressing True NewReplicaSetAvailable"]);
+    expect(conditions(noPods)).toEqual([
+      "Available True MinimumReplicasAvailable",
+      "Progressing True NewReplicaSetAvailable",
+    ]);
   });
 
   it("rolls back by the old annotation", async () => {

@@ -1,12 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { claimDeadline } from "../../../controllers/devicetainteviction/plan.js";
-import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import type { DeviceTaint, DeviceToleration } from "../../../api/kinds/schema/api/resource.v1.js";
+import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
+import { claimDeadline } from "../../../controllers/devicetainteviction/plan.js";
 import { device, holds, slice } from "../scheduler/allocator/support.js";
 
 const AT = Date.parse("2026-01-01T00:00:00Z");
 const broken: DeviceTaint = { key: "broken", effect: "NoExecute", timeAdded: "2026-01-01T00:00:00Z" };
-const tolerated = (more: Partial<DeviceToleration> = {}): DeviceToleration => ({ key: "broken", operator: "Exists", effect: "NoExecute", ...more });
+const tolerated = (more: Partial<DeviceToleration> = {}): DeviceToleration => ({
+  key: "broken",
+  operator: "Exists",
+  effect: "NoExecute",
+  ...more,
+});
 
 describe("the pods of a claim with tainted devices", () => {
   it.each<[string, DeviceTaint[], DeviceToleration[], number]>([
@@ -15,12 +20,24 @@ describe("the pods of a claim with tainted devices", () => {
     ["stay when it only keeps new pods away", [{ ...broken, effect: "NoSchedule" }], [], Number.POSITIVE_INFINITY],
     ["stay when they tolerate it", [broken], [tolerated()], Number.POSITIVE_INFINITY],
     ["stay for so long", [broken], [tolerated({ tolerationSeconds: 60 })], AT + 60_000],
-    ["stay for the shortest of several times", [broken], [tolerated({ tolerationSeconds: 60 }), tolerated({ tolerationSeconds: 30 })], AT + 30_000],
+    [
+      "stay for the shortest of several times",
+      [broken],
+      [tolerated({ tolerationSeconds: 60 }), tolerated({ tolerationSeconds: 30 })],
+      AT + 30_000,
+    ],
     ["go when a toleration does not name the effect", [broken], [tolerated({ effect: undefined })], AT],
-    ["go with the first of several taints", [{ ...broken, key: "hot", timeAdded: "2026-01-01T00:01:00Z" }, broken], [], AT],
+    [
+      "go with the first of several taints",
+      [{ ...broken, key: "hot", timeAdded: "2026-01-01T00:01:00Z" }, broken],
+      [],
+      AT,
+    ],
   ])("%s", (_, taints, tolerations, deadline) => {
     const claim = { metadata: {}, spec: {}, status: { allocation: holds("p", "a", { tolerations }) } } as ResourceClaim;
-    const old = slice("old", [device("a", {}, { taints: [broken] })], { pool: { name: "p", generation: 0, resourceSliceCount: 1 } });
+    const old = slice("old", [device("a", {}, { taints: [broken] })], {
+      pool: { name: "p", generation: 0, resourceSliceCount: 1 },
+    });
     expect(claimDeadline(claim, () => [old, slice("p", [device("a", {}, { taints })])])).toBe(deadline);
   });
 });

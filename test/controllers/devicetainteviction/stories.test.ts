@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { deviceTaintEvictionController } from "../../../controllers/devicetainteviction/index.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { device, DRIVER, slice } from "../scheduler/allocator/support.js";
+import { deviceTaintEvictionController } from "../../../controllers/devicetainteviction/index.js";
+import { DRIVER, device, slice } from "../scheduler/allocator/support.js";
 import { type Live, live } from "../support/live.js";
 
 let w: Live;
@@ -15,17 +15,30 @@ async function makeUser(seconds?: number) {
   await w.create("resourceslices", slice("pool", ["a"]));
   await w.create("pods", {
     metadata: { name: "p" },
-    spec: { nodeName: "node-1", containers: [{ name: "c", image: "i" }], resourceClaims: [{ name: "gpu", resourceClaimName: "c" }] },
+    spec: {
+      nodeName: "node-1",
+      containers: [{ name: "c", image: "i" }],
+      resourceClaims: [{ name: "gpu", resourceClaimName: "c" }],
+    },
   });
-  const tolerations = seconds === undefined ? [] : [{ operator: "Exists", effect: "NoExecute", tolerationSeconds: seconds }];
-  await w.create("resourceclaims", { metadata: { name: "c" }, spec: { devices: { requests: [{ name: "r", exactly: { deviceClassName: "gpu" } }] } } });
+  const tolerations =
+    seconds === undefined ? [] : [{ operator: "Exists", effect: "NoExecute", tolerationSeconds: seconds }];
+  await w.create("resourceclaims", {
+    metadata: { name: "c" },
+    spec: { devices: { requests: [{ name: "r", exactly: { deviceClassName: "gpu" } }] } },
+  });
   const results = [{ request: "r", driver: DRIVER, pool: "pool", device: "a", tolerations }];
   const reservedFor = [{ resource: "pods", name: "p", uid: w.get("pods/p").metadata.uid }];
-  await w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status: { allocation: { devices: { results } }, reservedFor } } as KubeObject);
+  await w.put("resourceclaims/c/status", {
+    ...w.get("resourceclaims/c"),
+    status: { allocation: { devices: { results } }, reservedFor },
+  } as KubeObject);
   await w.settle();
 }
 const taint = async (...keys: string[]) => {
-  await w.patch("resourceslices/pool", { spec: { devices: [device("a", {}, { taints: keys.map((key) => ({ key, effect: "NoExecute" })) })] } });
+  await w.patch("resourceslices/pool", {
+    spec: { devices: [device("a", {}, { taints: keys.map((key) => ({ key, effect: "NoExecute" })) })] },
+  });
   await w.settle();
 };
 const isLeaving = () => w.get("pods/p").metadata.deletionTimestamp !== undefined;
@@ -36,7 +49,9 @@ describe("a pod whose device gets a taint", () => {
     expect(isLeaving()).toBe(false);
     await taint("broken");
     expect(isLeaving()).toBe(true);
-    expect(w.get("pods/p").status.conditions).toMatchObject([{ type: "DisruptionTarget", reason: "DeletionByDeviceTaintManager" }]);
+    expect(w.get("pods/p").status.conditions).toMatchObject([
+      { type: "DisruptionTarget", reason: "DeletionByDeviceTaintManager" },
+    ]);
   });
 
   it("stays as long as its claim tolerates that", async () => {

@@ -1,28 +1,49 @@
 import { describe, expect, it } from "vitest";
-import { disruptionController } from "../../../controllers/disruption/index.js";
-import { asksControllers, disrupted, expectation, healthy, getDisruptionTimeout, statusOf } from "../../../controllers/disruption/plan.js";
-import { formatLabelSelectorAsGo } from "../../../controllers/runtime/format-selector.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { Pod, PodDisruptionBudget } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { disruptionController } from "../../../controllers/disruption/index.js";
+import {
+  asksControllers,
+  disrupted,
+  expectation,
+  getDisruptionTimeout,
+  healthy,
+  statusOf,
+} from "../../../controllers/disruption/plan.js";
+import { formatLabelSelectorAsGo } from "../../../controllers/runtime/format-selector.js";
 import { FakeCluster } from "../support/fake.js";
 import { deployment, replicaSet } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 2);
-const budget = (spec: PodDisruptionBudget["spec"] = {}, status: PodDisruptionBudget["status"] = {}): PodDisruptionBudget => ({
+const budget = (
+  spec: PodDisruptionBudget["spec"] = {},
+  status: PodDisruptionBudget["status"] = {},
+): PodDisruptionBudget => ({
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
   metadata: { name: "b", namespace: "default", generation: 2 },
   spec: { selector: { matchLabels: { app: "a" } }, ...spec },
   status,
 });
-const pod = (name: string, { ready = true, deleted = false, condition = {} }: { ready?: boolean; deleted?: boolean; condition?: object } = {}): Pod =>
+const pod = (
+  name: string,
+  { ready = true, deleted = false, condition = {} }: { ready?: boolean; deleted?: boolean; condition?: object } = {},
+): Pod =>
   ({
-    metadata: { name, namespace: "default", labels: { app: "a" }, ...(deleted ? { deletionTimestamp: timestamp(NOW) } : {}) },
+    metadata: {
+      name,
+      namespace: "default",
+      labels: { app: "a" },
+      ...(deleted ? { deletionTimestamp: timestamp(NOW) } : {}),
+    },
     spec: { containers: [] },
     status: {
       phase: "Running",
-      conditions: [{ type: "Ready", status: ready ? "True" : "False" }, ...(Object.keys(condition).length ? [{ type: "DisruptionTarget", ...condition }] : [])],
+      conditions: [
+        { type: "Ready", status: ready ? "True" : "False" },
+        ...(Object.keys(condition).length ? [{ type: "DisruptionTarget", ...condition }] : []),
+      ],
     },
   }) as Pod;
 
@@ -38,10 +59,16 @@ describe("disruption: how many there should be", () => {
     expect(expectation(spec, pods, scale)).toEqual({ expected, desired });
   });
   it("asks controllers for shares only", () => {
-    expect([{ minAvailable: 1 }, { minAvailable: "1%" }, { maxUnavailable: 1 }, {}].map(asksControllers)).toEqual([false, true, true, false]);
+    expect([{ minAvailable: 1 }, { minAvailable: "1%" }, { maxUnavailable: 1 }, {}].map(asksControllers)).toEqual([
+      false,
+      true,
+      true,
+      false,
+    ]);
   });
   it("allows what is to spare, and nothing without pods", () => {
-    const allowed = (expected: number, desired: number, current: number) => statusOf(budget(), { expected, desired }, current, {}, NOW).disruptionsAllowed;
+    const allowed = (expected: number, desired: number, current: number) =>
+      statusOf(budget(), { expected, desired }, current, {}, NOW).disruptionsAllowed;
     expect([allowed(3, 2, 3), allowed(3, 2, 2), allowed(3, 2, 0), allowed(0, 0, 1)]).toEqual([1, 0, 0, 0]);
     expect(statusOf(budget(), { expected: 3, desired: 1 }, 3, { x: timestamp(NOW) }, NOW)).toEqual({
       observedGeneration: 2,
@@ -51,7 +78,14 @@ describe("disruption: how many there should be", () => {
       desiredHealthy: 1,
       expectedPods: 3,
       conditions: [
-        { type: "DisruptionAllowed", status: "True", observedGeneration: 2, lastTransitionTime: timestamp(NOW), reason: "SufficientPods", message: "" },
+        {
+          type: "DisruptionAllowed",
+          status: "True",
+          observedGeneration: 2,
+          lastTransitionTime: timestamp(NOW),
+          reason: "SufficientPods",
+          message: "",
+        },
       ],
     });
   });
@@ -72,10 +106,17 @@ describe("disruption: how many there should be", () => {
     [{ status: "True", lastTransitionTime: timestamp(NOW) }, 120_000],
     [{ status: "True", lastTransitionTime: timestamp(NOW - 200_000) }, 0],
     [{ status: "True", reason: "TerminationByKubelet", lastTransitionTime: timestamp(NOW) }, undefined],
-  ])("a claim to be disrupted: %j", (condition, wait) => expect(getDisruptionTimeout(pod("a", { condition }), NOW)).toBe(wait));
+  ])("a claim to be disrupted: %j", (condition, wait) =>
+    expect(getDisruptionTimeout(pod("a", { condition }), NOW)).toBe(wait),
+  );
   it("selectors in Events read as Go prints them", () => {
     expect(formatLabelSelectorAsGo(undefined)).toBe("nil");
-    expect(formatLabelSelectorAsGo({ matchLabels: { b: "2", a: "1" }, matchExpressions: [{ key: "k", operator: "In", values: ["x", "y"] }] })).toBe(
+    expect(
+      formatLabelSelectorAsGo({
+        matchLabels: { b: "2", a: "1" },
+        matchExpressions: [{ key: "k", operator: "In", values: ["x", "y"] }],
+      }),
+    ).toBe(
       "&LabelSelector{MatchLabels:map[string]string{a: 1,b: 2,},MatchExpressions:[]LabelSelectorRequirement{LabelSelectorRequirement{Key:k,Operator:In,Values:[x y],},},}",
     );
   });
@@ -92,12 +133,21 @@ const owned = (name: string, owner: KubeObject): KubeObject => ({
     name,
     labels: { app: "a" },
     ownerReferences: [
-      { apiVersion: owner.apiVersion ?? "", kind: owner.kind ?? "", name: owner.metadata.name ?? "", uid: owner.metadata.uid ?? "", controller: true },
+      {
+        apiVersion: owner.apiVersion ?? "",
+        kind: owner.kind ?? "",
+        name: owner.metadata.name ?? "",
+        uid: owner.metadata.uid ?? "",
+        controller: true,
+      },
     ],
   },
   spec: { containers: [] },
 });
-async function started(spec: PodDisruptionBudget["spec"], fill: (cluster: FakeCluster) => void = () => {}): Promise<FakeCluster> {
+async function started(
+  spec: PodDisruptionBudget["spec"],
+  fill: (cluster: FakeCluster) => void = () => {},
+): Promise<FakeCluster> {
   const cluster = new FakeCluster();
   fill(cluster);
   cluster.start(disruptionController(served));
@@ -105,7 +155,8 @@ async function started(spec: PodDisruptionBudget["spec"], fill: (cluster: FakeCl
   await cluster.run();
   return cluster;
 }
-const status = (cluster: FakeCluster): PodDisruptionBudget["status"] => cluster.get<PodDisruptionBudget>("poddisruptionbudgets", "b")?.status;
+const status = (cluster: FakeCluster): PodDisruptionBudget["status"] =>
+  cluster.get<PodDisruptionBudget>("poddisruptionbudgets", "b")?.status;
 const numbers = (cluster: FakeCluster) => {
   const { expectedPods, desiredHealthy, currentHealthy, disruptionsAllowed } = status(cluster) ?? {};
   return [expectedPods, desiredHealthy, currentHealthy, disruptionsAllowed];
@@ -116,7 +167,8 @@ describe("disruption: stories", () => {
     const cluster = await started({ minAvailable: 1 });
     expect(numbers(cluster)).toEqual([0, 1, 0, 0]);
     expect(cluster.events("b")).toEqual(["Normal NoPods No matching pods found x2"]);
-    for (const name of ["x", "y"]) cluster.add("pods", { metadata: { name, labels: { app: "a" } }, spec: { containers: [] } });
+    for (const name of ["x", "y"])
+      cluster.add("pods", { metadata: { name, labels: { app: "a" } }, spec: { containers: [] } });
     await cluster.run();
     expect(numbers(cluster)).toEqual([2, 1, 2, 1]);
     cluster.podReady("x", false);
@@ -139,7 +191,9 @@ describe("disruption: stories", () => {
     expect(numbers(cluster)).toEqual([6, 3, 3, 0]);
   });
   it("says which pods nobody manages, and counts none of them", async () => {
-    const cluster = await started({ minAvailable: "50%" }, (c) => c.add("pods", { metadata: { name: "x", labels: { app: "a" } }, spec: { containers: [] } }));
+    const cluster = await started({ minAvailable: "50%" }, (c) =>
+      c.add("pods", { metadata: { name: "x", labels: { app: "a" } }, spec: { containers: [] } }),
+    );
     expect(numbers(cluster)).toEqual([0, 0, 1, 0]);
     expect(cluster.events("b")[0]).toMatch(
       /^Warning UnmanagedPods Pods selected by this PodDisruptionBudget \(selector: &LabelSelector\{MatchLabels:map\[string\]string\{app: a,\},.* integer value\./,
@@ -151,24 +205,40 @@ describe("disruption: stories", () => {
       c.add("pods", owned("p", job));
     });
     const message = "jobs.batch does not implement the scale subresource";
-    expect(status(cluster)).toMatchObject({ disruptionsAllowed: 0, conditions: [{ status: "False", reason: "SyncFailed", message }] });
-    expect(cluster.events("b").at(-1)).toContain(`Warning CalculateExpectedPodCountFailed Failed to calculate the number of expected pods: ${message}`);
+    expect(status(cluster)).toMatchObject({
+      disruptionsAllowed: 0,
+      conditions: [{ status: "False", reason: "SyncFailed", message }],
+    });
+    expect(cluster.events("b").at(-1)).toContain(
+      `Warning CalculateExpectedPodCountFailed Failed to calculate the number of expected pods: ${message}`,
+    );
   });
   it("takes an approved eviction back when the pod stays", async () => {
     const cluster = await started({ minAvailable: 1 }, (c) => {
-      for (const name of ["x", "y"]) c.add("pods", { metadata: { name, labels: { app: "a" } }, spec: { containers: [] } });
+      for (const name of ["x", "y"])
+        c.add("pods", { metadata: { name, labels: { app: "a" } }, spec: { containers: [] } });
     });
-    cluster.patch("poddisruptionbudgets", "b", { status: { disruptionsAllowed: 0, disruptedPods: { x: timestamp(cluster.clock.now()) } } });
+    cluster.patch("poddisruptionbudgets", "b", {
+      status: { disruptionsAllowed: 0, disruptedPods: { x: timestamp(cluster.clock.now()) } },
+    });
     await cluster.settle();
     expect(numbers(cluster)).toEqual([2, 1, 1, 0]);
     cluster.clock.advance(120_001);
     await cluster.settle();
     expect([numbers(cluster), status(cluster)?.disruptedPods]).toEqual([[2, 1, 2, 1], undefined]);
-    expect(cluster.events("x")).toEqual(["Warning NotDeleted Pod was expected by PDB default/default to be deleted but it wasn't"]);
+    expect(cluster.events("x")).toEqual([
+      "Warning NotDeleted Pod was expected by PDB default/default to be deleted but it wasn't",
+    ]);
   });
   it("a pod that only says it is disrupted stops saying so", async () => {
-    const cluster = await started({ minAvailable: 1 }, (c) => c.add("pods", { metadata: { name: "x", labels: { app: "a" } }, spec: { containers: [] } }));
-    cluster.patch("pods", "x", { status: { conditions: [{ type: "DisruptionTarget", status: "True", lastTransitionTime: timestamp(cluster.clock.now()) }] } });
+    const cluster = await started({ minAvailable: 1 }, (c) =>
+      c.add("pods", { metadata: { name: "x", labels: { app: "a" } }, spec: { containers: [] } }),
+    );
+    cluster.patch("pods", "x", {
+      status: {
+        conditions: [{ type: "DisruptionTarget", status: "True", lastTransitionTime: timestamp(cluster.clock.now()) }],
+      },
+    });
     await cluster.settle();
     cluster.clock.advance(120_000);
     await cluster.settle();
@@ -176,7 +246,10 @@ describe("disruption: stories", () => {
   });
   it("two budgets on one pod are told of", async () => {
     const cluster = await started({ minAvailable: 1 });
-    cluster.add("poddisruptionbudgets", { ...budget({ minAvailable: 1 }), metadata: { name: "other", namespace: "default" } });
+    cluster.add("poddisruptionbudgets", {
+      ...budget({ minAvailable: 1 }),
+      metadata: { name: "other", namespace: "default" },
+    });
     cluster.add("pods", { metadata: { name: "x", labels: { app: "a" } }, spec: { containers: [] } });
     await cluster.settle();
     expect(cluster.events("x")[0]).toBe(

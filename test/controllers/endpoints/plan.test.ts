@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { planEndpoints, subsetsFor, truncate } from "../../../controllers/endpoints/plan.js";
 import { repackSubsets } from "../../../controllers/runtime/endpoints/repack.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 
 const service = (spec: object = {}, labels?: Record<string, string>): KubeObject => ({
   metadata: { name: "s", namespace: "d", uid: "svc", ...(labels ? { labels } : {}) },
@@ -10,13 +10,27 @@ const service = (spec: object = {}, labels?: Record<string, string>): KubeObject
 const pod = (name: string, ip: string, ready = true, meta: object = {}): KubeObject => ({
   metadata: { name, namespace: "d", uid: `uid-${name}`, ...meta },
   spec: { nodeName: "node-0", containers: [] },
-  status: { phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
+  status: {
+    phase: "Running",
+    podIP: ip,
+    podIPs: [{ ip }],
+    conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
+  },
 });
-const address = (name: string, ip: string) => ({ ip, nodeName: "node-0", targetRef: { kind: "Pod", namespace: "d", name, uid: `uid-${name}` } });
+const address = (name: string, ip: string) => ({
+  ip,
+  nodeName: "node-0",
+  targetRef: { kind: "Pod", namespace: "d", name, uid: `uid-${name}` },
+});
 
 describe("endpoints: subsets", () => {
   it("puts ready and unready pods of the same ports together, by address", () => {
-    const pods = [pod("b", "10.0.0.9"), pod("a", "10.0.0.2"), pod("c", "10.0.0.3", false), pod("d", "10.0.0.4", true, { deletionTimestamp: "x" })];
+    const pods = [
+      pod("b", "10.0.0.9"),
+      pod("a", "10.0.0.2"),
+      pod("c", "10.0.0.3", false),
+      pod("d", "10.0.0.4", true, { deletionTimestamp: "x" }),
+    ];
     expect(subsetsFor(service(), pods)).toEqual([
       {
         addresses: [address("a", "10.0.0.2"), address("b", "10.0.0.9")],
@@ -27,7 +41,9 @@ describe("endpoints: subsets", () => {
     expect(subsetsFor(service({ publishNotReadyAddresses: true }), pods)[0].addresses?.length).toBe(4);
   });
   it("has no ports only where the service is headless", () => {
-    expect(subsetsFor(service({ ports: [], clusterIP: "None" }), [pod("a", "10.0.0.2")])).toEqual([{ addresses: [address("a", "10.0.0.2")] }]);
+    expect(subsetsFor(service({ ports: [], clusterIP: "None" }), [pod("a", "10.0.0.2")])).toEqual([
+      { addresses: [address("a", "10.0.0.2")] },
+    ]);
     expect(subsetsFor(service({ ports: [] }), [pod("a", "10.0.0.2")])).toEqual([]);
   });
   it("lists a set of addresses once with all its ports, and lets not ready win", () => {
@@ -38,7 +54,10 @@ describe("endpoints: subsets", () => {
       { notReadyAddresses: [a], ports: [{ name: "x", port: 1 }] },
     ]);
     expect(packed).toHaveLength(2);
-    expect(packed.find((s) => s.ports?.[0].name === "x")).toEqual({ notReadyAddresses: [a], ports: [{ name: "x", port: 1 }] });
+    expect(packed.find((s) => s.ports?.[0].name === "x")).toEqual({
+      notReadyAddresses: [a],
+      ports: [{ name: "x", port: 1 }],
+    });
     expect(
       repackSubsets([
         { addresses: [a], ports: [{ port: 1 }] },
@@ -50,7 +69,9 @@ describe("endpoints: subsets", () => {
     const list = (n: number, from: number) => Array.from({ length: n }, (_, i) => ({ ip: `10.${from}.0.${i}` }));
     const cut = truncate([{ addresses: list(3, 0), notReadyAddresses: list(2, 1) }], 4);
     expect([cut[0].addresses?.length, cut[0].notReadyAddresses?.length]).toEqual([3, 1]);
-    expect(truncate([{ addresses: list(3, 0), notReadyAddresses: list(2, 1) }], 2)).toEqual([{ addresses: list(2, 0) }]);
+    expect(truncate([{ addresses: list(3, 0), notReadyAddresses: list(2, 1) }], 2)).toEqual([
+      { addresses: list(2, 0) },
+    ]);
   });
 });
 
@@ -61,7 +82,11 @@ describe("endpoints: plan", () => {
     expect(first.metadata).toEqual({
       name: "s",
       namespace: "d",
-      labels: { team: "a", "service.kubernetes.io/headless": "", "endpoints.kubernetes.io/managed-by": "endpoint-controller" },
+      labels: {
+        team: "a",
+        "service.kubernetes.io/headless": "",
+        "endpoints.kubernetes.io/managed-by": "endpoint-controller",
+      },
       annotations: { "endpoints.kubernetes.io/last-change-trigger-time": "2025-01-01T00:00:00Z" },
     });
     expect(planEndpoints(s, [pod("a", "10.0.0.2")], first, undefined)).toBeUndefined();
@@ -70,7 +95,10 @@ describe("endpoints: plan", () => {
     expect(none.metadata.annotations).toBeUndefined();
   });
   it("takes a hand-made object over", () => {
-    const made: KubeObject = { metadata: { name: "s", namespace: "d", resourceVersion: "7", labels: { other: "1" } }, subsets: [] };
+    const made: KubeObject = {
+      metadata: { name: "s", namespace: "d", resourceVersion: "7", labels: { other: "1" } },
+      subsets: [],
+    };
     expect(planEndpoints(service(), [], made, undefined)?.metadata).toEqual({
       name: "s",
       namespace: "d",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { endpointsController } from "../../../controllers/endpoints/index.js";
 import { endpointSliceController, endpointSliceMirroringController } from "../../../controllers/endpointslice/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 
@@ -11,7 +11,13 @@ const SLICES = { group: "discovery.k8s.io", version: "v1", resource: "endpointsl
 
 async function world(nodes = 1): Promise<World> {
   const w = new World();
-  for (const c of [endpointSliceController, endpointSliceMirroringController, endpointsController, createKubelet({ pace: "instant" })]) c.start(w.ctx);
+  for (const c of [
+    endpointSliceController,
+    endpointSliceMirroringController,
+    endpointsController,
+    createKubelet({ pace: "instant" }),
+  ])
+    c.start(w.ctx);
   for (const node of defaultNodes(nodes)) await w.add(NODES, node);
   await w.settle();
   return w;
@@ -27,7 +33,10 @@ const pod = (name: string): KubeObject => ({
   spec: { nodeName: "node-0", hostname: name, subdomain: "s", containers: [{ name: "c", image: "i" }] },
 });
 const slices = (w: World): readonly KubeObject[] => w.store(SLICES).list("d");
-const addresses = (w: World): number[] => [slices(w)[0]?.endpoints?.length ?? 0, w.store(ENDPOINTS).get("d", "s")?.subsets?.[0]?.addresses?.length ?? 0];
+const addresses = (w: World): number[] => [
+  slices(w)[0]?.endpoints?.length ?? 0,
+  w.store(ENDPOINTS).get("d", "s")?.subsets?.[0]?.addresses?.length ?? 0,
+];
 
 describe("endpoints: stories", () => {
   it("follows pods as they come, change and go", async () => {
@@ -43,7 +52,9 @@ describe("endpoints: stories", () => {
       ["web-0", "local-a"],
       ["web-1", "local-a"],
     ]);
-    await w.ctx.client.resource(PODS).modify("d", "web-1", (p) => ({ ...p, metadata: { ...p.metadata, labels: { app: "y" } } }));
+    await w.ctx.client
+      .resource(PODS)
+      .modify("d", "web-1", (p) => ({ ...p, metadata: { ...p.metadata, labels: { app: "y" } } }));
     await w.settle();
     expect(addresses(w)).toEqual([1, 1]);
     await w.ctx.client.resource(PODS).delete("d", "web-0");
@@ -83,7 +94,10 @@ describe("endpoints: stories", () => {
       const made = pod(name);
       await w.add(PODS, {
         ...made,
-        spec: { ...made.spec, containers: [{ name: "c", image: "i", ports: [{ name: "http", containerPort, protocol: "TCP" }] }] },
+        spec: {
+          ...made.spec,
+          containers: [{ name: "c", image: "i", ports: [{ name: "http", containerPort, protocol: "TCP" }] }],
+        },
       });
     }
     await w.settle();
@@ -103,10 +117,22 @@ describe("endpoints: stories", () => {
   it("gives hints by topology once each zone can have an endpoint, and says so", async () => {
     const w = await world(3);
     const asked = service({ selector: { app: "x" } });
-    const told = (): string[] => w.events.splice(0).flatMap(({ reason, message }) => (reason.startsWith("TopologyAware") ? [`${reason}: ${message}`] : []));
-    const hints = (): unknown[] => (slices(w)[0].endpoints ?? []).map((e: { hints?: { forZones: { name: string }[] } }) => e.hints?.forZones[0]?.name);
-    const placed = (name: string, nodeName: string): KubeObject => ({ ...pod(name), spec: { ...pod(name).spec, nodeName } });
-    await w.add(SERVICES, { ...asked, metadata: { ...asked.metadata, annotations: { "service.kubernetes.io/topology-mode": "Auto" } } });
+    const told = (): string[] =>
+      w.events
+        .splice(0)
+        .flatMap(({ reason, message }) => (reason.startsWith("TopologyAware") ? [`${reason}: ${message}`] : []));
+    const hints = (): unknown[] =>
+      (slices(w)[0].endpoints ?? []).map(
+        (e: { hints?: { forZones: { name: string }[] } }) => e.hints?.forZones[0]?.name,
+      );
+    const placed = (name: string, nodeName: string): KubeObject => ({
+      ...pod(name),
+      spec: { ...pod(name).spec, nodeName },
+    });
+    await w.add(SERVICES, {
+      ...asked,
+      metadata: { ...asked.metadata, annotations: { "service.kubernetes.io/topology-mode": "Auto" } },
+    });
     await w.add(PODS, placed("web-0", "node-0"));
     await w.settle();
     expect([told().at(-1), hints()]).toEqual([
@@ -124,9 +150,14 @@ describe("endpoints: stories", () => {
     await w.ctx.client.resource(PODS).delete("d", "web-2");
     await w.settle();
     expect([told(), hints().sort()]).toEqual([[], ["local-a", "local-b"]]);
-    await w.ctx.client.resource(SERVICES).modify("d", "s", (now) => ({ ...now, metadata: { ...now.metadata, annotations: {} } }));
+    await w.ctx.client
+      .resource(SERVICES)
+      .modify("d", "s", (now) => ({ ...now, metadata: { ...now.metadata, annotations: {} } }));
     await w.settle();
-    expect([told(), hints()]).toEqual([["TopologyAwareHintsDisabled: Topology Aware Hints has been disabled, addressType: IPv4"], [undefined, undefined]]);
+    expect([told(), hints()]).toEqual([
+      ["TopologyAwareHintsDisabled: Topology Aware Hints has been disabled, addressType: IPv4"],
+      [undefined, undefined],
+    ]);
   });
 
   it("leaves services without a selector to their owners, and mirrors their Endpoints", async () => {

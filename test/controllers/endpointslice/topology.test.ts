@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { EndpointSlice } from "../../../controllers/endpointslice/slices.js";
 import { HintState, hintsByTopology, zoneShares } from "../../../controllers/endpointslice/topology.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 
 /** A slice told as its zones: `a` is ready, `A` is not, `ab` is in zone a with a hint for b, `-` has no zone. */
 const slice = (...endpoints: string[]): EndpointSlice => ({
@@ -21,15 +21,30 @@ const shares = (...parts: number[]) => new Map(parts.map((part, i) => ["abc"[i] 
 
 describe("hints by topology", () => {
   it.each([
-    ["nodes without zones", [slice("a")], undefined, "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes"],
-    ["fewer endpoints than zones", [slice("a", "b")], shares(0.3, 0.4, 0.3), "Insufficient number of endpoints (2 endpoints, 3 zones)"],
+    [
+      "nodes without zones",
+      [slice("a")],
+      undefined,
+      "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes",
+    ],
+    [
+      "fewer endpoints than zones",
+      [slice("a", "b")],
+      shares(0.3, 0.4, 0.3),
+      "Insufficient number of endpoints (2 endpoints, 3 zones)",
+    ],
     [
       "zones that would have too much to do",
       [slice("a", "b", "b")],
       shares(0.2, 0.45, 0.35),
       "Unable to allocate minimum required endpoints to each zone without exceeding overload threshold (3 endpoints, 3 zones)",
     ],
-    ["an endpoint without a zone", [slice("a", "-")], shares(0.5, 0.5), "One or more endpoints do not have a zone specified"],
+    [
+      "an endpoint without a zone",
+      [slice("a", "-")],
+      shares(0.5, 0.5),
+      "One or more endpoints do not have a zone specified",
+    ],
   ])("are not given with %s", (_, written, parts, message) => {
     expect(hintsByTopology(written, [], parts)).toEqual({ message });
   });
@@ -44,8 +59,22 @@ describe("hints by topology", () => {
       ["bb", "cca", "aa", "bca"],
       { a: 4, b: 3, c: 3 },
     ],
-    ["nothing new where the hints fit", [slice("a")], [slice("aa", "bb", "bb")], shares(0.5, 0.5), ["a"], { a: 2, b: 2 }],
-    ["new hints to a slice whose hints do not fit", [slice("a")], [slice("bb", "bb", "bb")], shares(0.5, 0.5), ["a", "abb"], { a: 2, b: 2 }],
+    [
+      "nothing new where the hints fit",
+      [slice("a")],
+      [slice("aa", "bb", "bb")],
+      shares(0.5, 0.5),
+      ["a"],
+      { a: 2, b: 2 },
+    ],
+    [
+      "new hints to a slice whose hints do not fit",
+      [slice("a")],
+      [slice("bb", "bb", "bb")],
+      shares(0.5, 0.5),
+      ["a", "abb"],
+      { a: 2, b: 2 },
+    ],
   ])("give %s", (_, written, unchanged, parts, hints, perZone) => {
     const found = hintsByTopology(written, unchanged, parts);
     if ("message" in found) throw new Error(found.message);
@@ -65,11 +94,11 @@ describe("hints by topology", () => {
       node("c", "4", { "node-role.kubernetes.io/control-plane": "" }),
     ];
     expect(zoneShares(nodes)).toEqual(shares(0.75, 0.25));
-    expect([zoneShares([...nodes, node(undefined, "1")]), zoneShares([...nodes, node("b", "0")]), zoneShares([node("a", "1")])]).toEqual([
-      undefined,
-      undefined,
-      undefined,
-    ]);
+    expect([
+      zoneShares([...nodes, node(undefined, "1")]),
+      zoneShares([...nodes, node("b", "0")]),
+      zoneShares([node("a", "1")]),
+    ]).toEqual([undefined, undefined, undefined]);
   });
 
   it("are looked at again when a zone has too few endpoints", () => {
@@ -82,6 +111,8 @@ describe("hints by topology", () => {
         ["b", 2],
       ]),
     );
-    expect([shares(0.5, 0.5), shares(0.2, 0.8), shares(0.4, 0.4, 0.2), undefined].map((one) => state.isOverloaded(one))).toEqual([false, true, true, true]);
+    expect(
+      [shares(0.5, 0.5), shares(0.2, 0.8), shares(0.4, 0.4, 0.2), undefined].map((one) => state.isOverloaded(one)),
+    ).toEqual([false, true, true, true]);
   });
 });

@@ -1,33 +1,51 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { createBalancerController } from "../../../controllers/external/index.js";
-import { balancerAddresses, CLEANUP, concernsBalancer, isBalanced, neededStep } from "../../../controllers/external/plan.js";
-import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
-import { createClient } from "../../../client/index.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { createClient } from "../../../client/index.js";
+import { createBalancerController } from "../../../controllers/external/index.js";
+import {
+  balancerAddresses,
+  CLEANUP,
+  concernsBalancer,
+  isBalanced,
+  neededStep,
+} from "../../../controllers/external/plan.js";
+import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
 import { type Live, live } from "../support/live.js";
 
 const service = (spec: object = {}, metadata: object = {}): KubeObject => ({
   metadata: { name: "web", namespace: "default", uid: "0a1b2c3d-4e5f-4061-8273-849506a7b8c9", ...metadata },
   spec: { type: "LoadBalancer", ports: [{ port: 80 }], ...spec },
 });
-const aws = (name: string, value: string) => ({ annotations: { [`service.beta.kubernetes.io/aws-load-balancer-${name}`]: value } });
+const aws = (name: string, value: string) => ({
+  annotations: { [`service.beta.kubernetes.io/aws-load-balancer-${name}`]: value },
+});
 
 describe("load balancers of clouds", () => {
   const free = { region: "local", isTaken: () => false };
   it.each<[ClusterEnvironment, KubeObject, unknown]>([
     ["eks", service(), [{ hostname: "a0a1b2c3d4e5f40618273849506a7b8c-1169552957.us-east-1.elb.amazonaws.com" }]],
-    ["eks", service({}, aws("type", "nlb")), [{ hostname: "a0a1b2c3d4e5f40618273849506a7b8c-9c8b7a6059483728.elb.us-east-1.amazonaws.com" }]],
+    [
+      "eks",
+      service({}, aws("type", "nlb")),
+      [{ hostname: "a0a1b2c3d4e5f40618273849506a7b8c-9c8b7a6059483728.elb.us-east-1.amazonaws.com" }],
+    ],
     ["eks", service({}, aws("internal", "true")), [{ hostname: expect.stringMatching(/^internal-a0a1b2c3d4/) }]],
     ["eks", service({ ports: [{ port: 53, protocol: "UDP" }] }), "Only TCP LoadBalancer is supported for AWS ELB"],
     ["eks", service({ loadBalancerIP: "192.0.2.7" }), "LoadBalancerIP cannot be specified for AWS ELB"],
     ["gke", service(), [{ ip: "203.0.113.1" }]],
     ["aks", service({ loadBalancerIP: "192.0.2.7" }), [{ ip: "192.0.2.7" }]],
-  ])("%s: an address for %o", (environment, asked, expected) => expect(balancerAddresses(environment, asked, free)).toEqual(expected));
+  ])("%s: an address for %o", (environment, asked, expected) =>
+    expect(balancerAddresses(environment, asked, free)).toEqual(expected),
+  );
 
   it("have an address each, as long as there are some, and the region of the nodes", () => {
-    expect(balancerAddresses("gke", service(), { ...free, isTaken: (ip) => ip.startsWith("203.") })).toEqual([{ ip: "198.51.100.1" }]);
+    expect(balancerAddresses("gke", service(), { ...free, isTaken: (ip) => ip.startsWith("203.") })).toEqual([
+      { ip: "198.51.100.1" },
+    ]);
     expect(balancerAddresses("gke", service(), { ...free, isTaken: () => true })).toBe("no address is left");
-    expect(balancerAddresses("eks", service(), { ...free, region: "eu-central-1" })).toEqual([{ hostname: expect.stringContaining(".eu-central-1.elb.") }]);
+    expect(balancerAddresses("eks", service(), { ...free, region: "eu-central-1" })).toEqual([
+      { hostname: expect.stringContaining(".eu-central-1.elb.") },
+    ]);
   });
 
   it.each([
@@ -49,9 +67,17 @@ describe("load balancers of clouds", () => {
   });
 
   it("leave out nodes that say so, or that go", () => {
-    const label = (value: string) => ({ metadata: { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": value } } });
+    const label = (value: string) => ({
+      metadata: { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": value } },
+    });
     const going = { metadata: {}, spec: { taints: [{ key: "ToBeDeletedByClusterAutoscaler" }] } };
-    expect([{ metadata: {} }, label("false"), label(""), label("true"), going].map(isBalanced)).toEqual([true, true, false, false, false]);
+    expect([{ metadata: {} }, label("false"), label(""), label("true"), going].map(isBalanced)).toEqual([
+      true,
+      true,
+      false,
+      false,
+      false,
+    ]);
   });
 });
 
@@ -73,11 +99,20 @@ describe("load balancers: stories", () => {
 
   it("gives a Service an address, and lets it go after the load balancer", async () => {
     const { world, services, told } = await open("gke");
-    await services.create("default", { metadata: { name: "web" }, spec: { type: "LoadBalancer", ports: [{ port: 80 }] } });
+    await services.create("default", {
+      metadata: { name: "web" },
+      spec: { type: "LoadBalancer", ports: [{ port: 80 }] },
+    });
     expect((await told()).sort()).toEqual(["EnsuredLoadBalancer", "EnsuringLoadBalancer", "UnAvailableLoadBalancer"]);
     const made = await services.get("default", "web");
-    expect([made.metadata.finalizers, made.status]).toEqual([[CLEANUP], { loadBalancer: { ingress: [{ ip: "203.0.113.1", ipMode: "VIP" }] } }]);
-    await services.create("default", { metadata: { name: "next" }, spec: { type: "LoadBalancer", ports: [{ port: 80 }] } });
+    expect([made.metadata.finalizers, made.status]).toEqual([
+      [CLEANUP],
+      { loadBalancer: { ingress: [{ ip: "203.0.113.1", ipMode: "VIP" }] } },
+    ]);
+    await services.create("default", {
+      metadata: { name: "next" },
+      spec: { type: "LoadBalancer", ports: [{ port: 80 }] },
+    });
     await world.settle();
     expect((await services.get("default", "next")).status?.loadBalancer.ingress[0].ip).toBe("203.0.113.2");
     await services.modify("default", "next", (now) => ({ ...now, spec: { ...now.spec, type: "ClusterIP" } }));
@@ -92,10 +127,15 @@ describe("load balancers: stories", () => {
   it("says why there is none, and tries again when the Service changes", async () => {
     const { world, services, told } = await open("eks");
     const ports = (protocol: string) => [{ port: 53, protocol }];
-    await services.create("default", { metadata: { name: "dns" }, spec: { type: "LoadBalancer", ports: ports("UDP") } });
+    await services.create("default", {
+      metadata: { name: "dns" },
+      spec: { type: "LoadBalancer", ports: ports("UDP") },
+    });
     expect(await told()).toContain("SyncLoadBalancerFailed");
     await services.modify("default", "dns", (now) => ({ ...now, spec: { ...now.spec, ports: ports("TCP") } }));
     await world.settle();
-    expect((await services.get("default", "dns")).status?.loadBalancer.ingress).toEqual([{ hostname: expect.stringContaining(".elb.amazonaws.com") }]);
+    expect((await services.get("default", "dns")).status?.loadBalancer.ingress).toEqual([
+      { hostname: expect.stringContaining(".elb.amazonaws.com") },
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";
 import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
-import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 import { World } from "../../kubelet/world.js";
 
 const CM: ServedResource = { group: "", version: "v1", resource: "configmaps", kind: "ConfigMap", namespaced: true };
@@ -13,11 +13,22 @@ function world(list: readonly ServedResource[] = [CM, SECRET, NODE]): World {
   createGarbageCollector({ list: () => list }).start(w.ctx);
   return w;
 }
-const make = (w: World, r: ServedResource, name: string, owners: OwnerReference[] = [], meta: object = {}): Promise<KubeObject> =>
+const make = (
+  w: World,
+  r: ServedResource,
+  name: string,
+  owners: OwnerReference[] = [],
+  meta: object = {},
+): Promise<KubeObject> =>
   w.add(r, {
     apiVersion: "v1",
     kind: r.kind,
-    metadata: { name, namespace: r.namespaced ? "a" : undefined, ...(owners.length ? { ownerReferences: owners } : {}), ...meta },
+    metadata: {
+      name,
+      namespace: r.namespaced ? "a" : undefined,
+      ...(owners.length ? { ownerReferences: owners } : {}),
+      ...meta,
+    },
   });
 const owner = (o: KubeObject, more: Partial<OwnerReference> = {}): OwnerReference => ({
   apiVersion: "v1",
@@ -73,7 +84,9 @@ describe("garbage collector: stories", () => {
     expect(cm(w, "other")).toBeUndefined();
     expect(cm(w, "front")?.metadata.finalizers).toEqual(["foregroundDeletion"]);
     expect(cm(w, "blocker")?.metadata.deletionTimestamp).toBeDefined();
-    await w.ctx.client.resource(CM).modify("a", "blocker", (b) => ({ ...b, metadata: { ...b.metadata, finalizers: [] } }));
+    await w.ctx.client
+      .resource(CM)
+      .modify("a", "blocker", (b) => ({ ...b, metadata: { ...b.metadata, finalizers: [] } }));
     await w.settle();
     expect(cm(w, "front")).toBeUndefined();
   });
@@ -84,7 +97,9 @@ describe("garbage collector: stories", () => {
     await make(w, CM, "blocker", [owner(o, { blockOwnerDeletion: true })], { finalizers: ["example.com/hold"] });
     await w.ctx.client.resource(CM).delete("a", "front", { propagationPolicy: "Foreground" });
     await w.settle();
-    await w.ctx.client.resource(CM).modify("a", "blocker", (b) => ({ ...b, metadata: { ...b.metadata, ownerReferences: [owner(o)] } }));
+    await w.ctx.client
+      .resource(CM)
+      .modify("a", "blocker", (b) => ({ ...b, metadata: { ...b.metadata, ownerReferences: [owner(o)] } }));
     await w.settle();
     expect(cm(w, "front")).toBeUndefined();
     expect(cm(w, "blocker")).toBeDefined();

@@ -1,14 +1,17 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { daemonSetController } from "../../../controllers/daemonset/index.js";
 import { deploymentController } from "../../../controllers/deployment/index.js";
 import { computeHash } from "../../../controllers/runtime/hash.js";
 import { statefulSetController } from "../../../controllers/statefulset/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 
 /** What upstream's own code (getPatch, ComputeHash, HashControllerRevision) makes of two templates. */
 const PLAIN = {
-  template: { metadata: { labels: { app: "nginx" } }, spec: { containers: [{ name: "nginx", image: "nginx:1.14.2", ports: [{ containerPort: 80 }] }] } },
+  template: {
+    metadata: { labels: { app: "nginx" } },
+    spec: { containers: [{ name: "nginx", image: "nginx:1.14.2", ports: [{ containerPort: 80 }] }] },
+  },
   hash: "6c5f67b5f7",
   afterCollision: "6f4479b5f6",
   data: '{"spec":{"template":{"$patch":"replace","metadata":{"labels":{"app":"nginx"}},"spec":{"containers":[{"image":"nginx:1.14.2","imagePullPolicy":"IfNotPresent","name":"nginx","ports":[{"containerPort":80,"protocol":"TCP"}],"resources":{},"terminationMessagePath":"/dev/termination-log","terminationMessagePolicy":"File"}],"dnsPolicy":"ClusterFirst","restartPolicy":"Always","schedulerName":"default-scheduler","securityContext":{},"terminationGracePeriodSeconds":30}}}}',
@@ -38,9 +41,12 @@ const RICH = {
   data: '{"spec":{"template":{"$patch":"replace","metadata":{"annotations":{"note":"\\u003ca\\u003e \\u0026 한글"},"labels":{"10":"x","9":"y","app":"d"}},"spec":{"containers":[{"env":[{"name":"EMPTY"}],"image":"i:1","imagePullPolicy":"IfNotPresent","name":"c","readinessProbe":{"failureThreshold":3,"periodSeconds":10,"successThreshold":1,"tcpSocket":{"port":"http"},"timeoutSeconds":1},"resources":{"limits":{"cpu":"100m","memory":"100Ti"}},"terminationMessagePath":"/dev/termination-log","terminationMessagePolicy":"File"}],"dnsPolicy":"ClusterFirst","restartPolicy":"Always","schedulerName":"default-scheduler","securityContext":{},"terminationGracePeriodSeconds":9007199254740992,"tolerations":[{"operator":"Exists"}],"volumes":[{"emptyDir":{"sizeLimit":"1536Mi"},"name":"tmp"},{"configMap":{"defaultMode":420,"name":"conf"},"name":"conf"}]}}}}',
 };
 
-const setOf = (template: { readonly metadata: { readonly labels: object } }) => ({ spec: { selector: { matchLabels: template.metadata.labels }, template } });
+const setOf = (template: { readonly metadata: { readonly labels: object } }) => ({
+  spec: { selector: { matchLabels: template.metadata.labels }, template },
+});
 const entries = (w: Live, resource: string) => w.services.store.list(`/registry/${resource}/default/`).entries;
-const names = (w: Live, resource: string): string[] => entries(w, resource).map((entry) => entry.key.slice(entry.key.lastIndexOf("/") + 1));
+const names = (w: Live, resource: string): string[] =>
+  entries(w, resource).map((entry) => entry.key.slice(entry.key.lastIndexOf("/") + 1));
 const wireData = (w: Live): string[] =>
   entries(w, "controllerrevisions").map((entry) => {
     const text = entry.bytes.toString("utf8");
@@ -79,20 +85,23 @@ describe("revisions", () => {
   it.each([
     ["daemonsets", daemonSetController, "controller-revision-hash"],
     ["statefulsets", statefulSetController, "controller.kubernetes.io/hash"],
-  ])("%s: a revision of the same content is kept, whatever the order of its keys", async (resource, controller, label) => {
-    const w = await live(controller);
-    const { metadata, spec } = JSON.parse(PLAIN.data).spec.template;
-    const old: KubeObject = {
-      metadata: { labels: { ...metadata.labels, [label]: "old" } },
-      data: { spec: { template: { spec, metadata, $patch: "replace" } } },
-      revision: 3,
-    };
-    await w.create("controllerrevisions/set-old", old);
-    await w.create(`${resource}/set`, setOf(PLAIN.template));
-    await w.settle();
-    expect(names(w, "controllerrevisions")).toEqual(["set-old"]);
-    w.stop();
-  });
+  ])(
+    "%s: a revision of the same content is kept, whatever the order of its keys",
+    async (resource, controller, label) => {
+      const w = await live(controller);
+      const { metadata, spec } = JSON.parse(PLAIN.data).spec.template;
+      const old: KubeObject = {
+        metadata: { labels: { ...metadata.labels, [label]: "old" } },
+        data: { spec: { template: { spec, metadata, $patch: "replace" } } },
+        revision: 3,
+      };
+      await w.create("controllerrevisions/set-old", old);
+      await w.create(`${resource}/set`, setOf(PLAIN.template));
+      await w.settle();
+      expect(names(w, "controllerrevisions")).toEqual(["set-old"]);
+      w.stop();
+    },
+  );
 
   it.each([
     ["daemonsets", daemonSetController],
@@ -100,10 +109,16 @@ describe("revisions", () => {
   ])("%s: the number after 3546343826724305832 is one more", async (resource, controller) => {
     const w = await live(controller);
     const data = { spec: { template: {} } };
-    await w.create("controllerrevisions/set-old", { metadata: { labels: PLAIN.template.metadata.labels }, data, revision: 3546343826724305832n });
+    await w.create("controllerrevisions/set-old", {
+      metadata: { labels: PLAIN.template.metadata.labels },
+      data,
+      revision: 3546343826724305832n,
+    });
     await w.create(`${resource}/set`, setOf(PLAIN.template));
     await w.settle();
-    const numbers = entries(w, "controllerrevisions").map((entry) => /"revision":(\d+)/.exec(entry.bytes.toString("utf8"))?.[1]);
+    const numbers = entries(w, "controllerrevisions").map(
+      (entry) => /"revision":(\d+)/.exec(entry.bytes.toString("utf8"))?.[1],
+    );
     expect(numbers.sort()).toEqual(["3546343826724305832", "3546343826724305833"]);
     w.stop();
   });

@@ -19,14 +19,20 @@ let cluster: Cluster;
 function adapter({ server: { key, cert } }: Certificates): Promise<Server> {
   const made = createServer({ key, cert }, ({ url = "", headers }, answer) => {
     const [, , group, version, ...rest] = decodeURIComponent(url).split("/");
-    if (rest.length === 0) return void answer.end(JSON.stringify({ kind: "APIResourceList", groupVersion: `${group}/${version}`, resources: [] }));
+    if (rest.length === 0)
+      return void answer.end(
+        JSON.stringify({ kind: "APIResourceList", groupVersion: `${group}/${version}`, resources: [] }),
+      );
     const [, asker, ...words] = rest;
     const question = words.join("/");
     // autoscalers of earlier cases go on asking
     if (asker === namespace) asked.push(`${headers["x-remote-user"]} ${group}/${version} ${question}`);
     const found = answers[question.replace(/\?.*/, "")] ?? "nothing is known of it";
     if (typeof found === "string") answer.writeHead(500, { "content-type": "text/plain" }).end(found);
-    else answer.writeHead("code" in found ? Number(found.code) : 200, { "content-type": "application/json" }).end(JSON.stringify(found));
+    else
+      answer
+        .writeHead("code" in found ? Number(found.code) : 200, { "content-type": "application/json" })
+        .end(JSON.stringify(found));
   });
   return new Promise((resolve) => made.listen(0, "127.0.0.1", () => resolve(made)));
 }
@@ -35,7 +41,14 @@ const api = (group: string, version: string, versionPriority: number, caBundle: 
   apiVersion: "apiregistration.k8s.io/v1",
   kind: "APIService",
   metadata: { name: `${version}.${group}` },
-  spec: { group, version, versionPriority, groupPriorityMinimum: 100, caBundle, service: { namespace: "default", name: "adapter" } },
+  spec: {
+    group,
+    version,
+    versionPriority,
+    groupPriorityMinimum: 100,
+    caBundle,
+    service: { namespace: "default", name: "adapter" },
+  },
 });
 
 beforeAll(async () => {
@@ -45,7 +58,10 @@ beforeAll(async () => {
   cluster = await startCluster({ clock, services, nodes: 1, dnsPort: false, environment: "none" });
   const ca = Buffer.from(certificates.ca.cert).toString("base64");
   const apis = [api(CUSTOM, "v1beta1", 100, ca), api(CUSTOM, "v1beta2", 200, ca), api(EXTERNAL, "v1beta1", 100, ca)];
-  await cluster.apply([{ apiVersion: "v1", kind: "Service", metadata: { name: "adapter" }, spec: { ports: [{ port: 443 }] } }, ...apis]);
+  await cluster.apply([
+    { apiVersion: "v1", kind: "Service", metadata: { name: "adapter" }, spec: { ports: [{ port: 443 }] } },
+    ...apis,
+  ]);
   for (const { metadata } of apis) await cluster.wait(`apiservice/${metadata.name}`, "condition=Available");
 });
 afterAll(async () => {
@@ -74,7 +90,10 @@ beforeEach(async () => {
 async function scale(metric: object) {
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "shop" };
   const spec = { scaleTargetRef, maxReplicas: 9, metrics: [metric] };
-  await cluster.apply([{ apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: { name: "shop" }, spec }], { namespace });
+  await cluster.apply(
+    [{ apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: { name: "shop" }, spec }],
+    { namespace },
+  );
   await cluster.settle();
   clock.advance(15_000);
   await cluster.settle();
@@ -84,29 +103,54 @@ async function scale(metric: object) {
     replicas: (await cluster.get("deployment/shop", { namespace })).spec.replicas,
     current: status?.currentMetrics?.[0],
     active: status?.conditions?.find(({ type }) => type === "ScalingActive")?.message,
-    events: events.items.filter(({ involvedObject }) => involvedObject.kind === "HorizontalPodAutoscaler").map(({ reason, message }) => `${reason} ${message}`),
+    events: events.items
+      .filter(({ involvedObject }) => involvedObject.kind === "HorizontalPodAutoscaler")
+      .map(({ reason, message }) => `${reason} ${message}`),
   };
 }
 
 const LIST = { kind: "MetricValueList", apiVersion: `${CUSTOM}/v1beta2` };
 const ASKER = "system:serviceaccount:kube-system:horizontal-pod-autoscaler";
 const orders = { name: "orders", selector: { matchLabels: { kind: "paid" } } };
-const SELECTOR = "&LabelSelector{MatchLabels:map[string]string{kind: paid,},MatchExpressions:[]LabelSelectorRequirement{},}";
+const SELECTOR =
+  "&LabelSelector{MatchLabels:map[string]string{kind: paid,},MatchExpressions:[]LabelSelectorRequirement{},}";
 const describedObject = { apiVersion: "networking.k8s.io/v1", kind: "Ingress", name: "front" };
-const value = (text: string, name = "") => ({ describedObject: { name }, timestamp: "2030-01-01T00:00:00Z", value: text });
+const value = (text: string, name = "") => ({
+  describedObject: { name },
+  timestamp: "2030-01-01T00:00:00Z",
+  value: text,
+});
 
 describe("autoscalers ask adapters", () => {
   it("for a metric of their pods", async () => {
     const pods = (await cluster.client.resource({ group: "", version: "v1", resource: "pods" }).list(namespace)).items;
-    answers = { "pods/*/orders": { ...LIST, items: pods.map(({ metadata }, i) => value(String(10 + 10 * i), metadata.name)) } };
-    const seen = await scale({ type: "Pods", pods: { metric: orders, target: { type: "AverageValue", averageValue: "10" } } });
-    expect(seen).toMatchObject({ replicas: 3, current: { type: "Pods", pods: { metric: orders, current: { averageValue: "15" } } } });
+    answers = {
+      "pods/*/orders": { ...LIST, items: pods.map(({ metadata }, i) => value(String(10 + 10 * i), metadata.name)) },
+    };
+    const seen = await scale({
+      type: "Pods",
+      pods: { metric: orders, target: { type: "AverageValue", averageValue: "10" } },
+    });
+    expect(seen).toMatchObject({
+      replicas: 3,
+      current: { type: "Pods", pods: { metric: orders, current: { averageValue: "15" } } },
+    });
     expect(seen.events).toEqual(["SuccessfulRescale New size: 3; reason: pods metric orders above target"]);
-    expect(asked).toEqual([`${ASKER} ${CUSTOM}/v1beta2 pods/*/orders?labelSelector=app=shop&metricLabelSelector=kind=paid`]);
+    expect(asked).toEqual([
+      `${ASKER} ${CUSTOM}/v1beta2 pods/*/orders?labelSelector=app=shop&metricLabelSelector=kind=paid`,
+    ]);
   });
 
   it.each([
-    ["an object", "Object", { describedObject }, { type: "Value", value: "100m" }, 4, { value: "200m" }, "Ingress metric orders"],
+    [
+      "an object",
+      "Object",
+      { describedObject },
+      { type: "Value", value: "100m" },
+      4,
+      { value: "200m" },
+      "Ingress metric orders",
+    ],
     [
       "an object, shared by pods",
       "Object",
@@ -116,7 +160,15 @@ describe("autoscalers ask adapters", () => {
       { averageValue: "100m" },
       `external metric orders(${SELECTOR})`,
     ],
-    ["something outside", "External", {}, { type: "Value", value: "100m" }, 4, { value: "200m" }, `external metric orders(${SELECTOR})`],
+    [
+      "something outside",
+      "External",
+      {},
+      { type: "Value", value: "100m" },
+      4,
+      { value: "200m" },
+      `external metric orders(${SELECTOR})`,
+    ],
     [
       "something outside, shared by pods",
       "External",
@@ -127,7 +179,10 @@ describe("autoscalers ask adapters", () => {
       `external metric orders(${SELECTOR})`,
     ],
   ])("for a metric of %s", async (_, type, more, target, replicas, current, name) => {
-    answers = { "ingresses.networking.k8s.io/front/orders": { ...LIST, items: [value("200m")] }, orders: { items: [value("150m"), value("50m")] } };
+    answers = {
+      "ingresses.networking.k8s.io/front/orders": { ...LIST, items: [value("200m")] },
+      orders: { items: [value("150m"), value("50m")] },
+    };
     const field = type.toLowerCase();
     const seen = await scale({ type, [field]: { ...more, metric: orders, target } });
     expect(seen).toMatchObject({ replicas, current: { type, [field]: { ...more, metric: orders, current } } });
@@ -140,17 +195,28 @@ describe("autoscalers ask adapters", () => {
   });
 
   it.each([
-    ["a Status", { code: 404, kind: "Status", apiVersion: "v1", status: "Failure", message: "no such metric" }, "no such metric"],
+    [
+      "a Status",
+      { code: 404, kind: "Status", apiVersion: "v1", status: "Failure", message: "no such metric" },
+      "no such metric",
+    ],
     [
       "a failure",
       "oh",
       'an error on the server ("oh") has prevented the request from succeeding (get ingresses.networking.k8s.io.custom.metrics.k8s.io front)',
     ],
     ["of no kind", { items: [] }, "Object 'Kind' is missing in '{\"items\":[]}'"],
-    ["nothing", { ...LIST, items: [] }, "the custom metrics API server returned 0 results when we asked for exactly one"],
+    [
+      "nothing",
+      { ...LIST, items: [] },
+      "the custom metrics API server returned 0 results when we asked for exactly one",
+    ],
   ])("and tell of an answer that is %s", async (_, answer, text) => {
     answers = { "ingresses.networking.k8s.io/front/orders": answer };
-    const seen = await scale({ type: "Object", object: { describedObject, metric: orders, target: { type: "Value", value: "1" } } });
+    const seen = await scale({
+      type: "Object",
+      object: { describedObject, metric: orders, target: { type: "Value", value: "1" } },
+    });
     const message = `unable to get metric orders: Ingress on ${namespace} front/unable to fetch metrics from custom metrics API: ${text}`;
     expect([seen.replicas, seen.active]).toEqual([2, `the HPA was unable to compute the replica count: ${message}`]);
     expect(seen.events.sort()).toEqual([
@@ -163,11 +229,20 @@ describe("autoscalers ask adapters", () => {
     await cluster.apply([
       {
         ...api(EXTERNAL, "v1beta1", 100, ""),
-        spec: { ...api(EXTERNAL, "v1beta1", 100, "").spec, caBundle: undefined, service: { namespace: "default", name: "gone" } },
+        spec: {
+          ...api(EXTERNAL, "v1beta1", 100, "").spec,
+          caBundle: undefined,
+          service: { namespace: "default", name: "gone" },
+        },
       },
     ]);
     await cluster.wait(`apiservice/v1beta1.${EXTERNAL}`, "condition=Available=False");
-    const { active } = await scale({ type: "External", external: { metric: { name: "orders" }, target: { type: "Value", value: "1" } } });
-    expect(active).toContain("external metrics API: the server is currently unable to handle the request (get orders.external.metrics.k8s.io)");
+    const { active } = await scale({
+      type: "External",
+      external: { metric: { name: "orders" }, target: { type: "Value", value: "1" } },
+    });
+    expect(active).toContain(
+      "external metrics API: the server is currently unable to handle the request (get orders.external.metrics.k8s.io)",
+    );
   });
 });

@@ -1,7 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { type CalculatorInput, byAverage, byShare, byUtilization, byValue } from "../../../controllers/horizontalpodautoscaler/calculator.js";
-import { requestsOf, samplesOf } from "../../../controllers/horizontalpodautoscaler/samples.js";
 import type { Pod } from "../../../client/api.js";
+import {
+  byAverage,
+  byShare,
+  byUtilization,
+  byValue,
+  type CalculatorInput,
+} from "../../../controllers/horizontalpodautoscaler/calculator.js";
+import { requestsOf, samplesOf } from "../../../controllers/horizontalpodautoscaler/samples.js";
 
 const NOW = Date.parse("2030-01-01T12:00:00Z");
 const ago = (seconds: number): string => new Date(NOW - seconds * 1000).toISOString();
@@ -45,7 +51,14 @@ function measured(replicas: number, shorts: readonly Short[], resource = "cpu"):
           containers: [{ name: "c", usage: { [resource]: typeof short === "number" ? `${short}m` : "2000m" } }],
         },
   );
-  return { resource, replicas, pods, samples: samplesOf(metrics, resource, ""), tolerances: { up: 0.1, down: 0.1 }, now: NOW };
+  return {
+    resource,
+    replicas,
+    pods,
+    samples: samplesOf(metrics, resource, ""),
+    tolerances: { up: 0.1, down: 0.1 },
+    now: NOW,
+  };
 }
 
 describe("autoscaler: how many replicas a share of requests asks for", () => {
@@ -66,7 +79,10 @@ describe("autoscaler: how many replicas a share of requests asks for", () => {
     ["one that is not ready any more counts with what it uses", 2, [500, "broken"], 50, 5, 125],
   ])("%s", (_, replicas, shorts, target, wanted, utilization) => {
     const given = measured(replicas, shorts);
-    expect(byUtilization(given, target, () => requestsOf(given.pods, "cpu", ""))).toMatchObject({ replicas: wanted, utilization });
+    expect(byUtilization(given, target, () => requestsOf(given.pods, "cpu", ""))).toMatchObject({
+      replicas: wanted,
+      utilization,
+    });
   });
 
   it.each<[string, readonly Short[]]>([
@@ -78,7 +94,8 @@ describe("autoscaler: how many replicas a share of requests asks for", () => {
 
   it("has its own tolerance for each way", () => {
     const given = { ...measured(10, Array(10).fill(530)), tolerances: { up: 0.05, down: 0.5 } };
-    const ask = (target: number): number => byUtilization(given, target, () => requestsOf(given.pods, "cpu", "")).replicas;
+    const ask = (target: number): number =>
+      byUtilization(given, target, () => requestsOf(given.pods, "cpu", "")).replicas;
     expect([ask(50), ask(100), ask(110)]).toEqual([11, 10, 5]);
   });
 });
@@ -96,7 +113,11 @@ describe("autoscaler: how many replicas an amount for each asks for", () => {
 
 describe("autoscaler: how many replicas a value of something else asks for", () => {
   const running = [state(3600, 60), state(3600, 60), state(3600, 60, "False"), STATES.pending];
-  const known = { replicas: 4, pods: running.map((status) => ({ status }) as unknown as Pod), tolerances: { up: 0.1, down: 0.1 } };
+  const known = {
+    replicas: 4,
+    pods: running.map((status) => ({ status }) as unknown as Pod),
+    tolerances: { up: 0.1, down: 0.1 },
+  };
 
   it.each([
     ["a bit more than wanted: nothing", 1100, 4],
@@ -109,7 +130,9 @@ describe("autoscaler: how many replicas a value of something else asks for", () 
   it("says that there are no pods, where that matters", () => {
     const none = { ...known, pods: [] };
     expect(byValue(none, 1000, 1000)).toBe(4);
-    expect(() => byValue(none, 5000, 1000)).toThrow("unable to calculate ready pods: no pods returned by selector while calculating replica count");
+    expect(() => byValue(none, 5000, 1000)).toThrow(
+      "unable to calculate ready pods: no pods returned by selector while calculating replica count",
+    );
   });
 
   it.each([
@@ -117,18 +140,34 @@ describe("autoscaler: how many replicas a value of something else asks for", () 
     [4, 4500, { replicas: 5, average: 1125 }],
     [4, 1, { replicas: 1, average: 1 }],
     [0, 2500, { replicas: 3, average: 0 }],
-  ])("%d pods that share %d thousandths", (pods, value, expected) => expect(byShare(pods, known.tolerances, value, 1000)).toEqual(expected));
+  ])("%d pods that share %d thousandths", (pods, value, expected) =>
+    expect(byShare(pods, known.tolerances, value, 1000)).toEqual(expected),
+  );
 });
 
 describe("autoscaler: what pods request", () => {
   const pod = (spec: object): readonly Pod[] => [{ metadata: { name: "p" }, spec } as unknown as Pod];
-  const asking = (name: string, cpu?: string, more: object = {}) => ({ name, resources: { requests: cpu ? { cpu } : {} }, ...more });
+  const asking = (name: string, cpu?: string, more: object = {}) => ({
+    name,
+    resources: { requests: cpu ? { cpu } : {} },
+    ...more,
+  });
   const sidecar = asking("s", "50m", { restartPolicy: "Always" });
 
   it.each<[string, object, string, number | string]>([
-    ["all containers and sidecars", { containers: [asking("a", "100m"), asking("b", "1")], initContainers: [sidecar, asking("i", "4")] }, "", 1150],
+    [
+      "all containers and sidecars",
+      { containers: [asking("a", "100m"), asking("b", "1")], initContainers: [sidecar, asking("i", "4")] },
+      "",
+      1150,
+    ],
     ["one container", { containers: [asking("a", "100m"), asking("b")] }, "a", 100],
-    ["one that asks for nothing", { containers: [asking("a", "100m"), asking("b")] }, "", "missing request for cpu in container b of Pod p"],
+    [
+      "one that asks for nothing",
+      { containers: [asking("a", "100m"), asking("b")] },
+      "",
+      "missing request for cpu in container b of Pod p",
+    ],
     ["one that is not there", { containers: [asking("a", "100m")] }, "x", "container x not found in Pod p"],
     ["the pod itself", { containers: [asking("a")], resources: { requests: { cpu: "2" } } }, "", 2000],
     [

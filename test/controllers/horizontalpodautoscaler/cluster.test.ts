@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, manualClock, startCluster } from "../../../cluster/index.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { type Cluster, manualClock, startCluster } from "../../../cluster/index.js";
 
 const clock = manualClock(Date.UTC(2030, 0, 1));
 let cluster: Cluster;
@@ -14,14 +14,22 @@ const autoscalers = () => at("autoscaling", "v2", "horizontalpodautoscalers");
 const labels = { app: "d" };
 const deployment = (name: string, replicas: number): KubeObject => ({
   metadata: { name },
-  spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } } },
+  spec: {
+    replicas,
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } },
+  },
 });
 const autoscaler = (name: string, target: string, kind = "Deployment"): KubeObject => ({
   metadata: { name },
   spec: { minReplicas: 2, maxReplicas: 4, scaleTargetRef: { apiVersion: "apps/v1", kind, name: target } },
 });
 const events = async (name: string): Promise<string[]> =>
-  (await at("", "v1", "events").list("default", { fieldSelector: `involvedObject.name=${name},involvedObject.kind=HorizontalPodAutoscaler` })).items
+  (
+    await at("", "v1", "events").list("default", {
+      fieldSelector: `involvedObject.name=${name},involvedObject.kind=HorizontalPodAutoscaler`,
+    })
+  ).items
     .map((e) => `${e.reason} ${e.message}`)
     .sort();
 const pass = async (ms: number): Promise<void> => {
@@ -39,16 +47,23 @@ describe("horizontal pod autoscaler in a cluster", () => {
     await pass(1000);
     const { spec, metadata } = await at("apps", "v1", "deployments").get("default", "d");
     expect(spec.replicas).toBe(4);
-    expect(metadata.managedFields?.find((m) => m.subresource === "scale")).toMatchObject({ manager: "kube-controller-manager", operation: "Update" });
-    expect(await events("h")).toEqual(["SuccessfulRescale New size: 4; reason: Current number of replicas above Spec.MaxReplicas"]);
+    expect(metadata.managedFields?.find((m) => m.subresource === "scale")).toMatchObject({
+      manager: "kube-controller-manager",
+      operation: "Update",
+    });
+    expect(await events("h")).toEqual([
+      "SuccessfulRescale New size: 4; reason: Current number of replicas above Spec.MaxReplicas",
+    ]);
     await pass(15_000);
     const { status } = await autoscalers().get("default", "h");
-    expect([status.currentReplicas, status.desiredReplicas, status.conditions.map((c: { reason: string }) => c.reason)]).toEqual([
-      4,
-      4,
-      ["SucceededGetScale", "FailedGetResourceMetric"],
-    ]);
-    expect((await autoscalers().get("default", "h")).metadata.managedFields?.find((m) => m.subresource === "status")).toMatchObject({
+    expect([
+      status.currentReplicas,
+      status.desiredReplicas,
+      status.conditions.map((c: { reason: string }) => c.reason),
+    ]).toEqual([4, 4, ["SucceededGetScale", "FailedGetResourceMetric"]]);
+    expect(
+      (await autoscalers().get("default", "h")).metadata.managedFields?.find((m) => m.subresource === "status"),
+    ).toMatchObject({
       manager: "kube-controller-manager",
       apiVersion: "autoscaling/v2",
     });
@@ -66,9 +81,14 @@ describe("horizontal pod autoscaler in a cluster", () => {
     await autoscalers().create("default", autoscaler("rival", "d"));
     await pass(15_000);
     await pass(15_000);
-    const reason = async () => (await autoscalers().get("default", "h")).status.conditions.find((c: { type: string }) => c.type === "ScalingActive").reason;
+    const reason = async () =>
+      (await autoscalers().get("default", "h")).status.conditions.find(
+        (c: { type: string }) => c.type === "ScalingActive",
+      ).reason;
     expect(await reason()).toBe("AmbiguousSelector");
-    expect(await events("rival")).toContain("AmbiguousSelector pods by selector app=d are controlled by multiple HPAs: [{h default} {rival default}]");
+    expect(await events("rival")).toContain(
+      "AmbiguousSelector pods by selector app=d are controlled by multiple HPAs: [{h default} {rival default}]",
+    );
     await autoscalers().delete("default", "rival");
     await pass(15_000);
     expect(await reason()).toBe("FailedGetResourceMetric");

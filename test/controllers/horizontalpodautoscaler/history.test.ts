@@ -1,18 +1,34 @@
 import { describe, expect, it } from "vitest";
-import { allow, beginHistory, type ScaleHistory, remember } from "../../../controllers/horizontalpodautoscaler/history.js";
 import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../../api/kinds/schema/api/autoscaling.v2.js";
+import {
+  allow,
+  beginHistory,
+  remember,
+  type ScaleHistory,
+} from "../../../controllers/horizontalpodautoscaler/history.js";
 
-/** What the metrics want at which second, and what comes of it: replicas, and the reasons of AbleToScale and ScalingLimited. */
+/**
+ * What the metrics want at which second, and what comes of it: replicas, and the reasons of AbleToScale and
+ * ScalingLimited.
+ */
 type Step = readonly [second: number, desired: number, replicas: number, able: string, limit: string];
 
-function play(begin: number, steps: readonly Step[], behavior?: HorizontalPodAutoscalerBehavior, [min, max] = [1, 20]): void {
+function play(
+  begin: number,
+  steps: readonly Step[],
+  behavior?: HorizontalPodAutoscalerBehavior,
+  [min, max] = [1, 20],
+): void {
   let current = begin;
   let history: ScaleHistory = beginHistory(begin, 0);
   for (const [second, desired, ...expected] of steps) {
     const now = second * 1000;
     const allowed = allow(history, { now, current, desired, min, max, behavior });
     expect([second, allowed.replicas, allowed.able.reason, allowed.limit.reason]).toEqual([second, ...expected]);
-    history = allowed.replicas === current ? allowed.history : remember(allowed.history, behavior, current, allowed.replicas, now);
+    history =
+      allowed.replicas === current
+        ? allowed.history
+        : remember(allowed.history, behavior, current, allowed.replicas, now);
     current = allowed.replicas;
   }
 }
@@ -21,7 +37,11 @@ const READY = "ReadyForNewScale";
 const FINE = "DesiredWithinRange";
 const HELD = "ScaleDownStabilized";
 const policy = (type: string, value: number, periodSeconds: number) => ({ type, value, periodSeconds });
-const AT_ONCE: HPAScalingRules = { stabilizationWindowSeconds: 0, selectPolicy: "Max", policies: [policy("Percent", 100, 15)] };
+const AT_ONCE: HPAScalingRules = {
+  stabilizationWindowSeconds: 0,
+  selectPolicy: "Max",
+  policies: [policy("Percent", 100, 15)],
+};
 
 describe("autoscaler: what it may do at once", () => {
   it("doubles, and waits five minutes before it takes anything away", () =>
@@ -46,7 +66,10 @@ describe("autoscaler: what it may do at once", () => {
         [70, 2, 8, HELD, FINE],
         [101, 2, 2, READY, FINE],
       ],
-      { scaleUp: { ...AT_ONCE, stabilizationWindowSeconds: 60 }, scaleDown: { ...AT_ONCE, stabilizationWindowSeconds: 30 } },
+      {
+        scaleUp: { ...AT_ONCE, stabilizationWindowSeconds: 60 },
+        scaleDown: { ...AT_ONCE, stabilizationWindowSeconds: 30 },
+      },
     ));
 
   it("adds and removes no more than its policies allow in their time", () =>

@@ -9,12 +9,17 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 const labels = { app: "web" };
-const pods = (cpu?: string): object => ({ containers: [{ name: "c", image: "nginx", resources: { requests: { ...(cpu && { cpu }), memory: "64Mi" } } }] });
+const pods = (cpu?: string): object => ({
+  containers: [{ name: "c", image: "nginx", resources: { requests: { ...(cpu && { cpu }), memory: "64Mi" } } }],
+});
 const deployment = (name: string, spec: object) => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { name },
-  spec: { selector: { matchLabels: { ...labels, name } }, template: { metadata: { labels: { ...labels, name } }, spec } },
+  spec: {
+    selector: { matchLabels: { ...labels, name } },
+    template: { metadata: { labels: { ...labels, name } }, spec },
+  },
 });
 const autoscaler = (name: string, spec: object = {}) => ({
   apiVersion: "autoscaling/v2",
@@ -35,17 +40,28 @@ const pass = async (seconds: number): Promise<void> => {
   await cluster.settle();
 };
 const of = (name: string): Promise<KubeObject> =>
-  cluster.client.resource({ group: "autoscaling", version: "v2", resource: "horizontalpodautoscalers" }).get("default", name);
+  cluster.client
+    .resource({ group: "autoscaling", version: "v2", resource: "horizontalpodautoscalers" })
+    .get("default", name);
 const reasons = async (name: string): Promise<string[]> =>
-  (await of(name)).status.conditions.map(({ type, status, reason }: Record<string, string>) => `${type}=${status} ${reason}`);
+  (await of(name)).status.conditions.map(
+    ({ type, status, reason }: Record<string, string>) => `${type}=${status} ${reason}`,
+  );
 const annotate = (resource: string, name: string, cpu: string): Promise<KubeObject> =>
   cluster.client
     .resource({ group: "", version: "v1", resource })
-    .patch("default", name, "application/merge-patch+json", { metadata: { annotations: { "simulate.mockube.dev/cpu": cpu } } });
+    .patch("default", name, "application/merge-patch+json", {
+      metadata: { annotations: { "simulate.mockube.dev/cpu": cpu } },
+    });
 
 describe("autoscalers act on what pods use", () => {
   it("more pods while requests come in, and fewer five minutes after", async () => {
-    const service = { apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec: { selector: { name: "web" }, ports: [{ port: 80 }] } };
+    const service = {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "web" },
+      spec: { selector: { name: "web" }, ports: [{ port: 80 }] },
+    };
     await cluster.apply([deployment("web", pods("200m")), service, autoscaler("web")]);
     await pass(30);
     expect((await of("web")).status.currentMetrics).toEqual([
@@ -70,7 +86,10 @@ describe("autoscalers act on what pods use", () => {
 
     await annotate("services", "web", "0");
     await pass(240);
-    expect([(await of("web")).status.currentReplicas, (await reasons("web"))[0]]).toEqual([7, "AbleToScale=True ScaleDownStabilized"]);
+    expect([(await of("web")).status.currentReplicas, (await reasons("web"))[0]]).toEqual([
+      7,
+      "AbleToScale=True ScaleDownStabilized",
+    ]);
     await pass(90);
     expect((await of("web")).status.currentReplicas).toBe(1);
     expect((await cluster.events("hpa/web")).map(({ message }) => message)).toEqual([
@@ -81,19 +100,35 @@ describe("autoscalers act on what pods use", () => {
   });
 
   it("the metric that asks for most wins, and one that cannot be had does not stop it", async () => {
-    const resource = (name: string, averageValue: string) => ({ type: "Resource", resource: { name, target: { type: "AverageValue", averageValue } } });
+    const resource = (name: string, averageValue: string) => ({
+      type: "Resource",
+      resource: { name, target: { type: "AverageValue", averageValue } },
+    });
     const container = {
       type: "ContainerResource",
       containerResource: { name: "memory", container: "c", target: { type: "Utilization", averageUtilization: 25 } },
     };
-    const custom = { type: "Pods", pods: { metric: { name: "qps" }, target: { type: "AverageValue", averageValue: "1" } } };
-    await cluster.apply([deployment("many", pods("200m")), autoscaler("many", { metrics: [resource("cpu", "100m"), container, custom] })]);
+    const custom = {
+      type: "Pods",
+      pods: { metric: { name: "qps" }, target: { type: "AverageValue", averageValue: "1" } },
+    };
+    await cluster.apply([
+      deployment("many", pods("200m")),
+      autoscaler("many", { metrics: [resource("cpu", "100m"), container, custom] }),
+    ]);
     await pass(60);
     const { status } = await of("many");
     expect(status.currentReplicas).toBeGreaterThan(1);
     expect(status.currentMetrics).toEqual([
       { type: "Resource", resource: { name: "cpu", current: { averageValue: "100m" } } },
-      { type: "ContainerResource", containerResource: { name: "memory", container: "c", current: { averageUtilization: 50, averageValue: "32Mi" } } },
+      {
+        type: "ContainerResource",
+        containerResource: {
+          name: "memory",
+          container: "c",
+          current: { averageUtilization: 50, averageValue: "32Mi" },
+        },
+      },
       { type: "" },
     ]);
     expect((await cluster.events("hpa/many")).map(({ reason }) => reason)).toContain("FailedGetPodsMetric");

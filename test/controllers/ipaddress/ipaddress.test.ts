@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ipAddressRepairController } from "../../../controllers/ipaddress/index.js";
-import { type AddressFacts, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
 import { addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { ipAddressRepairController } from "../../../controllers/ipaddress/index.js";
+import { type AddressFacts, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
 import { START } from "../../server/pipeline/world.js";
 import { type Live, live } from "../support/live.js";
 
@@ -25,8 +25,18 @@ describe("addresses of Services: plan", () => {
     ["headless", service("h", "None"), facts([]), []],
     ["none", A, facts([]), [["create", "ClusterIPNotAllocated"]]],
     ["out of range", A, facts([], [A], false), [[undefined, "ClusterIPOutOfRange"]]],
-    ["of another kind", A, facts([refer({ group: "x.y", resource: "things", name: "t" })]), [["recreate", "ClusterIPNotAllocated"]]],
-    ["of a Service that is gone", A, facts([refer({ resource: "services", namespace: "n", name: "gone" })]), [["recreate", "ClusterIPNotAllocated"]]],
+    [
+      "of another kind",
+      A,
+      facts([refer({ group: "x.y", resource: "things", name: "t" })]),
+      [["recreate", "ClusterIPNotAllocated"]],
+    ],
+    [
+      "of a Service that is gone",
+      A,
+      facts([refer({ resource: "services", namespace: "n", name: "gone" })]),
+      [["recreate", "ClusterIPNotAllocated"]],
+    ],
     [
       "of two Services",
       A,
@@ -45,10 +55,20 @@ describe("addresses of Services: plan", () => {
   it.each([
     ["its Service has it", at(good, 0), [A], undefined],
     ["not the allocator's", at({ ...good, metadata: { name: "10.0.0.1" } }, 99_000), [], undefined],
-    ["of another kind", at(refer({ resource: "things", name: "t" }), 0), [A], { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) }],
+    [
+      "of another kind",
+      at(refer({ resource: "things", name: "t" }), 0),
+      [A],
+      { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) },
+    ],
     ["its Service may still come", at(good, 59_000), [], { againMs: 1001 }],
     ["leaked", at(good, 61_000), [], { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) }],
-    ["its Service has another", at(good, 0), [service("a", "10.0.0.2")], { remove: expect.objectContaining({ reason: "IPAddressWrongReference" }) }],
+    [
+      "its Service has another",
+      at(good, 0),
+      [service("a", "10.0.0.2")],
+      { remove: expect.objectContaining({ reason: "IPAddressWrongReference" }) },
+    ],
     ["its Service may still want one", at(good, 0), [service("a", "", "ExternalName")], { againMs: 60_000 }],
   ])("%s", (_, object, services, expected) => {
     expect(planAddress(object, facts([], services), START)).toEqual(expected);
@@ -81,7 +101,10 @@ describe("addresses of Services: story", () => {
   });
 
   it("takes away what claims to be the allocator's and belongs to nobody", async () => {
-    await cluster.create("ipaddresses/10.96.0.9", addressObject("10.96.0.9", { metadata: { name: "nobody", namespace: "default" } }) as never);
+    await cluster.create(
+      "ipaddresses/10.96.0.9",
+      addressObject("10.96.0.9", { metadata: { name: "nobody", namespace: "default" } }) as never,
+    );
     await cluster.settle();
     expect(cluster.has("ipaddresses/10.96.0.9")).toBe(true);
     cluster.clock.advance(60_001);

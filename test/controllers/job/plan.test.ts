@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { Job, Pod } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { NO_FAILURES, nextRecord, remainingTime } from "../../../controllers/job/backoff.js";
 import { Indexes } from "../../../controllers/job/intervals.js";
 import { isComplete, plan, verdict } from "../../../controllers/job/plan.js";
@@ -6,8 +8,6 @@ import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER } from "../../../controllers
 import { judgeFailure, successOf } from "../../../controllers/job/policies.js";
 import { survey } from "../../../controllers/job/survey.js";
 import { count, track } from "../../../controllers/job/track.js";
-import type { Job, Pod } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
 import { job } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 2);
@@ -25,7 +25,17 @@ interface Made {
 }
 function pod(
   name: string,
-  { phase = "Running", index, ready = false, deleted = false, tracked = true, exitCode, failures, ago = 100, restarts = 0 }: Made = {},
+  {
+    phase = "Running",
+    index,
+    ready = false,
+    deleted = false,
+    tracked = true,
+    exitCode,
+    failures,
+    ago = 100,
+    restarts = 0,
+  }: Made = {},
 ): Pod {
   const at = timestamp(NOW - ago * 1000);
   return {
@@ -58,7 +68,8 @@ function pod(
     },
   } as Pod;
 }
-const indexed = (spec: Partial<Job["spec"]> = {}): Job => job({ completionMode: "Indexed", completions: 4, parallelism: 2, ...spec });
+const indexed = (spec: Partial<Job["spec"]> = {}): Job =>
+  job({ completionMode: "Indexed", completions: 4, parallelism: 2, ...spec });
 const names = (pods: readonly Pod[]): string[] => pods.map((p) => p.metadata.name ?? "");
 const see = (of: Job, pods: Pod[]) => survey(of, pods, NO_FAILURES);
 
@@ -95,14 +106,38 @@ describe("job: what is made and deleted", () => {
       2,
       [],
     ],
-    ["without completions: all until the first success", job({ parallelism: 2, completions: undefined }), [pod("a")], 1, []],
-    ["and none after it", job({ parallelism: 2, completions: undefined }), [pod("a"), pod("b", { phase: "Succeeded" })], 0, []],
-    ["too many: least loss first", job({ parallelism: 1, completions: 5 }), [pod("run", { ready: true }), pod("wait", { phase: "Pending" })], 0, ["wait"]],
+    [
+      "without completions: all until the first success",
+      job({ parallelism: 2, completions: undefined }),
+      [pod("a")],
+      1,
+      [],
+    ],
+    [
+      "and none after it",
+      job({ parallelism: 2, completions: undefined }),
+      [pod("a"), pod("b", { phase: "Succeeded" })],
+      0,
+      [],
+    ],
+    [
+      "too many: least loss first",
+      job({ parallelism: 1, completions: 5 }),
+      [pod("run", { ready: true }), pod("wait", { phase: "Pending" })],
+      0,
+      ["wait"],
+    ],
     ["suspended: all go", job({ suspend: true }), [pod("a"), pod("b", { phase: "Succeeded" })], 0, ["a"]],
     ["one that is being deleted is replaced", job(), [pod("a", { deleted: true })], 1, []],
     ["unless only failed ones are", job({ podReplacementPolicy: "Failed" }), [pod("a", { deleted: true })], 0, []],
     ["indexes that nobody works at", indexed(), [pod("a", { index: 0 })], 1, []],
-    ["one pod per index", indexed(), [pod("a", { index: 0, ready: true }), pod("b", { index: 0 }), pod("c")], 0, ["c", "b"]],
+    [
+      "one pod per index",
+      indexed(),
+      [pod("a", { index: 0, ready: true }), pod("b", { index: 0 }), pod("c")],
+      0,
+      ["c", "b"],
+    ],
   ])("%s", (_, of, pods, create, condemned) => {
     // failures that are due anyway
     const { delete: gone, ...rest } = plan(of, see(of, pods), NOW + 1_000_000);
@@ -139,10 +174,18 @@ describe("job: back-off", () => {
     expect(remainingTime({ failures, lastFailure: NOW }, NOW)).toBe(ms);
   });
   it("a success forgets the failures before it", () => {
-    const failed = [pod("a", { phase: "Failed", exitCode: 1, ago: 50 }), pod("b", { phase: "Failed", exitCode: 1, ago: 5 })];
+    const failed = [
+      pod("a", { phase: "Failed", exitCode: 1, ago: 50 }),
+      pod("b", { phase: "Failed", exitCode: 1, ago: 5 }),
+    ];
     expect(nextRecord({ failures: 3, lastFailure: 0 }, [], failed)).toEqual({ failures: 5, lastFailure: NOW - 5000 });
-    expect(nextRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 20 })], failed)).toEqual({ failures: 1, lastFailure: NOW - 5000 });
-    expect(nextRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 1 })], failed)).toEqual({ failures: 0 });
+    expect(nextRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 20 })], failed)).toEqual({
+      failures: 1,
+      lastFailure: NOW - 5000,
+    });
+    expect(nextRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 1 })], failed)).toEqual({
+      failures: 0,
+    });
   });
 });
 
@@ -153,7 +196,12 @@ describe("job: what ends it", () => {
   const policy = (action: string) => ({ rules: [{ action, onExitCodes: { operator: "In", values: [1] } }] });
   it.each<[string, Job, Pod[], string | undefined]>([
     ["nothing yet", job({ backoffLimit: 1 }), [failed("a")], undefined],
-    ["too many failures", job({ backoffLimit: 0 }), [failed("a")], "FailureTarget BackoffLimitExceeded Job has reached the specified backoff limit"],
+    [
+      "too many failures",
+      job({ backoffLimit: 0 }),
+      [failed("a")],
+      "FailureTarget BackoffLimitExceeded Job has reached the specified backoff limit",
+    ],
     [
       "a deleted pod is a failure",
       job({ backoffLimit: 0 }),
@@ -172,14 +220,24 @@ describe("job: what ends it", () => {
       [],
       "FailureTarget DeadlineExceeded Job was active longer than specified deadline",
     ],
-    ["not while suspended", { ...job({ activeDeadlineSeconds: 10, suspend: true }), status: startedAt(10) }, [], undefined],
+    [
+      "not while suspended",
+      { ...job({ activeDeadlineSeconds: 10, suspend: true }), status: startedAt(10) },
+      [],
+      undefined,
+    ],
     [
       "the failure policy",
       job({ podFailurePolicy: policy("FailJob") }),
       [failed("a")],
       "FailureTarget PodFailurePolicy Container c for pod default/a failed with exit code 1 matching FailJob rule at index 0",
     ],
-    ["ignored failures do not count", job({ backoffLimit: 0, podFailurePolicy: policy("Ignore") }), [failed("a")], undefined],
+    [
+      "ignored failures do not count",
+      job({ backoffLimit: 0, podFailurePolicy: policy("Ignore") }),
+      [failed("a")],
+      undefined,
+    ],
     [
       "indexes: too many",
       indexed({ backoffLimitPerIndex: 0, maxFailedIndexes: 0 }),
@@ -198,7 +256,12 @@ describe("job: what ends it", () => {
       [pod("b", { index: 1, phase: "Succeeded" })],
       "SuccessCriteriaMet SuccessPolicy Matched rules at index 1",
     ],
-    ["what was decided before", { ...job(), status: { conditions: [{ type: "FailureTarget", status: "True", reason: "R", message: "m" }] } }, [], "Failed R m"],
+    [
+      "what was decided before",
+      { ...job(), status: { conditions: [{ type: "FailureTarget", status: "True", reason: "R", message: "m" }] } },
+      [],
+      "Failed R m",
+    ],
   ])("%s", (_, of, pods, want) => {
     const c = verdict(of, see(of, pods), NOW);
     expect(c && `${c.type} ${c.reason} ${c.message}`).toBe(want);
@@ -219,36 +282,61 @@ describe("job: what ends it", () => {
       { action: "FailJob", onPodConditions: [{ type: "Ready", status: "False" }] },
     ];
     expect(judgeFailure({ rules }, failed("a", { exitCode: 2 }))).toEqual({ counts: true, failsIndex: true });
-    expect(judgeFailure({ rules }, failed("a")).failsJob).toBe("Pod default/a has condition Ready matching FailJob rule at index 3");
+    expect(judgeFailure({ rules }, failed("a")).failsJob).toBe(
+      "Pod default/a has condition Ready matching FailJob rule at index 3",
+    );
     expect(judgeFailure({ rules: rules.slice(0, 3) }, failed("a"))).toEqual({ counts: true, failsIndex: false });
   });
   it("success rules by indexes, by count of them", () => {
     const done = Indexes.of([0, 2]);
     expect(successOf({ rules: [{ succeededIndexes: "0-2" }] }, 4, done)).toBeUndefined();
-    expect(successOf({ rules: [{ succeededIndexes: "0-2", succeededCount: 2 }] }, 4, done)).toBe("Matched rules at index 0");
+    expect(successOf({ rules: [{ succeededIndexes: "0-2", succeededCount: 2 }] }, 4, done)).toBe(
+      "Matched rules at index 0",
+    );
     expect(successOf({ rules: [{ succeededCount: 0 }] }, 4, Indexes.NONE)).toBeUndefined();
   });
 });
 
 describe("job: counting", () => {
   it("a pod is in one list until its finalizer is gone, then in the counter", () => {
-    const pods = [pod("a", { phase: "Succeeded" }), failed("b"), pod("c"), pod("d", { phase: "Succeeded", tracked: false })];
+    const pods = [
+      pod("a", { phase: "Succeeded" }),
+      failed("b"),
+      pod("c"),
+      pod("d", { phase: "Succeeded", tracked: false }),
+    ];
     const { status, release } = track(job({ backoffLimit: 9 }), { succeeded: 1 }, see(job(), pods), undefined, NOW);
     expect(status).toEqual({ succeeded: 1, uncountedTerminatedPods: { succeeded: ["a"], failed: ["b"] } });
     expect(names(release)).toEqual(["a", "b"]);
-    expect(count(status, new Set(["b"]))).toEqual({ succeeded: 2, failed: 0, uncountedTerminatedPods: { failed: ["b"] } });
+    expect(count(status, new Set(["b"]))).toEqual({
+      succeeded: 2,
+      failed: 0,
+      uncountedTerminatedPods: { failed: ["b"] },
+    });
     expect(count(status, new Set(["a", "b"]))).toBe(status);
   });
   it("a failed pod of an index waits for the one that replaces it", () => {
     const of = indexed({ backoffLimitPerIndex: 1 });
     const pods = [failed("a", { index: 0 })];
     expect(names(track(of, {}, see(of, pods), undefined, NOW).release)).toEqual([]);
-    expect(names(track(of, {}, see(of, [...pods, pod("b", { index: 0, failures: 1 })]), undefined, NOW).release)).toEqual(["a"]);
+    expect(
+      names(track(of, {}, see(of, [...pods, pod("b", { index: 0, failures: 1 })]), undefined, NOW).release),
+    ).toEqual(["a"]);
   });
   it("indexes instead of uids", () => {
     const of = indexed();
-    const pods = [pod("b", { index: 2, phase: "Succeeded" }), pod("a", { index: 1, phase: "Succeeded" }), pod("x", { index: 9, phase: "Succeeded" })];
-    const { status, release } = track(of, { completedIndexes: "0", succeeded: 1 }, see({ ...of, status: { completedIndexes: "0" } }, pods), undefined, NOW);
+    const pods = [
+      pod("b", { index: 2, phase: "Succeeded" }),
+      pod("a", { index: 1, phase: "Succeeded" }),
+      pod("x", { index: 9, phase: "Succeeded" }),
+    ];
+    const { status, release } = track(
+      of,
+      { completedIndexes: "0", succeeded: 1 },
+      see({ ...of, status: { completedIndexes: "0" } }, pods),
+      undefined,
+      NOW,
+    );
     expect(status).toEqual({ succeeded: 3, completedIndexes: "0-2", uncountedTerminatedPods: {} });
     expect(names(release)).toEqual(["a", "b", "x"]);
   });

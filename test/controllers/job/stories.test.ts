@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { jobController } from "../../../controllers/job/index.js";
-import { FINALIZER } from "../../../controllers/job/pods.js";
 import type { Job, Pod } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
+import { jobController } from "../../../controllers/job/index.js";
+import { FINALIZER } from "../../../controllers/job/pods.js";
 import { createTtlAfterFinishedController } from "../../../controllers/ttlafterfinished/index.js";
 import { FakeCluster } from "../support/fake.js";
 import { job } from "../support/objects.js";
@@ -18,14 +18,20 @@ async function started(spec: Partial<Job["spec"]> = {}, shortestStayMs = 0): Pro
 }
 const status = (cluster: FakeCluster): Job["status"] => cluster.get<Job>("jobs", "j")?.status;
 const pods = (cluster: FakeCluster): readonly Pod[] => cluster.list<Pod>("pods");
-const conditions = (cluster: FakeCluster): string[] => (status(cluster)?.conditions ?? []).map((c) => `${c.type}=${c.status} ${c.reason}`);
+const conditions = (cluster: FakeCluster): string[] =>
+  (status(cluster)?.conditions ?? []).map((c) => `${c.type}=${c.status} ${c.reason}`);
 /** As its kubelet, or a client in its place, would. */
 async function end(cluster: FakeCluster, name: string, phase: "Succeeded" | "Failed"): Promise<void> {
   cluster.patch("pods", name, {
     status: {
       phase,
       conditions: [{ type: "Ready", status: "False" }],
-      containerStatuses: [{ name: "nginx", state: { terminated: { exitCode: phase === "Failed" ? 1 : 0, finishedAt: timestamp(cluster.clock.now()) } } }],
+      containerStatuses: [
+        {
+          name: "nginx",
+          state: { terminated: { exitCode: phase === "Failed" ? 1 : 0, finishedAt: timestamp(cluster.clock.now()) } },
+        },
+      ],
     },
   });
   await cluster.run();
@@ -38,8 +44,18 @@ const open = (cluster: FakeCluster): string[] =>
 describe("job: stories", () => {
   it("runs one pod after the other to completion", async () => {
     const cluster = await started({ completions: 2 });
-    expect(status(cluster)).toEqual({ startTime: START, active: 1, ready: 1, terminating: 0, uncountedTerminatedPods: {} });
-    expect(pods(cluster)[0]?.metadata).toMatchObject({ generateName: "j-", finalizers: [FINALIZER], ownerReferences: [{ kind: "Job", name: "j" }] });
+    expect(status(cluster)).toEqual({
+      startTime: START,
+      active: 1,
+      ready: 1,
+      terminating: 0,
+      uncountedTerminatedPods: {},
+    });
+    expect(pods(cluster)[0]?.metadata).toMatchObject({
+      generateName: "j-",
+      finalizers: [FINALIZER],
+      ownerReferences: [{ kind: "Job", name: "j" }],
+    });
     await end(cluster, open(cluster)[0] as string, "Succeeded");
     expect(status(cluster)).toMatchObject({ active: 1, succeeded: 1, uncountedTerminatedPods: {} });
     await end(cluster, open(cluster)[0] as string, "Succeeded");
@@ -71,7 +87,10 @@ describe("job: stories", () => {
     const cluster = await started({ completions: 2, parallelism: 2, backoffLimit: 0 });
     const [first] = open(cluster);
     await end(cluster, first as string, "Failed");
-    expect(conditions(cluster)).toEqual(["FailureTarget=True BackoffLimitExceeded", "Failed=True BackoffLimitExceeded"]);
+    expect(conditions(cluster)).toEqual([
+      "FailureTarget=True BackoffLimitExceeded",
+      "Failed=True BackoffLimitExceeded",
+    ]);
     expect(status(cluster)).toMatchObject({ failed: 2, ready: 0, terminating: 0, uncountedTerminatedPods: {} });
     expect(cluster.names("pods")).toEqual([first]);
     expect(cluster.events("j").at(-1)).toBe("Warning BackoffLimitExceeded Job has reached the specified backoff limit");
@@ -91,14 +110,25 @@ describe("job: stories", () => {
 
   it("ends when its time is up, counted from resuming", async () => {
     const cluster = await started({ activeDeadlineSeconds: 60, suspend: true });
-    expect([conditions(cluster), pods(cluster), status(cluster)?.startTime]).toEqual([["Suspended=True JobSuspended"], [], undefined]);
+    expect([conditions(cluster), pods(cluster), status(cluster)?.startTime]).toEqual([
+      ["Suspended=True JobSuspended"],
+      [],
+      undefined,
+    ]);
     cluster.clock.advance(100_000);
     cluster.patch("jobs", "j", { spec: { suspend: false } });
     await cluster.run();
-    expect([conditions(cluster), open(cluster).length, status(cluster)?.startTime]).toEqual([["Suspended=False JobResumed"], 1, "2024-01-01T00:01:40Z"]);
+    expect([conditions(cluster), open(cluster).length, status(cluster)?.startTime]).toEqual([
+      ["Suspended=False JobResumed"],
+      1,
+      "2024-01-01T00:01:40Z",
+    ]);
     cluster.clock.advance(60_000);
     await cluster.run();
-    expect(conditions(cluster).slice(1)).toEqual(["FailureTarget=True DeadlineExceeded", "Failed=True DeadlineExceeded"]);
+    expect(conditions(cluster).slice(1)).toEqual([
+      "FailureTarget=True DeadlineExceeded",
+      "Failed=True DeadlineExceeded",
+    ]);
     expect(cluster.events("j").filter((e) => /Suspended|Resumed|Deadline/.test(e))).toEqual([
       "Normal Suspended Job suspended",
       "Normal Resumed Job resumed",
@@ -116,14 +146,26 @@ describe("job: stories", () => {
   });
 
   it("a pod per index, each told which it is", async () => {
-    const cluster = await started({ completionMode: "Indexed", completions: 3, parallelism: 2, backoffLimitPerIndex: 1, backoffLimit: 99 });
+    const cluster = await started({
+      completionMode: "Indexed",
+      completions: 3,
+      parallelism: 2,
+      backoffLimitPerIndex: 1,
+      backoffLimit: 99,
+    });
     const [zero, one] = pods(cluster) as [Pod, Pod];
     expect(zero.metadata.name).toMatch(/^j-0-.{5}$/);
     expect(one.spec.hostname).toBe("j-1");
-    expect(one.metadata.annotations).toEqual({ "batch.kubernetes.io/job-completion-index": "1", "batch.kubernetes.io/job-index-failure-count": "0" });
+    expect(one.metadata.annotations).toEqual({
+      "batch.kubernetes.io/job-completion-index": "1",
+      "batch.kubernetes.io/job-index-failure-count": "0",
+    });
     expect(one.metadata.labels?.["batch.kubernetes.io/job-completion-index"]).toBe("1");
     expect(one.spec.containers?.[0]?.env).toEqual([
-      { name: "JOB_COMPLETION_INDEX", valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/job-completion-index']" } } },
+      {
+        name: "JOB_COMPLETION_INDEX",
+        valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/job-completion-index']" } },
+      },
     ]);
     await end(cluster, one.metadata.name as string, "Failed");
     // held until the pod that replaces it carries the count on
@@ -156,11 +198,17 @@ describe("job: stories", () => {
   it("adopts with its finalizer, releases without", async () => {
     const cluster = new FakeCluster();
     cluster.start(jobController);
-    cluster.add("pods", { metadata: { name: "mine", labels: { "controller-uid": "uid-j" } }, spec: { containers: [] } });
+    cluster.add("pods", {
+      metadata: { name: "mine", labels: { "controller-uid": "uid-j" } },
+      spec: { containers: [] },
+    });
     cluster.add("jobs", job());
     await cluster.run();
     expect(cluster.names("pods")).toEqual(["mine"]);
-    expect(cluster.get("pods", "mine")?.metadata).toMatchObject({ finalizers: [FINALIZER], ownerReferences: [{ name: "j" }] });
+    expect(cluster.get("pods", "mine")?.metadata).toMatchObject({
+      finalizers: [FINALIZER],
+      ownerReferences: [{ name: "j" }],
+    });
     cluster.patch("pods", "mine", { metadata: { labels: { "controller-uid": "other" } } });
     await cluster.run();
     const { finalizers, ownerReferences } = cluster.get("pods", "mine")?.metadata ?? {};

@@ -1,15 +1,21 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { conditionsAfter, podEstimate } from "../../../controllers/namespace/plan.js";
 import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
 import { createRootCAPublisher, serviceAccountController } from "../../../controllers/serviceaccount/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 
 const NS: ServedResource = { group: "", version: "v1", resource: "namespaces", kind: "Namespace", namespaced: false };
 const CM: ServedResource = { group: "", version: "v1", resource: "configmaps", kind: "ConfigMap", namespaced: true };
-const SA: ServedResource = { group: "", version: "v1", resource: "serviceaccounts", kind: "ServiceAccount", namespaced: true };
+const SA: ServedResource = {
+  group: "",
+  version: "v1",
+  resource: "serviceaccounts",
+  kind: "ServiceAccount",
+  namespaced: true,
+};
 const POD: ServedResource = { group: "", version: "v1", resource: "pods", kind: "Pod", namespaced: true };
 
 async function world(): Promise<World> {
@@ -17,7 +23,13 @@ async function world(): Promise<World> {
   createNamespaceController({ list: () => [NS, CM, SA, POD] }).start(w.ctx);
   serviceAccountController.start(w.ctx);
   createRootCAPublisher({ caCert: "PEM" }).start(w.ctx);
-  await w.add(NS, { apiVersion: "v1", kind: "Namespace", metadata: { name: "x" }, spec: { finalizers: ["kubernetes"] }, status: { phase: "Active" } });
+  await w.add(NS, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: "x" },
+    spec: { finalizers: ["kubernetes"] },
+    status: { phase: "Active" },
+  });
   await w.settle();
   return w;
 }
@@ -50,7 +62,9 @@ describe("namespaces: deletion", () => {
     await w.pass(500);
     expect(namespace(w)).toBeUndefined();
     expect([...w.store(CM).list("x"), ...w.store(SA).list("x")]).toEqual([]);
-    expect(w.writes.find((x) => x.subresource === "finalize")).toMatchObject({ user: "system:serviceaccount:kube-system:namespace-controller" });
+    expect(w.writes.find((x) => x.subresource === "finalize")).toMatchObject({
+      user: "system:serviceaccount:kube-system:namespace-controller",
+    });
   });
 
   it("leaves the content alone for a moment", async () => {
@@ -68,12 +82,32 @@ describe("namespaces: deletion", () => {
     await w.pass(500);
     expect(namespace(w)?.status.phase).toBe("Terminating");
     expect(
-      namespace(w)?.status.conditions.map((c: { type: string; status: string; reason: string; message: string }) => [c.type, c.status, c.reason, c.message]),
+      namespace(w)?.status.conditions.map((c: { type: string; status: string; reason: string; message: string }) => [
+        c.type,
+        c.status,
+        c.reason,
+        c.message,
+      ]),
     ).toEqual([
       ["NamespaceDeletionDiscoveryFailure", "False", "ResourcesDiscovered", "All resources successfully discovered"],
-      ["NamespaceDeletionGroupVersionParsingFailure", "False", "ParsedGroupVersions", "All legacy kube types successfully parsed"],
-      ["NamespaceDeletionContentFailure", "False", "ContentDeleted", "All content successfully deleted, may be waiting on finalization"],
-      ["NamespaceContentRemaining", "True", "SomeResourcesRemain", "Some resources are remaining: configmaps. has 1 resource instances"],
+      [
+        "NamespaceDeletionGroupVersionParsingFailure",
+        "False",
+        "ParsedGroupVersions",
+        "All legacy kube types successfully parsed",
+      ],
+      [
+        "NamespaceDeletionContentFailure",
+        "False",
+        "ContentDeleted",
+        "All content successfully deleted, may be waiting on finalization",
+      ],
+      [
+        "NamespaceContentRemaining",
+        "True",
+        "SomeResourcesRemain",
+        "Some resources are remaining: configmaps. has 1 resource instances",
+      ],
       [
         "NamespaceFinalizersRemaining",
         "True",
@@ -104,7 +138,9 @@ describe("namespaces: deletion", () => {
 
   it("leaves finalizers of others on the namespace", async () => {
     const w = await world();
-    await w.ctx.client.resource(NS).modify("", "x", (o) => ({ ...o, spec: { finalizers: ["kubernetes", "example.com/f"] } }));
+    await w.ctx.client
+      .resource(NS)
+      .modify("", "x", (o) => ({ ...o, spec: { finalizers: ["kubernetes", "example.com/f"] } }));
     await w.ctx.client.resource(NS).delete("", "x");
     await w.pass(500);
     expect(namespace(w)?.spec.finalizers).toEqual(["example.com/f"]);
@@ -128,7 +164,9 @@ describe("namespaces: plan", () => {
     expect(conditionsAfter(first ?? [], held, "t2")).toBeUndefined();
     const next = conditionsAfter(first ?? [], { ...held, remaining: new Map([["secrets.", 1]]) }, "t3");
     expect(next?.find((c) => c.type === "NamespaceContentRemaining")?.lastTransitionTime).toBe("t1");
-    const failed = conditionsAfter(first ?? [], { ...held, errors: ["b", "a"] }, "t4")?.find((c) => c.type === "NamespaceDeletionContentFailure");
+    const failed = conditionsAfter(first ?? [], { ...held, errors: ["b", "a"] }, "t4")?.find(
+      (c) => c.type === "NamespaceDeletionContentFailure",
+    );
     expect(failed).toMatchObject({
       status: "True",
       reason: "ContentDeletionFailed",
@@ -137,7 +175,11 @@ describe("namespaces: plan", () => {
     });
   });
   it("guesses by the longest grace, until it is over", () => {
-    const pod = (grace: number, phase = "Running"): KubeObject => ({ metadata: {}, spec: { terminationGracePeriodSeconds: grace }, status: { phase } });
+    const pod = (grace: number, phase = "Running"): KubeObject => ({
+      metadata: {},
+      spec: { terminationGracePeriodSeconds: grace },
+      status: { phase },
+    });
     expect(podEstimate([pod(30), pod(60, "Succeeded")], 0, 1000)).toBe(30);
     expect(podEstimate([pod(30)], 0, 30_000)).toBe(0);
   });

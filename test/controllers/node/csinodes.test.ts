@@ -1,16 +1,38 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Node } from "../../../client/api.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { azureDiskLimit, ebsLimit, persistentDiskLimit } from "../../../controllers/node/attach-limits.js";
 import { csiNodeOf } from "../../../controllers/node/csinodes.js";
-import { csiDriversFor } from "../../../controllers/volume/index.js";
-import type { Node } from "../../../client/api.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
+import { csiDriversFor } from "../../../controllers/volume/index.js";
 
 describe("how many volumes a machine takes", () => {
   it.each([
-    [ebsLimit, { "m5.large": 26, "t3.medium": 26, "m4.large": 38, "i3.metal": 26, "m5d.large": 25, "m7i.8xlarge": 31, "c8g.24xlarge": 63, "d3.8xlarge": 2 }],
+    [
+      ebsLimit,
+      {
+        "m5.large": 26,
+        "t3.medium": 26,
+        "m4.large": 38,
+        "i3.metal": 26,
+        "m5d.large": 25,
+        "m7i.8xlarge": 31,
+        "c8g.24xlarge": 63,
+        "d3.8xlarge": 2,
+      },
+    ],
     [ebsLimit, { unheard: 26 }],
-    [persistentDiskLimit, { "e2-medium": 15, "e2-standard-4": 127, "c4-standard-8": 31, "n4-standard-96": 31, "n4-custom": 127, "x4-megamem-960": 39 }],
+    [
+      persistentDiskLimit,
+      {
+        "e2-medium": 15,
+        "e2-standard-4": 127,
+        "c4-standard-8": 31,
+        "n4-standard-96": 31,
+        "n4-custom": 127,
+        "x4-megamem-960": 39,
+      },
+    ],
     [
       azureDiskLimit,
       {
@@ -32,12 +54,17 @@ describe("CSINodes", () => {
   const labels = { "node.kubernetes.io/instance-type": "m5.large", "topology.kubernetes.io/zone": "us-east-1a" };
   const node = { metadata: { name: "n", uid: "0a1b2c3d-4e5f-4061-8273-849506a7b8c9", labels }, spec: {} } as Node;
 
-  it.each<ClusterEnvironment>(["eks", "gke", "aks", "kind", "minikube", "k3s", "none"])("%s: have the drivers of the environment", (environment) => {
-    const drivers = csiNodeOf(node, environment).spec.drivers ?? [];
-    expect(drivers.map(({ name }) => name)).toEqual(csiDriversFor(environment).map(({ metadata }) => metadata.name));
-    // only drivers that attach volumes have a limit
-    expect(drivers.map(({ allocatable }) => allocatable !== undefined)).toEqual(csiDriversFor(environment).map(({ spec }) => spec.attachRequired));
-  });
+  it.each<ClusterEnvironment>(["eks", "gke", "aks", "kind", "minikube", "k3s", "none"])(
+    "%s: have the drivers of the environment",
+    (environment) => {
+      const drivers = csiNodeOf(node, environment).spec.drivers ?? [];
+      expect(drivers.map(({ name }) => name)).toEqual(csiDriversFor(environment).map(({ metadata }) => metadata.name));
+      // only drivers that attach volumes have a limit
+      expect(drivers.map(({ allocatable }) => allocatable !== undefined)).toEqual(
+        csiDriversFor(environment).map(({ spec }) => spec.attachRequired),
+      );
+    },
+  );
 
   it("have no limit where the node names no machine of a cloud", () => {
     for (const type of ["mockube.large", ""]) {
@@ -48,7 +75,10 @@ describe("CSINodes", () => {
 
   it("know the machine by the name that its cloud gave", () => {
     const idOf = (one: Node) => csiNodeOf(one, "eks").spec.drivers?.[0]?.nodeID;
-    expect([idOf(node), idOf({ ...node, spec: { providerID: "aws:///us-east-1a/i-0123" } })]).toEqual(["i-0a1b2c3d4e5f40618", "i-0123"]);
+    expect([idOf(node), idOf({ ...node, spec: { providerID: "aws:///us-east-1a/i-0123" } })]).toEqual([
+      "i-0a1b2c3d4e5f40618",
+      "i-0123",
+    ]);
   });
 
   describe("in a cluster", () => {
@@ -65,16 +95,30 @@ describe("CSINodes", () => {
       const csiNodes = cluster.client.resource(CSI_NODES);
       const [found] = (await csiNodes.list("")).items;
       expect([found?.metadata.name, found?.spec?.drivers?.[0]?.allocatable]).toEqual(["node-0", undefined]);
-      await csiNodes.modify("", "node-0", (now) => ({ ...now, spec: { drivers: [{ ...now.spec?.drivers[0], allocatable: { count: 1 } }] } }));
+      await csiNodes.modify("", "node-0", (now) => ({
+        ...now,
+        spec: { drivers: [{ ...now.spec?.drivers[0], allocatable: { count: 1 } }] },
+      }));
       for (const name of ["a", "b"]) {
-        const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "gp2", resources: { requests: { storage: "1Gi" } } };
+        const spec = {
+          accessModes: ["ReadWriteOnce"],
+          storageClassName: "gp2",
+          resources: { requests: { storage: "1Gi" } },
+        };
         await cluster.client.resource(CLAIMS).create("default", { metadata: { name }, spec });
         const volumes = [{ name: "v", persistentVolumeClaim: { claimName: name } }];
-        await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec: { volumes, containers: [{ name: "c", image: "nginx" }] } });
+        await cluster.apply({
+          apiVersion: "v1",
+          kind: "Pod",
+          metadata: { name },
+          spec: { volumes, containers: [{ name: "c", image: "nginx" }] },
+        });
         await cluster.settle();
       }
       const pod = await cluster.get("pod/b");
-      expect(pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message).toContain("1 node(s) exceed max volume count");
+      expect(pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message).toContain(
+        "1 node(s) exceed max volume count",
+      );
     });
 
     it("come again when they are deleted, and go with their node", async () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 import { getTolerationTime } from "../../../controllers/node/eviction-plan.js";
 import { taintEvictionController } from "../../../controllers/node/index.js";
 import type { Taint } from "../../../controllers/node/plan.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { World } from "../../kubelet/world.js";
-import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 const PODS = { group: "", version: "v1", resource: "pods" };
@@ -54,13 +54,19 @@ describe("taint eviction", () => {
         .list()
         .filter((p) => p.metadata.deletionTimestamp)
         .map((p) => p.metadata.name ?? "");
-    const set = (taints: Taint[]): Promise<unknown> => w.ctx.client.resource(NODES).modify("", "n", (n) => ({ ...n, spec: { taints } }));
+    const set = (taints: Taint[]): Promise<unknown> =>
+      w.ctx.client.resource(NODES).modify("", "n", (n) => ({ ...n, spec: { taints } }));
     expect(deleting()).toEqual([]);
     await set([taint]);
     await w.settle();
     expect(deleting()).toEqual(["now"]);
     expect(w.store(PODS).get("d", "now")?.status.conditions).toMatchObject([
-      { type: "DisruptionTarget", status: "True", reason: "DeletionByTaintManager", message: "Taint manager: deleting due to NoExecute taint" },
+      {
+        type: "DisruptionTarget",
+        status: "True",
+        reason: "DeletionByTaintManager",
+        message: "Taint manager: deleting due to NoExecute taint",
+      },
     ]);
     await w.pass(9_000);
     await set([]);

@@ -1,18 +1,34 @@
 import { describe, expect, it } from "vitest";
-import { GRACE_MS, type NodeHealth, isSilent, observe, STARTUP_GRACE_MS, silentConditions } from "../../../controllers/node/health.js";
-import { Zones, zoneOf, zoneState } from "../../../controllers/node/zones.js";
 import type { Node } from "../../../client/api.js";
+import {
+  GRACE_MS,
+  isSilent,
+  type NodeHealth,
+  observe,
+  STARTUP_GRACE_MS,
+  silentConditions,
+} from "../../../controllers/node/health.js";
+import { Zones, zoneOf, zoneState } from "../../../controllers/node/zones.js";
 
 const MADE = "2025-01-01T00:00:00Z";
 const T0 = Date.parse(MADE);
 const ready = (status: string, heartbeat = MADE) => [{ type: "Ready", status, lastHeartbeatTime: heartbeat }];
 const node = (conditions: object[] | undefined, labels: Record<string, string> = {}, name = "n"): Node =>
-  ({ metadata: { name, labels, creationTimestamp: MADE }, spec: {}, status: conditions ? { conditions } : {} }) as unknown as Node;
+  ({
+    metadata: { name, labels, creationTimestamp: MADE },
+    spec: {},
+    status: conditions ? { conditions } : {},
+  }) as unknown as Node;
 const lease = (renewTime: string) => ({ metadata: {}, spec: { renewTime } });
 
 describe("node health: when there was news", () => {
   const now = T0 + 30_000;
-  const saved: NodeHealth = { probe: T0 + 10_000, reported: true, heartbeat: MADE, renewTime: "2025-01-01T00:00:10.000000Z" };
+  const saved: NodeHealth = {
+    probe: T0 + 10_000,
+    reported: true,
+    heartbeat: MADE,
+    renewTime: "2025-01-01T00:00:10.000000Z",
+  };
   it.each<[string, Node, object | true | undefined, NodeHealth | undefined, number]>([
     ["a node that never reported counts from when it was made", node(undefined), undefined, undefined, T0],
     ["one that has, from when it is first seen", node(ready("True")), undefined, undefined, now],
@@ -20,7 +36,13 @@ describe("node health: when there was news", () => {
     ["an older renewal is not news", node(ready("True")), lease("2025-01-01T00:00:00.000000Z"), saved, saved.probe],
     ["a renewal", node(ready("True")), lease("2025-01-01T00:00:20.000000Z"), saved, now],
     ["a kubelet that need not renew", node(ready("True")), true, saved, now],
-    ["such a kubelet, with a lease from the future", node(ready("True")), true, { ...saved, renewTime: "2025-01-01T01:00:00.000000Z" }, now],
+    [
+      "such a kubelet, with a lease from the future",
+      node(ready("True")),
+      true,
+      { ...saved, renewTime: "2025-01-01T01:00:00.000000Z" },
+      now,
+    ],
     ["a heartbeat", node(ready("True", "2025-01-01T00:00:20Z")), undefined, saved, now],
     ["a first report", node(ready("True")), undefined, { probe: T0, reported: false }, now],
     ["a lease of one that never reported", node(undefined), lease("2025-01-01T00:00:10.000000Z"), undefined, now],
@@ -38,8 +60,18 @@ describe("node health: when there was news", () => {
 
   it("says of each condition whether it stopped or never was; the network's is not the node's to say", () => {
     const at = "2025-01-01T00:01:00Z";
-    const stopped = { status: "Unknown", lastTransitionTime: at, reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." };
-    const never = { status: "Unknown", lastTransitionTime: at, reason: "NodeStatusNeverUpdated", message: "Kubelet never posted node status." };
+    const stopped = {
+      status: "Unknown",
+      lastTransitionTime: at,
+      reason: "NodeStatusUnknown",
+      message: "Kubelet stopped posting node status.",
+    };
+    const never = {
+      status: "Unknown",
+      lastTransitionTime: at,
+      reason: "NodeStatusNeverUpdated",
+      message: "Kubelet never posted node status.",
+    };
     const network = { type: "NetworkUnavailable", status: "False" };
     expect(silentConditions(node([network, ...ready("True")]), at)).toEqual([
       network,
@@ -54,7 +86,9 @@ describe("node health: when there was news", () => {
 describe("node health: zones", () => {
   const zone = (z: string) => ({ "topology.kubernetes.io/region": "r", "topology.kubernetes.io/zone": z });
   const nodes = (z: string, good: number, bad: number, labels: Record<string, string> = {}): Node[] =>
-    Array.from({ length: good + bad }, (_, i) => node(ready(i < good ? "True" : "Unknown"), { ...zone(z), ...labels }, `${z}-${i}`));
+    Array.from({ length: good + bad }, (_, i) =>
+      node(ready(i < good ? "True" : "Unknown"), { ...zone(z), ...labels }, `${z}-${i}`),
+    );
 
   it.each([
     [3, 0, "normal"],

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ResourceRef } from "../../../client/client.js";
 import { nodeLifecycleController, taintEvictionController } from "../../../controllers/node/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 
@@ -24,7 +24,9 @@ const pod = (w: World, name = "p"): KubeObject | undefined => w.store(PODS).get(
 const conditionsOf = (o: KubeObject | undefined): Record<string, string> =>
   Object.fromEntries((o?.status.conditions ?? []).map((c: { type: string; status: string }) => [c.type, c.status]));
 const taintsOf = (w: World, name?: string): string[] =>
-  (node(w, name).spec.taints ?? []).map((t: { key: string; effect: string }) => `${t.key}:${t.effect}`.replace("node.kubernetes.io/", ""));
+  (node(w, name).spec.taints ?? []).map((t: { key: string; effect: string }) =>
+    `${t.key}:${t.effect}`.replace("node.kubernetes.io/", ""),
+  );
 const add = (w: World, name = "p", spec: object = {}): Promise<KubeObject> =>
   w.add(PODS, {
     apiVersion: "v1",
@@ -36,9 +38,16 @@ const add = (w: World, name = "p", spec: object = {}): Promise<KubeObject> =>
 const set = (w: World, value: string | undefined, name = "node-0"): Promise<KubeObject> =>
   w.ctx.client.resource(NODES).modify("", name, (o) => {
     const { [STOPPED]: _, ...annotations } = o.metadata.annotations ?? {};
-    return { ...o, metadata: { ...o.metadata, annotations: value === undefined ? annotations : { ...annotations, [STOPPED]: value } } };
+    return {
+      ...o,
+      metadata: {
+        ...o.metadata,
+        annotations: value === undefined ? annotations : { ...annotations, [STOPPED]: value },
+      },
+    };
   });
-const texts = (w: World, component: string): string[] => w.events.filter((e) => e.component === component).map((e) => `${e.about} ${e.reason} ${e.message}`);
+const texts = (w: World, component: string): string[] =>
+  w.events.filter((e) => e.component === component).map((e) => `${e.about} ${e.reason} ${e.message}`);
 const tolerations = ["not-ready", "unreachable"].map((r) => ({
   key: `node.kubernetes.io/${r}`,
   operator: "Exists",
@@ -71,13 +80,18 @@ describe("a node that is stopped", () => {
     expect(taintsOf(w)).toEqual(["unreachable:NoSchedule", "unreachable:NoExecute"]);
     expect(conditionsOf(pod(w))).toMatchObject({ Ready: "False", ContainersReady: "True" });
     expect(pod(w)?.status.phase).toBe("Running");
-    expect(texts(w, "node-controller")).toEqual(["Node/node-0 NodeNotReady Node node-0 status is now: NodeNotReady", "Pod/p NodeNotReady Node is not ready"]);
+    expect(texts(w, "node-controller")).toEqual([
+      "Node/node-0 NodeNotReady Node node-0 status is now: NodeNotReady",
+      "Pod/p NodeNotReady Node is not ready",
+    ]);
     expect(w.events.map((e) => e.type)).toEqual(["Normal", "Warning"]);
     await w.pass(299_000);
     expect(pod(w)?.metadata.deletionTimestamp).toBeUndefined();
     await w.pass(1_000);
     expect(pod(w)?.metadata.deletionTimestamp).toBeDefined();
-    expect(texts(w, "taint-eviction-controller")).toEqual(["Pod/p TaintManagerEviction Marking for deletion Pod default/p"]);
+    expect(texts(w, "taint-eviction-controller")).toEqual([
+      "Pod/p TaintManagerEviction Marking for deletion Pod default/p",
+    ]);
     // nobody is there to end it
     await w.pass(3600_000);
     expect(pod(w)).toBeDefined();
@@ -117,7 +131,9 @@ describe("a node that is stopped", () => {
       "Pod/deleted TaintManagerEviction Cancelling deletion of Pod default/deleted",
       "Pod/kept TaintManagerEviction Cancelling deletion of Pod default/kept",
     ]);
-    expect(texts(w, "kubelet").filter((t) => t.startsWith("Node/"))).toContain("Node/node-0 NodeReady Node node-0 status is now: NodeReady");
+    expect(texts(w, "kubelet").filter((t) => t.startsWith("Node/"))).toContain(
+      "Node/node-0 NodeReady Node node-0 status is now: NodeReady",
+    );
     await w.pass(600_000);
     expect(conditionsOf(node(w)).Ready).toBe("True");
     expect(pod(w, "kept")).toBeDefined();
@@ -164,7 +180,9 @@ describe("a node that is stopped", () => {
     await w.pass(60_000);
     expect(node(w, "late").status).toBeUndefined();
     await w.pass(5_000);
-    expect(node(w, "late").status.conditions.map((c: { reason: string }) => c.reason)).toEqual(Array(4).fill("NodeStatusNeverUpdated"));
+    expect(node(w, "late").status.conditions.map((c: { reason: string }) => c.reason)).toEqual(
+      Array(4).fill("NodeStatusNeverUpdated"),
+    );
     expect(taintsOf(w, "late")).toEqual(["unreachable:NoSchedule", "unreachable:NoExecute"]);
     await set(w, undefined, "late");
     await w.settle();
@@ -194,7 +212,9 @@ describe("a node that is stopped", () => {
       status: { conditions: [{ type: "Ready", status: "Unknown", reason: "NodeStatusUnknown" }] },
     });
     const p = await add(w);
-    await w.ctx.client.resource(PODS).updateStatus("default", { ...p, status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } });
+    await w.ctx.client
+      .resource(PODS)
+      .updateStatus("default", { ...p, status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } });
     nodeLifecycleController.start(w.ctx);
     w.failNext = { verb: "update", resource: "pods", error: new Error("no") };
     await w.pass(5_000);
@@ -215,8 +235,13 @@ describe("nodes that are well", () => {
 
   it("report again when they were given up for a Lease that could not be written", async () => {
     const w = await world();
-    const unknown = (o: KubeObject) => o.status.conditions.map((c: object) => ({ ...c, status: "Unknown", reason: "NodeStatusUnknown" }));
-    await w.ctx.client.resource(NODES).modify("", "node-0", (o) => ({ ...o, status: { ...o.status, conditions: unknown(o) } }), { subresource: "status" });
+    const unknown = (o: KubeObject) =>
+      o.status.conditions.map((c: object) => ({ ...c, status: "Unknown", reason: "NodeStatusUnknown" }));
+    await w.ctx.client
+      .resource(NODES)
+      .modify("", "node-0", (o) => ({ ...o, status: { ...o.status, conditions: unknown(o) } }), {
+        subresource: "status",
+      });
     await w.settle();
     expect(conditionsOf(node(w)).Ready).toBe("True");
   });
@@ -232,8 +257,13 @@ describe("nodes that are well", () => {
     const w = await world();
     await add(w);
     await w.settle();
-    const unready = (o: KubeObject) => o.status.conditions.map((c: { type: string }) => (c.type === "Ready" ? { ...c, status: "False" } : c));
-    await w.ctx.client.resource(NODES).modify("", "node-0", (o) => ({ ...o, status: { ...o.status, conditions: unready(o) } }), { subresource: "status" });
+    const unready = (o: KubeObject) =>
+      o.status.conditions.map((c: { type: string }) => (c.type === "Ready" ? { ...c, status: "False" } : c));
+    await w.ctx.client
+      .resource(NODES)
+      .modify("", "node-0", (o) => ({ ...o, status: { ...o.status, conditions: unready(o) } }), {
+        subresource: "status",
+      });
     await w.pass(600_000);
     expect(taintsOf(w)).toEqual(["not-ready:NoSchedule", "not-ready:NoExecute"]);
     expect(pod(w)).toBeUndefined();

@@ -19,8 +19,16 @@ describe("node life: taints", () => {
     ["ready, untainted", node("True"), undefined],
     ["ready loses not-ready and keeps the user's", node("True", [own, notReady]), [own]],
     ["silent keeps what admission gave", node(undefined, [notReady]), undefined],
-    ["not ready", node("False", [own]), [own, { ...notReady, timeAdded: NOW }, { ...notReady, effect: "NoExecute", timeAdded: NOW }]],
-    ["cordoned", node("True", [], { unschedulable: true }), [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule", timeAdded: NOW }]],
+    [
+      "not ready",
+      node("False", [own]),
+      [own, { ...notReady, timeAdded: NOW }, { ...notReady, effect: "NoExecute", timeAdded: NOW }],
+    ],
+    [
+      "cordoned",
+      node("True", [], { unschedulable: true }),
+      [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule", timeAdded: NOW }],
+    ],
     ["uncordoned", node("True", [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }]), []],
   ])("%s", (_, n, taints) => {
     expect(taintsFor(n, NOW, true)).toEqual(taints);
@@ -33,6 +41,8 @@ describe("node life: taints", () => {
     await w.add(NODES, { kind: "Node", metadata: { name: "n" }, spec: { taints: [own, notReady] } });
     await w.settle();
     expect(w.store(NODES).get("", "n")?.spec.taints).toEqual([own]);
-    expect(w.events.filter((e) => e.component === "node-controller").map((e) => e.message)).toEqual(["Node n event: Registered Node n in Controller"]);
+    expect(w.events.filter((e) => e.component === "node-controller").map((e) => e.message)).toEqual([
+      "Node n event: Registered Node n in Controller",
+    ]);
   });
 });

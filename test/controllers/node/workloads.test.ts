@@ -32,9 +32,12 @@ const set = (kind: string, replicas: number): KubeObject => ({
     ...(kind === "StatefulSet" ? { serviceName: "web" } : {}),
   },
 });
-const pods = async (cluster: Cluster): Promise<readonly KubeObject[]> => (await cluster.client.resource(PODS).list("default")).items;
+const pods = async (cluster: Cluster): Promise<readonly KubeObject[]> =>
+  (await cluster.client.resource(PODS).list("default")).items;
 const stop = (cluster: Cluster, node: string, stopped: "true" | null): Promise<KubeObject> =>
-  cluster.client.resource(NODES).patch("", node, "application/merge-patch+json", { metadata: { annotations: { "simulate.mockube.dev/stopped": stopped } } });
+  cluster.client.resource(NODES).patch("", node, "application/merge-patch+json", {
+    metadata: { annotations: { "simulate.mockube.dev/stopped": stopped } },
+  });
 const readyOf = (o: KubeObject): string => o.status.conditions.find((c: { type: string }) => c.type === "Ready").status;
 
 describe("workloads on a node that is not reached", () => {
@@ -81,7 +84,9 @@ describe("workloads on a node that is not reached", () => {
     await stop(cluster, before[1].spec.nodeName, null);
     await pass(cluster, 60);
     const after = await pods(cluster);
-    expect(after.map((p) => [p.metadata.name, readyOf(p), p.metadata.deletionTimestamp])).toEqual([0, 1, 2].map((i) => [`web-${i}`, "True", undefined]));
+    expect(after.map((p) => [p.metadata.name, readyOf(p), p.metadata.deletionTimestamp])).toEqual(
+      [0, 1, 2].map((i) => [`web-${i}`, "True", undefined]),
+    );
     expect(after[1].metadata.uid).not.toBe(before[1].metadata.uid);
   });
 
@@ -95,7 +100,13 @@ describe("workloads on a node that is not reached", () => {
     await pass(cluster, 120);
     await cluster.client.resource(NODES).modify("", first, (node) => ({
       ...node,
-      spec: { ...node.spec, taints: [...node.spec.taints, { key: "node.kubernetes.io/out-of-service", value: "nodeshutdown", effect: "NoExecute" }] },
+      spec: {
+        ...node.spec,
+        taints: [
+          ...node.spec.taints,
+          { key: "node.kubernetes.io/out-of-service", value: "nodeshutdown", effect: "NoExecute" },
+        ],
+      },
     }));
     await pass(cluster, 30);
     const [zero] = await pods(cluster);

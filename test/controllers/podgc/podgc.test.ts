@@ -1,14 +1,24 @@
 import { describe, expect, it } from "vitest";
+import type { Node, Pod } from "../../../client/api.js";
 import { podGCController } from "../../../controllers/podgc/index.js";
 import { type PodGCInput, planCollection } from "../../../controllers/podgc/plan.js";
-import type { Node, Pod } from "../../../client/api.js";
 import { World } from "../../kubelet/world.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 const PODS = { group: "", version: "v1", resource: "pods" };
 const GOING = { deletionTimestamp: "2025-01-01T00:00:00Z" };
-const pod = (name: string, nodeName: string | undefined, phase: string, metadata: object = {}, status: object = {}): Pod =>
-  ({ metadata: { name, namespace: "d", ...metadata }, spec: { nodeName }, status: { phase, ...status } }) as unknown as Pod;
+const pod = (
+  name: string,
+  nodeName: string | undefined,
+  phase: string,
+  metadata: object = {},
+  status: object = {},
+): Pod =>
+  ({
+    metadata: { name, namespace: "d", ...metadata },
+    spec: { nodeName },
+    status: { phase, ...status },
+  }) as unknown as Pod;
 const node = (ready: string, ...taints: string[]): Node =>
   ({
     metadata: { name: "n" },
@@ -24,7 +34,12 @@ describe("pod garbage: what is collected", () => {
   it.each<[string, Node | undefined, Pod, string[]]>([
     ["a terminating pod without a node", undefined, pod("p", undefined, "Pending", GOING), ["p"]],
     ["one that is not terminating", undefined, pod("p", undefined, "Pending"), []],
-    ["a terminating pod on a node out of service", node("Unknown", "out-of-service"), pod("p", "n", "Running", GOING), ["p"]],
+    [
+      "a terminating pod on a node out of service",
+      node("Unknown", "out-of-service"),
+      pod("p", "n", "Running", GOING),
+      ["p"],
+    ],
     ["one that is ready all the same", node("True", "out-of-service"), pod("p", "n", "Running", GOING), []],
     ["one that is only not reached", node("Unknown", "unreachable"), pod("p", "n", "Running", GOING), []],
     ["a pod that is to stay there", node("Unknown", "out-of-service"), pod("p", "n", "Running"), []],
@@ -36,7 +51,8 @@ describe("pod garbage: what is collected", () => {
     const quarantine = new Map<string, number>();
     const pods = [pod("a", "gone", "Running"), pod("b", "late", "Running"), pod("c", "gone", "Succeeded")];
     let late = false;
-    const look = (now: number): string[] => plan({ pods, quarantine, now, nodeOf: (name) => (name === "late" && late ? node("True") : undefined) });
+    const look = (now: number): string[] =>
+      plan({ pods, quarantine, now, nodeOf: (name) => (name === "late" && late ? node("True") : undefined) });
     expect(look(0)).toEqual([]);
     late = true;
     expect(look(20_000)).toEqual([]);
@@ -51,8 +67,15 @@ describe("pod garbage: what is collected", () => {
   });
 
   it("pods that are over when they are too many: evicted ones, then the oldest", () => {
-    const at = (name: string, hour: number, status: object = {}): Pod => pod(name, "n", "Failed", { creationTimestamp: `2025-01-01T0${hour}:00:00Z` }, status);
-    const pods = [at("new", 3), at("b", 1), at("evicted", 5, { reason: "Evicted" }), at("a", 1), pod("runs", "n", "Running")];
+    const at = (name: string, hour: number, status: object = {}): Pod =>
+      pod(name, "n", "Failed", { creationTimestamp: `2025-01-01T0${hour}:00:00Z` }, status);
+    const pods = [
+      at("new", 3),
+      at("b", 1),
+      at("evicted", 5, { reason: "Evicted" }),
+      at("a", 1),
+      pod("runs", "n", "Running"),
+    ];
     expect(plan({ pods, nodeOf: () => node("True"), threshold: 2 })).toEqual(["evicted", "a"]);
     expect(plan({ pods, nodeOf: () => node("True"), threshold: 4 })).toEqual([]);
   });
@@ -65,7 +88,12 @@ describe("pod garbage: how", () => {
     const spec = { nodeName: "n", containers: [] };
     const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
     await w.add(PODS, { kind: "Pod", metadata: { name: "p", namespace: "d" }, spec, status });
-    await w.add(PODS, { kind: "Pod", metadata: { name: "held", namespace: "d", finalizers: ["example.com/hold"] }, spec, status });
+    await w.add(PODS, {
+      kind: "Pod",
+      metadata: { name: "held", namespace: "d", finalizers: ["example.com/hold"] },
+      spec,
+      status,
+    });
     podGCController.start(w.ctx);
     await w.pass(30_000);
     w.store(NODES).drop("/n");
@@ -99,7 +127,12 @@ describe("pod garbage: how", () => {
   it("goes on with the others when one cannot be deleted, and comes back to it", async () => {
     const w = new World();
     for (const name of ["a", "b"])
-      await w.add(PODS, { kind: "Pod", metadata: { name, namespace: "d" }, spec: { nodeName: "gone" }, status: { phase: "Succeeded" } });
+      await w.add(PODS, {
+        kind: "Pod",
+        metadata: { name, namespace: "d" },
+        spec: { nodeName: "gone" },
+        status: { phase: "Succeeded" },
+      });
     podGCController.start(w.ctx);
     w.failNext = { verb: "delete", resource: "pods", error: new Error("no") };
     await w.pass(40_000);

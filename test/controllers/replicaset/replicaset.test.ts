@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import type { Pod, ReplicaSet } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { replicaSetController, replicationControllerController } from "../../../controllers/replicaset/index.js";
 import { plan } from "../../../controllers/replicaset/plan.js";
 import { rankForDeletion } from "../../../controllers/replicaset/rank.js";
-import type { Pod, ReplicaSet } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
 import { ApiError } from "../../../server/errors.js";
 import { FakeCluster } from "../support/fake.js";
 import { live } from "../support/live.js";
@@ -20,7 +20,10 @@ interface Made {
   restarts?: number;
 }
 /** Times in seconds before NOW. */
-function pod(name: string, { node = "n1", phase = "Running", ready = true, readyAgo = 100, age = 200, cost, restarts = 0 }: Made = {}): Pod {
+function pod(
+  name: string,
+  { node = "n1", phase = "Running", ready = true, readyAgo = 100, age = 200, cost, restarts = 0 }: Made = {},
+): Pod {
   return {
     metadata: {
       name,
@@ -31,7 +34,9 @@ function pod(name: string, { node = "n1", phase = "Running", ready = true, ready
     spec: { containers: [], ...(node ? { nodeName: node } : {}) },
     status: {
       phase,
-      conditions: [{ type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(NOW - readyAgo * 1000) }],
+      conditions: [
+        { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(NOW - readyAgo * 1000) },
+      ],
       containerStatuses: [{ name: "c", restartCount: restarts, ready, image: "", imageID: "" }],
     },
   } as Pod;
@@ -55,10 +60,16 @@ describe("replicaset: which pods go first", () => {
   it("doubled up on a node before alone, counting the siblings' pods", () => {
     const alone = pod("alone", { node: "n1", readyAgo: 1 });
     const crowded = pod("crowded", { node: "n2", readyAgo: 9999 });
-    expect(rankForDeletion([alone, crowded], [alone, crowded, pod("sibling", { node: "n2" })], NOW)[0].metadata.name).toBe("crowded");
+    expect(
+      rankForDeletion([alone, crowded], [alone, crowded, pod("sibling", { node: "n2" })], NOW)[0].metadata.name,
+    ).toBe("crowded");
   });
   it("of about one age by uid", () => {
-    expect(rankForDeletion([pod("b", { readyAgo: 1000 }), pod("a", { readyAgo: 1001 })], [], NOW).map((p) => p.metadata.name)).toEqual(["a", "b"]);
+    expect(
+      rankForDeletion([pod("b", { readyAgo: 1000 }), pod("a", { readyAgo: 1001 })], [], NOW).map(
+        (p) => p.metadata.name,
+      ),
+    ).toEqual(["a", "b"]);
   });
 });
 
@@ -104,7 +115,9 @@ describe("replicaset: stories", () => {
     });
     const names = cluster.names("pods");
     expect(names.every((name) => /^rs-[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(name))).toBe(true);
-    expect(cluster.events("rs").sort()).toEqual(names.map((name) => `Normal SuccessfulCreate Created pod: ${name}`).sort());
+    expect(cluster.events("rs").sort()).toEqual(
+      names.map((name) => `Normal SuccessfulCreate Created pod: ${name}`).sort(),
+    );
     expect(cluster.list("pods")[0].metadata).toMatchObject({
       generateName: "rs-",
       labels: { app: "a" },
@@ -135,7 +148,9 @@ describe("replicaset: stories", () => {
       terminatingReplicas: 0,
       observedGeneration: 2,
     });
-    expect(cluster.events("rs").filter((e) => e.startsWith("Normal SuccessfulDelete Deleted pod: rs-"))).toHaveLength(2);
+    expect(cluster.events("rs").filter((e) => e.startsWith("Normal SuccessfulDelete Deleted pod: rs-"))).toHaveLength(
+      2,
+    );
   });
   it("adopts what matches, and makes only what is missing then; releases what is relabelled", async () => {
     const cluster = new FakeCluster();
@@ -170,7 +185,15 @@ describe("replicaset: stories", () => {
       replicas: 0,
       terminatingReplicas: 0,
       observedGeneration: 1,
-      conditions: [{ type: "ReplicaFailure", status: "True", lastTransitionTime: "2024-01-01T00:00:00Z", reason: "FailedCreate", message: "exceeded quota" }],
+      conditions: [
+        {
+          type: "ReplicaFailure",
+          status: "True",
+          lastTransitionTime: "2024-01-01T00:00:00Z",
+          reason: "FailedCreate",
+          message: "exceeded quota",
+        },
+      ],
     });
     cluster.fail = () => undefined;
     cluster.clock.advance(1000);
@@ -189,23 +212,40 @@ describe("replicaset: stories", () => {
 });
 
 describe("replication controller: the same with other names", () => {
-  const rc = { spec: { replicas: 2, template: { metadata: { labels: { app: "a" } }, spec: { containers: [{ name: "c", image: "i" }] } } } };
+  const rc = {
+    spec: {
+      replicas: 2,
+      template: { metadata: { labels: { app: "a" } }, spec: { containers: [{ name: "c", image: "i" }] } },
+    },
+  };
   it("makes its pods, tells how many are there and nothing of those that go, adopts and releases by its plain selector", async () => {
     const w = await live(replicationControllerController);
     await w.create("pods/mine", { metadata: { labels: { app: "a", extra: "x" } }, spec: rc.spec.template.spec });
     await w.create("replicationcontrollers/rc", rc);
     await w.settle();
-    expect(w.get("replicationcontrollers/rc").status).toEqual({ replicas: 2, fullyLabeledReplicas: 2, observedGeneration: 1 });
-    const own = { apiVersion: "v1", kind: "ReplicationController", name: "rc", controller: true, blockOwnerDeletion: true };
+    expect(w.get("replicationcontrollers/rc").status).toEqual({
+      replicas: 2,
+      fullyLabeledReplicas: 2,
+      observedGeneration: 1,
+    });
+    const own = {
+      apiVersion: "v1",
+      kind: "ReplicationController",
+      name: "rc",
+      controller: true,
+      blockOwnerDeletion: true,
+    };
     expect(w.get("pods/mine").metadata.ownerReferences).toMatchObject([own]);
     await w.patch("pods/mine", { metadata: { labels: { app: "b" } } });
     await w.settle();
     expect(w.get("pods/mine").metadata.ownerReferences).toBeUndefined();
     expect(w.get("replicationcontrollers/rc").status.replicas).toBe(2);
-    const events = w.services.store.list("/registry/events/").entries.map((entry) => JSON.parse(entry.bytes.toString()));
-    expect(events.map((e) => [e.source.component, e.involvedObject.kind, e.involvedObject.apiVersion, e.reason])).toEqual(
-      Array(2).fill(["replication-controller", "ReplicationController", "v1", "SuccessfulCreate"]),
-    );
+    const events = w.services.store
+      .list("/registry/events/")
+      .entries.map((entry) => JSON.parse(entry.bytes.toString()));
+    expect(
+      events.map((e) => [e.source.component, e.involvedObject.kind, e.involvedObject.apiVersion, e.reason]),
+    ).toEqual(Array(2).fill(["replication-controller", "ReplicationController", "v1", "SuccessfulCreate"]));
     w.stop();
   });
 });

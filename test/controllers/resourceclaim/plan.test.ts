@@ -1,15 +1,27 @@
 import { describe, expect, it } from "vitest";
-import { claimFrom, FINALIZER, isDone, planClaim, reservation } from "../../../controllers/resourceclaim/plan.js";
 import type { Pod } from "../../../client/api.js";
-import { podClaimNames, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../../../client/helpers/resource-claims.js";
+import {
+  podClaimNames,
+  type ResourceClaim,
+  type ResourceClaimTemplate,
+  resolvePodClaim,
+} from "../../../client/helpers/resource-claims.js";
+import { claimFrom, FINALIZER, isDone, planClaim, reservation } from "../../../controllers/resourceclaim/plan.js";
 
 const pod = (more: object = {}, meta: object = {}): Pod =>
-  ({ metadata: { name: "p", namespace: "n", uid: "u1", ...meta }, spec: { containers: [] }, ...more }) as unknown as Pod;
+  ({
+    metadata: { name: "p", namespace: "n", uid: "u1", ...meta },
+    spec: { containers: [] },
+    ...more,
+  }) as unknown as Pod;
 const NODE = { spec: { containers: [], nodeName: "node-0" } };
 const me = { resource: "pods", name: "p", uid: "u1" };
 const allocation = { devices: { results: [] } };
-const claim = (status: object, meta: object = {}): ResourceClaim => ({ metadata: { name: "c", namespace: "n", ...meta }, spec: {}, status }) as ResourceClaim;
-const owned = (uid = "u1") => ({ ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "p", uid, controller: true }] });
+const claim = (status: object, meta: object = {}): ResourceClaim =>
+  ({ metadata: { name: "c", namespace: "n", ...meta }, spec: {}, status }) as ResourceClaim;
+const owned = (uid = "u1") => ({
+  ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "p", uid, controller: true }],
+});
 const DELETED = { deletionTimestamp: "2026-01-01T00:00:00Z" };
 
 describe("resource claims: which claim a pod means", () => {
@@ -17,7 +29,12 @@ describe("resource claims: which claim a pod means", () => {
   it.each([
     ["by name", pod(), { name: "gpu", resourceClaimName: "mine" }, { name: "mine", own: false }],
     ["not made yet", pod(), { name: "gpu", resourceClaimTemplateName: "t" }, "missing"],
-    ["made", status([{ name: "gpu", resourceClaimName: "p-gpu-x" }]), { name: "gpu", resourceClaimTemplateName: "t" }, { name: "p-gpu-x", own: true }],
+    [
+      "made",
+      status([{ name: "gpu", resourceClaimName: "p-gpu-x" }]),
+      { name: "gpu", resourceClaimTemplateName: "t" },
+      { name: "p-gpu-x", own: true },
+    ],
     ["found needless", status([{ name: "gpu" }]), { name: "gpu", resourceClaimTemplateName: "t" }, "unneeded"],
   ])("%s", (_, of, entry, reference) => {
     expect(resolvePodClaim(of, entry)).toEqual(reference);
@@ -65,7 +82,12 @@ describe("resource claims: reservations", () => {
     ["no allocation", pod(NODE), {}, undefined],
     ["no node yet: the scheduler does that", pod(), { allocation }, undefined],
     ["one it has", pod(NODE), { allocation, reservedFor: [me] }, undefined],
-    ["a claim that is full", pod(NODE), { allocation, reservedFor: Array.from({ length: 256 }, (_, i) => ({ ...me, uid: `x${i}` })) }, undefined],
+    [
+      "a claim that is full",
+      pod(NODE),
+      { allocation, reservedFor: Array.from({ length: 256 }, (_, i) => ({ ...me, uid: `x${i}` })) },
+      undefined,
+    ],
   ])("%s", (_, of, status, consumer) => {
     expect(reservation(of, claim(status))).toEqual(consumer);
   });
@@ -90,11 +112,36 @@ describe("resource claims: what a claim needs", () => {
     ["nothing while its pod runs", claim({ allocation, reservedFor: [me] }, guarded), running, {}],
     ["nothing when nobody has used it yet", claim({ allocation }, guarded), undefined, {}],
     ["its last pod is done", claim({ allocation, reservedFor: [me] }, guarded), done, { status: {}, unprotect: true }],
-    ["its last pod is gone", claim({ allocation, reservedFor: [me] }, guarded), undefined, { status: {}, unprotect: true }],
-    ["its pod is another by now", claim({ allocation, reservedFor: [{ ...me, uid: "u0" }] }, guarded), running, { status: {}, unprotect: true }],
-    ["somebody unknown stays", claim({ allocation, reservedFor: [me, other] }, guarded), undefined, { status: { allocation, reservedFor: [other] } }],
-    ["who allocated it without the finalizer takes it back", claim({ allocation, reservedFor: [me] }), undefined, { status: { allocation } }],
-    ["deleted and unused", claim({ allocation }, { ...guarded, ...DELETED }), undefined, { status: {}, unprotect: true }],
+    [
+      "its last pod is gone",
+      claim({ allocation, reservedFor: [me] }, guarded),
+      undefined,
+      { status: {}, unprotect: true },
+    ],
+    [
+      "its pod is another by now",
+      claim({ allocation, reservedFor: [{ ...me, uid: "u0" }] }, guarded),
+      running,
+      { status: {}, unprotect: true },
+    ],
+    [
+      "somebody unknown stays",
+      claim({ allocation, reservedFor: [me, other] }, guarded),
+      undefined,
+      { status: { allocation, reservedFor: [other] } },
+    ],
+    [
+      "who allocated it without the finalizer takes it back",
+      claim({ allocation, reservedFor: [me] }),
+      undefined,
+      { status: { allocation } },
+    ],
+    [
+      "deleted and unused",
+      claim({ allocation }, { ...guarded, ...DELETED }),
+      undefined,
+      { status: {}, unprotect: true },
+    ],
     ["deleted and in use", claim({ allocation, reservedFor: [me] }, { ...guarded, ...DELETED }), running, {}],
     ["made for a pod that is done", claim({}, owned()), done, { remove: true }],
     ["made for a pod that was replaced", claim({}, owned("u0")), running, { remove: true }],

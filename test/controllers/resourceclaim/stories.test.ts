@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { resourceClaimController } from "../../../controllers/resourceclaim/index.js";
 import { FINALIZER } from "../../../controllers/resourceclaim/plan.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 
 let w: Live;
@@ -12,9 +12,16 @@ beforeEach(async () => {
 afterEach(() => w.stop());
 
 const devices = { requests: [{ name: "r", exactly: { deviceClassName: "gpu" } }] };
-const makeTemplate = () => w.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { metadata: { labels: { a: "b" } }, spec: { devices } } });
+const makeTemplate = () =>
+  w.create("resourceclaimtemplates", {
+    metadata: { name: "t" },
+    spec: { metadata: { labels: { a: "b" } }, spec: { devices } },
+  });
 const makePod = (spec: object = {}, entries: object[] = [{ name: "gpu", resourceClaimTemplateName: "t" }]) =>
-  w.create("pods", { metadata: { name: "p" }, spec: { containers: [{ name: "c", image: "i" }], resourceClaims: entries, ...spec } });
+  w.create("pods", {
+    metadata: { name: "p" },
+    spec: { containers: [{ name: "c", image: "i" }], resourceClaims: entries, ...spec },
+  });
 const setStatus = (path: string, status: object) => w.put(`${path}/status`, { ...w.get(path), status } as KubeObject);
 const claimName = (): string => w.get("pods/p").status.resourceClaimStatuses[0].resourceClaimName;
 const allocation = { devices: { results: [{ request: "r", driver: "d.example.com", pool: "p", device: "d1" }] } };
@@ -33,7 +40,9 @@ describe("resource claims in a cluster", () => {
         annotations: { "resource.kubernetes.io/pod-claim-name": "gpu" },
         ownerReferences: [{ kind: "Pod", name: "p" }],
       },
-      spec: { devices: { requests: [{ exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } }] } },
+      spec: {
+        devices: { requests: [{ exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } }] },
+      },
     });
     expect(w.get("pods/p").metadata.managedFields).toContainEqual(
       expect.objectContaining({ manager: "ResourceClaimController", operation: "Apply", subresource: "status" }),
@@ -69,7 +78,9 @@ describe("resource claims in a cluster", () => {
     await w.patch(path, { metadata: { finalizers: [FINALIZER] } });
     await setStatus(path, { allocation });
     await w.settle();
-    expect(w.get(path).status.reservedFor).toEqual([{ resource: "pods", name: "p", uid: w.get("pods/p").metadata.uid }]);
+    expect(w.get(path).status.reservedFor).toEqual([
+      { resource: "pods", name: "p", uid: w.get("pods/p").metadata.uid },
+    ]);
     await setStatus("pods/p", { ...w.get("pods/p").status, phase: "Succeeded" });
     await w.settle();
     expect(w.has(path)).toBe(false);
@@ -107,7 +118,9 @@ describe("pods that claim devices", () => {
       { type: "PodScheduled", status: "False", message: expect.stringContaining("2 cannot allocate all claims") },
     ]);
     const matchFields = [{ key: "metadata.name", operator: "In", values: ["node-1"] }];
-    await setStatus("resourceclaims/mine", { allocation: { ...allocation, nodeSelector: { nodeSelectorTerms: [{ matchFields }] } } });
+    await setStatus("resourceclaims/mine", {
+      allocation: { ...allocation, nodeSelector: { nodeSelectorTerms: [{ matchFields }] } },
+    });
     await w.settle();
     w.clock.advance(15_000);
     await w.settle();

@@ -1,26 +1,41 @@
 import { describe, expect, it } from "vitest";
+import { KINDS } from "../../../api/kinds/registry.js";
+import type { ResourceQuota } from "../../../client/api.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
 import { isComplete, plan } from "../../../controllers/resourcequota/plan.js";
-import type { ResourceQuota } from "../../../client/api.js";
-import { KINDS } from "../../../api/kinds/registry.js";
 import { type Live, live } from "../support/live.js";
 
 const controller = createResourceQuotaController({ list: () => KINDS.filter((k) => !k.storedAs) });
-const pod = (spec: object = {}) => ({ spec: { containers: [{ name: "c", image: "i", resources: { requests: { cpu: "100m" } } }], ...spec } });
+const pod = (spec: object = {}) => ({
+  spec: { containers: [{ name: "c", image: "i", resources: { requests: { cpu: "100m" } } }], ...spec },
+});
 const status = (w: Live, name = "q") => w.get(`resourcequotas/${name}`).status;
-const quota = (spec: object, status: object = {}): ResourceQuota => ({ metadata: { name: "q", namespace: "ns" }, spec, status }) as ResourceQuota;
+const quota = (spec: object, status: object = {}): ResourceQuota =>
+  ({ metadata: { name: "q", namespace: "ns" }, spec, status }) as ResourceQuota;
 
 describe("resource quota controller: plan", () => {
   it("takes over the limits and what was measured, keeps what could not be, drops what is limited no more", () => {
-    const now = quota({ hard: { pods: "2", "example.com/x": "1" } }, { hard: { secrets: "1" }, used: { secrets: "1", "example.com/x": "7" } });
-    expect(plan(now, { pods: "1", secrets: "3" })).toEqual({ hard: { pods: "2", "example.com/x": "1" }, used: { pods: "1", "example.com/x": "7" } });
+    const now = quota(
+      { hard: { pods: "2", "example.com/x": "1" } },
+      { hard: { secrets: "1" }, used: { secrets: "1", "example.com/x": "7" } },
+    );
+    expect(plan(now, { pods: "1", secrets: "3" })).toEqual({
+      hard: { pods: "2", "example.com/x": "1" },
+      used: { pods: "1", "example.com/x": "7" },
+    });
   });
 
   it("has nothing to say when amounts are the same, however they are written", () => {
     expect(
-      plan(quota({ hard: { "requests.memory": "1Gi" } }, { hard: { "requests.memory": "1024Mi" }, used: { "requests.memory": "0" } }), {
-        "requests.memory": "0",
-      }),
+      plan(
+        quota(
+          { hard: { "requests.memory": "1Gi" } },
+          { hard: { "requests.memory": "1024Mi" }, used: { "requests.memory": "0" } },
+        ),
+        {
+          "requests.memory": "0",
+        },
+      ),
     ).toBeUndefined();
     expect(plan(quota({}), {})).toBeUndefined();
   });
@@ -37,7 +52,9 @@ describe("resource quota controller: stories", () => {
     const w = await live(controller);
     await w.create("pods/a", pod());
     await w.create("secrets/s", {});
-    await w.create("resourcequotas/q", { spec: { hard: { pods: "4", "requests.cpu": "1", "count/secrets": "3", "count/nothings.example.com": "1" } } });
+    await w.create("resourcequotas/q", {
+      spec: { hard: { pods: "4", "requests.cpu": "1", "count/secrets": "3", "count/nothings.example.com": "1" } },
+    });
     await w.settle();
     expect(status(w)).toEqual({
       hard: { pods: "4", "requests.cpu": "1", "count/secrets": "3", "count/nothings.example.com": "1" },
@@ -67,7 +84,11 @@ describe("resource quota controller: stories", () => {
     const w = await live(controller);
     const made = await w.create("resourcequotas/q", { spec: { hard: { pods: "9" } } });
     await w.settle();
-    await w.put("resourcequotas/q", { ...made, metadata: { name: "q", namespace: "default" }, spec: { hard: { pods: "8", secrets: "2" } } });
+    await w.put("resourcequotas/q", {
+      ...made,
+      metadata: { name: "q", namespace: "default" },
+      spec: { hard: { pods: "8", secrets: "2" } },
+    });
     await Promise.all([w.create("pods/a", pod()), w.create("secrets/s", {}), w.create("pods/b", pod())]);
     await w.settle();
     expect(status(w)).toEqual({ hard: { pods: "8", secrets: "2" }, used: { pods: "2", secrets: "1" } });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { sortPodsForDeletion } from "../../../controllers/runtime/active-pods.js";
 import type { Pod } from "../../../client/api.js";
+import { sortPodsForDeletion } from "../../../controllers/runtime/active-pods.js";
 
 interface Made {
   node?: string;
@@ -9,7 +9,10 @@ interface Made {
   created?: string;
   restarts?: number;
 }
-const pod = (name: string, { node = "n", phase = "Running", ready, created = "2024-01-01T00:00:00Z", restarts = 0 }: Made): Pod =>
+const pod = (
+  name: string,
+  { node = "n", phase = "Running", ready, created = "2024-01-01T00:00:00Z", restarts = 0 }: Made,
+): Pod =>
   ({
     metadata: { name, creationTimestamp: created },
     spec: { containers: [], ...(node ? { nodeName: node } : {}) },

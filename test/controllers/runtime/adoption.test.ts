@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../../../controllers/runtime/adoption.js";
-import { PODS, type Pod } from "../../../client/api.js";
 import { labelSelectorAsSelector } from "../../../api/kinds/labels.js";
+import { PODS, type Pod } from "../../../client/api.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../../../controllers/runtime/adoption.js";
 import { FakeCluster } from "../support/fake.js";
 
 const GVK = { apiVersion: "apps/v1", kind: "ReplicaSet" };
@@ -48,7 +48,11 @@ describe("controller runtime: adoption", () => {
   });
   it("refuses to adopt for an owner that was just deleted or replaced", async () => {
     const gone = { ...owner, metadata: { ...owner.metadata, deletionTimestamp: "2024-01-01T00:00:00Z" } };
-    await expect(run({ fresh: async () => gone })).rejects.toThrow("can't adopt Pod default/orphan (orphan): default/rs has just been deleted at");
-    await expect(run({ fresh: async () => ({ ...owner, metadata: { ...owner.metadata, uid: "new" } }) })).rejects.toThrow("is gone: got uid new, wanted owner");
+    await expect(run({ fresh: async () => gone })).rejects.toThrow(
+      "can't adopt Pod default/orphan (orphan): default/rs has just been deleted at",
+    );
+    await expect(
+      run({ fresh: async () => ({ ...owner, metadata: { ...owner.metadata, uid: "new" } }) }),
+    ).rejects.toThrow("is gone: got uid new, wanted owner");
   });
 });

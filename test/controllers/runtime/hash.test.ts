@@ -12,6 +12,8 @@ describe("controller runtime: names and hashes", () => {
     expect(safeEncode("0123456789")).toBe("456789bcdf");
   });
   it("prints JSON as Go prints a map", () => {
-    expect(canonicalJson({ b: [1, "<&>"], a: { z: null, y: undefined, x: true } })).toBe('{"a":{"x":true,"z":null},"b":[1,"\\u003c\\u0026\\u003e"]}');
+    expect(canonicalJson({ b: [1, "<&>"], a: { z: null, y: undefined, x: true } })).toBe(
+      '{"a":{"x":true,"z":null},"b":[1,"\\u003c\\u0026\\u003e"]}',
+    );
   });
 });

@@ -1,23 +1,30 @@
 import { describe, expect, it, vi } from "vitest";
-import { createInformers } from "../../../client/index.js";
 import type { KubeObject } from "../../../client/api.js";
+import { createInformers } from "../../../client/index.js";
 import { indexBySelector, listByLabels } from "../../../controllers/runtime/label-index.js";
 import { world } from "../../server/pipeline/world.js";
 
 type Labels = Record<string, string>;
 const namesOf = (objects: readonly KubeObject[]): unknown[] => objects.map(({ metadata }) => metadata.name);
-const hasAll = (wanted: Labels) => (object: KubeObject) => Object.entries(wanted).every(([key, value]) => object.metadata.labels?.[key] === value);
+const hasAll = (wanted: Labels) => (object: KubeObject) =>
+  Object.entries(wanted).every(([key, value]) => object.metadata.labels?.[key] === value);
 
 /** ConfigMaps with these labels, which also stand in their data. */
 async function labelled(all: Record<string, Labels>) {
   const made = await world();
-  for (const [name, labels] of Object.entries(all)) await made.create(`configmaps/${name}`, { metadata: { name, labels }, data: labels });
+  for (const [name, labels] of Object.entries(all))
+    await made.create(`configmaps/${name}`, { metadata: { name, labels }, data: labels });
   return { made, maps: createInformers(made.services).informer({ group: "", version: "v1", resource: "configmaps" }) };
 }
 
 describe("objects by their labels", () => {
   it("are found among those with the rarest label, sorted by name, also after a change", async () => {
-    const { made, maps } = await labelled({ c: { app: "web", tier: "a" }, b: { app: "db", tier: "a" }, a: { app: "web", tier: "a" }, d: { tier: "a" } });
+    const { made, maps } = await labelled({
+      c: { app: "web", tier: "a" },
+      b: { app: "db", tier: "a" },
+      a: { app: "web", tier: "a" },
+      d: { tier: "a" },
+    });
     const wanted = { tier: "a", app: "web" };
     const matches = vi.fn(hasAll(wanted));
     expect(namesOf(listByLabels(maps, "default", wanted, matches))).toEqual(["a", "c"]);
@@ -32,15 +39,26 @@ describe("objects by their labels", () => {
     const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
     const { maps } = await labelled(Object.fromEntries(keys.map((key) => [key, { [key]: "" }])));
     const addIndex = vi.spyOn(maps, "addIndex");
-    expect(keys.flatMap((key) => namesOf(listByLabels(maps, "default", { [key]: "" }, hasAll({ [key]: "" }))))).toEqual(keys);
+    expect(keys.flatMap((key) => namesOf(listByLabels(maps, "default", { [key]: "" }, hasAll({ [key]: "" }))))).toEqual(
+      keys,
+    );
     expect(addIndex).toHaveBeenCalledTimes(16);
     expect(listByLabels(maps, "default", undefined, () => true)).toHaveLength(20);
   });
 
   it("are the other way to the selectors that may match them", async () => {
-    const { maps } = await labelled({ web: { app: "web", tier: "a" }, db: { app: "db" }, all: {}, tier: { tier: "b" } });
+    const { maps } = await labelled({
+      web: { app: "web", tier: "a" },
+      db: { app: "db" },
+      all: {},
+      tier: { tier: "b" },
+    });
     const near = indexBySelector(maps, (map) => map.data);
-    expect(namesOf(near({ metadata: { namespace: "default", labels: { tier: "b", app: "web" } } }))).toEqual(["all", "tier", "web"]);
+    expect(namesOf(near({ metadata: { namespace: "default", labels: { tier: "b", app: "web" } } }))).toEqual([
+      "all",
+      "tier",
+      "web",
+    ]);
     expect(namesOf(near({ metadata: { namespace: "default" } }))).toEqual(["all"]);
     expect(near({ metadata: { namespace: "other", labels: { app: "web" } } })).toEqual([]);
   });

@@ -40,14 +40,25 @@ const remove = async (kind: string, name: string): Promise<void> => {
   await of(kind).delete(home(kind), name);
   await cluster.settle();
 };
-const scheduled = async (name: string) => (await get("Pod", name)).status.conditions?.find((c: { type: string }) => c.type === "PodScheduled");
-const events = async (about: string) => (await of("Event").list("default")).items.filter((event) => event.involvedObject.name === about);
+const scheduled = async (name: string) =>
+  (await get("Pod", name)).status.conditions?.find((c: { type: string }) => c.type === "PodScheduled");
+const events = async (about: string) =>
+  (await of("Event").list("default")).items.filter((event) => event.involvedObject.name === about);
 
 const containers = (cpu?: string, ports?: object[]) => [
   { name: "c", image: "nginx", ...(cpu ? { resources: { requests: { cpu } } } : {}), ...(ports ? { ports } : {}) },
 ];
-const pod = (name: string, spec: object = {}, labels?: object) => ({ kind: "Pod", metadata: { name, labels }, spec: { containers: containers(), ...spec } });
-const priority = (name: string, value: number, more: object = {}) => ({ kind: "PriorityClass", metadata: { name }, value, ...more });
+const pod = (name: string, spec: object = {}, labels?: object) => ({
+  kind: "Pod",
+  metadata: { name, labels },
+  spec: { containers: containers(), ...spec },
+});
+const priority = (name: string, value: number, more: object = {}) => ({
+  kind: "PriorityClass",
+  metadata: { name },
+  value,
+  ...more,
+});
 const claim = (name: string) => ({
   kind: "PersistentVolumeClaim",
   metadata: { name },
@@ -62,12 +73,20 @@ const size = async (): Promise<number> => Number((await get("Node", "node-0")).s
 describe("scheduler: preemption", () => {
   it("ends less important pods, says why on them and in Events, and takes their place when they are gone", async () => {
     const half = String((await size()) / 2);
-    await make(priority("high", 1000), pod("a", { containers: containers(half) }), pod("b", { containers: containers(half) }));
+    await make(
+      priority("high", 1000),
+      pod("a", { containers: containers(half) }),
+      pod("b", { containers: containers(half) }),
+    );
     await make(pod("urgent", { containers: containers(half), priorityClassName: "high" }));
     const urgent = await get("Pod", "urgent");
     expect(urgent.spec.nodeName).toBeUndefined();
     expect(urgent.status.nominatedNodeName).toBe("node-0");
-    expect(await scheduled("urgent")).toMatchObject({ status: "False", reason: "Unschedulable", message: "0/1 nodes are available: 1 Insufficient cpu." });
+    expect(await scheduled("urgent")).toMatchObject({
+      status: "False",
+      reason: "Unschedulable",
+      message: "0/1 nodes are available: 1 Insufficient cpu.",
+    });
     const victims = (await of("Pod").list("default")).items.filter((one) => one.metadata.deletionTimestamp);
     expect(victims).toHaveLength(1);
     const [victim] = victims;
@@ -84,53 +103,81 @@ describe("scheduler: preemption", () => {
       related: { kind: "Pod", name: "urgent", uid: urgent.metadata.uid },
     });
     const { text } = await cluster.why("pod/urgent");
-    expect(text).toContain(`urgent is not scheduled: it preempts ${victim.metadata.name} on node-0, which is not gone yet`);
+    expect(text).toContain(
+      `urgent is not scheduled: it preempts ${victim.metadata.name} on node-0, which is not gone yet`,
+    );
     expect(text).toContain(`. ${victim.metadata.name} is not gone: its containers have been told to stop`);
     await cluster.time?.advance(31_000);
     const placed = await get("Pod", "urgent");
-    expect([placed.spec.nodeName, placed.status.nominatedNodeName, placed.status.phase]).toEqual(["node-0", undefined, "Running"]);
+    expect([placed.spec.nodeName, placed.status.nominatedNodeName, placed.status.phase]).toEqual([
+      "node-0",
+      undefined,
+      "Running",
+    ]);
     expect((await of("Pod").list("default")).items).toHaveLength(2);
   });
 
   it("leaves the room to whom it was made for, and does nothing for preemptionPolicy Never", async () => {
     const all = String(await size());
-    await make(priority("high", 1000), priority("polite", 1000, { preemptionPolicy: "Never" }), pod("a", { containers: containers(all) }));
+    await make(
+      priority("high", 1000),
+      priority("polite", 1000, { preemptionPolicy: "Never" }),
+      pod("a", { containers: containers(all) }),
+    );
     await make(pod("waits", { containers: containers(all), priorityClassName: "polite" }));
     expect((await scheduled("waits"))?.message).toBe(
       "0/1 nodes are available: 1 Insufficient cpu. no new claims to deallocate, preemption: not eligible due to preemptionPolicy=Never.",
     );
-    await make(pod("urgent", { containers: containers(all), priorityClassName: "high" }), pod("later", { containers: containers(all) }));
+    await make(
+      pod("urgent", { containers: containers(all), priorityClassName: "high" }),
+      pod("later", { containers: containers(all) }),
+    );
     await cluster.time?.advance(31_000);
     expect((await get("Pod", "urgent")).spec.nodeName).toBe("node-0");
-    expect([(await get("Pod", "waits")).spec.nodeName, (await get("Pod", "later")).spec.nodeName]).toEqual([undefined, undefined]);
+    expect([(await get("Pod", "waits")).spec.nodeName, (await get("Pod", "later")).spec.nodeName]).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 });
 
 describe("scheduler: a pod that waits", () => {
-  it.each(["Immediate", "WaitForFirstConsumer"])("is scheduled when there is a default class at last (%s)", async (volumeBindingMode) => {
-    await make({
-      kind: "StatefulSet",
-      metadata: { name: "db" },
-      spec: {
-        replicas: 1,
-        serviceName: "db",
-        selector: { matchLabels: { app: "db" } },
-        template: {
-          metadata: { labels: { app: "db" } },
-          spec: { containers: [{ name: "c", image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] }] },
+  it.each(["Immediate", "WaitForFirstConsumer"])(
+    "is scheduled when there is a default class at last (%s)",
+    async (volumeBindingMode) => {
+      await make({
+        kind: "StatefulSet",
+        metadata: { name: "db" },
+        spec: {
+          replicas: 1,
+          serviceName: "db",
+          selector: { matchLabels: { app: "db" } },
+          template: {
+            metadata: { labels: { app: "db" } },
+            spec: { containers: [{ name: "c", image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] }] },
+          },
+          volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim("data").spec }],
         },
-        volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim("data").spec }],
-      },
-    });
-    expect((await scheduled("db-0"))?.message).toContain("pod has unbound immediate PersistentVolumeClaims");
-    await make({ kind: "StorageClass", metadata: { name: "standard", annotations: DEFAULT }, provisioner: "rancher.io/local-path", volumeBindingMode });
-    await cluster.time?.advance(60_000);
-    expect((await get("PersistentVolumeClaim", "data-db-0")).status.phase).toBe("Bound");
-    expect((await get("Pod", "db-0")).status.phase).toBe("Running");
-  });
+      });
+      expect((await scheduled("db-0"))?.message).toContain("pod has unbound immediate PersistentVolumeClaims");
+      await make({
+        kind: "StorageClass",
+        metadata: { name: "standard", annotations: DEFAULT },
+        provisioner: "rancher.io/local-path",
+        volumeBindingMode,
+      });
+      await cluster.time?.advance(60_000);
+      expect((await get("PersistentVolumeClaim", "data-db-0")).status.phase).toBe("Bound");
+      expect((await get("Pod", "db-0")).status.phase).toBe("Running");
+    },
+  );
 
   it("keeps what was said of it when its claim is gone, or something else happens that is none of its business", async () => {
-    await make(claim("data"), pod("user", mounting("data")), pod("big", { containers: containers("1000"), ...mounting("data") }));
+    await make(
+      claim("data"),
+      pod("user", mounting("data")),
+      pod("big", { containers: containers("1000"), ...mounting("data") }),
+    );
     const says = async () => (await Promise.all(["user", "big"].map(scheduled))).map((condition) => condition?.message);
     const version = async () => (await get("Pod", "user")).metadata.resourceVersion;
     const before = await version();
@@ -158,7 +205,12 @@ describe("scheduler: a pod that waits", () => {
   it("gets the room that a resize gives back", async () => {
     const all = await size();
     const resize = (cpu: number) =>
-      patch("Pod", "a", { spec: { containers: [{ name: "c", image: "nginx", resources: { requests: { cpu: String(cpu) } } }] } }, "resize");
+      patch(
+        "Pod",
+        "a",
+        { spec: { containers: [{ name: "c", image: "nginx", resources: { requests: { cpu: String(cpu) } } }] } },
+        "resize",
+      );
     await make(pod("a", { containers: containers(String(all)) }), pod("waits", { containers: containers("1") }));
     expect((await get("Pod", "waits")).spec.nodeName).toBeUndefined();
     await resize(all - 2);

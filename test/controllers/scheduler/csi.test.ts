@@ -5,7 +5,8 @@ import { Cluster, claim, node, pod, storageClass, volume, withClaim } from "../v
 import { bound, message, NO_VICTIMS, UNRESOLVABLE, type World } from "./support.js";
 
 const DRIVER = "hostpath.csi.k8s.io";
-const waits = (extra: object = {}) => storageClass("wait", DRIVER, { volumeBindingMode: "WaitForFirstConsumer", ...extra });
+const waits = (extra: object = {}) =>
+  storageClass("wait", DRIVER, { volumeBindingMode: "WaitForFirstConsumer", ...extra });
 const asks = (storageCapacity = true) => ({ metadata: { name: DRIVER }, spec: { storageCapacity } });
 const room = (name: string, extra: object) => ({ metadata: { name }, storageClassName: "wait", ...extra });
 const on = (host: string) => ({ nodeTopology: { matchLabels: { "kubernetes.io/hostname": host } } });
@@ -13,7 +14,8 @@ const csiNode = (name: string, count: number | undefined, driver = DRIVER) => ({
   metadata: { name },
   spec: { drivers: [{ name: driver, nodeID: name, ...(count === undefined ? {} : { allocatable: { count } }) }] },
 });
-const csiVolume = (name: string, volumeHandle = name, driver = DRIVER) => volume(name, "1Gi", { hostPath: undefined, csi: { driver, volumeHandle } });
+const csiVolume = (name: string, volumeHandle = name, driver = DRIVER) =>
+  volume(name, "1Gi", { hostPath: undefined, csi: { driver, volumeHandle } });
 const attached = (name: string, persistentVolumeName: string, nodeName: string) => ({
   metadata: { name },
   spec: { attacher: DRIVER, nodeName, source: { persistentVolumeName } },
@@ -31,16 +33,30 @@ describe("scheduler: storage that a driver tells of", () => {
   it.each<[string, World, string]>([
     ["none told", world([]), FULL],
     ["too little everywhere", world([room("a", { capacity: "4Gi", nodeTopology: {} })]), FULL],
-    ["a maximum below what is left", world([room("a", { capacity: "100Gi", maximumVolumeSize: "1Gi", nodeTopology: {} })]), FULL],
+    [
+      "a maximum below what is left",
+      world([room("a", { capacity: "100Gi", maximumVolumeSize: "1Gi", nodeTopology: {} })]),
+      FULL,
+    ],
     ["nothing said of how much", world([room("a", { nodeTopology: {} })]), FULL],
     ["out of every node's reach", world([room("a", { capacity: "100Gi" })]), FULL],
-    ["another class's", world([{ ...room("a", { capacity: "100Gi", nodeTopology: {} }), storageClassName: "other" }]), FULL],
-    ["enough on one node", world([room("a", { capacity: "5Gi", ...on("node-1") }), room("b", { capacity: "1Gi", ...on("node-0") })]), "on node-1"],
+    [
+      "another class's",
+      world([{ ...room("a", { capacity: "100Gi", nodeTopology: {} }), storageClassName: "other" }]),
+      FULL,
+    ],
+    [
+      "enough on one node",
+      world([room("a", { capacity: "5Gi", ...on("node-1") }), room("b", { capacity: "1Gi", ...on("node-0") })]),
+      "on node-1",
+    ],
     ["a driver that does not ask for it", world([], { drivers: [asks(false)] }), "on node-0"],
     ["a driver without an object", world([], { drivers: [] }), "on node-0"],
     [
       "a topology first",
-      world([], { classes: [waits({ allowedTopologies: [{ matchLabelExpressions: [{ key: "zone", values: ["z"] }] }] })] }),
+      world([], {
+        classes: [waits({ allowedTopologies: [{ matchLabelExpressions: [{ key: "zone", values: ["z"] }] }] })],
+      }),
       `0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind. ${UNRESOLVABLE}`,
     ],
     [
@@ -52,7 +68,10 @@ describe("scheduler: storage that a driver tells of", () => {
 });
 
 describe("scheduler: how many volumes a node takes", () => {
-  const both = (count: number | undefined, driver?: string) => [csiNode("node-0", count, driver), csiNode("node-1", count, driver)];
+  const both = (count: number | undefined, driver?: string) => [
+    csiNode("node-0", count, driver),
+    csiNode("node-1", count, driver),
+  ];
   const EXCEEDED = `0/2 nodes are available: 2 node(s) exceed max volume count. ${NO_VICTIMS}`;
   const world = (extra: World): World => ({
     claims: [bound("c", "v"), bound("d", "w"), bound("same", "v2")],
@@ -71,8 +90,18 @@ describe("scheduler: how many volumes a node takes", () => {
     ["no limit told", pod("p", two), world({ csiNodes: both(undefined) }), "on node-0"],
     ["a node without an object", pod("p", two), world({ csiNodes: [csiNode("node-0", 1)] }), "on node-1"],
     ["another driver's limit", pod("p", two), world({ csiNodes: both(1, "other.example.com") }), "on node-0"],
-    ["those of pods that are there", pod("p", withClaim("c")), world({ csiNodes: both(1), placed: everywhere("d") }), EXCEEDED],
-    ["a volume counts once, whoever uses it", pod("p", withClaim("c")), world({ csiNodes: both(1), placed: everywhere("same") }), "on node-0"],
+    [
+      "those of pods that are there",
+      pod("p", withClaim("c")),
+      world({ csiNodes: both(1), placed: everywhere("d") }),
+      EXCEEDED,
+    ],
+    [
+      "a volume counts once, whoever uses it",
+      pod("p", withClaim("c")),
+      world({ csiNodes: both(1), placed: everywhere("same") }),
+      "on node-0",
+    ],
     [
       "what is attached still, though no pod is there",
       pod("p", withClaim("c")),
@@ -82,7 +111,11 @@ describe("scheduler: how many volumes a node takes", () => {
     [
       "attached for a pod that is counted",
       pod("p", withClaim("c")),
-      world({ csiNodes: both(2), placed: everywhere("d"), attachments: [attached("x", "w", "node-0"), attached("y", "w", "node-1")] }),
+      world({
+        csiNodes: both(2),
+        placed: everywhere("d"),
+        attachments: [attached("x", "w", "node-0"), attached("y", "w", "node-1")],
+      }),
       "on node-0",
     ],
     [
@@ -121,7 +154,8 @@ describe("scheduler: pods that wait for storage are tried again", () => {
   });
   afterEach(() => cluster.close());
   const where = (name: string): string | undefined => cluster.find("pods", name)?.spec.nodeName;
-  const why = (): string | undefined => cluster.get("pods", "p").status.conditions?.find((c: { type: string }) => c.type === "PodScheduled")?.message;
+  const why = (): string | undefined =>
+    cluster.get("pods", "p").status.conditions?.find((c: { type: string }) => c.type === "PodScheduled")?.message;
 
   it("when a driver tells of more", async () => {
     cluster.create("csidrivers", asks());

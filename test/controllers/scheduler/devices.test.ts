@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { resourceClaimController } from "../../../controllers/resourceclaim/index.js";
 import { FINALIZER } from "../../../controllers/resourceclaim/plan.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 import { cel, DRIVER, slice } from "./allocator/support.js";
 
@@ -12,21 +12,36 @@ beforeEach(async () => {
   for (const name of ["node-0", "node-1"]) {
     await w.create("nodes", { metadata: { name } });
     await w.patch(`nodes/${name}`, { spec: { taints: null } });
-    await w.put(`nodes/${name}/status`, { ...w.get(`nodes/${name}`), status: { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } } } as KubeObject);
+    await w.put(`nodes/${name}/status`, {
+      ...w.get(`nodes/${name}`),
+      status: { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } },
+    } as KubeObject);
   }
-  await w.create("deviceclasses", { metadata: { name: "gpu" }, spec: { selectors: [cel(`device.driver == "${DRIVER}"`)] } });
-  await w.create("resourceclaimtemplates", { metadata: { name: "one" }, spec: { spec: { devices: { requests: [gpu] } } } });
+  await w.create("deviceclasses", {
+    metadata: { name: "gpu" },
+    spec: { selectors: [cel(`device.driver == "${DRIVER}"`)] },
+  });
+  await w.create("resourceclaimtemplates", {
+    metadata: { name: "one" },
+    spec: { spec: { devices: { requests: [gpu] } } },
+  });
 });
 afterEach(() => w.stop());
 
 const gpu = { name: "gpu", exactly: { deviceClassName: "gpu" } };
 const makeSlice = (...devices: string[]) => w.create("resourceslices", slice("pool", devices));
 const makeClaim = (name: string, exactly: object = {}) =>
-  w.create("resourceclaims", { metadata: { name }, spec: { devices: { requests: [{ ...gpu, exactly: { ...gpu.exactly, ...exactly } }] } } });
+  w.create("resourceclaims", {
+    metadata: { name },
+    spec: { devices: { requests: [{ ...gpu, exactly: { ...gpu.exactly, ...exactly } }] } },
+  });
 const makePod = (name: string, ...claims: object[]) =>
   w.create("pods", {
     metadata: { name },
-    spec: { containers: [{ name: "c", image: "i" }], resourceClaims: claims.map((claim, i) => ({ name: `gpu-${i}`, ...claim })) },
+    spec: {
+      containers: [{ name: "c", image: "i" }],
+      resourceClaims: claims.map((claim, i) => ({ name: `gpu-${i}`, ...claim })),
+    },
   });
 const template = { resourceClaimTemplateName: "one" };
 const nodeOf = (pod: string) => w.get(`pods/${pod}`).spec.nodeName;
@@ -42,7 +57,11 @@ describe("pods that claim devices", () => {
     await makePod("p", template, template);
     await w.settle();
     expect(nodeOf("p")).toBe("node-1");
-    const claims = w.get("pods/p").status.resourceClaimStatuses.map((one: { resourceClaimName: string }) => w.get(`resourceclaims/${one.resourceClaimName}`));
+    const claims = w
+      .get("pods/p")
+      .status.resourceClaimStatuses.map((one: { resourceClaimName: string }) =>
+        w.get(`resourceclaims/${one.resourceClaimName}`),
+      );
     expect(claims.map((claim: KubeObject) => claim.status.allocation.devices.results)).toEqual(
       ["a", "b"].map((device) => [{ request: "gpu", driver: DRIVER, pool: "pool", device }]),
     );
@@ -50,7 +69,9 @@ describe("pods that claim devices", () => {
     expect(claims[0].status).toMatchObject({
       allocation: {
         allocationTimestamp: expect.any(String),
-        nodeSelector: { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["node-1"] }] }] },
+        nodeSelector: {
+          nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["node-1"] }] }],
+        },
       },
       reservedFor: [{ resource: "pods", name: "p", uid: w.get("pods/p").metadata.uid }],
     });
@@ -62,7 +83,10 @@ describe("pods that claim devices", () => {
     await w.settle();
     await makePod("second", template);
     await w.settle();
-    expect(condition("second")).toMatchObject({ reason: "Unschedulable", message: expect.stringContaining("0/2 nodes are available: 2 cannot allocate all") });
+    expect(condition("second")).toMatchObject({
+      reason: "Unschedulable",
+      message: expect.stringContaining("0/2 nodes are available: 2 cannot allocate all"),
+    });
     await w.remove("pods/first", { gracePeriodSeconds: 0 });
     await w.settle();
     await later();
@@ -105,7 +129,10 @@ describe("pods that claim devices", () => {
     await w.settle();
     await later();
     expect([nodeOf("p"), nodeOf("q")]).toEqual(["node-1", "node-1"]);
-    expect(w.get("resourceclaims/shared").status.reservedFor.map((one: { name: string }) => one.name)).toEqual(["p", "q"]);
+    expect(w.get("resourceclaims/shared").status.reservedFor.map((one: { name: string }) => one.name)).toEqual([
+      "p",
+      "q",
+    ]);
   });
 
   it("are told when a selector fails, and tried again", async () => {
@@ -115,10 +142,13 @@ describe("pods that claim devices", () => {
     await w.settle();
     expect(condition("p")).toMatchObject({
       reason: "SchedulerError",
-      message: 'running "DynamicResources" filter plugin: claim default/wrong: selector #0: CEL runtime error: no such key: memory',
+      message:
+        'running "DynamicResources" filter plugin: claim default/wrong: selector #0: CEL runtime error: no such key: memory',
     });
     const { spec } = w.get("resourceslices/pool");
-    await w.patch("resourceslices/pool", { spec: { devices: [{ ...spec.devices[0], attributes: { memory: { int: 16 } } }] } });
+    await w.patch("resourceslices/pool", {
+      spec: { devices: [{ ...spec.devices[0], attributes: { memory: { int: 16 } } }] },
+    });
     await w.settle();
     await later();
     expect(nodeOf("p")).toBe("node-1");
@@ -126,10 +156,16 @@ describe("pods that claim devices", () => {
 
   describe("that a driver must make ready first", () => {
     const report = async (type: string) => {
-      const [name] = w.get("pods/p").status.resourceClaimStatuses.map((one: { resourceClaimName: string }) => one.resourceClaimName);
+      const [name] = w
+        .get("pods/p")
+        .status.resourceClaimStatuses.map((one: { resourceClaimName: string }) => one.resourceClaimName);
       const claim = w.get(`resourceclaims/${name}`);
-      const conditions = [{ type, status: "True", reason: "Told", message: "by the driver", lastTransitionTime: "2026-01-01T00:00:00Z" }];
-      const devices = [{ driver: DRIVER, pool: "pool", device: claim.status.allocation.devices.results[0].device, conditions }];
+      const conditions = [
+        { type, status: "True", reason: "Told", message: "by the driver", lastTransitionTime: "2026-01-01T00:00:00Z" },
+      ];
+      const devices = [
+        { driver: DRIVER, pool: "pool", device: claim.status.allocation.devices.results[0].device, conditions },
+      ];
       await w.put(`resourceclaims/${name}/status`, { ...claim, status: { ...claim.status, devices } } as KubeObject);
       await w.settle();
     };
@@ -148,7 +184,9 @@ describe("pods that claim devices", () => {
       await report("lost");
       expect(condition("p")).toMatchObject({
         reason: "SchedulerError",
-        message: expect.stringMatching(/"DynamicResources": device binding failed: claim=p-gpu-0-\w+, reason=Told, message="by the driver"$/),
+        message: expect.stringMatching(
+          /"DynamicResources": device binding failed: claim=p-gpu-0-\w+, reason=Told, message="by the driver"$/,
+        ),
       });
       await w.create("resourceslices", slice("another", ["b"]));
       await later();
@@ -169,21 +207,40 @@ describe("pods that claim devices", () => {
   it("can ask for an extended resource instead, which a class provides", async () => {
     await makeSlice("a", "b", "c");
     await w.patch("deviceclasses/gpu", { spec: { extendedResourceName: "example.com/gpu" } });
-    const container = (name: string, count: string) => ({ name, image: "i", resources: { limits: { "example.com/gpu": count } } });
-    const extended = (name: string) => ({ metadata: { name }, spec: { initContainers: [container("init", "1")], containers: [container("c", "2")] } });
+    const container = (name: string, count: string) => ({
+      name,
+      image: "i",
+      resources: { limits: { "example.com/gpu": count } },
+    });
+    const extended = (name: string) => ({
+      metadata: { name },
+      spec: { initContainers: [container("init", "1")], containers: [container("c", "2")] },
+    });
     await w.create("pods", extended("p"));
     await w.settle();
     expect(nodeOf("p")).toBe("node-1");
     const { extendedResourceClaimStatus: told } = w.get("pods/p").status;
     expect(told.requestMappings).toEqual(
-      ["c", "init"].map((containerName) => ({ containerName, resourceName: "example.com/gpu", requestName: "container-1-request-0" })),
+      ["c", "init"].map((containerName) => ({
+        containerName,
+        resourceName: "example.com/gpu",
+        requestName: "container-1-request-0",
+      })),
     );
     expect(told.resourceClaimName).toMatch(/^p-extended-resources-/);
     const path = `resourceclaims/${told.resourceClaimName}`;
     expect(w.get(path)).toMatchObject({
-      metadata: { annotations: { "resource.kubernetes.io/extended-resource-claim": "true" }, ownerReferences: [{ kind: "Pod", name: "p" }] },
-      spec: { devices: { requests: [{ name: "container-1-request-0", exactly: { deviceClassName: "gpu", count: 2 } }] } },
-      status: { allocation: { devices: { results: [{ device: "a" }, { device: "b" }] } }, reservedFor: [{ name: "p" }] },
+      metadata: {
+        annotations: { "resource.kubernetes.io/extended-resource-claim": "true" },
+        ownerReferences: [{ kind: "Pod", name: "p" }],
+      },
+      spec: {
+        devices: { requests: [{ name: "container-1-request-0", exactly: { deviceClassName: "gpu", count: 2 } }] },
+      },
+      status: {
+        allocation: { devices: { results: [{ device: "a" }, { device: "b" }] } },
+        reservedFor: [{ name: "p" }],
+      },
     });
     await w.create("pods", extended("q"));
     await w.settle();
@@ -202,7 +259,10 @@ describe("pods that claim devices", () => {
       metadata: { name: "no" },
       spec: { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: "false", message: "not now" }] },
     });
-    await w.create("validatingadmissionpolicybindings", { metadata: { name: "no" }, spec: { policyName: "no", validationActions: ["Deny"] } });
+    await w.create("validatingadmissionpolicybindings", {
+      metadata: { name: "no" },
+      spec: { policyName: "no", validationActions: ["Deny"] },
+    });
     await makeClaim("mine");
     await w.create("pods", {
       metadata: { name: "p" },

@@ -7,12 +7,23 @@ import { claim, node, pod, storageClass, volume, withClaim } from "../volume/sup
 
 type Of = ReturnType<typeof pod>;
 const containers = (cpu: string, port?: number) => ({
-  containers: [{ name: "c", resources: { requests: { cpu } }, ...(port ? { ports: [{ containerPort: 1, hostPort: port }] } : {}) }],
+  containers: [
+    { name: "c", resources: { requests: { cpu } }, ...(port ? { ports: [{ containerPort: 1, hostPort: port }] } : {}) },
+  ],
 });
-const inDefault = <T extends { metadata: object }>(object: T): T => ({ ...object, metadata: { ...object.metadata, namespace: "default" } });
+const inDefault = <T extends { metadata: object }>(object: T): T => ({
+  ...object,
+  metadata: { ...object.metadata, namespace: "default" },
+});
 const near = { labelSelector: { matchLabels: { app: "b" } }, topologyKey: "zone" };
-const affinity = (kind: string) => ({ affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: [near] } } });
-const spread = { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector: near.labelSelector }] };
+const affinity = (kind: string) => ({
+  affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: [near] } },
+});
+const spread = {
+  topologySpreadConstraints: [
+    { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector: near.labelSelector },
+  ],
+};
 const tainted = { spec: { taints: [{ key: "k", effect: "NoSchedule" }] } };
 const inZone = (zone: string) => ({ labels: { zone } });
 const [a, b] = [{ app: "a" }, { app: "b" }];
@@ -135,8 +146,18 @@ describe("scheduler: what a pod that waits is tried again for", () => {
         ["Node", node("n")],
       ],
     ],
-    ["InterPodAffinity", pod("p", affinity("podAntiAffinity")), [["Pod", undefined, pod("x", {}, b)]], [["Pod", pod("x", {}, b)]]],
-    ["InterPodAffinity", pod("p", {}, b), [["Pod", undefined, pod("x", affinity("podAntiAffinity"))]], [["Pod", undefined, pod("x")]]],
+    [
+      "InterPodAffinity",
+      pod("p", affinity("podAntiAffinity")),
+      [["Pod", undefined, pod("x", {}, b)]],
+      [["Pod", pod("x", {}, b)]],
+    ],
+    [
+      "InterPodAffinity",
+      pod("p", {}, b),
+      [["Pod", undefined, pod("x", affinity("podAntiAffinity"))]],
+      [["Pod", undefined, pod("x")]],
+    ],
     [
       "PodTopologySpread",
       pod("p", spread, b),

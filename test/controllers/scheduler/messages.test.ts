@@ -4,21 +4,35 @@ import { slice } from "./allocator/support.js";
 import { bound, message, NO_VICTIMS, only, type Placed, plan, UNRESOLVABLE, type World } from "./support.js";
 
 const wants = (requests: object) => ({ containers: [{ name: "c", image: "x", resources: { requests } }] });
-const affinity = (kind: string, term: object) => ({ affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: term } } });
+const affinity = (kind: string, term: object) => ({
+  affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: term } },
+});
 const near = { labelSelector: { matchLabels: { app: "a" } }, topologyKey: "kubernetes.io/hostname" };
 
 describe("scheduler: what it says when nothing fits", () => {
-  const first = pod("first", { containers: [{ name: "c", image: "x", ports: [{ containerPort: 80, hostPort: 8080 }] }] });
+  const first = pod("first", {
+    containers: [{ name: "c", image: "x", ports: [{ containerPort: 80, hostPort: 8080 }] }],
+  });
   it.each<[string, ReturnType<typeof pod>, World, string]>([
     ["no nodes", pod("p"), { nodes: [] }, "no nodes available to schedule pods"],
-    ["more than any node has", pod("p", wants({ cpu: "100" })), {}, `0/2 nodes are available: 2 Insufficient cpu. ${UNRESOLVABLE}`],
+    [
+      "more than any node has",
+      pod("p", wants({ cpu: "100" })),
+      {},
+      `0/2 nodes are available: 2 Insufficient cpu. ${UNRESOLVABLE}`,
+    ],
     [
       "two resources",
       pod("p", wants({ cpu: "100", memory: "1Ti" })),
       {},
       `0/2 nodes are available: 2 Insufficient cpu, 2 Insufficient memory. ${UNRESOLVABLE}`,
     ],
-    ["an extended resource", pod("p", wants({ "example.com/gpu": 1 })), {}, `0/2 nodes are available: 2 Insufficient example.com/gpu. ${UNRESOLVABLE}`],
+    [
+      "an extended resource",
+      pod("p", wants({ "example.com/gpu": 1 })),
+      {},
+      `0/2 nodes are available: 2 Insufficient example.com/gpu. ${UNRESOLVABLE}`,
+    ],
     [
       "what others use, none of them lesser",
       pod("p", wants({ cpu: "3" })),
@@ -47,7 +61,9 @@ describe("scheduler: what it says when nothing fits", () => {
       pod(
         "p",
         affinity("nodeAffinity", {
-          nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["node-0", "node-1"] }] }],
+          nodeSelectorTerms: [
+            { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["node-0", "node-1"] }] },
+          ],
         }),
       ),
       {},
@@ -56,7 +72,12 @@ describe("scheduler: what it says when nothing fits", () => {
     [
       "cordoned and tainted",
       pod("p"),
-      { nodes: [node("node-0", { spec: { unschedulable: true } }), node("node-1", { spec: { taints: [{ key: "k", value: "v", effect: "NoSchedule" }] } })] },
+      {
+        nodes: [
+          node("node-0", { spec: { unschedulable: true } }),
+          node("node-1", { spec: { taints: [{ key: "k", value: "v", effect: "NoSchedule" }] } }),
+        ],
+      },
       `0/2 nodes are available: 1 node(s) had untolerated taint(s), 1 node(s) were unschedulable. ${UNRESOLVABLE}`,
     ],
     [
@@ -69,7 +90,11 @@ describe("scheduler: what it says when nothing fits", () => {
       "a kubelet that cannot restart all containers",
       pod("p", {
         containers: [
-          { name: "c", restartPolicy: "Never", restartPolicyRules: [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [1] } }] },
+          {
+            name: "c",
+            restartPolicy: "Never",
+            restartPolicyRules: [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [1] } }],
+          },
         ],
       }),
       {},
@@ -107,15 +132,31 @@ describe("scheduler: what it says when nothing fits", () => {
       "a spread that allows one node only",
       pod(
         "p",
-        { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app: "a" } } }] },
+        {
+          topologySpreadConstraints: [
+            {
+              maxSkew: 1,
+              topologyKey: "zone",
+              whenUnsatisfiable: "DoNotSchedule",
+              labelSelector: { matchLabels: { app: "a" } },
+            },
+          ],
+        },
         { app: "a" },
       ),
-      { nodes: [node("node-0", { labels: { zone: "a" } }), node("node-1")], placed: [[pod("x", {}, { app: "a" }), "node-0"]] },
+      {
+        nodes: [node("node-0", { labels: { zone: "a" } }), node("node-1")],
+        placed: [[pod("x", {}, { app: "a" }), "node-0"]],
+      },
       "on node-0",
     ],
     [
       "spread without the label",
-      pod("p", { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "rack", whenUnsatisfiable: "DoNotSchedule", labelSelector: {} }] }),
+      pod("p", {
+        topologySpreadConstraints: [
+          { maxSkew: 1, topologyKey: "rack", whenUnsatisfiable: "DoNotSchedule", labelSelector: {} },
+        ],
+      }),
       {},
       `0/2 nodes are available: 2 node(s) didn't match pod topology spread constraints (missing required label). ${UNRESOLVABLE}`,
     ],
@@ -127,11 +168,21 @@ describe("scheduler: what it says when nothing fits", () => {
     ],
     [
       "a node by name that is not there",
-      pod("p", affinity("nodeAffinity", { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["gone"] }] }] })),
+      pod(
+        "p",
+        affinity("nodeAffinity", {
+          nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["gone"] }] }],
+        }),
+      ),
       {},
       `0/2 nodes are available: 2 node(s) didn't satisfy plugin(s) [NodeAffinity]. ${UNRESOLVABLE}`,
     ],
-    ["a claim that is missing", pod("p", withClaim("c")), {}, '0/2 nodes are available: persistentvolumeclaim "c" not found. not found'],
+    [
+      "a claim that is missing",
+      pod("p", withClaim("c")),
+      {},
+      '0/2 nodes are available: persistentvolumeclaim "c" not found. not found',
+    ],
     [
       "an unbound claim",
       pod("p", withClaim("c")),
@@ -168,7 +219,11 @@ describe("scheduler: what it says when nothing fits", () => {
     [
       "ReadWriteOncePod in use",
       pod("p", withClaim("c")),
-      { claims: [bound("c", "v", { accessModes: ["ReadWriteOncePod"] })], volumes: [volume("v")], placed: [[pod("a", withClaim("c")), "node-0"]] },
+      {
+        claims: [bound("c", "v", { accessModes: ["ReadWriteOncePod"] })],
+        volumes: [volume("v")],
+        placed: [[pod("a", withClaim("c")), "node-0"]],
+      },
       `0/2 nodes are available: 2 node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod. ${NO_VICTIMS}`,
     ],
   ])("%s", (_, p, world, expected) => expect(message(p, world)).toBe(expected));
@@ -179,12 +234,33 @@ describe("scheduler: what fits", () => {
     [
       "a taint that is tolerated",
       pod("p", { tolerations: [{ operator: "Exists" }] }),
-      { nodes: [node("node-0", { spec: { unschedulable: true, taints: [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] } })] },
+      {
+        nodes: [
+          node("node-0", {
+            spec: { unschedulable: true, taints: [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] },
+          }),
+        ],
+      },
       "on node-0",
     ],
-    ["the first of a group that likes itself", pod("p", affinity("podAffinity", [near]), { app: "a" }), {}, "on node-0"],
-    ["the node where its friend is", pod("p", affinity("podAffinity", [near])), { placed: [[pod("a", {}, { app: "a" }), "node-1"]] }, "on node-1"],
-    ["the node its volume is on", pod("p", withClaim("c")), { claims: [bound("c", "v")], volumes: [volume("v", "1Gi", only("node-1"))] }, "on node-1"],
+    [
+      "the first of a group that likes itself",
+      pod("p", affinity("podAffinity", [near]), { app: "a" }),
+      {},
+      "on node-0",
+    ],
+    [
+      "the node where its friend is",
+      pod("p", affinity("podAffinity", [near])),
+      { placed: [[pod("a", {}, { app: "a" }), "node-1"]] },
+      "on node-1",
+    ],
+    [
+      "the node its volume is on",
+      pod("p", withClaim("c")),
+      { claims: [bound("c", "v")], volumes: [volume("v", "1Gi", only("node-1"))] },
+      "on node-1",
+    ],
     ["the emptier node", pod("p"), { placed: [[pod("a"), "node-0"]] }, "on node-1"],
     [
       "a preferred node before an emptier one",
@@ -192,7 +268,12 @@ describe("scheduler: what fits", () => {
         affinity: {
           nodeAffinity: {
             preferredDuringSchedulingIgnoredDuringExecution: [
-              { weight: 1, preference: { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node-0"] }] } },
+              {
+                weight: 1,
+                preference: {
+                  matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node-0"] }],
+                },
+              },
             ],
           },
         },
@@ -203,7 +284,14 @@ describe("scheduler: what fits", () => {
     [
       "a node with room for a sidecar's port only elsewhere",
       pod("p", { containers: [{ name: "c", ports: [{ containerPort: 1, hostPort: 80 }] }] }),
-      { placed: [[pod("a", { containers: [{ name: "c", ports: [{ containerPort: 1, hostPort: 80, hostIP: "10.0.0.1" }] }] }), "node-0"]] },
+      {
+        placed: [
+          [
+            pod("a", { containers: [{ name: "c", ports: [{ containerPort: 1, hostPort: 80, hostIP: "10.0.0.1" }] }] }),
+            "node-0",
+          ],
+        ],
+      },
       "on node-1",
     ],
   ])("%s", (_, p, world, expected) => expect(message(p, world)).toBe(expected));
@@ -217,15 +305,23 @@ describe("scheduler: what fits", () => {
         { ...volume("fit", "2Gi", { storageClassName: "wait", ...only("node-1") }), status: { phase: "Available" } },
       ],
     });
-    expect(result).toMatchObject({ node: { name: "node-1" }, choice: { bindings: [{ volume: { metadata: { name: "fit" } } }], provisions: [] } });
+    expect(result).toMatchObject({
+      node: { name: "node-1" },
+      choice: { bindings: [{ volume: { metadata: { name: "fit" } } }], provisions: [] },
+    });
   });
 
   it("pods of one owner spread over nodes and zones", () => {
-    const zones = ["a", "a", "b"].map((zone, i) => node(`node-${i}`, { labels: { "topology.kubernetes.io/zone": zone } }));
+    const zones = ["a", "a", "b"].map((zone, i) =>
+      node(`node-${i}`, { labels: { "topology.kubernetes.io/zone": zone } }),
+    );
     const owned = (name: string) =>
       ({
         ...pod(name),
-        metadata: { name, ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: "set", controller: true }] },
+        metadata: {
+          name,
+          ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: "set", controller: true }],
+        },
       }) as unknown as ReturnType<typeof pod>;
     const placed: Placed[] = [];
     for (let i = 0; i < 4; i++) {
@@ -240,12 +336,19 @@ describe("scheduler: what fits", () => {
 });
 
 describe("scheduler: pods that claim devices", () => {
-  const user = pod("p", { containers: [{ name: "c", image: "x" }], resourceClaims: [{ name: "gpu", resourceClaimName: "c" }] });
+  const user = pod("p", {
+    containers: [{ name: "c", image: "x" }],
+    resourceClaims: [{ name: "gpu", resourceClaimName: "c" }],
+  });
   const devices = (status: object, requests: object[] = [{ name: "r", exactly: { deviceClassName: "gpu" } }]) => [
     { metadata: { name: "c", namespace: "default" }, spec: { devices: { requests } }, status },
   ];
   const on = (name: string) => ({
-    allocation: { nodeSelector: { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [name] }] }] } },
+    allocation: {
+      nodeSelector: {
+        nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [name] }] }],
+      },
+    },
   });
   const HELPLESS = "preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.";
   const either = [
@@ -263,13 +366,21 @@ describe("scheduler: pods that claim devices", () => {
       { devices: devices({}), deviceClasses: ["gpu"] },
       `0/2 nodes are available: 2 cannot allocate all claims. still not schedulable, ${HELPLESS}`,
     ],
-    ["a class is not there", { devices: devices({}) }, `0/2 nodes are available: request r: device class gpu does not exist. ${UNRESOLVABLE}`],
+    [
+      "a class is not there",
+      { devices: devices({}) },
+      `0/2 nodes are available: request r: device class gpu does not exist. ${UNRESOLVABLE}`,
+    ],
     [
       "one of two is not",
       { devices: devices({}, either), deviceClasses: ["gpu"] },
       `0/2 nodes are available: request f/b: device class fpga does not exist. ${UNRESOLVABLE}`,
     ],
-    ["a node has the device", { devices: devices({}), deviceClasses: ["gpu"], slices: [slice("s", ["a"])] }, "on node-1"],
+    [
+      "a node has the device",
+      { devices: devices({}), deviceClasses: ["gpu"], slices: [slice("s", ["a"])] },
+      "on node-1",
+    ],
     ["it is allocated anywhere", { devices: devices({ allocation: {} }) }, "on node-"],
     ["it is allocated on one node", { devices: devices(on("node-1")) }, "on node-1"],
     [

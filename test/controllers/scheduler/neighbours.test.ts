@@ -4,7 +4,8 @@ import type { Pod } from "../../../controllers/volume/api.js";
 
 const container = { name: "a", resources: { requests: { cpu: "1" } } };
 const more = { cpu: "2" };
-const podOf = (spec: object = {}, status: object = {}): Pod => ({ metadata: { name: "a" }, spec: { containers: [{ ...container }], ...spec }, status }) as Pod;
+const podOf = (spec: object = {}, status: object = {}): Pod =>
+  ({ metadata: { name: "a" }, spec: { containers: [{ ...container }], ...spec }, status }) as Pod;
 const resized = { name: "a", resources: { requests: { cpu: "500m" } } };
 
 describe("the requests of a pod after its neighbour", () => {
@@ -14,8 +15,18 @@ describe("the requests of a pod after its neighbour", () => {
     ["one more container", podOf(), podOf({ containers: [container, { ...container, name: "b" }] }), 2000],
     ["overhead", podOf(), podOf({ overhead: more }), 3000],
     ["requests of the pod", podOf(), podOf({ resources: { requests: more } }), 2000],
-    ["a sidecar", podOf({ initContainers: [container] }), podOf({ initContainers: [{ ...container, restartPolicy: "Always" }] }), 2000],
-    ["a resize", podOf({}, { containerStatuses: [resized] }), podOf({}, { containerStatuses: [{ ...resized, allocatedResources: more }] }), 2000],
+    [
+      "a sidecar",
+      podOf({ initContainers: [container] }),
+      podOf({ initContainers: [{ ...container, restartPolicy: "Always" }] }),
+      2000,
+    ],
+    [
+      "a resize",
+      podOf({}, { containerStatuses: [resized] }),
+      podOf({}, { containerStatuses: [{ ...resized, allocatedResources: more }] }),
+      2000,
+    ],
     [
       "a resize that cannot be done",
       podOf({}, { containerStatuses: [resized] }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { selectorFromSet } from "../../../api/kinds/labels.js";
+import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import type { Pod } from "../../../controllers/volume/api.js";
 
 const pod = (name: string, owner: string, rest: object = {}): Pod =>
@@ -40,7 +40,10 @@ describe("what the scheduler remembers of pods", () => {
       cluster.setPod(podInfo({ ...one, spec: { ...one.spec, affinity } }), "n");
     }
     expect([selected(), [...cluster.preferences.all()].length]).toEqual([[4], 1]);
-    cluster.setPod(podInfo(pod("a-0", "set", { labels: { set: "set-0" }, deletionTimestamp: "2026-01-01T00:00:00Z" })), "n");
+    cluster.setPod(
+      podInfo(pod("a-0", "set", { labels: { set: "set-0" }, deletionTimestamp: "2026-01-01T00:00:00Z" })),
+      "n",
+    );
     expect(selected()).toEqual([3]);
     for (let i = 0; i < 10; i++) cluster.removePod(`default/a-${i}`);
     expect([selected(), [...cluster.preferences.all()]]).toEqual([[], []]);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { selectorFromSet } from "../../../api/kinds/labels.js";
 import { ClusterInfo, type NodeInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { balanceScore } from "../../../controllers/scheduler/scores.js";
 import { scoreSpread } from "../../../controllers/scheduler/spread-score.js";
-import { selectorFromSet } from "../../../api/kinds/labels.js";
 import type { Node, Pod } from "../../../controllers/volume/api.js";
 import { node, pod } from "../volume/support.js";
 import { message } from "./support.js";
@@ -11,11 +11,16 @@ const asking = (name: string, requests: object) => pod(name, { containers: [{ na
 const infoOf = (one: ReturnType<typeof pod>, more: object = {}) =>
   podInfo({ ...one, metadata: { ...one.metadata, namespace: "default", ...more } } as unknown as Pod);
 /** `app=web` on so many pods of each node. */
-function clusterWith(pods: readonly number[], zones: readonly (string | undefined)[] = []): { cluster: ClusterInfo; nodes: NodeInfo[] } {
+function clusterWith(
+  pods: readonly number[],
+  zones: readonly (string | undefined)[] = [],
+): { cluster: ClusterInfo; nodes: NodeInfo[] } {
   const cluster = new ClusterInfo();
   pods.forEach((count, i) => {
     const zone = zones[i];
-    cluster.setNode(node(`n${i}`, { labels: zone === undefined ? {} : { "topology.kubernetes.io/zone": zone } }) as unknown as Node);
+    cluster.setNode(
+      node(`n${i}`, { labels: zone === undefined ? {} : { "topology.kubernetes.io/zone": zone } }) as unknown as Node,
+    );
     for (let k = 0; k < count; k++) cluster.setPod(infoOf(pod(`n${i}-${k}`, {}, { app: "web" })), `n${i}`);
   });
   return { cluster, nodes: [...cluster.nodes] };
@@ -40,7 +45,11 @@ describe("NodeResourcesBalancedAllocation", () => {
 describe("PodTopologySpread", () => {
   const web = () => selectorFromSet({ app: "web" });
   const spread = (topologyKey: string, maxSkew = 1) =>
-    pod("new", { topologySpreadConstraints: [{ topologyKey, maxSkew, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: { app: "web" } } }] });
+    pod("new", {
+      topologySpreadConstraints: [
+        { topologyKey, maxSkew, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: { app: "web" } } },
+      ],
+    });
 
   it("prefers the nodes with the fewest pods that a constraint selects", () => {
     const { cluster, nodes } = clusterWith([2, 1, 0, 3]);
@@ -61,7 +70,12 @@ describe("PodTopologySpread", () => {
 
   it("spreads by node and zone without constraints, also where nodes have no zone", () => {
     const { cluster, nodes } = clusterWith([3, 0, 0, 0], ["a", "a", "b", undefined]);
-    const [used, beside, other, zoneless] = scoreSpread(infoOf(pod("new")), nodes, cluster, web) as [number, number, number, number];
+    const [used, beside, other, zoneless] = scoreSpread(infoOf(pod("new")), nodes, cluster, web) as [
+      number,
+      number,
+      number,
+      number,
+    ];
     expect(used).toBeLessThan(beside);
     expect(beside).toBeLessThan(other);
     expect(other).toBeLessThan(zoneless);
@@ -79,7 +93,13 @@ describe("PodTopologySpread", () => {
   it("takes the pods of a ReplicaSet as one group, and of other owners those of their Services", () => {
     const owned = (name: string, kind: string, labels: Record<string, string>) => {
       const one = pod(name, {}, labels);
-      return { ...one, metadata: { ...one.metadata, ownerReferences: [{ apiVersion: "apps/v1", kind, name: "owner", uid: "owner", controller: true }] } };
+      return {
+        ...one,
+        metadata: {
+          ...one.metadata,
+          ownerReferences: [{ apiVersion: "apps/v1", kind, name: "owner", uid: "owner", controller: true }],
+        },
+      };
     };
     const others = [
       [pod("b"), "node-1"],
@@ -106,7 +126,13 @@ describe("InterPodAffinity", () => {
   it.each([
     ["leaves alone what a placed pod prefers to avoid", { podAntiAffinity: preferred }, "node-0", web, "on node-1"],
     ["goes to a placed pod that likes it", { podAffinity: preferred }, "node-1", web, "on node-1"],
-    ["goes to a placed pod that requires its kind", { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }, "node-1", web, "on node-1"],
+    [
+      "goes to a placed pod that requires its kind",
+      { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
+      "node-1",
+      web,
+      "on node-1",
+    ],
     ["does not care about preferences for other pods", { podAffinity: preferred }, "node-1", pod("new"), "on node-0"],
   ])("%s", (_, affinity, at, incoming, expected) => {
     expect(message(incoming, { placed: [[pod("old", { affinity }), at]] })).toBe(expected);

@@ -43,7 +43,12 @@ describe("scheduler: told as stories", () => {
 
   it("leaves pods alone that name another scheduler, are gated, or have a node", async () => {
     await add("nodes", node("node-0"));
-    await add("pods", pod("other", { schedulerName: "mine" }), pod("gated", { schedulingGates: [{ name: "g" }] }), pod("fixed", { nodeName: "nowhere" }));
+    await add(
+      "pods",
+      pod("other", { schedulerName: "mine" }),
+      pod("gated", { schedulingGates: [{ name: "g" }] }),
+      pod("fixed", { nodeName: "nowhere" }),
+    );
     expect([where("other"), where("gated"), where("fixed")]).toEqual([undefined, undefined, "nowhere"]);
     expect(cluster.list("events")).toEqual([]);
     cluster.change("pods", "gated", (p) => {
@@ -57,7 +62,12 @@ describe("scheduler: told as stories", () => {
     await add("nodes", node("node-0"), node("node-1"));
     await add("services", { metadata: { name: "web" }, spec: { selector: { app: "web" } } });
     const web = { app: "web" };
-    await add("pods", pod("a", { nodeName: "node-0" }, web), pod("b", { nodeName: "node-1" }), pod("c", { nodeName: "node-1" }));
+    await add(
+      "pods",
+      pod("a", { nodeName: "node-0" }, web),
+      pod("b", { nodeName: "node-1" }),
+      pod("c", { nodeName: "node-1" }),
+    );
     await add("pods", pod("apart", {}, web));
     expect(where("apart")).toBe("node-1");
     cluster.delete("services", "web");
@@ -68,7 +78,12 @@ describe("scheduler: told as stories", () => {
 
   it("says why on the pod, and tries again when a node comes", async () => {
     await add("pods", pod("p"));
-    expect(scheduled("p")).toMatchObject({ status: "False", reason: "Unschedulable", message: "no nodes available to schedule pods", observedGeneration: 1 });
+    expect(scheduled("p")).toMatchObject({
+      status: "False",
+      reason: "Unschedulable",
+      message: "no nodes available to schedule pods",
+      observedGeneration: 1,
+    });
     expect(cluster.events("p")).toEqual(["FailedScheduling: no nodes available to schedule pods"]);
     await add("nodes", node("node-0"));
     expect(where("p")).toBe("node-0");
@@ -127,15 +142,33 @@ describe("scheduler: told as stories", () => {
 
   it("a local volume decides the node for the claim that waits for its first consumer", async () => {
     await add("nodes", node("node-0"), node("node-1"));
-    await add("storageclasses", storageClass("wait", "kubernetes.io/no-provisioner", { volumeBindingMode: "WaitForFirstConsumer" }));
-    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node-1"] }] }] } };
-    await add("persistentvolumes", volume("w1", "2Gi", { storageClassName: "wait", hostPath: undefined, local: { path: "/mnt" }, nodeAffinity }));
-    await add("persistentvolumeclaims", claim("c", "1Gi", { storageClassName: "wait" }), claim("d", "1Gi", { storageClassName: "wait" }));
+    await add(
+      "storageclasses",
+      storageClass("wait", "kubernetes.io/no-provisioner", { volumeBindingMode: "WaitForFirstConsumer" }),
+    );
+    const nodeAffinity = {
+      required: {
+        nodeSelectorTerms: [
+          { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node-1"] }] },
+        ],
+      },
+    };
+    await add(
+      "persistentvolumes",
+      volume("w1", "2Gi", { storageClassName: "wait", hostPath: undefined, local: { path: "/mnt" }, nodeAffinity }),
+    );
+    await add(
+      "persistentvolumeclaims",
+      claim("c", "1Gi", { storageClassName: "wait" }),
+      claim("d", "1Gi", { storageClassName: "wait" }),
+    );
     expect(cluster.get("persistentvolumeclaims", "c").status.phase).toBe("Pending");
     await add("pods", pod("user", withClaim("c")), pod("none", withClaim("d")));
     expect(where("user")).toBe("node-1");
     expect(cluster.get("persistentvolumeclaims", "c").spec.volumeName).toBe("w1");
-    expect(cluster.get("persistentvolumes", "w1").metadata.annotations).toEqual({ "pv.kubernetes.io/bound-by-controller": "yes" });
+    expect(cluster.get("persistentvolumes", "w1").metadata.annotations).toEqual({
+      "pv.kubernetes.io/bound-by-controller": "yes",
+    });
     expect(cluster.events("d")).toEqual([
       "WaitForFirstConsumer: waiting for first consumer to be created before binding",
       "WaitForPodScheduled: waiting for pod none to be scheduled",
@@ -148,7 +181,10 @@ describe("scheduler: told as stories", () => {
     await add("persistentvolumeclaims", claim("c", "1Gi", { storageClassName: "csi" }));
     await add("pods", pod("user", withClaim("c", { nodeSelector: { "kubernetes.io/hostname": "node-1" } })));
     expect(cluster.get("pods", "user").status).toEqual({ phase: "Pending", nominatedNodeName: "node-1" });
-    expect(cluster.get("persistentvolumeclaims", "c").metadata.annotations).toHaveProperty(["volume.kubernetes.io/selected-node"], "node-1");
+    expect(cluster.get("persistentvolumeclaims", "c").metadata.annotations).toHaveProperty(
+      ["volume.kubernetes.io/selected-node"],
+      "node-1",
+    );
     expect(cluster.events("user")).toEqual([]);
     await add(
       "persistentvolumes",
@@ -179,7 +215,10 @@ describe("scheduler: told as stories", () => {
   });
 
   it("a pod that is preempted while its volume is awaited is not deleted: it waits for a node again", async () => {
-    const full = (priority: number) => ({ priority, containers: [{ name: "c", resources: { requests: { cpu: "4" } } }] });
+    const full = (priority: number) => ({
+      priority,
+      containers: [{ name: "c", resources: { requests: { cpu: "4" } } }],
+    });
     await add("nodes", node("node-0"));
     await add("storageclasses", storageClass("csi", "csi.example.com", { volumeBindingMode: "WaitForFirstConsumer" }));
     await add("persistentvolumeclaims", claim("c", "1Gi", { storageClassName: "csi" }));
@@ -191,7 +230,9 @@ describe("scheduler: told as stories", () => {
       message: 'running PreBind plugin "VolumeBinding": preempted by DefaultPreemption',
     });
     const { uid } = cluster.get("pods", "high").metadata;
-    expect(cluster.events("low")).toContain(`Preempted: Preempted by pod ${uid} on node node-0 (in kube-scheduler memory).`);
+    expect(cluster.events("low")).toContain(
+      `Preempted: Preempted by pod ${uid} on node node-0 (in kube-scheduler memory).`,
+    );
     cluster.delete("pods", "high");
     cluster.clock.advance(1_000);
     await cluster.settle();
@@ -212,8 +253,16 @@ describe("scheduler: told as stories", () => {
   });
 
   it("a thousand pods on ten nodes, evenly", async () => {
-    await add("nodes", ...Array.from({ length: 10 }, (_, i) => node(`node-${i}`, { cpu: "64", memory: "256Gi", pods: "110" })));
-    await add("pods", ...Array.from({ length: 1000 }, (_, i) => pod(`p-${i}`, { containers: [{ name: "c", resources: { requests: { cpu: "100m" } } }] })));
+    await add(
+      "nodes",
+      ...Array.from({ length: 10 }, (_, i) => node(`node-${i}`, { cpu: "64", memory: "256Gi", pods: "110" })),
+    );
+    await add(
+      "pods",
+      ...Array.from({ length: 1000 }, (_, i) =>
+        pod(`p-${i}`, { containers: [{ name: "c", resources: { requests: { cpu: "100m" } } }] }),
+      ),
+    );
     const per = new Map<string, number>();
     for (const p of cluster.list("pods")) per.set(p.spec.nodeName, (per.get(p.spec.nodeName) ?? 0) + 1);
     expect([...per.values()]).toEqual(Array(10).fill(100));

@@ -1,6 +1,7 @@
 /** A cluster as the scheduler sees it, told in a few words, and what it decides about a pod there. */
-import type { PodDisruptionBudget, CSIDriver, VolumeAttachment } from "../../../client/api.js";
-import { deviceFacts, gpuClass } from "./allocator/support.js";
+
+import { selectorFromSet } from "../../../api/kinds/labels.js";
+import type { CSIDriver, PodDisruptionBudget, VolumeAttachment } from "../../../client/api.js";
 import type { ResourceClaim, ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import type { CSIStorageCapacity } from "../../../controllers/scheduler/capacity.js";
 import type { SchedulerFacts } from "../../../controllers/scheduler/filters.js";
@@ -8,12 +9,20 @@ import type { CSINode } from "../../../controllers/scheduler/limits.js";
 import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { Nominations } from "../../../controllers/scheduler/nominations.js";
 import { planPod } from "../../../controllers/scheduler/plan.js";
-import { selectorFromSet } from "../../../api/kinds/labels.js";
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../controllers/volume/api.js";
+import type {
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  StorageClass,
+} from "../../../controllers/volume/api.js";
 import { claim, node, type pod } from "../volume/support.js";
+import { deviceFacts, gpuClass } from "./allocator/support.js";
 
-export const UNRESOLVABLE = "no new claims to deallocate, preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.";
-export const NO_VICTIMS = "no new claims to deallocate, preemption: 0/2 nodes are available: 2 No preemption victims found for incoming pod.";
+export const UNRESOLVABLE =
+  "no new claims to deallocate, preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.";
+export const NO_VICTIMS =
+  "no new claims to deallocate, preemption: 0/2 nodes are available: 2 No preemption victims found for incoming pod.";
 
 export type Placed = readonly [pod: ReturnType<typeof pod>, node: string];
 export interface World {
@@ -36,16 +45,22 @@ export interface World {
   services?: Record<string, string>;
 }
 
-const inDefault = (p: ReturnType<typeof pod>): Pod => ({ ...p, metadata: { ...p.metadata, namespace: "default" } }) as unknown as Pod;
+const inDefault = (p: ReturnType<typeof pod>): Pod =>
+  ({ ...p, metadata: { ...p.metadata, namespace: "default" } }) as unknown as Pod;
 
 function facts(world: World): SchedulerFacts {
   const cluster = new ClusterInfo();
   for (const n of world.nodes ?? [node("node-0"), node("node-1")]) cluster.setNode(n as unknown as Node);
   const nominations = new Nominations();
   for (const [p, where] of world.nominated ?? []) nominations.set(podInfo(inDefault(p)), where);
-  const named = <T>(list: object[] = []): Map<string, T> => new Map(list.map((o) => [(o as { metadata: { name: string } }).metadata.name, o as T]));
+  const named = <T>(list: object[] = []): Map<string, T> =>
+    new Map(list.map((o) => [(o as { metadata: { name: string } }).metadata.name, o as T]));
   for (const [p, where] of world.placed ?? []) cluster.setPod(podInfo(inDefault(p)), where);
-  const [claims, volumes, classes] = [named<PersistentVolumeClaim>(world.claims), named<PersistentVolume>(world.volumes), named<StorageClass>(world.classes)];
+  const [claims, volumes, classes] = [
+    named<PersistentVolumeClaim>(world.claims),
+    named<PersistentVolume>(world.volumes),
+    named<StorageClass>(world.classes),
+  ];
   return {
     cluster,
     nominations,
@@ -67,17 +82,22 @@ function facts(world: World): SchedulerFacts {
       claim: (_, name) => claims.get(name),
       volume: (name) => volumes.get(name),
       storageClass: (name) => classes.get(name),
-      volumesFor: (claim) => [...volumes.values()].filter((v) => v.spec.storageClassName === claim.spec.storageClassName),
+      volumesFor: (claim) =>
+        [...volumes.values()].filter((v) => v.spec.storageClassName === claim.spec.storageClassName),
       claimInUse: (key) => cluster.claimInUse(key),
       driver: (name) => named<CSIDriver>(world.drivers).get(name),
-      capacities: (name) => ((world.capacities ?? []) as CSIStorageCapacity[]).filter((c) => c.storageClassName === name),
+      capacities: (name) =>
+        ((world.capacities ?? []) as CSIStorageCapacity[]).filter((c) => c.storageClassName === name),
       csiNode: (name) => named<CSINode>(world.csiNodes).get(name),
       attachments: (name) => ((world.attachments ?? []) as VolumeAttachment[]).filter((a) => a.spec.nodeName === name),
     },
   };
 }
 export const plan = (p: ReturnType<typeof pod>, world: World = {}) =>
-  planPod(podInfo({ ...p, metadata: { ...p.metadata, namespace: "default", uid: "u" } } as unknown as Pod), facts(world));
+  planPod(
+    podInfo({ ...p, metadata: { ...p.metadata, namespace: "default", uid: "u" } } as unknown as Pod),
+    facts(world),
+  );
 export const message = (p: ReturnType<typeof pod>, world: World = {}): string => {
   const result = plan(p, world);
   return "message" in result ? result.message : `on ${result.node.name}`;
@@ -88,5 +108,9 @@ export const bound = (name: string, to: string, extra: object = {}) => ({
   status: { phase: "Bound" },
 });
 export const only = (host: string) => ({
-  nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [host] }] }] } },
+  nodeAffinity: {
+    required: {
+      nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [host] }] }],
+    },
+  },
 });

@@ -9,7 +9,10 @@ const secretFor = (account: string, more: object = {}) => ({
   ...more,
   metadata: { annotations: { [FOR]: account } },
 });
-const controller = createTokenController({ caCert: "CA", token: (account, { metadata }) => `${account.metadata.name} ${metadata.name}` });
+const controller = createTokenController({
+  caCert: "CA",
+  token: (account, { metadata }) => `${account.metadata.name} ${metadata.name}`,
+});
 
 describe("Secrets with the token of a service account", () => {
   let w: Live;
@@ -22,9 +25,15 @@ describe("Secrets with the token of a service account", () => {
     await w.create("secrets/key", secretFor("robot"));
     await w.settle();
     const data = { "ca.crt": encoded("CA"), namespace: encoded("default"), token: encoded("robot key") };
-    expect(w.get("secrets/key")).toMatchObject({ metadata: { annotations: { [FOR]: "robot", "kubernetes.io/service-account.uid": metadata.uid } }, data });
+    expect(w.get("secrets/key")).toMatchObject({
+      metadata: { annotations: { [FOR]: "robot", "kubernetes.io/service-account.uid": metadata.uid } },
+      data,
+    });
 
-    await w.create("secrets/own", secretFor("robot", { data: { token: encoded("mine"), "ca.crt": encoded("old"), more: encoded("x") } }));
+    await w.create(
+      "secrets/own",
+      secretFor("robot", { data: { token: encoded("mine"), "ca.crt": encoded("old"), more: encoded("x") } }),
+    );
     await w.settle();
     expect(w.get("secrets/own").data).toEqual({ ...data, token: encoded("mine"), more: encoded("x") });
   });

@@ -1,9 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createClient } from "../../../client/index.js";
-import { createDefaultServiceCIDRController, ensureDefaultServiceCIDR, serviceCIDRController } from "../../../controllers/servicecidr/index.js";
-import { FINALIZER, planServiceCIDR } from "../../../controllers/servicecidr/plan.js";
 import { findServiceCIDRsOf, overlapping } from "../../../api/kinds/networking/servicecidr/networks.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { createClient } from "../../../client/index.js";
+import {
+  createDefaultServiceCIDRController,
+  ensureDefaultServiceCIDR,
+  serviceCIDRController,
+} from "../../../controllers/servicecidr/index.js";
+import { FINALIZER, planServiceCIDR } from "../../../controllers/servicecidr/plan.js";
 import { type Live, live } from "../support/live.js";
 
 const RANGE = "10.96.0.0/16";
@@ -12,11 +16,18 @@ const cidr = (name: string, cidrs: string[], going = false): KubeObject => ({
   spec: { cidrs },
 });
 const address = (name: string, managedBy = "ipallocator.k8s.io", family = "IPv4"): KubeObject => ({
-  metadata: { name, labels: { "ipaddress.kubernetes.io/managed-by": managedBy, "ipaddress.kubernetes.io/ip-family": family } },
+  metadata: {
+    name,
+    labels: { "ipaddress.kubernetes.io/managed-by": managedBy, "ipaddress.kubernetes.io/ip-family": family },
+  },
 });
 
 describe("ServiceCIDRs: what they share", () => {
-  const all = [cidr("big", ["10.0.0.0/8"]), cidr("small", ["10.1.0.0/24", "2001:db8::/64"]), cidr("far", ["192.168.0.0/24"])];
+  const all = [
+    cidr("big", ["10.0.0.0/8"]),
+    cidr("small", ["10.1.0.0/24", "2001:db8::/64"]),
+    cidr("far", ["192.168.0.0/24"]),
+  ];
   it.each([
     ["10.1.0.7", ["big", "small"]],
     ["10.1.0.0", ["big"]],
@@ -37,7 +48,8 @@ describe("ServiceCIDRs: what they share", () => {
 });
 
 describe("ServiceCIDRs: plan", () => {
-  const plan = (object: KubeObject, others: KubeObject[] = [], addresses: KubeObject[] = []) => planServiceCIDR(object, [object, ...others], () => addresses);
+  const plan = (object: KubeObject, others: KubeObject[] = [], addresses: KubeObject[] = []) =>
+    planServiceCIDR(object, [object, ...others], () => addresses);
   const blocked = { ready: expect.objectContaining({ status: "False", reason: "Terminating" }) };
 
   it("a new one gets its finalizer and is ready", () => {
@@ -54,8 +66,18 @@ describe("ServiceCIDRs: plan", () => {
     ["an address beyond", [], [address("10.97.0.1")], { finalizer: "remove" }],
     ["a ServiceCIDR around it", [cidr("b", ["10.0.0.0/8"])], [address("10.96.0.1")], { finalizer: "remove" }],
     ["the same network twice", [cidr("b", [RANGE])], [address("10.96.0.1")], { finalizer: "remove" }],
-    ["a smaller one that gives the address", [cidr("b", ["10.96.0.0/24"])], [address("10.96.0.1")], { finalizer: "remove" }],
-    ["a smaller one that gives one of them", [cidr("b", ["10.96.0.0/24"])], [address("10.96.0.1"), address("10.96.9.1")], blocked],
+    [
+      "a smaller one that gives the address",
+      [cidr("b", ["10.96.0.0/24"])],
+      [address("10.96.0.1")],
+      { finalizer: "remove" },
+    ],
+    [
+      "a smaller one that gives one of them",
+      [cidr("b", ["10.96.0.0/24"])],
+      [address("10.96.0.1"), address("10.96.9.1")],
+      blocked,
+    ],
   ])("one that is going, with %s", (_, others, addresses, expected) => {
     expect(plan(cidr("a", [RANGE], true), others, addresses)).toEqual(expected);
   });
@@ -73,7 +95,9 @@ describe("ServiceCIDRs: story", () => {
   it("writes as upstream's managers", async () => {
     const { metadata, status } = cluster.get("servicecidrs/kubernetes");
     expect(metadata.finalizers).toEqual([FINALIZER]);
-    expect(status.conditions).toMatchObject([{ type: "Ready", status: "True", reason: "", message: "Kubernetes Service CIDR is ready" }]);
+    expect(status.conditions).toMatchObject([
+      { type: "Ready", status: "True", reason: "", message: "Kubernetes Service CIDR is ready" },
+    ]);
     expect(metadata.managedFields?.map((m) => [m.manager, m.operation, m.subresource])).toEqual([
       ["service-cidr-controller", "Apply", "status"],
       ["kube-controller-manager", "Update", undefined],
@@ -114,7 +138,9 @@ describe("ServiceCIDRs: story", () => {
     const client = createClient(cluster.services, "system:apiserver", "kube-apiserver");
     await ensureDefaultServiceCIDR(client, [RANGE], cluster.clock.now());
     const made = cluster.get("servicecidrs/kubernetes");
-    expect(made.status.conditions).toMatchObject([{ status: "True", message: "Kubernetes default Service CIDR is ready" }]);
+    expect(made.status.conditions).toMatchObject([
+      { status: "True", message: "Kubernetes default Service CIDR is ready" },
+    ]);
     await ensureDefaultServiceCIDR(client, [RANGE], cluster.clock.now());
     expect(cluster.get("servicecidrs/kubernetes")).toEqual(made);
   });

@@ -13,7 +13,8 @@ function clusterWith(spec: Partial<StatefulSet["spec"]> = {}): FakeCluster {
   cluster.start(statefulSetController);
   return cluster;
 }
-const owners = (cluster: FakeCluster) => cluster.get(CLAIMS, "data-web-0")?.metadata.ownerReferences?.map(({ kind, uid }) => `${kind} ${uid}`);
+const owners = (cluster: FakeCluster) =>
+  cluster.get(CLAIMS, "data-web-0")?.metadata.ownerReferences?.map(({ kind, uid }) => `${kind} ${uid}`);
 
 describe("statefulset: claims", () => {
   it("recreates the missing claim of a Pending pod", async () => {
@@ -33,25 +34,38 @@ describe("statefulset: claims", () => {
       spec.volumes = [scratch, { name: "data", persistentVolumeClaim: { claimName: "other" } }];
     });
     await cluster.run();
-    expect(cluster.get("pods", "web-0")?.spec.volumes).toEqual([{ name: "data", persistentVolumeClaim: { claimName: "data-web-0" } }, scratch]);
+    expect(cluster.get("pods", "web-0")?.spec.volumes).toEqual([
+      { name: "data", persistentVolumeClaim: { claimName: "data-web-0" } },
+      scratch,
+    ]);
   });
 
   it("gives up a claim that another controller manages, with a warning", async () => {
     const cluster = clusterWith(DELETE);
     await cluster.run();
     cluster.apply(CLAIMS, "data-web-0", ({ metadata }) => {
-      metadata.ownerReferences = [...metadata.ownerReferences!, { apiVersion: "example.com/v1", kind: "Database", name: "db", uid: "1", controller: true }];
+      metadata.ownerReferences = [
+        ...metadata.ownerReferences!,
+        { apiVersion: "example.com/v1", kind: "Database", name: "db", uid: "1", controller: true },
+      ];
     });
     cluster.patch("statefulsets", "web", { spec: { minReadySeconds: 0, revisionHistoryLimit: 5 } });
     await cluster.run();
     expect(owners(cluster)).toEqual(["Database 1"]);
-    expect(cluster.events("web")).toContainEqual(expect.stringMatching(/^Warning ConflictingController PersistentVolumeClaim data-web-0 /));
+    expect(cluster.events("web")).toContainEqual(
+      expect.stringMatching(/^Warning ConflictingController PersistentVolumeClaim data-web-0 /),
+    );
   });
 
   it("does not adopt the claim of an earlier set with the same name", async () => {
     const cluster = new FakeCluster();
-    const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: "earlier", controller: true }];
-    cluster.add(CLAIMS, { metadata: { namespace: "default", name: "data-web-0", ownerReferences }, spec: claimTemplate().spec });
+    const ownerReferences = [
+      { apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: "earlier", controller: true },
+    ];
+    cluster.add(CLAIMS, {
+      metadata: { namespace: "default", name: "data-web-0", ownerReferences },
+      spec: claimTemplate().spec,
+    });
     cluster.add("statefulsets", statefulSet({ replicas: 1, volumeClaimTemplates: [claimTemplate()], ...DELETE }));
     cluster.start(statefulSetController);
     await cluster.run();
@@ -65,7 +79,9 @@ describe("statefulset: claims", () => {
     cluster.fail = ({ resource }) => (resource === CLAIMS ? new Error("refused") : undefined);
     cluster.patch("statefulsets", "web", { spec: DELETE });
     await cluster.settle();
-    expect(cluster.events("web")).toContainEqual(expect.stringContaining("could not update claim data-web-0 for delete policy ownerRefs: refused"));
+    expect(cluster.events("web")).toContainEqual(
+      expect.stringContaining("could not update claim data-web-0 for delete policy ownerRefs: refused"),
+    );
     cluster.fail = () => undefined;
     cluster.clock.advance(1000);
     await cluster.run();

@@ -4,15 +4,29 @@ import { type Cluster, type KubeObject, manualClock, startCluster } from "../../
 
 let cluster: Cluster;
 beforeEach(async () => {
-  cluster = await startCluster({ clock: manualClock(Date.parse("2026-01-01T00:00:00Z")), seed: 1, dnsPort: false, environment: "none", nodes: 1 });
+  cluster = await startCluster({
+    clock: manualClock(Date.parse("2026-01-01T00:00:00Z")),
+    seed: 1,
+    dnsPort: false,
+    environment: "none",
+    nodes: 1,
+  });
 });
 afterEach(() => cluster.stop());
 
 const resource = (group: string, name: string) => cluster.client.resource({ group, version: "v1", resource: name });
-const spec = { nodeName: "node-0", containers: [{ name: "c", image: "nginx", ports: [{ containerPort: 80, hostPort: 8080 }] }] };
+const spec = {
+  nodeName: "node-0",
+  containers: [{ name: "c", image: "nginx", ports: [{ containerPort: 80, hostPort: 8080 }] }],
+};
 const set = {
   metadata: { name: "web" },
-  spec: { replicas: 1, serviceName: "web", selector: { matchLabels: { app: "web" } }, template: { metadata: { labels: { app: "web" } }, spec } },
+  spec: {
+    replicas: 1,
+    serviceName: "web",
+    selector: { matchLabels: { app: "web" } },
+    template: { metadata: { labels: { app: "web" } }, spec },
+  },
 };
 
 describe("statefulset: a pod that its node refuses", () => {
@@ -29,7 +43,9 @@ describe("statefulset: a pod that its node refuses", () => {
     expect(again.metadata.uid).not.toBe(refused.metadata.uid);
     expect(again.status).toMatchObject({ phase: "Failed", reason: "NodePorts" });
     const { items } = await resource("", "events").list("default");
-    const told = items.filter((event) => event.involvedObject.kind === "StatefulSet").map((event) => `${event.type} ${event.reason} x${event.count}`);
+    const told = items
+      .filter((event) => event.involvedObject.kind === "StatefulSet")
+      .map((event) => `${event.type} ${event.reason} x${event.count}`);
     expect(told.sort()).toEqual(["Normal SuccessfulCreate x2", "Normal SuccessfulDelete x1"]);
     expect((await cluster.why("sts/web")).text).toContain("web-0 has ended (Failed)");
     await pods.delete("default", "first");

@@ -25,7 +25,8 @@ const revisions = (cluster: FakeCluster): [number, string][] =>
     .sort((a, b) => a[0] - b[0]);
 const created = (cluster: FakeCluster, resource: string): string[] =>
   cluster.calls.filter((c) => c.verb === "create" && c.resource === resource).map((c) => c.name);
-const deleted = (cluster: FakeCluster): string[] => cluster.calls.filter((c) => c.verb === "delete" && c.resource === "pods").map((c) => c.name);
+const deleted = (cluster: FakeCluster): string[] =>
+  cluster.calls.filter((c) => c.verb === "delete" && c.resource === "pods").map((c) => c.name);
 
 describe("statefulset: life", () => {
   it("creates claims and pods in order and reports it", async () => {
@@ -61,11 +62,19 @@ describe("statefulset: life", () => {
           "statefulset.kubernetes.io/pod-name": "web-1",
           "controller-revision-hash": revision,
         },
-        ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "web", controller: true, blockOwnerDeletion: true }],
+        ownerReferences: [
+          { apiVersion: "apps/v1", kind: "StatefulSet", name: "web", controller: true, blockOwnerDeletion: true },
+        ],
       },
-      spec: { hostname: "web-1", subdomain: "nginx", volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-web-1" } }] },
+      spec: {
+        hostname: "web-1",
+        subdomain: "nginx",
+        volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-web-1" } }],
+      },
     });
-    expect(cluster.get("persistentvolumeclaims", "data-web-0")?.metadata).toMatchObject({ labels: { app: "nginx", tier: "db" } });
+    expect(cluster.get("persistentvolumeclaims", "data-web-0")?.metadata).toMatchObject({
+      labels: { app: "nginx", tier: "db" },
+    });
     expect(cluster.get("persistentvolumeclaims", "data-web-0")?.metadata.ownerReferences).toBeUndefined();
     expect(cluster.list("controllerrevisions")[0]).toMatchObject({
       revision: 1,
@@ -223,13 +232,21 @@ describe("statefulset: updates", () => {
     const probe = await started({ replicas: 0 });
     const name = probe.names("controllerrevisions")[0];
     const cluster = new FakeCluster();
-    cluster.add("controllerrevisions", { metadata: { name, labels: { app: "other" } }, revision: 1, data: { some: "thing" } });
+    cluster.add("controllerrevisions", {
+      metadata: { name, labels: { app: "other" } },
+      revision: 1,
+      data: { some: "thing" },
+    });
     cluster.start(statefulSetController);
     cluster.add("statefulsets", statefulSet({ replicas: 0 }));
     await cluster.run();
     expect(status(cluster)?.collisionCount).toBe(1);
     expect(cluster.names("controllerrevisions")).toHaveLength(2);
-    expect(cluster.get("controllerrevisions", status(cluster)?.updateRevision ?? "")?.metadata.labels?.["controller.kubernetes.io/hash"]).toBe(name.slice(4));
+    expect(
+      cluster.get("controllerrevisions", status(cluster)?.updateRevision ?? "")?.metadata.labels?.[
+        "controller.kubernetes.io/hash"
+      ],
+    ).toBe(name.slice(4));
   });
 });
 
@@ -240,12 +257,16 @@ describe("statefulset: owners", () => {
     const uid = cluster.get("pods", "web-0")?.metadata.uid;
     cluster.remove("statefulsets", "web");
     for (const resource of ["pods", "controllerrevisions"]) {
-      for (const name of cluster.names(resource)) cluster.apply(resource, name, (object) => void delete object.metadata.ownerReferences);
+      for (const name of cluster.names(resource))
+        cluster.apply(resource, name, (object) => void delete object.metadata.ownerReferences);
     }
     cluster.add("statefulsets", statefulSet({ replicas: 2 }));
     await cluster.run();
     const owner = cluster.get("statefulsets", "web")?.metadata.uid;
-    expect(cluster.get("pods", "web-0")?.metadata).toMatchObject({ uid, ownerReferences: [{ uid: owner, controller: true }] });
+    expect(cluster.get("pods", "web-0")?.metadata).toMatchObject({
+      uid,
+      ownerReferences: [{ uid: owner, controller: true }],
+    });
     expect(cluster.list("controllerrevisions")).toHaveLength(1);
     expect(cluster.list("controllerrevisions")[0].metadata.ownerReferences?.[0].uid).toBe(owner);
     expect(status(cluster)).toMatchObject({ currentRevision: revision, readyReplicas: 2 });
@@ -285,8 +306,15 @@ describe("statefulset: owners", () => {
 
   it("hands claims over by policy, and back", async () => {
     const policy = { whenDeleted: "Delete", whenScaled: "Delete" };
-    const cluster = await started({ replicas: 2, volumeClaimTemplates: [claimTemplate()], persistentVolumeClaimRetentionPolicy: policy });
-    const owners = (name: string) => cluster.get("persistentvolumeclaims", name)?.metadata.ownerReferences?.map((r) => `${r.kind} ${r.name} ${r.controller}`);
+    const cluster = await started({
+      replicas: 2,
+      volumeClaimTemplates: [claimTemplate()],
+      persistentVolumeClaimRetentionPolicy: policy,
+    });
+    const owners = (name: string) =>
+      cluster
+        .get("persistentvolumeclaims", name)
+        ?.metadata.ownerReferences?.map((r) => `${r.kind} ${r.name} ${r.controller}`);
     expect([owners("data-web-0"), owners("data-web-1")]).toEqual([["StatefulSet web true"], ["StatefulSet web true"]]);
     cluster.patch("statefulsets", "web", { spec: { replicas: 1 } });
     await cluster.settle();
@@ -298,7 +326,9 @@ describe("statefulset: owners", () => {
     cluster.remove("persistentvolumeclaims", "data-web-1");
     await cluster.run();
     expect(cluster.names("pods")).toEqual(["web-0", "web-1"]);
-    cluster.patch("statefulsets", "web", { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" } } });
+    cluster.patch("statefulsets", "web", {
+      spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" } },
+    });
     await cluster.run();
     expect([owners("data-web-0"), owners("data-web-1")]).toEqual([undefined, undefined]);
     expect(cluster.events("web")).toContain("Normal SuccessfulUpdate Update Pod web-0 in StatefulSet web successful");
@@ -307,16 +337,27 @@ describe("statefulset: owners", () => {
 
 describe("statefulset: failures", () => {
   const quota = (message: string): ApiError =>
-    new ApiError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", reason: "Forbidden", code: 403, message });
+    new ApiError({
+      kind: "Status",
+      apiVersion: "v1",
+      metadata: {},
+      status: "Failure",
+      reason: "Forbidden",
+      code: 403,
+      message,
+    });
 
   it("tells the whole error of a pod that cannot be made, and retries", async () => {
     const cluster = new FakeCluster();
-    cluster.fail = (call) => (call.resource === "pods" && call.verb === "create" ? quota("exceeded quota: q") : undefined);
+    cluster.fail = (call) =>
+      call.resource === "pods" && call.verb === "create" ? quota("exceeded quota: q") : undefined;
     cluster.start(statefulSetController);
     cluster.add("statefulsets", statefulSet({ replicas: 1 }));
     await cluster.settle();
     // the write of the status wakes the set before its back-off is over
-    expect(cluster.events("web")[0]).toMatch(/^Warning FailedCreate Create Pod web-0 in StatefulSet web failed error: exceeded quota: q/);
+    expect(cluster.events("web")[0]).toMatch(
+      /^Warning FailedCreate Create Pod web-0 in StatefulSet web failed error: exceeded quota: q/,
+    );
     expect(status(cluster)).toMatchObject({ observedGeneration: 1, replicas: 0 });
     cluster.fail = () => undefined;
     cluster.clock.advance(1000);
@@ -339,7 +380,8 @@ describe("statefulset: failures", () => {
 
   it("stops a parallel start at the first batch that fails", async () => {
     const cluster = new FakeCluster();
-    cluster.fail = (call) => (call.resource === "pods" && call.verb === "create" && call.name !== "web-0" ? quota("full") : undefined);
+    cluster.fail = (call) =>
+      call.resource === "pods" && call.verb === "create" && call.name !== "web-0" ? quota("full") : undefined;
     cluster.start(statefulSetController);
     cluster.add("statefulsets", statefulSet({ replicas: 20, podManagementPolicy: "Parallel" }));
     await cluster.settle();
@@ -368,7 +410,10 @@ describe("statefulset: size", () => {
   it("brings 1,000 pods up in parallel with few reconciles", async () => {
     const cluster = new FakeCluster();
     cluster.start(statefulSetController);
-    cluster.add("statefulsets", statefulSet({ replicas: 1000, podManagementPolicy: "Parallel", volumeClaimTemplates: [claimTemplate()] }));
+    cluster.add(
+      "statefulsets",
+      statefulSet({ replicas: 1000, podManagementPolicy: "Parallel", volumeClaimTemplates: [claimTemplate()] }),
+    );
     await cluster.run();
     expect(status(cluster)).toMatchObject({ replicas: 1000, readyReplicas: 1000, updatedReplicas: 1000 });
     expect(created(cluster, "pods")).toHaveLength(1000);
@@ -387,7 +432,9 @@ describe("statefulset: a pod that goes before its deletion", () => {
     };
     cluster.patch("statefulsets", "web", { spec: { replicas: 1 } });
     await cluster.settle();
-    expect(cluster.events("web")).toContain('Warning FailedDelete Delete Pod web-1 in StatefulSet web failed error: pods "web-1" not found');
+    expect(cluster.events("web")).toContain(
+      'Warning FailedDelete Delete Pod web-1 in StatefulSet web failed error: pods "web-1" not found',
+    );
     cluster.clock.advance(10);
     await cluster.run();
     expect(cluster.names("pods")).toEqual(["web-0"]);

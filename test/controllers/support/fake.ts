@@ -1,24 +1,26 @@
 /**
- * A cluster in memory for controllers alone: the client's and informers' contracts with immediate consistency and none of the pipeline (no defaults, no validation, no
- * admission). Deleting a pod with a grace period leaves it terminating until `remove`; everything else goes at once unless finalizers hold it.
+ * A cluster in memory for controllers alone: the client's and informers' contracts with immediate consistency and none
+ * of the pipeline (no defaults, no validation, no admission). Deleting a pod with a grace period leaves it terminating
+ * until `remove`; everything else goes at once unless finalizers hold it.
  */
+
+import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 import type {
   Client,
   ClientDeleteOptions,
+  ClientListOptions,
   Informer,
   InformerHandler,
   Informers,
-  ClientListOptions,
   ResourceClient,
   ResourceRef,
   WriteOptions,
 } from "../../../client/client.js";
-import { createActivity } from "../../../client/component/activity.js";
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { createActivity } from "../../../client/component/activity.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
-import { timestamp } from "../../../client/helpers/time.js";
 import type { ActivityTracker, Controller, ControllerContext } from "../../../client/component/types.js";
-import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { ApiError, alreadyExists, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../../../server/errors.js";
 import { generateName } from "../../../server/pipeline/names.js";
 
@@ -47,7 +49,10 @@ export interface Call {
 class Table implements Informer<KubeObject> {
   readonly objects = new Map<string, KubeObject>();
   private readonly handlers = new Set<InformerHandler<KubeObject>>();
-  private readonly indexes = new Map<string, { keys: (object: KubeObject) => readonly string[]; buckets: Map<string, Map<string, KubeObject>> }>();
+  private readonly indexes = new Map<
+    string,
+    { keys: (object: KubeObject) => readonly string[]; buckets: Map<string, Map<string, KubeObject>> }
+  >();
 
   get(namespace: string, name: string): KubeObject | undefined {
     return this.objects.get(`${namespace}/${name}`);
@@ -55,7 +60,9 @@ class Table implements Informer<KubeObject> {
   list(namespace = ""): readonly KubeObject[] {
     return [...this.objects.values()]
       .filter((object) => !namespace || object.metadata.namespace === namespace)
-      .sort((a, b) => (`${a.metadata.namespace}/${a.metadata.name}` < `${b.metadata.namespace}/${b.metadata.name}` ? -1 : 1));
+      .sort((a, b) =>
+        `${a.metadata.namespace}/${a.metadata.name}` < `${b.metadata.namespace}/${b.metadata.name}` ? -1 : 1,
+      );
   }
   addIndex(name: string, keys: (object: KubeObject) => readonly string[]): void {
     if (this.indexes.has(name)) return;
@@ -102,13 +109,18 @@ function freeze<T>(value: T): T {
   return value;
 }
 
-/** JSON merge with the strategic rules controllers lean on: ownerReferences merge by uid, items go out of primitive lists. */
+/**
+ * JSON merge with the strategic rules controllers lean on: ownerReferences merge by uid, items go out of primitive
+ * lists.
+ */
 function merge(target: Record<string, unknown>, patch: Record<string, unknown>): void {
   const lists = "$deleteFromPrimitiveList/";
   for (const [key, value] of Object.entries(patch)) {
     if (key.startsWith(lists)) {
       const list = key.slice(lists.length);
-      const left = ((target[list] as unknown[] | undefined) ?? []).filter((item) => !(value as unknown[]).includes(item));
+      const left = ((target[list] as unknown[] | undefined) ?? []).filter(
+        (item) => !(value as unknown[]).includes(item),
+      );
       if (left.length) target[list] = left;
       else delete target[list];
     } else if (key === "ownerReferences") {
@@ -140,8 +152,18 @@ export class FakeCluster {
 
   constructor() {
     const client = this.client();
-    const informers: Informers = { informer: <T extends KubeObject>(ref: ResourceRef) => this.table(ref.resource) as unknown as Informer<T>, stop() {} };
-    this.context = createControllerContext({ client, informers, clock: this.clock, log: silentLog, random: () => this.random(), activity: this.activity });
+    const informers: Informers = {
+      informer: <T extends KubeObject>(ref: ResourceRef) => this.table(ref.resource) as unknown as Informer<T>,
+      stop() {},
+    };
+    this.context = createControllerContext({
+      client,
+      informers,
+      clock: this.clock,
+      log: silentLog,
+      random: () => this.random(),
+      activity: this.activity,
+    });
   }
 
   random(): number {
@@ -178,7 +200,8 @@ export class FakeCluster {
     const before = this.mustGet(resource, "default", name);
     const object = clone(before);
     change(object);
-    if (JSON.stringify(object.spec) !== JSON.stringify(before.spec) && object.metadata.generation) object.metadata.generation++;
+    if (JSON.stringify(object.spec) !== JSON.stringify(before.spec) && object.metadata.generation)
+      object.metadata.generation++;
     return this.store(resource, object);
   }
   /** `apply` with a merge patch. */
@@ -195,14 +218,22 @@ export class FakeCluster {
   /** Marks a pod Running and Ready (or not), as its kubelet would. */
   podReady(name: string, ready = true): void {
     this.apply("pods", name, (pod) => {
-      const condition = { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(this.clock.now()) };
+      const condition = {
+        type: "Ready",
+        status: ready ? "True" : "False",
+        lastTransitionTime: timestamp(this.clock.now()),
+      };
       pod.spec.nodeName = "node-0";
       pod.status = { ...pod.status, phase: "Running", conditions: [condition] };
     });
   }
-  /** Plays the kubelet until everything is at rest: pods turn Ready at once, terminating ones go. `except` (names, or a judgement) are left as they are. */
+  /**
+   * Plays the kubelet until everything is at rest: pods turn Ready at once, terminating ones go. `except` (names, or a
+   * judgement) are left as they are.
+   */
   async run(except: readonly string[] | ((pod: KubeObject) => boolean) = []): Promise<void> {
-    const left = typeof except === "function" ? except : (pod: KubeObject): boolean => except.includes(pod.metadata.name ?? "");
+    const left =
+      typeof except === "function" ? except : (pod: KubeObject): boolean => except.includes(pod.metadata.name ?? "");
     for (;;) {
       await this.settle();
       let did = false;
@@ -240,7 +271,8 @@ export class FakeCluster {
     Object.assign(object, { apiVersion, kind });
     object.metadata.namespace = namespace;
     object.metadata.name ||= generateName(object.metadata.generateName ?? "", () => this.random());
-    if (this.table(resource).get(namespace, object.metadata.name)) throw alreadyExists(this.ref(resource), object.metadata.name);
+    if (this.table(resource).get(namespace, object.metadata.name))
+      throw alreadyExists(this.ref(resource), object.metadata.name);
     object.metadata.uid ??= `uid-${++this.revision}`;
     object.metadata.creationTimestamp = timestamp(this.clock.now());
     if (
@@ -272,7 +304,10 @@ export class FakeCluster {
   }
 
   private client(): Client {
-    return { as: () => this.client(), resource: <T extends KubeObject>(ref: ResourceRef) => this.resource(ref.resource) as unknown as ResourceClient<T> };
+    return {
+      as: () => this.client(),
+      resource: <T extends KubeObject>(ref: ResourceRef) => this.resource(ref.resource) as unknown as ResourceClient<T>,
+    };
   }
 
   private resource(resource: string): ResourceClient<KubeObject> {
@@ -280,17 +315,25 @@ export class FakeCluster {
     const replace = (namespace: string, name: string, next: KubeObject, subresource: string): KubeObject => {
       const current = this.mustGet(resource, namespace, name);
       const version = next.metadata.resourceVersion;
-      if (version && version !== current.metadata.resourceVersion) throw conflict(this.ref(resource), name, OPTIMISTIC_LOCK);
-      const object: KubeObject = clone(subresource === "status" ? { ...current, status: next.status } : { ...next, status: current.status });
+      if (version && version !== current.metadata.resourceVersion)
+        throw conflict(this.ref(resource), name, OPTIMISTIC_LOCK);
+      const object: KubeObject = clone(
+        subresource === "status" ? { ...current, status: next.status } : { ...next, status: current.status },
+      );
       // The Deployment's status strategy lets annotations through.
-      if (subresource === "status" && resource === "deployments" && next.metadata.annotations) object.metadata.annotations = clone(next.metadata.annotations);
+      if (subresource === "status" && resource === "deployments" && next.metadata.annotations)
+        object.metadata.annotations = clone(next.metadata.annotations);
       if (JSON.stringify(object) === JSON.stringify(current)) return current;
-      if (object.metadata.generation && JSON.stringify(object.spec) !== JSON.stringify(current.spec)) object.metadata.generation++;
+      if (object.metadata.generation && JSON.stringify(object.spec) !== JSON.stringify(current.spec))
+        object.metadata.generation++;
       return this.store(resource, object);
     };
     return {
       get: async (namespace, name) => this.mustGet(resource, namespace, name),
-      list: async (namespace: string, _options?: ClientListOptions) => ({ items: this.list(resource, namespace), resourceVersion: String(this.revision) }),
+      list: async (namespace: string, _options?: ClientListOptions) => ({
+        items: this.list(resource, namespace),
+        resourceVersion: String(this.revision),
+      }),
       create: async (namespace: string, object: KubeObject, _options?: WriteOptions) => {
         await Promise.resolve();
         this.call("create", resource, object.metadata.name ?? object.metadata.generateName ?? "", undefined, object);
@@ -327,7 +370,8 @@ export class FakeCluster {
         await Promise.resolve();
         this.call("delete", resource, name);
         const object = clone(this.mustGet(resource, namespace, name));
-        if (resource !== "pods" && !object.metadata.finalizers?.length) return this.table(resource).put(`${namespace}/${name}`, undefined);
+        if (resource !== "pods" && !object.metadata.finalizers?.length)
+          return this.table(resource).put(`${namespace}/${name}`, undefined);
         if (object.metadata.deletionTimestamp) return;
         object.metadata.deletionTimestamp = timestamp(this.clock.now() + 30_000);
         object.metadata.deletionGracePeriodSeconds = 30;
@@ -347,7 +391,14 @@ export class FakeCluster {
         throw new Error("no scales here");
       },
       createSubresource: async () => {
-        throw new ApiError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", reason: "NotFound", code: 404 });
+        throw new ApiError({
+          kind: "Status",
+          apiVersion: "v1",
+          metadata: {},
+          status: "Failure",
+          reason: "NotFound",
+          code: 404,
+        });
       },
     };
   }

@@ -1,7 +1,10 @@
-/** Controllers over the real pipeline: what a story writes passes admission, strategy and validation, as in a cluster. */
-import { createClient, createInformers } from "../../../client/index.js";
+/**
+ * Controllers over the real pipeline: what a story writes passes admission, strategy and validation, as in a cluster.
+ */
+
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import type { Controller } from "../../../client/component/types.js";
+import { createClient, createInformers } from "../../../client/index.js";
 import { type World, world } from "../../server/pipeline/world.js";
 
 export interface Live extends World {
@@ -15,7 +18,13 @@ export async function live(...controllers: readonly Controller[]): Promise<Live>
   const made = await world();
   const { services, clock } = made;
   const informers = createInformers(services);
-  const context = createControllerContext({ client: createClient(services), informers, clock, log: silentLog, random: () => services.random() });
+  const context = createControllerContext({
+    client: createClient(services),
+    informers,
+    clock,
+    log: silentLog,
+    random: () => services.random(),
+  });
   const running = controllers.map((controller) => controller.start(context));
   return {
     ...made,

@@ -22,7 +22,10 @@ export function statefulSet(spec: Partial<StatefulSet["spec"]> = {}, name = "web
   };
 }
 
-export const claimTemplate = (name = "data", labels?: Record<string, string>): NonNullable<StatefulSet["spec"]["volumeClaimTemplates"]>[number] => ({
+export const claimTemplate = (
+  name = "data",
+  labels?: Record<string, string>,
+): NonNullable<StatefulSet["spec"]["volumeClaimTemplates"]>[number] => ({
   metadata: { name, ...(labels ? { labels } : {}) },
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 });
@@ -72,7 +75,10 @@ export function job(spec: Partial<Job["spec"]> = {}, name = "j"): Job {
       suspend: false,
       podReplacementPolicy: "TerminatingOrFailed",
       selector: { matchLabels: { "controller-uid": `uid-${name}` } },
-      template: { metadata: { labels: { "controller-uid": `uid-${name}` } }, spec: { restartPolicy: "Never", ...podSpec("img:1") } },
+      template: {
+        metadata: { labels: { "controller-uid": `uid-${name}` } },
+        spec: { restartPolicy: "Never", ...podSpec("img:1") },
+      },
       ...spec,
     },
   };

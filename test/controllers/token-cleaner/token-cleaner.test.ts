@@ -15,7 +15,8 @@ describe("bootstrap tokens that have expired", () => {
     await w.create("kube-system:secrets/ever", until(""));
     await w.create("kube-system:secrets/other", until("2026-01-02T03:04:05Z", "Opaque"));
     await w.create("secrets/elsewhere", until("2026-01-02T03:04:05Z"));
-    const left = (): string[] => ["past", "none", "soon", "ever", "other"].filter((name) => w.has(`kube-system:secrets/${name}`));
+    const left = (): string[] =>
+      ["past", "none", "soon", "ever", "other"].filter((name) => w.has(`kube-system:secrets/${name}`));
     await w.settle();
     expect(left()).toEqual(["soon", "ever", "other"]);
     await w.clock.advance(60_000);

@@ -21,13 +21,25 @@ describe("access modes of disks", () => {
     [EBS, ["ReadWriteOnce", "ReadWriteMany"], {}, {}, "Volume capabilities not supported"],
     [EBS, ["ReadOnlyMany"], device, {}, "Volume capabilities not supported"],
     [AZURE, ["ReadWriteMany"], {}, {}, "mountVolume is not supported for access mode: MULTI_NODE_MULTI_WRITER"],
-    [AZURE, ["ReadOnlyMany"], {}, { maxShares: "2" }, "mountVolume is not supported for access mode: MULTI_NODE_READER_ONLY"],
+    [
+      AZURE,
+      ["ReadOnlyMany"],
+      {},
+      { maxShares: "2" },
+      "mountVolume is not supported for access mode: MULTI_NODE_READER_ONLY",
+    ],
     [AZURE, ["ReadWriteMany"], device, {}, "access mode: MULTI_NODE_MULTI_WRITER is not supported for non-shared disk"],
     [AZURE, ["ReadWriteMany"], device, { maxShares: "2" }, undefined],
     [GCE, ["ReadOnlyMany"], {}, {}, "VolumeContentSource must be provided when AccessMode is set to read only"],
     [GCE, ["ReadWriteMany"], device, {}, undefined],
     ["csi.hetzner.cloud", ["ReadWriteOnce", "ReadWriteMany"], {}, {}, "capability at index 1 is not supported"],
-    ["dobs.csi.digitalocean.com", ["ReadWriteMany"], {}, {}, "volume capabilities cannot be satisified: unsupported access mode MULTI_NODE_MULTI_WRITER"],
+    [
+      "dobs.csi.digitalocean.com",
+      ["ReadWriteMany"],
+      {},
+      {},
+      "volume capabilities cannot be satisified: unsupported access mode MULTI_NODE_MULTI_WRITER",
+    ],
     ["nfs.csi.k8s.io", ["ReadWriteMany"], {}, {}, undefined],
   ])("%s, %j, %j, %j: %s", (name, modes, spec, parameters, refusal) => {
     const provision = (): unknown => modelOf(name)?.provision(request(name, modes, spec, parameters));

@@ -1,5 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { attributesClassProtectionController, claimClasses, planFinalizers } from "../../../controllers/volume/attributes-class/index.js";
+import {
+  attributesClassProtectionController,
+  claimClasses,
+  planFinalizers,
+} from "../../../controllers/volume/attributes-class/index.js";
 import { type Live, live } from "../support/live.js";
 
 const FINALIZER = "kubernetes.io/vac-protection";
@@ -31,7 +35,10 @@ describe("VolumeAttributesClasses in use", () => {
     await cluster.settle();
     expect(cluster.get("volumeattributesclasses/gold").metadata.deletionTimestamp).toBeDefined();
     await cluster.remove("persistentvolumeclaims/c");
-    await cluster.put("persistentvolumeclaims/c", { ...claim("gold"), metadata: { name: "c", uid: metadata.uid, finalizers: [] } });
+    await cluster.put("persistentvolumeclaims/c", {
+      ...claim("gold"),
+      metadata: { name: "c", uid: metadata.uid, finalizers: [] },
+    });
     await cluster.settle();
     expect(cluster.has("volumeattributesclasses/gold")).toBe(false);
   });
@@ -44,9 +51,16 @@ describe("VolumeAttributesClasses in use", () => {
   });
 
   it("are those a claim has, had or shall have", () => {
-    const status = { currentVolumeAttributesClassName: "a", modifyVolumeStatus: { status: "Pending", targetVolumeAttributesClassName: "b" } };
+    const status = {
+      currentVolumeAttributesClassName: "a",
+      modifyVolumeStatus: { status: "Pending", targetVolumeAttributesClassName: "b" },
+    };
     expect(claimClasses({ spec: { volumeAttributesClassName: "b" }, status } as never)).toEqual(["b", "a"]);
-    expect(planFinalizers({ metadata: { finalizers: [FINALIZER, "x"], deletionTimestamp: "t" } } as never, false)).toEqual(["x"]);
-    expect(planFinalizers({ metadata: { finalizers: [FINALIZER], deletionTimestamp: "t" } } as never, true)).toBeUndefined();
+    expect(
+      planFinalizers({ metadata: { finalizers: [FINALIZER, "x"], deletionTimestamp: "t" } } as never, false),
+    ).toEqual(["x"]);
+    expect(
+      planFinalizers({ metadata: { finalizers: [FINALIZER], deletionTimestamp: "t" } } as never, true),
+    ).toBeUndefined();
   });
 });

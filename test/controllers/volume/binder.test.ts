@@ -39,7 +39,9 @@ describe("the Recycle policy", () => {
     await add("persistentvolumeclaims", claim("first"));
     const name = getClaim("first").spec.volumeName;
     await writeFile(join(dir, name, "secret"), "of the first claim");
-    cluster.change("persistentvolumes", name, ({ spec }) => Object.assign(spec, { persistentVolumeReclaimPolicy: "Recycle", volumeMode: "Filesystem" }));
+    cluster.change("persistentvolumes", name, ({ spec }) =>
+      Object.assign(spec, { persistentVolumeReclaimPolicy: "Recycle", volumeMode: "Filesystem" }),
+    );
     await deleteClaim("first");
     expect(await readdir(join(dir, name))).toEqual([]);
     expect(cluster.events(name)).toEqual(["VolumeRecycled: Volume recycled"]);
@@ -73,14 +75,22 @@ describe("the Recycle policy", () => {
     await add("persistentvolumes", recyclable({ hostPath: undefined, local: { path: "/disk" } }));
     await add("persistentvolumeclaims", claim("c"));
     await deleteClaim("c");
-    expect(getVolume("v").status).toMatchObject({ phase: "Failed", message: "No recycler plugin found for the volume!" });
+    expect(getVolume("v").status).toMatchObject({
+      phase: "Failed",
+      message: "No recycler plugin found for the volume!",
+    });
   });
 });
 
 describe("a claim that cannot be provisioned stays Pending, and gets an Event", () => {
   const onNode = (name: string, spec: object = {}) => annotated(claim("c", "1Gi", spec), { [SELECTED_NODE]: name });
   it.each([
-    ["an unknown in-tree plugin", { provisioner: "kubernetes.io/typo" }, claim("c"), "no volume plugin matched name: kubernetes.io/typo"],
+    [
+      "an unknown in-tree plugin",
+      { provisioner: "kubernetes.io/typo" },
+      claim("c"),
+      "no volume plugin matched name: kubernetes.io/typo",
+    ],
     [
       "a data source",
       {},
@@ -129,15 +139,22 @@ describe("inconsistent bindings", () => {
 
   it("reports on both objects that a reserved volume has another volume mode", async () => {
     const { uid } = cluster.create("persistentvolumeclaims", claim("c")).metadata;
-    await add("persistentvolumes", volume("v", "1Gi", { volumeMode: "Block", claimRef: { namespace: "default", name: "c", uid } }));
+    await add(
+      "persistentvolumes",
+      volume("v", "1Gi", { volumeMode: "Block", claimRef: { namespace: "default", name: "c", uid } }),
+    );
     expect(getClaim("c").status.phase).toBe("Pending");
-    for (const name of ["v", "c"]) expect(cluster.events(name)).toContainEqual(expect.stringMatching(/^VolumeMismatch: .* incompatible volumeMode/));
+    for (const name of ["v", "c"])
+      expect(cluster.events(name)).toContainEqual(expect.stringMatching(/^VolumeMismatch: .* incompatible volumeMode/));
   });
 
   it("does not take a volume from its claim for a copy of that claim", async () => {
     await add("persistentvolumes", volume("v"));
     await add("persistentvolumeclaims", claim("owner"));
-    await add("persistentvolumeclaims", annotated(claim("copy", "1Gi", { volumeName: "v" }), { [BOUND_BY_CONTROLLER]: "yes" }));
+    await add(
+      "persistentvolumeclaims",
+      annotated(claim("copy", "1Gi", { volumeName: "v" }), { [BOUND_BY_CONTROLLER]: "yes" }),
+    );
     expect(cluster.events("copy")).toEqual(['FailedBinding: volume "v" already bound to a different claim.']);
     expect(getVolume("v").spec.claimRef.name).toBe("owner");
   });
@@ -145,7 +162,12 @@ describe("inconsistent bindings", () => {
 
 it("an ephemeral volume does not adopt an existing claim of its name", async () => {
   await add("persistentvolumeclaims", claim("p-scratch"));
-  await add("pods", pod("p", { volumes: [{ name: "scratch", ephemeral: { volumeClaimTemplate: { spec: claim("").spec } } }] }));
-  expect(cluster.events("p")).toEqual(["FailedBinding: ephemeral volume scratch: PVC default/p-scratch was not created for pod default/p (pod is not owner)"]);
+  await add(
+    "pods",
+    pod("p", { volumes: [{ name: "scratch", ephemeral: { volumeClaimTemplate: { spec: claim("").spec } } }] }),
+  );
+  expect(cluster.events("p")).toEqual([
+    "FailedBinding: ephemeral volume scratch: PVC default/p-scratch was not created for pod default/p (pod is not owner)",
+  ]);
   expect(getClaim("p-scratch").metadata.ownerReferences).toBeUndefined();
 });

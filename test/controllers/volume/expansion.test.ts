@@ -2,16 +2,16 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { createClient } from "../../../client/index.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../controllers/volume/api.js";
 import type { VolumeDriver } from "../../../controllers/volume/driver/driver.js";
 import { DriverError, type GrpcCode } from "../../../controllers/volume/driver/errors.js";
-import { planResize, resizeBegun } from "../../../controllers/volume/expansion/plan.js";
 import { RETRY_MAX_MS, RETRY_START_MS } from "../../../controllers/volume/expansion/pauses.js";
+import { planResize, resizeBegun } from "../../../controllers/volume/expansion/plan.js";
 import { Resizer } from "../../../controllers/volume/expansion/resizer.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet } from "../../../kubelet/index.js";
 import { nodeExpansion } from "../../../kubelet/volume-manager/expansion.js";
 import { type Live, live } from "../support/live.js";
@@ -38,7 +38,11 @@ const asClaim = ({ asks, has, allocated, state, pending }: State): PersistentVol
 });
 const asVolume = (holds: string): PersistentVolume =>
   ({
-    ...volume("v", holds, { hostPath: undefined, csi: { driver: "d", volumeHandle: "h" }, claimRef: { namespace: "default", name: "c", uid: "u" } }),
+    ...volume("v", holds, {
+      hostPath: undefined,
+      csi: { driver: "d", volumeHandle: "h" },
+      claimRef: { namespace: "default", name: "c", uid: "u" },
+    }),
   }) as PersistentVolume;
 
 describe("growing: what the resizer does next", () => {
@@ -55,37 +59,78 @@ describe("growing: what the resizer does next", () => {
       {},
       resize("2Gi", false),
     ],
-    ["one that has failed gives way", { ...small, allocated: "2Gi", state: "ControllerResizeInProgress" }, { finalError: true }, resize("3Gi", true)],
-    ["a request taken back", { ...small, allocated: "9Ti", state: "ControllerResizeInfeasible" }, { slow: true, finalError: true }, resize("3Gi", true)],
-    ["an infeasible one is tried once more", { ...small, allocated: "3Gi", state: "ControllerResizeInfeasible" }, {}, resize("3Gi", false)],
-    ["and then left alone", { ...small, allocated: "3Gi", state: "ControllerResizeInfeasible" }, { slow: true }, { do: "wait" }],
+    [
+      "one that has failed gives way",
+      { ...small, allocated: "2Gi", state: "ControllerResizeInProgress" },
+      { finalError: true },
+      resize("3Gi", true),
+    ],
+    [
+      "a request taken back",
+      { ...small, allocated: "9Ti", state: "ControllerResizeInfeasible" },
+      { slow: true, finalError: true },
+      resize("3Gi", true),
+    ],
+    [
+      "an infeasible one is tried once more",
+      { ...small, allocated: "3Gi", state: "ControllerResizeInfeasible" },
+      {},
+      resize("3Gi", false),
+    ],
+    [
+      "and then left alone",
+      { ...small, allocated: "3Gi", state: "ControllerResizeInfeasible" },
+      { slow: true },
+      { do: "wait" },
+    ],
     ["a node's turn", { ...half, allocated: "2Gi", state: "NodeResizePending" }, {}, { do: "nothing" }],
     ["a node at work", { ...half, allocated: "2Gi", state: "NodeResizeInProgress" }, {}, { do: "nothing" }],
     ["a node that cannot", { ...half, allocated: "2Gi", state: "NodeResizeInfeasible" }, {}, resize("2Gi", false)],
     ["done, but for the node", { ...grown, allocated: "3Gi", state: "NodeResizePending" }, {}, { do: "nothing" }],
-    ["done, and not written down", { ...grown, allocated: "3Gi", state: "ControllerResizeInProgress" }, {}, resize("3Gi", false)],
+    [
+      "done, and not written down",
+      { ...grown, allocated: "3Gi", state: "ControllerResizeInProgress" },
+      {},
+      resize("3Gi", false),
+    ],
     ["a resizer of old had done it", { ...grown, pending: true }, {}, { do: "nothing" }],
     ["a volume that is larger than asked for", { ...grown, holds: "4Gi" }, {}, resize("3Gi", true)],
   ])("%s", (_, state, memory, expected) =>
-    expect(planResize(asClaim(state), asVolume(state.holds), { finalError: false, slow: false, ...memory })).toEqual(expected),
+    expect(planResize(asClaim(state), asVolume(state.holds), { finalError: false, slow: false, ...memory })).toEqual(
+      expected,
+    ),
   );
 
   it("a new size drops the conditions of the last one, the same size keeps them; those of others stay", () => {
     const conditions = ["Other", "ControllerResizeError", "Resizing"].map((type) => ({ type, status: "True" }));
     const before = asClaim(small);
     const types = (fresh: boolean) =>
-      resizeBegun({ ...before, status: { ...before.status, conditions } }, { do: "resize", size: "3Gi", fresh }, "t").status?.conditions?.map((c) => c.type);
+      resizeBegun(
+        { ...before, status: { ...before.status, conditions } },
+        { do: "resize", size: "3Gi", fresh },
+        "t",
+      ).status?.conditions?.map((c) => c.type);
     expect(types(true)).toEqual(["Other", "Resizing"]);
     expect(types(false)).toEqual(["Other", "ControllerResizeError", "Resizing"]);
   });
 
   it.each<[string, State, string | undefined]>([
     ["its turn", { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "NodeResizePending" }, "3Gi"],
-    ["the driver's turn", { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "ControllerResizeInProgress" }, undefined],
+    [
+      "the driver's turn",
+      { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "ControllerResizeInProgress" },
+      undefined,
+    ],
     ["nothing to grow", { asks: "3Gi", has: "4Gi", holds: "4Gi" }, undefined],
     ["a resizer that tells nothing", { asks: "3Gi", has: "1Gi", holds: "4Gi" }, "4Gi"],
-    ["what cannot be", { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "NodeResizeInfeasible" }, undefined],
-  ])("the node, %s", (_, state, expected) => expect(nodeExpansion(asClaim(state), asVolume(state.holds))).toBe(expected));
+    [
+      "what cannot be",
+      { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "NodeResizeInfeasible" },
+      undefined,
+    ],
+  ])("the node, %s", (_, state, expected) =>
+    expect(nodeExpansion(asClaim(state), asVolume(state.holds))).toBe(expected),
+  );
 });
 
 describe("growing: a driver that will not", () => {
@@ -108,22 +153,35 @@ describe("growing: a driver that will not", () => {
   beforeEach(async () => {
     cluster = new Cluster();
     const { informers } = cluster.context;
-    const of = <T extends KubeObject>(resource: string) => informers.informer<T>({ group: "", version: "v1", resource });
+    const of = <T extends KubeObject>(resource: string) =>
+      informers.informer<T>({ group: "", version: "v1", resource });
     const pods = of<never>("pods");
     pods.addIndex("volume.claim", (p: KubeObject) =>
-      (p.spec.volumes ?? []).map((v: { persistentVolumeClaim: { claimName: string } }) => `default/${v.persistentVolumeClaim.claimName}`),
+      (p.spec.volumes ?? []).map(
+        (v: { persistentVolumeClaim: { claimName: string } }) => `default/${v.persistentVolumeClaim.claimName}`,
+      ),
     );
-    resizer = new Resizer(cluster.context, { claims: of("persistentvolumeclaims"), volumes: of("persistentvolumes"), pods }, () => driver);
+    resizer = new Resizer(
+      cluster.context,
+      { claims: of("persistentvolumeclaims"), volumes: of("persistentvolumes"), pods },
+      () => driver,
+    );
     asked.length = 0;
     answer = undefined;
     const { metadata } = cluster.create("persistentvolumeclaims", claim("c", "2Gi", { volumeName: "v" }));
-    cluster.create("persistentvolumes", volume("v", "1Gi", { claimRef: { namespace: "default", name: "c", uid: metadata.uid } }));
-    cluster.change("persistentvolumeclaims", "c", (c) => Object.assign(c, { status: { phase: "Bound", capacity: { storage: "1Gi" } } }));
+    cluster.create(
+      "persistentvolumes",
+      volume("v", "1Gi", { claimRef: { namespace: "default", name: "c", uid: metadata.uid } }),
+    );
+    cluster.change("persistentvolumeclaims", "c", (c) =>
+      Object.assign(c, { status: { phase: "Bound", capacity: { storage: "1Gi" } } }),
+    );
   });
   afterEach(() => cluster.close());
   const sync = () => resizer.syncClaim("default/c");
   const status = () => cluster.get("persistentvolumeclaims", "c").status;
-  const ask = (storage: string) => cluster.change("persistentvolumeclaims", "c", (c) => Object.assign(c.spec.resources.requests, { storage }));
+  const ask = (storage: string) =>
+    cluster.change("persistentvolumeclaims", "c", (c) => Object.assign(c.spec.resources.requests, { storage }));
   const said = (): string[] => cluster.events("c").filter((e) => e.startsWith("VolumeResizeFailed"));
 
   it("what is uncertain is gone on with, although less is asked for by now", async () => {
@@ -136,15 +194,23 @@ describe("growing: a driver that will not", () => {
     expect(await sync()).toEqual({ requeueAfterMs: 2 * RETRY_START_MS });
     expect(asked).toEqual(["5Gi", "5Gi"]);
     await cluster.settle();
-    expect(said()).toEqual(['VolumeResizeFailed: resize volume "v" by resizer "d" failed: rpc error: code = DeadlineExceeded desc = no']);
+    expect(said()).toEqual([
+      'VolumeResizeFailed: resize volume "v" by resizer "d" failed: rpc error: code = DeadlineExceeded desc = no',
+    ]);
   });
 
   it("what is final and may yet be is told in a condition, and tried with what is asked for", async () => {
     answer = "Internal";
     ask("5Gi");
     await sync();
-    expect(status()).toMatchObject({ allocatedResourceStatuses: { storage: "ControllerResizeInProgress" }, allocatedResources: { storage: "5Gi" } });
-    expect(status().conditions[1]).toMatchObject({ type: "ControllerResizeError", message: "failed to expand pvc with rpc error: code = Internal desc = no" });
+    expect(status()).toMatchObject({
+      allocatedResourceStatuses: { storage: "ControllerResizeInProgress" },
+      allocatedResources: { storage: "5Gi" },
+    });
+    expect(status().conditions[1]).toMatchObject({
+      type: "ControllerResizeError",
+      message: "failed to expand pvc with rpc error: code = Internal desc = no",
+    });
     ask("2Gi");
     answer = undefined;
     expect(await sync()).toBeUndefined();
@@ -186,7 +252,11 @@ describe("growing, from the request to the file system", () => {
   let dir: string;
   beforeEach(async () => {
     dir = await mkdtemp(join(tmpdir(), "mockube-expansion-"));
-    cluster = await live(createVolumeController({ volumesDir: dir }), schedulerController, createKubelet({ pace: "instant" }));
+    cluster = await live(
+      createVolumeController({ volumesDir: dir }),
+      schedulerController,
+      createKubelet({ pace: "instant" }),
+    );
     await cluster.create("nodes/node-0", { metadata: { labels: { "kubernetes.io/hostname": "node-0" } } });
     // Nobody is there to see that it is ready.
     await cluster.patch("nodes/node-0", { spec: { taints: null } });
@@ -217,15 +287,22 @@ describe("growing, from the request to the file system", () => {
   };
   const run = async (name: string, claimName: string): Promise<void> => {
     await cluster.create(`pods/${name}`, {
-      spec: { containers: [{ name: "c", image: "x", volumeMounts: [{ name: "v", mountPath: "/v" }] }], ...withClaim(claimName) },
+      spec: {
+        containers: [{ name: "c", image: "x", volumeMounts: [{ name: "v", mountPath: "/v" }] }],
+        ...withClaim(claimName),
+      },
     });
     await cluster.settle();
   };
   const claimOf = (name: string): KubeObject => cluster.get(`persistentvolumeclaims/${name}`);
   const volumeOf = (name: string): KubeObject => cluster.get(`persistentvolumes/${claimOf(name).spec.volumeName}`);
   const events = async (about: string): Promise<string[]> => {
-    const { items } = await createClient(cluster.services).resource({ group: "", version: "v1", resource: "events" }).list("default");
-    return items.filter((e) => e.involvedObject.name === about).map((e) => `${e.source.component}: ${e.reason}: ${e.message}`);
+    const { items } = await createClient(cluster.services)
+      .resource({ group: "", version: "v1", resource: "events" })
+      .list("default");
+    return items
+      .filter((e) => e.involvedObject.name === about)
+      .map((e) => `${e.source.component}: ${e.reason}: ${e.message}`);
   };
 
   it("offline: the volume grows at once, the claim when a pod mounts it", async () => {
@@ -249,7 +326,9 @@ describe("growing, from the request to the file system", () => {
       ],
     });
     expect(volumeOf("c").spec.capacity).toEqual({ storage: "3Gi" });
-    expect(volumeOf("c").metadata.annotations).toMatchObject({ "volume.alpha.kubernetes.io/pre-resize-capacity": "1Gi" });
+    expect(volumeOf("c").metadata.annotations).toMatchObject({
+      "volume.alpha.kubernetes.io/pre-resize-capacity": "1Gi",
+    });
     const name = volumeOf("c").metadata.name;
     expect((await events("c")).slice(-3)).toEqual([
       "volume_expand: ExternalExpanding: waiting for an external controller to expand this PVC",
@@ -299,14 +378,20 @@ describe("growing, from the request to the file system", () => {
     await grow("c", "2Gi");
     expect(claimOf("c").status).toMatchObject({ capacity: { storage: "2Gi" }, allocatedResources: { storage: "2Gi" } });
     expect(claimOf("c").status).not.toHaveProperty("allocatedResourceStatuses");
-    expect(claimOf("c").metadata.annotations).toMatchObject({ "volume.kubernetes.io/node-expansion-not-required": "true" });
-    expect((await events("c")).at(-1)).toMatch(/^external-resizer .*: VolumeResizeSuccessful: Resize volume succeeded$/);
+    expect(claimOf("c").metadata.annotations).toMatchObject({
+      "volume.kubernetes.io/node-expansion-not-required": "true",
+    });
+    expect((await events("c")).at(-1)).toMatch(
+      /^external-resizer .*: VolumeResizeSuccessful: Resize volume succeeded$/,
+    );
   });
 
   it("a volume of a plugin that has migrated is its driver's, once the expand controller has said so", async () => {
     await make("c", "in-tree");
     await grow("c", "2Gi");
-    expect(claimOf("c").metadata.annotations).toMatchObject({ "volume.kubernetes.io/storage-resizer": "ebs.csi.aws.com" });
+    expect(claimOf("c").metadata.annotations).toMatchObject({
+      "volume.kubernetes.io/storage-resizer": "ebs.csi.aws.com",
+    });
     expect((await events("c")).filter((e) => e.startsWith("volume_expand"))).toEqual([
       "volume_expand: ExternalExpanding: CSI migration enabled for kubernetes.io/aws-ebs; waiting for external resizer to expand the pvc",
     ]);
@@ -318,9 +403,17 @@ describe("growing, from the request to the file system", () => {
     await make("c", "device");
     await run("p", "c");
     await grow("c", "2Ti");
-    expect(claimOf("c").status).toMatchObject({ capacity: { storage: "1Gi" }, allocatedResourceStatuses: { storage: "ControllerResizeInfeasible" } });
-    const error = "rpc error: code = OutOfRange desc = Requested capacity 2199023255552 exceeds maximum allowed 1099511627776";
-    expect(claimOf("c").status.conditions[1]).toMatchObject({ type: "ControllerResizeError", status: "True", message: `failed to expand pvc with ${error}` });
+    expect(claimOf("c").status).toMatchObject({
+      capacity: { storage: "1Gi" },
+      allocatedResourceStatuses: { storage: "ControllerResizeInfeasible" },
+    });
+    const error =
+      "rpc error: code = OutOfRange desc = Requested capacity 2199023255552 exceeds maximum allowed 1099511627776";
+    expect(claimOf("c").status.conditions[1]).toMatchObject({
+      type: "ControllerResizeError",
+      status: "True",
+      message: `failed to expand pvc with ${error}`,
+    });
     expect((await events("c")).at(-1)).toBe(
       `external-resizer hostpath.csi.k8s.io: VolumeResizeFailed: resize volume "${volumeOf("c").metadata.name}" by resizer "hostpath.csi.k8s.io" failed: ${error}`,
     );
@@ -339,7 +432,13 @@ describe("growing, from the request to the file system", () => {
     await expect(grow("f", "2Gi")).rejects.toThrow("the storageclass that provisions the pvc must support resize");
     await make("l", "local");
     await grow("l", "2Gi");
-    expect(claimOf("l").status).toEqual({ phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" } });
-    expect((await events("l")).at(-1)).toBe("volume_expand: ExternalExpanding: waiting for an external controller to expand this PVC");
+    expect(claimOf("l").status).toEqual({
+      phase: "Bound",
+      accessModes: ["ReadWriteOnce"],
+      capacity: { storage: "1Gi" },
+    });
+    expect((await events("l")).at(-1)).toBe(
+      "volume_expand: ExternalExpanding: waiting for an external controller to expand this PVC",
+    );
   });
 });

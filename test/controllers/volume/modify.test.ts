@@ -35,14 +35,41 @@ describe("volume attributes: what is done about a claim", () => {
     ["it names another", { wants: "gold", has: "silver" }, {}, { do: "begin", target: "gold" }],
     ["it names its first", { wants: "gold" }, {}, { do: "begin", target: "gold" }],
     ["its class was not there", { wants: "gold", status: "Pending" }, {}, { do: "begin", target: "gold" }],
-    ["what was begun may go on still", { wants: "gold", status: "InProgress", target: "silver" }, { uncertain: true }, { do: "go-on", target: "silver" }],
-    ["what was begun has failed", { wants: "gold", status: "InProgress", target: "silver" }, {}, { do: "begin", target: "gold" }],
-    ["the same has just failed for good", { wants: "gold", status: "Infeasible", target: "gold" }, { slow: true }, { do: "wait" }],
-    ["another has", { wants: "gold", status: "Infeasible", target: "silver" }, { slow: true }, { do: "begin", target: "gold" }],
+    [
+      "what was begun may go on still",
+      { wants: "gold", status: "InProgress", target: "silver" },
+      { uncertain: true },
+      { do: "go-on", target: "silver" },
+    ],
+    [
+      "what was begun has failed",
+      { wants: "gold", status: "InProgress", target: "silver" },
+      {},
+      { do: "begin", target: "gold" },
+    ],
+    [
+      "the same has just failed for good",
+      { wants: "gold", status: "Infeasible", target: "gold" },
+      { slow: true },
+      { do: "wait" },
+    ],
+    [
+      "another has",
+      { wants: "gold", status: "Infeasible", target: "silver" },
+      { slow: true },
+      { do: "begin", target: "gold" },
+    ],
     ["the wish is taken back", { status: "Infeasible", target: "gold", modifying: true }, {}, { do: "roll-back" }],
     ["and that is seen", { status: "Infeasible", target: "gold" }, {}, { do: "nothing" }],
-    ["taken back, and under way", { status: "InProgress", target: "gold", modifying: true }, {}, { do: "go-on", target: "gold" }],
-  ])("%s", (_, state, memory, expected) => expect(planModify(asClaim(state), { uncertain: false, slow: false, ...memory })).toEqual(expected));
+    [
+      "taken back, and under way",
+      { status: "InProgress", target: "gold", modifying: true },
+      {},
+      { do: "go-on", target: "gold" },
+    ],
+  ])("%s", (_, state, memory, expected) =>
+    expect(planModify(asClaim(state), { uncertain: false, slow: false, ...memory })).toEqual(expected),
+  );
 });
 
 describe("volume attributes, from the claim to the driver", () => {
@@ -98,10 +125,16 @@ describe("volume attributes, from the claim to the driver", () => {
     await cluster.settle();
   };
   const status = () => cluster.get("persistentvolumeclaims/c").status;
-  const volumeClass = () => cluster.get(`persistentvolumes/${cluster.get("persistentvolumeclaims/c").spec.volumeName}`).spec.volumeAttributesClassName;
+  const volumeClass = () =>
+    cluster.get(`persistentvolumes/${cluster.get("persistentvolumeclaims/c").spec.volumeName}`).spec
+      .volumeAttributesClassName;
   const events = async (): Promise<string[]> => {
-    const { items } = await createClient(cluster.services).resource({ group: "", version: "v1", resource: "events" }).list("default");
-    return items.filter((e) => /Modify|ProvisioningFailed/.test(e.reason)).map((e) => `${e.type} ${e.source.component}: ${e.reason}: ${e.message}`);
+    const { items } = await createClient(cluster.services)
+      .resource({ group: "", version: "v1", resource: "events" })
+      .list("default");
+    return items
+      .filter((e) => /Modify|ProvisioningFailed/.test(e.reason))
+      .map((e) => `${e.type} ${e.source.component}: ${e.reason}: ${e.message}`);
   };
 
   it("made with a class, then moved to another", async () => {
@@ -125,7 +158,9 @@ describe("volume attributes, from the claim to the driver", () => {
     await name("late");
     expect(status().modifyVolumeStatus).toEqual({ status: "Pending" });
     expect(status()).not.toHaveProperty("conditions");
-    expect(await events()).toEqual(['Warning external-resizer d.example.com: VolumeModifyFailed: VAC "late" does not exist.']);
+    expect(await events()).toEqual([
+      'Warning external-resizer d.example.com: VolumeModifyFailed: VAC "late" does not exist.',
+    ]);
     await attributes("late", { iops: "5" });
     expect(status().currentVolumeAttributesClassName).toBe("late");
   });
@@ -138,17 +173,26 @@ describe("volume attributes, from the claim to the driver", () => {
     expect(status().modifyVolumeStatus).toEqual({ targetVolumeAttributesClassName: "gold", status: "Infeasible" });
     const times = { lastProbeTime: at, lastTransitionTime: at };
     expect(status().conditions).toEqual([
-      { type: "ModifyingVolume", status: "True", ...times, message: 'Modifying volume to "gold" failed. Waiting for retry.' },
+      {
+        type: "ModifyingVolume",
+        status: "True",
+        ...times,
+        message: 'Modifying volume to "gold" failed. Waiting for retry.',
+      },
       { type: "ModifyVolumeError", status: "True", ...times, reason: "InvalidArgument", message: "no" },
     ]);
-    expect((await events()).at(-1)).toBe("Warning external-resizer d.example.com: VolumeModifyFailed: rpc error: code = InvalidArgument desc = no");
+    expect((await events()).at(-1)).toBe(
+      "Warning external-resizer d.example.com: VolumeModifyFailed: rpc error: code = InvalidArgument desc = no",
+    );
     await later(RETRY_MAX_MS / 2);
     expect(asked).toHaveLength(1);
     await later(RETRY_MAX_MS / 2);
     expect(asked).toHaveLength(2);
     await name(null);
     expect(status().conditions.map((c: { type: string }) => c.type)).toEqual(["ModifyVolumeError"]);
-    expect((await events()).at(-1)).toBe("Normal external-resizer d.example.com: VolumeModifyCanceled: Cancelled modify.");
+    expect((await events()).at(-1)).toBe(
+      "Normal external-resizer d.example.com: VolumeModifyCanceled: Cancelled modify.",
+    );
   });
 
   it("what may still be under way is finished before another class is looked at", async () => {
@@ -156,7 +200,9 @@ describe("volume attributes, from the claim to the driver", () => {
     answer = "DeadlineExceeded";
     await name("silver");
     expect(status().conditions[0].message).toBe('Modifying volume to "silver" is still in progress.');
-    expect((await events()).at(-1)).toMatch(/VolumeModifyFailed: rpc error: code = DeadlineExceeded desc = no\. Still modifying to VAC silver$/);
+    expect((await events()).at(-1)).toMatch(
+      /VolumeModifyFailed: rpc error: code = DeadlineExceeded desc = no\. Still modifying to VAC silver$/,
+    );
     await name("gold");
     answer = undefined;
     await later(RETRY_MAX_MS);
@@ -165,13 +211,23 @@ describe("volume attributes, from the claim to the driver", () => {
   });
 
   it.each([
-    ["plain", "gold", "CSI driver does not support VolumeAttributesClass: controller MODIFY_VOLUME capability is not reported"],
+    [
+      "plain",
+      "gold",
+      "CSI driver does not support VolumeAttributesClass: controller MODIFY_VOLUME capability is not reported",
+    ],
     ["s", "none", 'volumeattributesclasses.storage.k8s.io "none" not found'],
-    ["s", "foreign", "VAC foreign referenced in PVC is for driver x.example.com which does not match driver name d.example.com"],
+    [
+      "s",
+      "foreign",
+      "VAC foreign referenced in PVC is for driver x.example.com which does not match driver name d.example.com",
+    ],
   ])("no volume of class %s is made with %s", async (storageClass, named, why) => {
     await attributes("foreign", { iops: "1" }, "x.example.com");
     await make(named, storageClass);
     expect(status()).toEqual({ phase: "Pending" });
-    expect((await events())[0]).toContain(`ProvisioningFailed: failed to provision volume with StorageClass "${storageClass}": ${why}`);
+    expect((await events())[0]).toContain(
+      `ProvisioningFailed: failed to provision volume with StorageClass "${storageClass}": ${why}`,
+    );
   });
 });

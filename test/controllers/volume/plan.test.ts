@@ -24,9 +24,19 @@ import { claim, node, pod, storageClass, volume, withClaim } from "./support.js"
 const REF = { namespace: "default", name: "c" };
 const C = (spec: object = {}, metadata: object = {}, status: object = { phase: "Pending" }): PersistentVolumeClaim => {
   const base = claim("c", "1Gi", spec);
-  return { ...base, metadata: { name: "c", namespace: "default", uid: "u", ...metadata }, status } as PersistentVolumeClaim;
+  return {
+    ...base,
+    metadata: { name: "c", namespace: "default", uid: "u", ...metadata },
+    status,
+  } as PersistentVolumeClaim;
 };
-const V = (name: string, size = "1Gi", spec: object = {}, metadata: object = {}, phase = "Available"): PersistentVolume => {
+const V = (
+  name: string,
+  size = "1Gi",
+  spec: object = {},
+  metadata: object = {},
+  phase = "Available",
+): PersistentVolume => {
   const base = volume(name, size, spec);
   return { ...base, metadata: { name, uid: `v-${name}`, ...metadata }, status: { phase } } as PersistentVolume;
 };
@@ -37,36 +47,81 @@ const COMPLETED = { annotations: { "pv.kubernetes.io/bind-completed": "yes" } };
 describe("volumes: which volume a claim gets", () => {
   it.each<[string, PersistentVolumeClaim, PersistentVolume[], string | undefined]>([
     ["the smallest that is large enough", C(), [V("five", "5Gi"), V("one"), V("half", "512Mi")], "one"],
-    ["sizes by value, not by text", C({ resources: { requests: { storage: "1500Mi" } } }), [V("a", "1Gi"), V("b", "2000000k"), V("c", "1536Mi")], "c"],
+    [
+      "sizes by value, not by text",
+      C({ resources: { requests: { storage: "1500Mi" } } }),
+      [V("a", "1Gi"), V("b", "2000000k"), V("c", "1536Mi")],
+      "c",
+    ],
     ["nothing of another class", C(), [V("a", "1Gi", { storageClassName: "other" })], undefined],
     ["no class matches no class", C({ storageClassName: "" }), [V("a", "1Gi", { storageClassName: undefined })], "a"],
     ["nothing of another mode", C({ volumeMode: "Block" }), [V("a")], undefined],
-    ["nothing that has not become Available", C(), [V("a", "1Gi", {}, {}, "Pending"), V("b", "1Gi", {}, {}, "Released")], undefined],
-    ["nothing that is being deleted", C(), [V("a", "1Gi", {}, { deletionTimestamp: "2024-01-01T00:00:00Z" })], undefined],
-    ["by label", C({ selector: { matchLabels: { tier: "fast" } } }), [V("a"), V("b", "9Gi", {}, { labels: { tier: "fast" } })], "b"],
+    [
+      "nothing that has not become Available",
+      C(),
+      [V("a", "1Gi", {}, {}, "Pending"), V("b", "1Gi", {}, {}, "Released")],
+      undefined,
+    ],
+    [
+      "nothing that is being deleted",
+      C(),
+      [V("a", "1Gi", {}, { deletionTimestamp: "2024-01-01T00:00:00Z" })],
+      undefined,
+    ],
+    [
+      "by label",
+      C({ selector: { matchLabels: { tier: "fast" } } }),
+      [V("a"), V("b", "9Gi", {}, { labels: { tier: "fast" } })],
+      "b",
+    ],
     [
       "by expression",
       C({ selector: { matchExpressions: [{ key: "tier", operator: "NotIn", values: ["slow"] }] } }),
       [V("a", "1Gi", {}, { labels: { tier: "slow" } })],
       undefined,
     ],
-    ["pre-bound to it before any other, whatever its phase", C(), [V("a"), V("mine", "9Gi", { claimRef: REF }, {}, "Pending")], "mine"],
+    [
+      "pre-bound to it before any other, whatever its phase",
+      C(),
+      [V("a"), V("mine", "9Gi", { claimRef: REF }, {}, "Pending")],
+      "mine",
+    ],
     ["pre-bound to another life of it: never", C(), [V("a", "1Gi", { claimRef: { ...REF, uid: "old" } })], undefined],
     ["pre-bound but too small: not even then", C(), [V("a", "1Mi", { claimRef: REF })], undefined],
-    ["modes it has not: never", C({ accessModes: ["ReadOnlyMany"] }), [V("a", "1Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] })], undefined],
-    ["fewest modes first, even if larger", C(), [V("rich", "1Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }), V("plain", "5Gi")], "plain"],
+    [
+      "modes it has not: never",
+      C({ accessModes: ["ReadOnlyMany"] }),
+      [V("a", "1Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] })],
+      undefined,
+    ],
+    [
+      "fewest modes first, even if larger",
+      C(),
+      [V("rich", "1Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }), V("plain", "5Gi")],
+      "plain",
+    ],
     ["no other attributes class", C({ volumeAttributesClassName: "gold" }), [V("a")], undefined],
   ])("%s", (_, c, volumes, expected) => expect(findBestMatch(c, volumes, false)?.metadata.name).toBe(expected));
 
   it("while a claim waits for its consumer the binder takes only what is pre-bound to it; the scheduler asks for a node", () => {
     const there = V("there", "1Gi", {
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["n1"] }] }] } },
+      nodeAffinity: {
+        required: {
+          nodeSelectorTerms: [
+            { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["n1"] }] },
+          ],
+        },
+      },
     });
     expect(findBestMatch(C(), [V("a"), there], true)).toBeUndefined();
     expect(findBestMatch(C(), [V("a", "1Gi", { claimRef: REF })], true)?.metadata.name).toBe("a");
-    const on = (name: string) => findMatchingVolume(C(), [there], { node: node(name) as never, delayBinding: true })?.metadata.name;
+    const on = (name: string) =>
+      findMatchingVolume(C(), [there], { node: node(name) as never, delayBinding: true })?.metadata.name;
     expect([on("n1"), on("n2")]).toEqual(["there", undefined]);
-    expect(findMatchingVolume(C(), [V("a"), V("b", "2Gi")], { node: node("n1") as never, excluded: new Set(["a"]) })?.metadata.name).toBe("b");
+    expect(
+      findMatchingVolume(C(), [V("a"), V("b", "2Gi")], { node: node("n1") as never, excluded: new Set(["a"]) })
+        ?.metadata.name,
+    ).toBe("b");
   });
 
   it.each([
@@ -76,9 +131,12 @@ describe("volumes: which volume a claim gets", () => {
     ["DoesNotExist", undefined, false],
     ["Gt", ["3"], false],
   ])("node selector operator %s", (operator, values, expected) =>
-    expect(nodeSelectorMatches({ nodeSelectorTerms: [{}, { matchExpressions: [{ key: "k", operator, values }] }] }, { name: "n", labels: { k: "a" } })).toBe(
-      expected,
-    ),
+    expect(
+      nodeSelectorMatches(
+        { nodeSelectorTerms: [{}, { matchExpressions: [{ key: "k", operator, values }] }] },
+        { name: "n", labels: { k: "a" } },
+      ),
+    ).toBe(expected),
   );
 
   it.each<[string, Partial<Record<string, unknown>>, object, string | undefined]>([
@@ -87,7 +145,9 @@ describe("volumes: which volume a claim gets", () => {
     ["class", { storageClassName: "x" }, {}, "storageClassName does not match"],
     ["mode", { volumeMode: "Block" }, {}, "incompatible volumeMode"],
     ["access", { accessModes: ["ReadWriteMany"] }, {}, "incompatible accessMode"],
-  ])("a volume asked for by name: %s", (_, c, v, expected) => expect(volumeMismatch(V("v", "1Gi", v), C(c))).toBe(expected));
+  ])("a volume asked for by name: %s", (_, c, v, expected) =>
+    expect(volumeMismatch(V("v", "1Gi", v), C(c))).toBe(expected),
+  );
 
   it.each([
     ["1Gi", 2 ** 30],
@@ -113,7 +173,12 @@ describe("volumes: what is done about a claim", () => {
   it.each<[string, PersistentVolumeClaim, ClaimFacts, object]>([
     ["a match: bind", C(), facts({ all: [V("a")] }), { do: "bind" }],
     ["no match, a class: provision", C(), facts({ made: [S("manual")] }), { do: "provision", className: "manual" }],
-    ["no match, no such class: provision, which will say so", C(), facts(), { do: "provision", storageClass: undefined }],
+    [
+      "no match, no such class: provision, which will say so",
+      C(),
+      facts(),
+      { do: "provision", storageClass: undefined },
+    ],
     [
       "no class said, a default there: take it",
       C({ storageClassName: undefined }),
@@ -139,16 +204,39 @@ describe("volumes: what is done about a claim", () => {
       facts({ made: [WAIT], waitingPods: () => ["p", "q"] }),
       { do: "pending", note: { message: "waiting for pods p,q to be scheduled" } },
     ],
-    ["a node is chosen: provision", C({}, { annotations: { "volume.kubernetes.io/selected-node": "n" } }), facts({ made: [WAIT] }), { do: "provision" }],
+    [
+      "a node is chosen: provision",
+      C({}, { annotations: { "volume.kubernetes.io/selected-node": "n" } }),
+      facts({ made: [WAIT] }),
+      { do: "provision" },
+    ],
     ["a named volume that is not there: wait quietly", C({ volumeName: "x" }), facts(), { do: "pending" }],
-    ["a named volume reserved for it: bind", C({ volumeName: "x" }), facts({ all: [V("x", "1Gi", { claimRef: REF })] }), { do: "bind" }],
-    ["bound, its volume forgot it: bind again", C({ volumeName: "x" }, COMPLETED), facts({ all: [V("x")] }), { do: "bind" }],
-    ["bound, its volume is gone: lost", C({ volumeName: "x" }, COMPLETED), facts(), { do: "lost", note: { reason: "ClaimLost" } }],
+    [
+      "a named volume reserved for it: bind",
+      C({ volumeName: "x" }),
+      facts({ all: [V("x", "1Gi", { claimRef: REF })] }),
+      { do: "bind" },
+    ],
+    [
+      "bound, its volume forgot it: bind again",
+      C({ volumeName: "x" }, COMPLETED),
+      facts({ all: [V("x")] }),
+      { do: "bind" },
+    ],
+    [
+      "bound, its volume is gone: lost",
+      C({ volumeName: "x" }, COMPLETED),
+      facts(),
+      { do: "lost", note: { reason: "ClaimLost" } },
+    ],
     [
       "bound to nothing: lost",
       C({}, COMPLETED),
       facts(),
-      { do: "lost", note: { message: "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!" } },
+      {
+        do: "lost",
+        note: { message: "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!" },
+      },
     ],
     [
       "bound, the volume is another's: lost",
@@ -160,10 +248,18 @@ describe("volumes: what is done about a claim", () => {
 
   it("the newest default class wins, by name among equals", () => {
     const mark = { "storageclass.kubernetes.io/is-default-class": "true" };
-    const at = (name: string, time: string): StorageClass => ({ ...S(name, {}, mark), metadata: { name, annotations: mark, creationTimestamp: time } });
-    expect(defaultClass([at("b", "2024-01-01T00:00:00Z"), at("a", "2024-01-01T00:00:00Z"), at("new", "2025-01-01T00:00:00Z"), S("x")])?.metadata.name).toBe(
-      "new",
-    );
+    const at = (name: string, time: string): StorageClass => ({
+      ...S(name, {}, mark),
+      metadata: { name, annotations: mark, creationTimestamp: time },
+    });
+    expect(
+      defaultClass([
+        at("b", "2024-01-01T00:00:00Z"),
+        at("a", "2024-01-01T00:00:00Z"),
+        at("new", "2025-01-01T00:00:00Z"),
+        S("x"),
+      ])?.metadata.name,
+    ).toBe("new");
     expect(defaultClass([at("b", "2024-01-01T00:00:00Z"), at("a", "2024-01-01T00:00:00Z")])?.metadata.name).toBe("a");
     expect(defaultClass([S("x")])).toBeUndefined();
   });
@@ -189,7 +285,13 @@ describe("volumes: what is done about a volume", () => {
       "its claim cannot have it",
       V("v", "1Gi", bound),
       C({ volumeMode: "Block" }),
-      { do: "mismatch", onClaim: { message: 'Cannot bind PersistentVolume "v" to requested PersistentVolumeClaim due to incompatible volumeMode.' } },
+      {
+        do: "mismatch",
+        onClaim: {
+          message:
+            'Cannot bind PersistentVolume "v" to requested PersistentVolumeClaim due to incompatible volumeMode.',
+        },
+      },
     ],
     ["both agree: Bound", V("v", "1Gi", bound), C({ volumeName: "v" }), { do: "phase", phase: "Bound" }],
     ["its claim chose another: let go", V("v", "1Gi", bound), C({ volumeName: "w" }), { do: "unbind" }],
@@ -202,9 +304,11 @@ describe("volumes: what is done about a volume", () => {
   ])("%s", (_, v, c, expected) => expect(planVolume(v, c)).toMatchObject(expected));
 
   it("is released when its claim is gone or has another volume", () => {
-    expect([undefined, C({}, { uid: "x" }), C({ volumeName: "w" }), C({ volumeName: "v" }), C()].map((c) => isVolumeReleased(V("v", "1Gi", bound), c))).toEqual(
-      [true, true, true, false, false],
-    );
+    expect(
+      [undefined, C({}, { uid: "x" }), C({ volumeName: "w" }), C({ volumeName: "v" }), C()].map((c) =>
+        isVolumeReleased(V("v", "1Gi", bound), c),
+      ),
+    ).toEqual([true, true, true, false, false]);
     expect(isVolumeReleased(V("v", "1Gi", { claimRef: REF }), undefined)).toBe(false);
   });
 
@@ -222,27 +326,55 @@ describe("volumes: what is done about a volume", () => {
 
   it("says to whom it has migrated", () => {
     const of = (annotations: Record<string, string>) => migrationAnnotations({ metadata: { annotations } }, "volume");
-    expect(of({ "pv.kubernetes.io/provisioned-by": "kubernetes.io/aws-ebs" })).toHaveProperty(["pv.kubernetes.io/migrated-to"], "ebs.csi.aws.com");
-    expect(of({ "pv.kubernetes.io/provisioned-by": "kubernetes.io/aws-ebs", "pv.kubernetes.io/migrated-to": "ebs.csi.aws.com" })).toBeUndefined();
-    expect(of({ "pv.kubernetes.io/provisioned-by": "x", "pv.kubernetes.io/migrated-to": "y" })).toEqual({ "pv.kubernetes.io/provisioned-by": "x" });
+    expect(of({ "pv.kubernetes.io/provisioned-by": "kubernetes.io/aws-ebs" })).toHaveProperty(
+      ["pv.kubernetes.io/migrated-to"],
+      "ebs.csi.aws.com",
+    );
+    expect(
+      of({
+        "pv.kubernetes.io/provisioned-by": "kubernetes.io/aws-ebs",
+        "pv.kubernetes.io/migrated-to": "ebs.csi.aws.com",
+      }),
+    ).toBeUndefined();
+    expect(of({ "pv.kubernetes.io/provisioned-by": "x", "pv.kubernetes.io/migrated-to": "y" })).toEqual({
+      "pv.kubernetes.io/provisioned-by": "x",
+    });
   });
 });
 
 describe("volumes: protection", () => {
   const deleted = { deletionTimestamp: "2024-01-01T00:00:00Z", finalizers: ["kubernetes.io/pvc-protection"] };
   const user = (spec: object, metadata: object = {}, status: object = {}) =>
-    ({ ...pod("p", spec), metadata: { name: "p", namespace: "default", uid: "p", ...metadata }, status }) as unknown as Pod;
+    ({
+      ...pod("p", spec),
+      metadata: { name: "p", namespace: "default", uid: "p", ...metadata },
+      status,
+    }) as unknown as Pod;
   const ephemeral = { nodeName: "n", volumes: [{ name: "x", ephemeral: {} }] };
-  const owned = { ...deleted, name: "p-x", ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "p", uid: "p", controller: true }] };
+  const owned = {
+    ...deleted,
+    name: "p-x",
+    ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "p", uid: "p", controller: true }],
+  };
   it.each<[string, object, Pod[], string]>([
     ["new, without it", {}, [], "add"],
     ["not deleted", { finalizers: ["kubernetes.io/pvc-protection"] }, [], "leave"],
     ["deleted, unused", deleted, [], "remove"],
     ["deleted, a pod without a node", deleted, [user(withClaim("c"))], "remove"],
     ["deleted, a pod with a node", deleted, [user(withClaim("c", { nodeName: "n" }))], "leave"],
-    ["deleted, a finished pod", deleted, [user(withClaim("c", { nodeName: "n" }), {}, { phase: "Succeeded" })], "leave"],
+    [
+      "deleted, a finished pod",
+      deleted,
+      [user(withClaim("c", { nodeName: "n" }), {}, { phase: "Succeeded" })],
+      "leave",
+    ],
     ["ephemeral, its pod runs", owned, [user(ephemeral)], "leave"],
-    ["ephemeral, its pod is shut down", owned, [user(ephemeral, { deletionTimestamp: "2024-01-01T00:00:00Z", deletionGracePeriodSeconds: 0 })], "remove"],
+    [
+      "ephemeral, its pod is shut down",
+      owned,
+      [user(ephemeral, { deletionTimestamp: "2024-01-01T00:00:00Z", deletionGracePeriodSeconds: 0 })],
+      "remove",
+    ],
     ["of that name, but not made for the pod", { ...owned, ownerReferences: [] }, [user(ephemeral)], "remove"],
   ])("claim: %s", (_, metadata, pods, expected) => expect(planClaimProtection(C({}, metadata), pods)).toBe(expected));
 
@@ -251,9 +383,17 @@ describe("volumes: protection", () => {
     ["Released", "remove"],
     ["Available", "remove"],
   ])("a deleted volume that is %s: %s", (phase, expected) =>
-    expect(planVolumeProtection(V("v", "1Gi", {}, { deletionTimestamp: "2024-01-01T00:00:00Z", finalizers: ["kubernetes.io/pv-protection"] }, phase))).toBe(
-      expected,
-    ),
+    expect(
+      planVolumeProtection(
+        V(
+          "v",
+          "1Gi",
+          {},
+          { deletionTimestamp: "2024-01-01T00:00:00Z", finalizers: ["kubernetes.io/pv-protection"] },
+          phase,
+        ),
+      ),
+    ).toBe(expected),
   );
 });
 
@@ -288,8 +428,14 @@ describe("volumes: drivers and environments", () => {
 
   it.each([
     ["rancher.io/local-path", "NodePath only supports ReadWriteOnce and ReadWriteOncePod (1.22+) access modes"],
-    ["rbd.csi.ceph.com", "rpc error: code = InvalidArgument desc = multi node access modes are only supported on rbd `block` type volumes"],
-    ["pd.csi.storage.gke.io", "rpc error: code = InvalidArgument desc = VolumeCapabilities is invalid: specified multi writer with mount access type"],
+    [
+      "rbd.csi.ceph.com",
+      "rpc error: code = InvalidArgument desc = multi node access modes are only supported on rbd `block` type volumes",
+    ],
+    [
+      "pd.csi.storage.gke.io",
+      "rpc error: code = InvalidArgument desc = VolumeCapabilities is invalid: specified multi writer with mount access type",
+    ],
   ])("%s has no file systems for many nodes", (name, message) => {
     const model = modelOf(name);
     const { claim, ...others } = request(name);
@@ -304,7 +450,10 @@ describe("volumes: drivers and environments", () => {
     expect(driverForClaim(drivers, C(), S("s"))).toBeUndefined();
     expect(driverForClaim(drivers, C({}, { annotations: asked }), S("s"))?.name).toBe("ebs.csi.aws.com");
     expect(driverForClaim(drivers, C({}, { annotations: asked }), wait)).toBeUndefined();
-    expect(driverForClaim(drivers, C({}, { annotations: { ...asked, "volume.kubernetes.io/selected-node": "n" } }), wait)?.name).toBe("ebs.csi.aws.com");
+    expect(
+      driverForClaim(drivers, C({}, { annotations: { ...asked, "volume.kubernetes.io/selected-node": "n" } }), wait)
+        ?.name,
+    ).toBe("ebs.csi.aws.com");
     expect(driverForClaim(drivers, C({ volumeName: "v" }, { annotations: asked }), S("s"))).toBeUndefined();
   });
 
@@ -319,7 +468,10 @@ describe("volumes: drivers and environments", () => {
   ] as const)("%s: the default class is %s, and every class has somebody to serve it", (environment, expected) => {
     const classes = storageClassesFor(environment);
     expect(defaultClass(classes)?.metadata.name).toBe(expected);
-    const migrated: Record<string, string> = { "kubernetes.io/aws-ebs": "ebs.csi.aws.com", "kubernetes.io/gce-pd": "pd.csi.storage.gke.io" };
+    const migrated: Record<string, string> = {
+      "kubernetes.io/aws-ebs": "ebs.csi.aws.com",
+      "kubernetes.io/gce-pd": "pd.csi.storage.gke.io",
+    };
     for (const c of classes) expect(modelOf(migrated[c.provisioner] ?? c.provisioner), c.provisioner).toBeDefined();
   });
 

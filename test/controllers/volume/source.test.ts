@@ -5,7 +5,13 @@ import { schedulerController } from "../../../controllers/scheduler/index.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { Cluster, claim, node, pod, storageClass, withClaim } from "./support.js";
 
-const CLASSES = { disk: "pd.csi.storage.gke.io", ebs: "ebs.csi.aws.com", gp2: "kubernetes.io/aws-ebs", local: "rancher.io/local-path", efs: "efs.csi.aws.com" };
+const CLASSES = {
+  disk: "pd.csi.storage.gke.io",
+  ebs: "ebs.csi.aws.com",
+  gp2: "kubernetes.io/aws-ebs",
+  local: "rancher.io/local-path",
+  efs: "efs.csi.aws.com",
+};
 const SNAPSHOT = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "snap" };
 const copyOf = (name: string): object => ({ dataSource: { kind: "PersistentVolumeClaim", name } });
 
@@ -16,7 +22,8 @@ describe("a claim with a source", () => {
     cluster = new Cluster();
     dir = await cluster.volumesDir();
     cluster.start(createVolumeController({ volumesDir: dir }));
-    for (const [name, provisioner] of Object.entries(CLASSES)) cluster.create("storageclasses", storageClass(name, provisioner));
+    for (const [name, provisioner] of Object.entries(CLASSES))
+      cluster.create("storageclasses", storageClass(name, provisioner));
   });
   afterEach(() => cluster.close());
 
@@ -37,21 +44,29 @@ describe("a claim with a source", () => {
     await writeFile(join(folderOf("src"), "file"), "precious");
     await chmod(join(folderOf("src"), "file"), 0o640);
     await symlink("/etc/passwd", join(folderOf("src"), "link"));
-    await writeFile(join(dir, `.${cluster.get("persistentvolumeclaims", "src").spec.volumeName}.owners`), '["file",999,999,416]\n');
+    await writeFile(
+      join(dir, `.${cluster.get("persistentvolumeclaims", "src").spec.volumeName}.owners`),
+      '["file",999,999,416]\n',
+    );
     await ask("copy", "disk", copyOf("src"), "2Gi");
     expect(phase("copy")).toBe("Bound");
     await writeFile(join(folderOf("src"), "file"), "spoilt");
     expect(await readFile(join(folderOf("copy"), "file"), "utf8")).toBe("precious");
     expect(await readlink(join(folderOf("copy"), "link"))).toBe("/etc/passwd");
-    expect(await readFile(join(dir, `.${cluster.get("persistentvolumeclaims", "copy").spec.volumeName}.owners`), "utf8")).toBe('["file",999,999,416]\n');
-    expect(cluster.get("persistentvolumeclaims", "src").metadata.finalizers).toContain("provisioner.storage.kubernetes.io/cloning-protection");
+    expect(
+      await readFile(join(dir, `.${cluster.get("persistentvolumeclaims", "copy").spec.volumeName}.owners`), "utf8"),
+    ).toBe('["file",999,999,416]\n');
+    expect(cluster.get("persistentvolumeclaims", "src").metadata.finalizers).toContain(
+      "provisioner.storage.kubernetes.io/cloning-protection",
+    );
     cluster.delete("persistentvolumeclaims", "src");
     await cluster.settle();
     expect(cluster.find("persistentvolumeclaims", "src")).toBeUndefined();
     expect(phase("copy")).toBe("Bound");
   });
 
-  const getting = (name: string): string => `error getting handle for DataSource Type PersistentVolumeClaim by Name ${name}: `;
+  const getting = (name: string): string =>
+    `error getting handle for DataSource Type PersistentVolumeClaim by Name ${name}: `;
   it.each([
     [
       "a claim that does not exist",
@@ -60,7 +75,12 @@ describe("a claim with a source", () => {
       `${getting("none")}error getting PVC none (namespace "default") from api server: persistentvolumeclaim "none" not found`,
     ],
     ["a claim of another driver", "ebs", copyOf("src"), `${getting("src")}claim in dataSource not bound or invalid`],
-    ["a driver that does not copy", "efs", copyOf("src"), "CSI driver does not support clone operations: controller CLONE_VOLUME capability is not reported"],
+    [
+      "a driver that does not copy",
+      "efs",
+      copyOf("src"),
+      "CSI driver does not support clone operations: controller CLONE_VOLUME capability is not reported",
+    ],
     [
       "a provisioner without CSI",
       "local",
@@ -80,8 +100,18 @@ describe("a claim with a source", () => {
       "CSI driver does not support snapshot restore: controller CREATE_DELETE_SNAPSHOT capability is not reported",
     ],
     ["a selector", "disk", { selector: { matchLabels: { a: "b" } } }, "claim Selector is not supported"],
-    ["a selector, for local-path", "local", { selector: { matchLabels: { a: "b" } } }, "claim.Spec.Selector is not supported"],
-    ["many writers on EBS", "ebs", { accessModes: ["ReadWriteMany"] }, "rpc error: code = InvalidArgument desc = Volume capabilities not supported"],
+    [
+      "a selector, for local-path",
+      "local",
+      { selector: { matchLabels: { a: "b" } } },
+      "claim.Spec.Selector is not supported",
+    ],
+    [
+      "many writers on EBS",
+      "ebs",
+      { accessModes: ["ReadWriteMany"] },
+      "rpc error: code = InvalidArgument desc = Volume capabilities not supported",
+    ],
   ])("%s: Pending, and an Event says why", async (_, storageClassName, spec, message) => {
     await ask("src", "disk");
     await ask("c", storageClassName, spec);
@@ -123,7 +153,9 @@ describe("a claim with a source", () => {
     await cluster.clock.advance(60_000);
     await cluster.settle();
     const { spec } = cluster.get("persistentvolumes", cluster.get("persistentvolumeclaims", "copy").spec.volumeName);
-    expect(spec.nodeAffinity.required.nodeSelectorTerms[0].matchExpressions).toMatchObject([{ key: "topology.gke.io/zone", values: ["a"] }]);
+    expect(spec.nodeAffinity.required.nodeSelectorTerms[0].matchExpressions).toMatchObject([
+      { key: "topology.gke.io/zone", values: ["a"] },
+    ]);
     expect(cluster.get("pods", "reader").spec.nodeName).toBe("near");
     expect(cluster.events("reader").join("\n")).toContain(`node affinity doesn't match node "far"`);
   });

@@ -31,11 +31,20 @@ describe("volumes: binding, told as stories", () => {
     await add("persistentvolumeclaims", claim("want", "1500Mi"));
     const bound = cluster.get("persistentvolumeclaims", "want");
     expect(bound.spec.volumeName).toBe("b");
-    expect(bound.metadata.annotations).toEqual({ "pv.kubernetes.io/bind-completed": "yes", "pv.kubernetes.io/bound-by-controller": "yes" });
+    expect(bound.metadata.annotations).toEqual({
+      "pv.kubernetes.io/bind-completed": "yes",
+      "pv.kubernetes.io/bound-by-controller": "yes",
+    });
     expect(bound.status).toEqual({ phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "2Gi" } });
     const b = cluster.get("persistentvolumes", "b");
     expect(b.metadata.annotations).toEqual({ "pv.kubernetes.io/bound-by-controller": "yes" });
-    expect(b.spec.claimRef).toMatchObject({ apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: "default", name: "want", uid: bound.metadata.uid });
+    expect(b.spec.claimRef).toMatchObject({
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      namespace: "default",
+      name: "want",
+      uid: bound.metadata.uid,
+    });
     expect(b.status.phase).toBe("Bound");
   });
 
@@ -54,15 +63,21 @@ describe("volumes: binding, told as stories", () => {
   it("a claim that names its volume has no bound-by-controller; one pre-bound from the volume's side has it on the claim only", async () => {
     await add("persistentvolumes", volume("named"));
     await add("persistentvolumeclaims", claim("c1", "1Gi", { volumeName: "named" }));
-    expect(cluster.get("persistentvolumeclaims", "c1").metadata.annotations).toEqual({ "pv.kubernetes.io/bind-completed": "yes" });
+    expect(cluster.get("persistentvolumeclaims", "c1").metadata.annotations).toEqual({
+      "pv.kubernetes.io/bind-completed": "yes",
+    });
     await add("persistentvolumes", volume("kept", "1Gi", { claimRef: { namespace: "default", name: "mine" } }));
     expect(phase("persistentvolumes", "kept")).toBe("Available");
     await add("persistentvolumeclaims", claim("other"));
     expect(phase("persistentvolumeclaims", "other")).toBe("Pending");
     await add("persistentvolumeclaims", claim("mine"));
-    expect(cluster.get("persistentvolumeclaims", "mine").metadata.annotations).toHaveProperty(["pv.kubernetes.io/bound-by-controller"]);
+    expect(cluster.get("persistentvolumeclaims", "mine").metadata.annotations).toHaveProperty([
+      "pv.kubernetes.io/bound-by-controller",
+    ]);
     expect(cluster.get("persistentvolumes", "kept").metadata.annotations).toBeUndefined();
-    expect(cluster.get("persistentvolumes", "kept").spec.claimRef.uid).toBe(cluster.get("persistentvolumeclaims", "mine").metadata.uid);
+    expect(cluster.get("persistentvolumes", "kept").spec.claimRef.uid).toBe(
+      cluster.get("persistentvolumeclaims", "mine").metadata.uid,
+    );
   });
 
   it("two claims at once never get one volume", async () => {
@@ -78,7 +93,11 @@ describe("volumes: binding, told as stories", () => {
   });
 
   it.each([
-    ["no class", { storageClassName: "" }, "FailedBinding: no persistent volumes available for this claim and no storage class is set"],
+    [
+      "no class",
+      { storageClassName: "" },
+      "FailedBinding: no persistent volumes available for this claim and no storage class is set",
+    ],
     ["a class that is missing", {}, 'ProvisioningFailed: storageclass.storage.k8s.io "manual" not found'],
     [
       "a named volume too small",
@@ -90,7 +109,11 @@ describe("volumes: binding, told as stories", () => {
       { volumeName: "v", storageClassName: "other" },
       'VolumeMismatch: Cannot bind to requested volume "v": storageClassName does not match',
     ],
-    ["a named volume of another", { volumeName: "taken" }, 'FailedBinding: volume "taken" already bound to a different claim.'],
+    [
+      "a named volume of another",
+      { volumeName: "taken" },
+      'FailedBinding: volume "taken" already bound to a different claim.',
+    ],
   ])("%s: Pending, with the reason as an Event", async (_, spec, event) => {
     await add(
       "persistentvolumes",
@@ -123,7 +146,10 @@ describe("volumes: binding, told as stories", () => {
 
   it("a claimRef with a stale uid makes the volume Released at once", async () => {
     await add("persistentvolumeclaims", claim("c", "1Gi", { volumeName: "stale" }));
-    await add("persistentvolumes", volume("stale", "1Gi", { claimRef: { namespace: "default", name: "c", uid: "of-another-life" } }));
+    await add(
+      "persistentvolumes",
+      volume("stale", "1Gi", { claimRef: { namespace: "default", name: "c", uid: "of-another-life" } }),
+    );
     expect(phase("persistentvolumes", "stale")).toBe("Released");
     cluster.change("persistentvolumes", "stale", (v) => delete v.spec.claimRef.uid);
     await cluster.settle();
@@ -139,14 +165,21 @@ describe("volumes: binding, told as stories", () => {
     cluster.delete("persistentvolumes", "l");
     await cluster.settle();
     expect(cluster.get("persistentvolumeclaims", "c").status).toEqual({ phase: "Lost" });
-    expect(cluster.events("c")).toEqual(["ClaimLost: Bound claim has lost its PersistentVolume. Data on the volume is lost!"]);
+    expect(cluster.events("c")).toEqual([
+      "ClaimLost: Bound claim has lost its PersistentVolume. Data on the volume is lost!",
+    ]);
   });
 
   it("a reclaim that cannot be done leaves the volume Failed with the deleter's words", async () => {
     await add("persistentvolumes", volume("p", "1Gi", { persistentVolumeReclaimPolicy: "Delete" }));
     await add(
       "persistentvolumes",
-      volume("n", "1Gi", { persistentVolumeReclaimPolicy: "Delete", hostPath: undefined, nfs: { server: "s", path: "/" }, accessModes: ["ReadWriteMany"] }),
+      volume("n", "1Gi", {
+        persistentVolumeReclaimPolicy: "Delete",
+        hostPath: undefined,
+        nfs: { server: "s", path: "/" },
+        accessModes: ["ReadWriteMany"],
+      }),
     );
     await add("persistentvolumeclaims", claim("c"));
     await add("persistentvolumeclaims", claim("d", "1Gi", { accessModes: ["ReadWriteMany"] }));
@@ -157,14 +190,21 @@ describe("volumes: binding, told as stories", () => {
       phase: "Failed",
       message: "host_path deleter only supports /tmp/.+ but received provided /data",
     });
-    expect(cluster.events("p")).toEqual(["VolumeFailedDelete: host_path deleter only supports /tmp/.+ but received provided /data"]);
-    expect(cluster.get("persistentvolumes", "n").status.message).toBe('error getting deleter volume plugin for volume "n": no deletable volume plugin matched');
+    expect(cluster.events("p")).toEqual([
+      "VolumeFailedDelete: host_path deleter only supports /tmp/.+ but received provided /data",
+    ]);
+    expect(cluster.get("persistentvolumes", "n").status.message).toBe(
+      'error getting deleter volume plugin for volume "n": no deletable volume plugin matched',
+    );
   });
 
   it("a claim without a class gets the default one later, one that says no class never", async () => {
     await add("persistentvolumeclaims", claim("before", "1Gi", { storageClassName: undefined }));
     await add("persistentvolumeclaims", claim("opted-out", "1Gi", { storageClassName: "" }));
-    await add("storageclasses", storageClass("std", undefined, {}, { "storageclass.kubernetes.io/is-default-class": "true" }));
+    await add(
+      "storageclasses",
+      storageClass("std", undefined, {}, { "storageclass.kubernetes.io/is-default-class": "true" }),
+    );
     expect(cluster.get("persistentvolumeclaims", "before").spec.storageClassName).toBe("std");
     expect(phase("persistentvolumeclaims", "before")).toBe("Bound");
     expect(phase("persistentvolumeclaims", "opted-out")).toBe("Pending");
@@ -192,7 +232,9 @@ describe("volumes: provisioning and protection, told as stories", () => {
       "pv.kubernetes.io/provisioned-by": "kubernetes.io/host-path",
     });
     expect(made.spec.hostPath.path).toBe(join(dir, name));
-    expect(cluster.events("dyn")).toEqual([`ProvisioningSucceeded: Successfully provisioned volume ${name} using kubernetes.io/host-path`]);
+    expect(cluster.events("dyn")).toEqual([
+      `ProvisioningSucceeded: Successfully provisioned volume ${name} using kubernetes.io/host-path`,
+    ]);
     await writeFile(join(dir, name, "data"), "kept");
     cluster.delete("persistentvolumeclaims", "dyn");
     await cluster.settle();
@@ -215,7 +257,10 @@ describe("volumes: provisioning and protection, told as stories", () => {
     // upstream deletes hostPath volumes below /tmp only
     const outside = `/tmp/${basename(dir)}-outside`;
     await writeFile(outside, "mine");
-    await add("persistentvolumes", volume("p", "1Gi", { persistentVolumeReclaimPolicy: "Delete", hostPath: { path: outside } }));
+    await add(
+      "persistentvolumes",
+      volume("p", "1Gi", { persistentVolumeReclaimPolicy: "Delete", hostPath: { path: outside } }),
+    );
     await add("persistentvolumeclaims", claim("c"));
     cluster.delete("persistentvolumeclaims", "c");
     await cluster.settle();
@@ -231,18 +276,31 @@ describe("volumes: provisioning and protection, told as stories", () => {
     expect(cluster.events("c")).toEqual([
       "ExternalProvisioning: Waiting for a volume to be created either by the external provisioner 'csi.example.com' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.",
     ]);
-    expect(cluster.get("persistentvolumeclaims", "c").metadata.annotations).toHaveProperty(["volume.kubernetes.io/storage-provisioner"], "csi.example.com");
+    expect(cluster.get("persistentvolumeclaims", "c").metadata.annotations).toHaveProperty(
+      ["volume.kubernetes.io/storage-provisioner"],
+      "csi.example.com",
+    );
   });
 
   it("EKS's gp2: waits for its consumer, is served by the migrated driver in the pod's zone, and goes with the claim", async () => {
     cluster.start(schedulerController);
-    await add("nodes", node("n1", { labels: { "topology.kubernetes.io/zone": "us-east-1a", "topology.kubernetes.io/region": "us-east-1" } }));
+    await add(
+      "nodes",
+      node("n1", {
+        labels: { "topology.kubernetes.io/zone": "us-east-1a", "topology.kubernetes.io/region": "us-east-1" },
+      }),
+    );
     await add(
       "storageclasses",
-      storageClass("gp2", "kubernetes.io/aws-ebs", { volumeBindingMode: "WaitForFirstConsumer", parameters: { fsType: "ext4", type: "gp2" } }),
+      storageClass("gp2", "kubernetes.io/aws-ebs", {
+        volumeBindingMode: "WaitForFirstConsumer",
+        parameters: { fsType: "ext4", type: "gp2" },
+      }),
     );
     await add("persistentvolumeclaims", claim("www-web-0", "1Gi", { storageClassName: "gp2" }));
-    expect(cluster.events("www-web-0")).toEqual(["WaitForFirstConsumer: waiting for first consumer to be created before binding"]);
+    expect(cluster.events("www-web-0")).toEqual([
+      "WaitForFirstConsumer: waiting for first consumer to be created before binding",
+    ]);
     await add("pods", pod("web-0", withClaim("www-web-0")));
     expect(cluster.get("pods", "web-0").spec.nodeName).toBe("n1");
     const { metadata, spec, status } = cluster.get("persistentvolumeclaims", "www-web-0");
@@ -260,8 +318,14 @@ describe("volumes: provisioning and protection, told as stories", () => {
       "pv.kubernetes.io/migrated-to": "ebs.csi.aws.com",
     });
     expect(made.metadata.annotations).not.toHaveProperty(["pv.kubernetes.io/bound-by-controller"]);
-    expect(made.metadata.finalizers).toEqual(["external-provisioner.volume.kubernetes.io/finalizer", "kubernetes.io/pv-protection"]);
-    expect(made.spec.awsElasticBlockStore).toMatchObject({ fsType: "ext4", volumeID: expect.stringMatching(/^vol-0[0-9a-f]{16}$/) });
+    expect(made.metadata.finalizers).toEqual([
+      "external-provisioner.volume.kubernetes.io/finalizer",
+      "kubernetes.io/pv-protection",
+    ]);
+    expect(made.spec.awsElasticBlockStore).toMatchObject({
+      fsType: "ext4",
+      volumeID: expect.stringMatching(/^vol-0[0-9a-f]{16}$/),
+    });
     expect(made.spec.nodeAffinity.required.nodeSelectorTerms[0].matchExpressions[0]).toEqual({
       key: "topology.kubernetes.io/zone",
       operator: "In",
@@ -282,7 +346,8 @@ describe("volumes: provisioning and protection, told as stories", () => {
 
   it("a deleted claim stays while a pod with a node uses it, finished or not; an unscheduled pod does not hold it", async () => {
     await add("storageclasses", storageClass("gp2"));
-    for (const name of ["held", "free"]) await add("persistentvolumeclaims", claim(name, "1Gi", { storageClassName: "gp2" }));
+    for (const name of ["held", "free"])
+      await add("persistentvolumeclaims", claim(name, "1Gi", { storageClassName: "gp2" }));
     await add("pods", pod("user", withClaim("held", { nodeName: "n1" })));
     await add("pods", pod("waiting", withClaim("free")));
     for (const name of ["held", "free"]) cluster.delete("persistentvolumeclaims", name);
@@ -313,11 +378,16 @@ describe("volumes: provisioning and protection, told as stories", () => {
     await add("storageclasses", storageClass("ebs", "ebs.csi.aws.com"));
     await add(
       "persistentvolumeclaims",
-      claim("s", "1Gi", { storageClassName: "ebs", dataSource: { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "snap" } }),
+      claim("s", "1Gi", {
+        storageClassName: "ebs",
+        dataSource: { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "snap" },
+      }),
     );
     await cluster.settle();
     expect(cluster.get("persistentvolumeclaims", "s").status.phase).toBe("Pending");
-    expect(cluster.events("s").find((e) => e.startsWith("ProvisioningFailed"))).toContain("error getting snapshot snap from api server");
+    expect(cluster.events("s").find((e) => e.startsWith("ProvisioningFailed"))).toContain(
+      "error getting snapshot snap from api server",
+    );
   });
 
   it("growing: host-path only says it waits", async () => {
@@ -333,13 +403,23 @@ describe("volumes: provisioning and protection, told as stories", () => {
 
   it("a generic ephemeral volume gets its claim, owned by the pod", async () => {
     await add("storageclasses", storageClass("gp2"));
-    const template = { metadata: { labels: { made: "for-pod" } }, spec: claim("", "1Gi", { storageClassName: "gp2" }).spec };
+    const template = {
+      metadata: { labels: { made: "for-pod" } },
+      spec: claim("", "1Gi", { storageClassName: "gp2" }).spec,
+    };
     await add("pods", pod("e", { volumes: [{ name: "scratch", ephemeral: { volumeClaimTemplate: template } }] }));
     const { metadata, status } = cluster.get("persistentvolumeclaims", "e-scratch");
     expect(status.phase).toBe("Bound");
     expect(metadata.labels).toEqual({ made: "for-pod" });
     expect(metadata.ownerReferences).toEqual([
-      { apiVersion: "v1", kind: "Pod", name: "e", uid: cluster.get("pods", "e").metadata.uid, controller: true, blockOwnerDeletion: true },
+      {
+        apiVersion: "v1",
+        kind: "Pod",
+        name: "e",
+        uid: cluster.get("pods", "e").metadata.uid,
+        controller: true,
+        blockOwnerDeletion: true,
+      },
     ]);
   });
 });

@@ -1,16 +1,34 @@
-/** A cluster in memory as far as volumes and scheduling need one: cluster-scoped objects, finalizers, the binding subresource, status beside spec. */
+/**
+ * A cluster in memory as far as volumes and scheduling need one: cluster-scoped objects, finalizers, the binding
+ * subresource, status beside spec.
+ */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Client, Informer, InformerHandler, Informers, ResourceClient, ResourceRef } from "../../../client/client.js";
-import { createActivity } from "../../../client/component/activity.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type {
+  Client,
+  Informer,
+  InformerHandler,
+  Informers,
+  ResourceClient,
+  ResourceRef,
+} from "../../../client/client.js";
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { createActivity } from "../../../client/component/activity.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import type { Controller, ControllerContext, RunningController } from "../../../client/component/types.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { alreadyExists, notFound } from "../../../server/errors.js";
 
-const CLUSTER = new Set(["persistentvolumes", "nodes", "storageclasses", "namespaces", "csidrivers", "csinodes", "volumeattachments"]);
+const CLUSTER = new Set([
+  "persistentvolumes",
+  "nodes",
+  "storageclasses",
+  "namespaces",
+  "csidrivers",
+  "csinodes",
+  "volumeattachments",
+]);
 const PROTECTION: Readonly<Record<string, string>> = {
   persistentvolumes: "kubernetes.io/pv-protection",
   persistentvolumeclaims: "kubernetes.io/pvc-protection",
@@ -25,7 +43,9 @@ class Table implements Informer<KubeObject> {
     return this.objects.get(`${namespace}/${name}`);
   }
   list(namespace = ""): readonly KubeObject[] {
-    return [...this.objects].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([, o]) => (!namespace || o.metadata.namespace === namespace ? [o] : []));
+    return [...this.objects]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .flatMap(([, o]) => (!namespace || o.metadata.namespace === namespace ? [o] : []));
   }
   addIndex(name: string, keys: (object: KubeObject) => readonly string[]): void {
     this.indexes.set(name, keys);
@@ -67,8 +87,18 @@ export class Cluster {
       as: () => client,
       resource: <T extends KubeObject>(ref: ResourceRef) => this.resource(ref.resource) as unknown as ResourceClient<T>,
     };
-    const informers: Informers = { informer: <T extends KubeObject>(ref: ResourceRef) => this.table(ref.resource) as unknown as Informer<T>, stop() {} };
-    this.context = createControllerContext({ client, informers, clock: this.clock, log: silentLog, random: () => 0.5, activity: this.activity });
+    const informers: Informers = {
+      informer: <T extends KubeObject>(ref: ResourceRef) => this.table(ref.resource) as unknown as Informer<T>,
+      stop() {},
+    };
+    this.context = createControllerContext({
+      client,
+      informers,
+      clock: this.clock,
+      log: silentLog,
+      random: () => 0.5,
+      activity: this.activity,
+    });
   }
 
   start(...controllers: Controller[]): void {
@@ -100,7 +130,11 @@ export class Cluster {
   events(about: string): string[] {
     return this.list("events").flatMap((e) => (e.involvedObject.name === about ? [`${e.reason}: ${e.message}`] : []));
   }
-  create(resource: string, object: Partial<KubeObject> & { metadata: KubeObject["metadata"] }, namespace = "default"): KubeObject {
+  create(
+    resource: string,
+    object: Partial<KubeObject> & { metadata: KubeObject["metadata"] },
+    namespace = "default",
+  ): KubeObject {
     const made = clone(object) as KubeObject;
     const ns = CLUSTER.has(resource) ? "" : namespace;
     if (ns) made.metadata.namespace = ns;
@@ -174,7 +208,11 @@ export class Cluster {
         this.writes.push(`${options?.subresource || "modify"} ${resource} ${name}`);
         return this.store(
           resource,
-          clone(options?.subresource === "status" ? { ...current, metadata: next.metadata, status: next.status } : { ...next, status: current.status }),
+          clone(
+            options?.subresource === "status"
+              ? { ...current, metadata: next.metadata, status: next.status }
+              : { ...next, status: current.status },
+          ),
         );
       },
       patch: async (ns, name, _type, patch) => this.change(resource, name, (o) => Object.assign(o, patch), ns),
@@ -203,7 +241,10 @@ export class Cluster {
   }
 }
 
-export const node = (name: string, extra: { labels?: Record<string, string>; cpu?: string; memory?: string; pods?: string; spec?: object } = {}) => ({
+export const node = (
+  name: string,
+  extra: { labels?: Record<string, string>; cpu?: string; memory?: string; pods?: string; spec?: object } = {},
+) => ({
   metadata: { name, labels: { "kubernetes.io/hostname": name, ...extra.labels } },
   spec: extra.spec ?? {},
   status: { allocatable: { cpu: extra.cpu ?? "4", memory: extra.memory ?? "8Gi", pods: extra.pods ?? "110" } },
@@ -211,7 +252,13 @@ export const node = (name: string, extra: { labels?: Record<string, string>; cpu
 
 export const claim = (name: string, size = "1Gi", spec: object = {}) => ({
   metadata: { name },
-  spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: size } }, storageClassName: "manual", volumeMode: "Filesystem", ...spec },
+  spec: {
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: size } },
+    storageClassName: "manual",
+    volumeMode: "Filesystem",
+    ...spec,
+  },
 });
 
 export const volume = (name: string, size = "1Gi", spec: object = {}, labels?: Record<string, string>) => ({
@@ -227,7 +274,12 @@ export const volume = (name: string, size = "1Gi", spec: object = {}, labels?: R
   },
 });
 
-export const storageClass = (name: string, provisioner = "kubernetes.io/host-path", extra: object = {}, annotations?: Record<string, string>) => ({
+export const storageClass = (
+  name: string,
+  provisioner = "kubernetes.io/host-path",
+  extra: object = {},
+  annotations?: Record<string, string>,
+) => ({
   metadata: { name, ...(annotations && { annotations }) },
   provisioner,
   reclaimPolicy: "Delete",
@@ -239,4 +291,7 @@ export const pod = (name: string, spec: object = {}, labels?: Record<string, str
   metadata: { name, ...(labels && { labels }) },
   spec: { schedulerName: "default-scheduler", containers: [{ name: "c", image: "x" }], ...spec },
 });
-export const withClaim = (claimName: string, extra: object = {}) => ({ volumes: [{ name: "v", persistentVolumeClaim: { claimName } }], ...extra });
+export const withClaim = (claimName: string, extra: object = {}) => ({
+  volumes: [{ name: "v", persistentVolumeClaim: { claimName } }],
+  ...extra,
+});

@@ -1,15 +1,20 @@
 /** What `why` says ends in something that the reader can act on. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { inEnglish } from "../../../client/component/phrase.js";
 import type { Cluster, KubeObject } from "../../../cluster/index.js";
 import { aboutRequest } from "../../../controllers/certificates/words.js";
 import { claim, pod, Stage, set, still, storageClass } from "./support.js";
-import { inEnglish } from "../../../client/component/phrase.js";
 
 const mounted = (name: string, volume: object, spec: object = {}) =>
   pod(name, {
-    spec: { volumes: [{ name: "v", ...volume }], containers: [{ name: "c", image: "nginx", volumeMounts: [{ name: "v", mountPath: "/v" }] }], ...spec },
+    spec: {
+      volumes: [{ name: "v", ...volume }],
+      containers: [{ name: "c", image: "nginx", volumeMounts: [{ name: "v", mountPath: "/v" }] }],
+      ...spec,
+    },
   });
-const using = (name: string, claimName: string, spec: object = {}) => mounted(name, { persistentVolumeClaim: { claimName } }, spec);
+const using = (name: string, claimName: string, spec: object = {}) =>
+  mounted(name, { persistentVolumeClaim: { claimName } }, spec);
 const autoscaler = (name: string) => ({
   kind: "HorizontalPodAutoscaler",
   metadata: { name },
@@ -35,25 +40,33 @@ describe("why: every chain ends in a cause", () => {
   /** All that is printed, but for who says it and since when. */
   const told = async (object: string): Promise<string[]> => {
     const { text } = await cluster.why(object, { namespace: stage.namespace });
-    return text.split("\n").map((line) => line.replaceAll(stage.namespace, "NAMESPACE").replace(/ \([a-z-]+(, for [^)]*)?\)$/, ""));
+    return text
+      .split("\n")
+      .map((line) => line.replaceAll(stage.namespace, "NAMESPACE").replace(/ \([a-z-]+(, for [^)]*)?\)$/, ""));
   };
 
   it("names a missing ConfigMap, Secret or pull secret", async () => {
     await open(
       mounted("volume", { configMap: { name: "absent" } }),
       mounted("several", { projected: { sources: [{ configMap: { name: "one" } }, { secret: { name: "two" } }] } }),
-      pod("env", { spec: { containers: [{ name: "c", image: "nginx", envFrom: [{ secretRef: { name: "absent" } }] }] } }),
+      pod("env", {
+        spec: { containers: [{ name: "c", image: "nginx", envFrom: [{ secretRef: { name: "absent" } }] }] },
+      }),
       pod("pull", { image: "nginx:does-not-exist", spec: { imagePullSecrets: [{ name: "regcred" }] } }),
       pod("never", { spec: { containers: [{ name: "c", image: "other:1.0", imagePullPolicy: "Never" }] } }),
     );
     await stage.pass(1);
     const created = "  continues when what is missing is created";
     const [volume, ...after] = await told("pod/volume");
-    expect(volume).toMatch(/^volume is not Ready: its volume v cannot be mounted: configmap "absent" not found, next try in \d+ s$/);
+    expect(volume).toMatch(
+      /^volume is not Ready: its volume v cannot be mounted: configmap "absent" not found, next try in \d+ s$/,
+    );
     expect(after[0]).toBe(created);
     expect((await told("pod/several"))[0]).toContain('[configmap "one" not found, secret "two" not found]');
     expect((await told("pod/env")).slice(0, 2)).toEqual([
-      expect.stringMatching(/^env is not Ready: its container is in CreateContainerConfigError: secret "absent" not found, next try in \d+ s$/),
+      expect.stringMatching(
+        /^env is not Ready: its container is in CreateContainerConfigError: secret "absent" not found, next try in \d+ s$/,
+      ),
       created,
     ]);
     const [pull, way] = await told("pod/pull");
@@ -61,7 +74,9 @@ describe("why: every chain ends in a cause", () => {
       /^pull is not Ready: its container is in (ErrImagePull|ImagePullBackOff), and secret regcred for pulling it does not exist, next try in \d+ s \(imagePullSecrets\)$/,
     );
     expect(way).toContain("continues when secret regcred exists, and the image nginx:does-not-exist can be pulled");
-    expect(await told("pod/never")).toContain("  continues when the node has the image other:1.0 (mockube image load other:1.0)");
+    expect(await told("pod/never")).toContain(
+      "  continues when the node has the image other:1.0 (mockube image load other:1.0)",
+    );
   });
 
   it("a pod and its claim that wait for each other come to what neither of them has", async () => {
@@ -70,11 +85,15 @@ describe("why: every chain ends in a cause", () => {
       claim("data", { storageClassName: "by-hand" }),
       using("user", "data"),
     );
-    const cause = "claim data is not bound: class by-hand creates no volumes, and there is no free one that fits (provisioner kubernetes.io/no-provisioner)";
-    const way = "  continues when a free volume of class by-hand with 1Gi or more is created, on a node that the pod may have";
+    const cause =
+      "claim data is not bound: class by-hand creates no volumes, and there is no free one that fits (provisioner kubernetes.io/no-provisioner)";
+    const way =
+      "  continues when a free volume of class by-hand with 1Gi or more is created, on a node that the pod may have";
     const pending = "0/3 nodes are available: 3 node(s) didn't find available persistent volumes to bind";
     expect((await told("pod/user"))[0]).toBe(`user is not scheduled: ${pending} (VolumeBinding). ${cause}`);
-    expect((await told("pvc/data"))[0]).toBe(`claim data is not bound: waiting for pod user to be scheduled (WaitForFirstConsumer). ${cause}`);
+    expect((await told("pvc/data"))[0]).toBe(
+      `claim data is not bound: waiting for pod user to be scheduled (WaitForFirstConsumer). ${cause}`,
+    );
     expect(await told("pod/user")).toContain(way);
     expect(await told("pvc/data")).toContain(way);
   });
@@ -99,8 +118,12 @@ describe("why: every chain ends in a cause", () => {
       storageClass("none", "example.com/x"),
       claim("data", { storageClassName: "none" }),
     );
-    expect(await told("pod/slow")).toContain("  time stands still in this cluster (--clock manual): mockube clock advance 30s");
-    expect(await told("pvc/data")).toContain("  time stands still in this cluster (--clock manual): mockube clock advance 60s");
+    expect(await told("pod/slow")).toContain(
+      "  time stands still in this cluster (--clock manual): mockube clock advance 30s",
+    );
+    expect(await told("pvc/data")).toContain(
+      "  time stands still in this cluster (--clock manual): mockube clock advance 60s",
+    );
     expect((await cluster.why("pod/slow", { namespace: stage.namespace })).timeStandsStill).toBe(true);
     await stage.pass(30);
     expect(await told("pod/slow")).toEqual(["slow waits for nothing (Running, Ready)"]);
@@ -132,7 +155,9 @@ describe("why: every chain ends in a cause", () => {
 
   it("an autoscaler without metrics, or without its target", async () => {
     await open(set("Deployment", "web"), autoscaler("web"), autoscaler("gone"));
-    expect((await told("hpa/web"))[0]).toBe("horizontalpodautoscaler web does not scale: its controller has not looked at it yet (it does so every 15 s)");
+    expect((await told("hpa/web"))[0]).toBe(
+      "horizontalpodautoscaler web does not scale: its controller has not looked at it yet (it does so every 15 s)",
+    );
     await stage.pass(16);
     const [web, way] = await told("hpa/web");
     expect(web).toBe(
@@ -143,23 +168,38 @@ describe("why: every chain ends in a cause", () => {
   });
 
   it("DaemonSets, budgets and CronJobs", async () => {
-    const template = { metadata: { labels: { app: "ds" } }, spec: { nodeSelector: { disk: "ssd" }, containers: [{ name: "c", image: "nginx" }] } };
+    const template = {
+      metadata: { labels: { app: "ds" } },
+      spec: { nodeSelector: { disk: "ssd" }, containers: [{ name: "c", image: "nginx" }] },
+    };
     const job = { template: { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "busybox" }] } } };
     await open(
       pod("a"),
       { kind: "DaemonSet", metadata: { name: "ds" }, spec: { selector: { matchLabels: { app: "ds" } }, template } },
-      { kind: "PodDisruptionBudget", metadata: { name: "all" }, spec: { minAvailable: 1, selector: { matchLabels: { app: "a" } } } },
+      {
+        kind: "PodDisruptionBudget",
+        metadata: { name: "all" },
+        spec: { minAvailable: 1, selector: { matchLabels: { app: "a" } } },
+      },
       { kind: "CronJob", metadata: { name: "nightly" }, spec: { schedule: "0 0 * * *", jobTemplate: { spec: job } } },
     );
     await stage.pass(1);
-    expect((await told("ds/ds"))[0]).toBe("daemonset ds has no pods: its pods may run on none of the nodes (nodeSelector, affinity, taints)");
-    expect((await told("pdb/all"))[0]).toBe("poddisruptionbudget all allows no evictions: 1 of its 1 pods is healthy, and 1 must be (minAvailable 1)");
+    expect((await told("ds/ds"))[0]).toBe(
+      "daemonset ds has no pods: its pods may run on none of the nodes (nodeSelector, affinity, taints)",
+    );
+    expect((await told("pdb/all"))[0]).toBe(
+      "poddisruptionbudget all allows no evictions: 1 of its 1 pods is healthy, and 1 must be (minAvailable 1)",
+    );
     expect((await told("cj/nightly"))[0]).toMatch(
       /^cronjob nightly has no job that runs: it is not time for its next job yet, next job in .* \(schedule 0 0 \* \* \*\)$/,
     );
-    await stage.patch("DaemonSet", "ds", { spec: { template: { spec: { nodeSelector: null, containers: [{ name: "c", image: "nginx:does-not-exist" }] } } } });
+    await stage.patch("DaemonSet", "ds", {
+      spec: { template: { spec: { nodeSelector: null, containers: [{ name: "c", image: "nginx:does-not-exist" }] } } },
+    });
     await stage.pass(1);
-    expect((await told("ds/ds"))[0]).toMatch(/^daemonset ds has 0 of 3 pods available: .* are not Ready\. ds-\w+'s container is in ImagePullBackOff/);
+    expect((await told("ds/ds"))[0]).toMatch(
+      /^daemonset ds has 0 of 3 pods available: .* are not Ready\. ds-\w+'s container is in ImagePullBackOff/,
+    );
   });
 
   it("a namespace that stays says which finalizer holds it, and how to remove that", async () => {
@@ -173,14 +213,23 @@ describe("why: every chain ends in a cause", () => {
 
   it("what the API refuses names what is missing, or the quota", async () => {
     await open(set("Deployment", "web", { spec: { serviceAccountName: "ghost" } }));
-    expect((await told("deploy/web")).at(-2)).toBe("  continues when what is missing is created; it is tried again, at growing intervals");
-    await open({ kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "0" } } }, set("StatefulSet", "web", {}, { replicas: 1 }));
-    expect((await told("sts/web"))[1]).toBe("  continues when quota few has room for it; it is tried again, at growing intervals");
+    expect((await told("deploy/web")).at(-2)).toBe(
+      "  continues when what is missing is created; it is tried again, at growing intervals",
+    );
+    await open(
+      { kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "0" } } },
+      set("StatefulSet", "web", {}, { replicas: 1 }),
+    );
+    expect((await told("sts/web"))[1]).toBe(
+      "  continues when quota few has room for it; it is tried again, at growing intervals",
+    );
   });
 
   it("a resize that its node has no room for", async () => {
     const taking = (name: string, cpu: string) =>
-      pod(name, { spec: { nodeName: "node-0", containers: [{ name: "c", image: "nginx", resources: { requests: { cpu } } }] } });
+      pod(name, {
+        spec: { nodeName: "node-0", containers: [{ name: "c", image: "nginx", resources: { requests: { cpu } } }] },
+      });
     await open(taking("big", "1"), taking("other", "20"));
     await stage.patch("Pod", "big", taking("big", "20"), "resize");
     await stage.pass(5);
@@ -199,6 +248,10 @@ describe("why: every chain ends in a cause", () => {
       spec: { signerName: "example.com/x" },
       status,
     } as unknown as KubeObject);
-    expect([about.name, inEnglish(state), `${inEnglish(because)} (${rule})`]).toEqual(["me", "has no certificate", says]);
+    expect([about.name, inEnglish(state), `${inEnglish(because)} (${rule})`]).toEqual([
+      "me",
+      "has no certificate",
+      says,
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { createJournal } from "../../../client/component/journal.js";
 import { manualClock } from "../../../client/clock/clock.js";
-import { type Phrase, verbatim, say } from "../../../client/component/phrase.js";
+import { createJournal } from "../../../client/component/journal.js";
+import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
 import { explain } from "../../../controllers/why/explain.js";
 import { inKorean } from "../../../controllers/why/korean.js";
 import { KOREAN } from "../../../controllers/why/korean-phrases.js";
@@ -51,7 +51,8 @@ describe("reasons in Korean", () => {
     expect(Object.keys(KOREAN).filter((template) => !said.has(template) && !/^[a-z]+$/.test(template))).toEqual([]);
   });
   it("use only values that the phrase has", () => {
-    for (const [english, korean] of Object.entries(KOREAN)) expect(placesIn(english)).toEqual(expect.arrayContaining(placesIn(korean)));
+    for (const [english, korean] of Object.entries(KOREAN))
+      expect(placesIn(english)).toEqual(expect.arrayContaining(placesIn(korean)));
   });
   it.each<[Phrase, string]>([
     [say`${"web-0"} is not Ready`, "web-0이 준비되지 않았습니다"],
@@ -64,10 +65,24 @@ describe("reasons in Korean", () => {
   it("follow the same chain as in English", () => {
     const journal = createJournal(manualClock(0));
     const pod = (name: string) => ({ kind: "Pod", namespace: "default", name });
-    const held = { about: pod("web-1"), state: say`is not created`, because: say`${"web-0"} is not Ready`, rule: "OrderedReady", waitsFor: [pod("web-0")] };
-    journal.notes("statefulset-controller", "StatefulSet").state("default/web", [{ ...held, unblocks: say`${"web-0"} is Ready` }]);
-    const down = { state: say`is not Ready`, because: say`${say`container`} is in ${"CrashLoopBackOff"}`, part: true as const };
-    journal.source("kubelet", (about) => (about.name === "web-0" ? [{ ...down, about, next: { what: say`next try`, at: 70_000 } }] : []));
+    const held = {
+      about: pod("web-1"),
+      state: say`is not created`,
+      because: say`${"web-0"} is not Ready`,
+      rule: "OrderedReady",
+      waitsFor: [pod("web-0")],
+    };
+    journal
+      .notes("statefulset-controller", "StatefulSet")
+      .state("default/web", [{ ...held, unblocks: say`${"web-0"} is Ready` }]);
+    const down = {
+      state: say`is not Ready`,
+      because: say`${say`container`} is in ${"CrashLoopBackOff"}`,
+      part: true as const,
+    };
+    journal.source("kubelet", (about) =>
+      about.name === "web-0" ? [{ ...down, about, next: { what: say`next try`, at: 70_000 } }] : [],
+    );
     const links = explain(pod("web-1"), (one) => journal.about(one));
     expect(links.flatMap((link) => paragraph(link, 5_000, inKorean))).toEqual([
       "web-1은 생성되지 않았습니다: web-0이 준비되지 않았습니다 (OrderedReady). web-0의 컨테이너가 CrashLoopBackOff 상태입니다, 다음 시도까지 1분 5초",

@@ -13,11 +13,21 @@ interface Situation {
 const crashing = { annotations: tell("exit", "1") };
 const never = { annotations: tell("ready", "never") };
 const image = (name: string) => ({ template: { spec: { containers: [{ name: "nginx", image: name }] } } });
-const service = (name: string, spec: object) => ({ kind: "Service", metadata: { name }, spec: { ports: [{ port: 80 }], ...spec } });
+const service = (name: string, spec: object) => ({
+  kind: "Service",
+  metadata: { name },
+  spec: { ports: [{ port: 80 }], ...spec },
+});
 const job = (name: string, spec: object, annotations?: object) => ({
   kind: "Job",
   metadata: { name },
-  spec: { ...spec, template: { metadata: { annotations }, spec: { restartPolicy: "Never", containers: [{ name: "c", image: "busybox" }] } } },
+  spec: {
+    ...spec,
+    template: {
+      metadata: { annotations },
+      spec: { restartPolicy: "Never", containers: [{ name: "c", image: "busybox" }] },
+    },
+  },
 });
 
 const SETS: readonly Situation[] = [
@@ -29,11 +39,15 @@ const SETS: readonly Situation[] = [
     },
     says: {
       "pod/web-0": ["web-0 is not Ready: its container is in CrashLoopBackOff, next try in 5 s (restartPolicy Always)"],
-      "pod/web-1": ["web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 5 s"],
+      "pod/web-1": [
+        "web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 5 s",
+      ],
       "pod/web-2": [
         "web-2 is not created: web-0 is not Ready, and web-1 comes first (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 5 s",
       ],
-      "sts/web": ["web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 5 s"],
+      "sts/web": [
+        "web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 5 s",
+      ],
     },
   },
   {
@@ -57,8 +71,12 @@ const SETS: readonly Situation[] = [
       await stage.pass(1);
     },
     says: {
-      "sts/web": ["web-1 is not updated: web-2 is not Ready (OrderedReady). web-2's container is in ImagePullBackOff, next try in 9 s"],
-      "pod/web-0": ["web-0 is not updated: web-2 is not Ready (OrderedReady). web-2's container is in ImagePullBackOff, next try in 9 s"],
+      "sts/web": [
+        "web-1 is not updated: web-2 is not Ready (OrderedReady). web-2's container is in ImagePullBackOff, next try in 9 s",
+      ],
+      "pod/web-0": [
+        "web-0 is not updated: web-2 is not Ready (OrderedReady). web-2's container is in ImagePullBackOff, next try in 9 s",
+      ],
       "pod/web-2": ["web-2 is not Ready: its container is in ImagePullBackOff, next try in 9 s"],
     },
   },
@@ -66,10 +84,14 @@ const SETS: readonly Situation[] = [
     name: "a partition keeps pods at their revision",
     async play(stage) {
       await stage.make(set("StatefulSet", "web"));
-      await stage.patch("StatefulSet", "web", { spec: { updateStrategy: { rollingUpdate: { partition: 2 } }, ...image("nginx:1.28") } });
+      await stage.patch("StatefulSet", "web", {
+        spec: { updateStrategy: { rollingUpdate: { partition: 2 } }, ...image("nginx:1.28") },
+      });
     },
     says: {
-      "sts/web": ["statefulset web is not wholly updated: web-0, web-1 are of an earlier revision (RollingUpdate with partition 2)"],
+      "sts/web": [
+        "statefulset web is not wholly updated: web-0, web-1 are of an earlier revision (RollingUpdate with partition 2)",
+      ],
       "pod/web-1": ["web-1 is not updated: it is of an earlier revision (RollingUpdate with partition 2)"],
       "pod/web-2": ["web-2 waits for nothing (Running, Ready)"],
     },
@@ -91,7 +113,11 @@ const SETS: readonly Situation[] = [
       await stage.make(set("StatefulSet", "web", {}, { minReadySeconds: 60 }));
       await stage.pass(1);
     },
-    says: { "pod/web-1": ["web-1 is not created: web-0 has not been Ready for minReadySeconds (60) yet, available in 59 s (OrderedReady)"] },
+    says: {
+      "pod/web-1": [
+        "web-1 is not created: web-0 has not been Ready for minReadySeconds (60) yet, available in 59 s (OrderedReady)",
+      ],
+    },
   },
   {
     name: "scaling in waits for a replica that is not well",
@@ -120,10 +146,15 @@ const SETS: readonly Situation[] = [
   {
     name: "a quota refuses a pod",
     async play(stage) {
-      await stage.make({ kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "1" } } }, set("StatefulSet", "web"));
+      await stage.make(
+        { kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "1" } } },
+        set("StatefulSet", "web"),
+      );
     },
     says: {
-      "pod/web-1": ['web-1 is not created: pods "web-1" is forbidden: exceeded quota: few, requested: pods=1, used: pods=1, limited: pods=1'],
+      "pod/web-1": [
+        'web-1 is not created: pods "web-1" is forbidden: exceeded quota: few, requested: pods=1, used: pods=1, limited: pods=1',
+      ],
     },
   },
   {
@@ -152,10 +183,16 @@ const VOLUMES: readonly Situation[] = [
       );
     },
     says: {
-      "pvc/none": ["claim none is not bound: no persistent volumes available for this claim and no storage class is set (storageClassName)"],
+      "pvc/none": [
+        "claim none is not bound: no persistent volumes available for this claim and no storage class is set (storageClassName)",
+      ],
       "pvc/classy": ['claim classy is not bound: storageclass.storage.k8s.io "gone" not found (storageClassName)'],
-      "pvc/later": ["claim later is not bound: waiting for first consumer to be created before binding (WaitForFirstConsumer)"],
-      "pvc/out": ["claim out is not bound: example.com/x has not created its volume (the provisioner of its class creates volumes)"],
+      "pvc/later": [
+        "claim later is not bound: waiting for first consumer to be created before binding (WaitForFirstConsumer)",
+      ],
+      "pvc/out": [
+        "claim out is not bound: example.com/x has not created its volume (the provisioner of its class creates volumes)",
+      ],
       "pvc/named": ["claim named is not bound: it names volume absent, which does not exist (spec.volumeName)"],
       "pod/user": [
         "user is not scheduled: 0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims (VolumeBinding). claim out is not bound: example.com/x has not created its volume (the provisioner of its class creates volumes)",
@@ -177,7 +214,11 @@ const VOLUMES: readonly Situation[] = [
   {
     name: "what is in use is not deleted",
     async play(stage) {
-      await stage.make(volume("used", { storageClassName: "used" }), claim("data", { storageClassName: "used" }), pod("user", { spec: mounting("data") }));
+      await stage.make(
+        volume("used", { storageClassName: "used" }),
+        claim("data", { storageClassName: "used" }),
+        pod("user", { spec: mounting("data") }),
+      );
       await stage.remove("PersistentVolumeClaim", "data");
       await stage.remove("PersistentVolume", "used");
     },
@@ -202,10 +243,14 @@ const VOLUMES: readonly Situation[] = [
       );
     },
     says: {
-      "pv/kept": ["volume kept is not available again: claim NAMESPACE/kept, which it was bound to, is deleted (persistentVolumeReclaimPolicy Retain)"],
+      "pv/kept": [
+        "volume kept is not available again: claim NAMESPACE/kept, which it was bound to, is deleted (persistentVolumeReclaimPolicy Retain)",
+      ],
       "pvc/lost": ["claim lost is Lost: Bound claim has lost its PersistentVolume. Data on the volume is lost!"],
       "pv/free": ["volume free is not bound: no claim that fits has asked for it"],
-      "pv/reserved": ["volume reserved is not bound: it is kept for claim NAMESPACE/absent, which is not bound to it (spec.claimRef)"],
+      "pv/reserved": [
+        "volume reserved is not bound: it is kept for claim NAMESPACE/absent, which is not bound to it (spec.claimRef)",
+      ],
     },
   },
 ];
@@ -242,7 +287,9 @@ const OTHERS: readonly Situation[] = [
     },
     says: {
       "pod/init": ["init is not Ready: its init container setup is in ImagePullBackOff, next try in 20 s"],
-      "pod/slow": ["slow is not Ready: its container has not passed its readiness probe, done in 20 s (readinessProbe)"],
+      "pod/slow": [
+        "slow is not Ready: its container has not passed its readiness probe, done in 20 s (readinessProbe)",
+      ],
       "pod/gate": ["gate is not Ready: its gate example.com/up is not True (readinessGates)"],
       "pod/over": ["over is over: its container nginx ended with exit code 3 (Error) (restartPolicy Never)"],
       "pod/held": ["held is not gone: finalizer example.com/x is on it (metadata.finalizers)"],
@@ -263,7 +310,9 @@ const OTHERS: readonly Situation[] = [
         "service unready has no endpoints: its only pod is not Ready: a (only pods that are Ready are endpoints). a's container has not passed its readiness probe",
       ],
       "svc/lonely": ["service lonely has no endpoints: no pod has its labels: app=b,tier=c (spec.selector)"],
-      "svc/bare": ["service bare has no endpoints: it has no selector, and nobody has made endpoints for it (spec.selector)"],
+      "svc/bare": [
+        "service bare has no endpoints: it has no selector, and nobody has made endpoints for it (spec.selector)",
+      ],
     },
   },
   {
@@ -302,7 +351,11 @@ const OTHERS: readonly Situation[] = [
   {
     name: "jobs",
     async play(stage) {
-      await stage.make(job("idle", { suspend: true }), job("fails", {}, tell("exit", "3")), job("gives-up", { backoffLimit: 0 }, tell("exit", "3")));
+      await stage.make(
+        job("idle", { suspend: true }),
+        job("fails", {}, tell("exit", "3")),
+        job("gives-up", { backoffLimit: 0 }, tell("exit", "3")),
+      );
       await stage.pass(1);
     },
     says: {
@@ -337,7 +390,9 @@ const OTHERS: readonly Situation[] = [
       await stage.pass(60);
     },
     says: {
-      "pod/there": ["there is not Ready: its node node-2 does not answer. node node-2 is not Ready: its kubelet is stopped (an annotation of the node)"],
+      "pod/there": [
+        "there is not Ready: its node node-2 does not answer. node node-2 is not Ready: its kubelet is stopped (an annotation of the node)",
+      ],
       "node/node-2": ["node node-2 is not Ready: its kubelet is stopped (an annotation of the node)"],
     },
   },
@@ -358,7 +413,9 @@ describe("why: what an object waits for", () => {
     for (const object of Object.keys(says)) {
       const lines = await stage.why(object.replace("NAMESPACE", stage.namespace));
       told[object] = lines.map((line) =>
-        line.replaceAll(stage.namespace, "NAMESPACE").replace(/\bweb-[0-9a-f]{8,10}(-[0-9a-z]{5})?\b/g, (_, end) => (end ? "web-HASH-POD" : "web-HASH")),
+        line
+          .replaceAll(stage.namespace, "NAMESPACE")
+          .replace(/\bweb-[0-9a-f]{8,10}(-[0-9a-z]{5})?\b/g, (_, end) => (end ? "web-HASH-POD" : "web-HASH")),
       );
     }
     expect(told).toEqual(says);

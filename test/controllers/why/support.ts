@@ -22,7 +22,11 @@ const REFS: Readonly<Record<string, readonly [group: string, resource: string]>>
   HorizontalPodAutoscaler: ["autoscaling", "horizontalpodautoscalers"],
 };
 const CLUSTER = new Set(["CertificateSigningRequest", "Node", "Namespace", "PersistentVolume", "StorageClass"]);
-const ref = (kind: string) => ({ group: REFS[kind][0], version: kind === "HorizontalPodAutoscaler" ? "v2" : "v1", resource: REFS[kind][1] });
+const ref = (kind: string) => ({
+  group: REFS[kind][0],
+  version: kind === "HorizontalPodAutoscaler" ? "v2" : "v1",
+  resource: REFS[kind][1],
+});
 
 type Doc = Record<string, unknown>;
 
@@ -50,11 +54,15 @@ export class Stage {
     await this.cluster.settle();
   }
   async patch(kind: string, name: string, patch: Doc, subresource = ""): Promise<void> {
-    await this.cluster.client.resource(ref(kind)).patch(this.at(kind), name, "application/merge-patch+json", patch, { subresource });
+    await this.cluster.client
+      .resource(ref(kind))
+      .patch(this.at(kind), name, "application/merge-patch+json", patch, { subresource });
     await this.cluster.settle();
   }
   async remove(kind: string, name: string, propagationPolicy?: "Foreground"): Promise<void> {
-    await this.cluster.client.resource(ref(kind)).delete(this.at(kind), name, propagationPolicy ? { propagationPolicy } : {});
+    await this.cluster.client
+      .resource(ref(kind))
+      .delete(this.at(kind), name, propagationPolicy ? { propagationPolicy } : {});
     await this.cluster.settle();
   }
   async pass(seconds: number): Promise<void> {
@@ -69,7 +77,13 @@ export class Stage {
 
 /** Starts on 2026-01-01, at pace instant, with three nodes. */
 export const still = (): Promise<Cluster> =>
-  startCluster({ clock: manualClock(Date.parse("2026-01-01T00:00:00Z")), seed: 1, dnsPort: false, environment: "none", controllers: true });
+  startCluster({
+    clock: manualClock(Date.parse("2026-01-01T00:00:00Z")),
+    seed: 1,
+    dnsPort: false,
+    environment: "none",
+    controllers: true,
+  });
 
 const labels = { app: "a" };
 export const tell = (what: string, value: string): Doc => ({ [`simulate.mockube.dev/${what}`]: value });
@@ -79,19 +93,31 @@ interface PodOptions {
   readonly spec?: Doc;
   readonly image?: string;
 }
-const podSpec = ({ spec, image = "nginx:1.27" }: PodOptions): Doc => ({ containers: [{ name: "nginx", image }], ...spec });
+const podSpec = ({ spec, image = "nginx:1.27" }: PodOptions): Doc => ({
+  containers: [{ name: "nginx", image }],
+  ...spec,
+});
 export const pod = (name: string, options: PodOptions = {}): Doc => ({
   kind: "Pod",
   metadata: { name, labels, annotations: options.annotations },
   spec: podSpec(options),
 });
-export const template = (options: PodOptions = {}): Doc => ({ metadata: { labels, annotations: options.annotations }, spec: podSpec(options) });
+export const template = (options: PodOptions = {}): Doc => ({
+  metadata: { labels, annotations: options.annotations },
+  spec: podSpec(options),
+});
 
 /** Anything that has a template and replicas. */
 export const set = (kind: string, name: string, options: PodOptions = {}, spec: Doc = {}): Doc => ({
   kind,
   metadata: { name },
-  spec: { replicas: 3, selector: { matchLabels: labels }, ...(kind === "StatefulSet" ? { serviceName: name } : {}), template: template(options), ...spec },
+  spec: {
+    replicas: 3,
+    selector: { matchLabels: labels },
+    ...(kind === "StatefulSet" ? { serviceName: name } : {}),
+    template: template(options),
+    ...spec,
+  },
 });
 export const claim = (name: string, spec: Doc = {}): Doc => ({
   kind: "PersistentVolumeClaim",
@@ -103,5 +129,12 @@ export const volume = (name: string, spec: Doc = {}): Doc => ({
   metadata: { name },
   spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: `/tmp/${name}` }, ...spec },
 });
-export const storageClass = (name: string, provisioner: string, more: Doc = {}): Doc => ({ kind: "StorageClass", metadata: { name }, provisioner, ...more });
-export const mounting = (claimName: string): Doc => ({ volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] });
+export const storageClass = (name: string, provisioner: string, more: Doc = {}): Doc => ({
+  kind: "StorageClass",
+  metadata: { name },
+  provisioner,
+  ...more,
+});
+export const mounting = (claimName: string): Doc => ({
+  volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
+});

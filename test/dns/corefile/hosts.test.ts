@@ -59,7 +59,10 @@ describe("Corefile: hosts", () => {
     ["octal.example.org A", ["SERVFAIL"]],
     ["b.example.org A", ["SERVFAIL"]],
     ["c.example.org A", ["SERVFAIL"]],
-    ["1.0.0.127.in-addr.arpa PTR", ["1.0.0.127.in-addr.arpa. 3600 PTR localhost.", "1.0.0.127.in-addr.arpa. 3600 PTR localhost.domain."]],
+    [
+      "1.0.0.127.in-addr.arpa PTR",
+      ["1.0.0.127.in-addr.arpa. 3600 PTR localhost.", "1.0.0.127.in-addr.arpa. 3600 PTR localhost.domain."],
+    ],
     ["9.0.0.10.in-addr.arpa PTR", ["9.0.0.10.in-addr.arpa. 3600 PTR mapped.example.org."]],
     [`${"1.".padEnd(64, "0.")}ip6.arpa PTR`, [`${"1.".padEnd(64, "0.")}ip6.arpa. 3600 PTR localhost.`]],
     // pointers to wildcards there are none
@@ -70,7 +73,12 @@ describe("Corefile: hosts", () => {
   ])("%s", async (text, expected) => expect(await ask(text)).toEqual(expected));
 
   it.each<[string, string, string, string[]]>([
-    ["lines in the Corefile come after those of the file", "10.1.0.1 a.example.org", "a.example.org A", ["10.0.0.1", "10.0.0.2", "10.1.0.1"]],
+    [
+      "lines in the Corefile come after those of the file",
+      "10.1.0.1 a.example.org",
+      "a.example.org A",
+      ["10.0.0.1", "10.0.0.2", "10.1.0.1"],
+    ],
     ["a name of a line alone", "10.1.0.1 x.org y.org", "y.org A", ["10.1.0.1"]],
     ["ttl", "ttl 7", "a2.example.org A", ["7 A"]],
     ["no_reverse", "no_reverse", "1.0.0.127.in-addr.arpa PTR", ["next"]],
@@ -79,7 +87,12 @@ describe("Corefile: hosts", () => {
     ["fallthrough of a zone", "fallthrough example.org", "x.example.org A", ["next"]],
     ["fallthrough of another zone", "fallthrough example.org", "x.org A", ["SERVFAIL"]],
     ["types that are none of its own", "fallthrough", "a.example.org TXT", ["NODATA"]],
-    ["types that are none of its own, handed on", "fallthrough\nfallthrough_unsupported", "a.example.org TXT", ["next"]],
+    [
+      "types that are none of its own, handed on",
+      "fallthrough\nfallthrough_unsupported",
+      "a.example.org TXT",
+      ["next"],
+    ],
     ["addresses with those handed on", "fallthrough\nfallthrough_unsupported", "a.example.org AAAA", ["NODATA"]],
   ])("%s", async (_, lines, text, expected) => {
     const got = await ask(text, lines);
@@ -144,7 +157,9 @@ describe("Corefile: hosts", () => {
       const generation = context.cluster.generation;
       await writeFile(path.join(folder, "names"), "10.0.0.1 a.org\n");
       await expect.poll(() => context.cluster.generation).toBeGreaterThan(generation);
-      await expect.poll(() => shown(plugin?.serve(request("a.org A"), nextOf()) as DnsAnswer)).toEqual(["a.org. 3600 A 10.0.0.1"]);
+      await expect
+        .poll(() => shown(plugin?.serve(request("a.org A"), nextOf()) as DnsAnswer))
+        .toEqual(["a.org. 3600 A 10.0.0.1"]);
     } finally {
       await plugin?.stop?.();
     }
@@ -161,6 +176,9 @@ describe("Corefile: hosts", () => {
     ["hosts {\n reload -5s\n}", "2: plugin/hosts: invalid negative duration for reload '-5s'"],
     ["hosts {\n fallthrough\n 10.0.0.1 a.org\n}", "3: plugin/hosts: unknown property '10.0.0.1'"],
     ["hosts {\n fallthrough_unsupported\n}", "1: plugin/hosts: fallthrough_unsupported requires fallthrough"],
-    ["hosts {\n fallthrough_unsupported x\n}", "2: plugin/hosts: Wrong argument count or unexpected line ending after 'x'"],
+    [
+      "hosts {\n fallthrough_unsupported x\n}",
+      "2: plugin/hosts: Wrong argument count or unexpected line ending after 'x'",
+    ],
   ])("%j", async (text, message) => expect(await faultOf(text)).toBe(message));
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { CorefileError, type CorefileDirective } from "../../../dns/corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../../dns/corefile/directive.js";
 import { parseCorefile } from "../../../dns/corefile/parse.js";
 import { DEFAULTS } from "./defaults.js";
 
@@ -10,7 +10,9 @@ const show = ({ name, args, block }: CorefileDirective): string =>
 
 /** `zones { directives }` of each block; the root is written `.`. */
 const read = (text: string): string[] =>
-  parseCorefile(text, { env: ENV }).map((b) => `${b.zones.map((z) => z || ".").join(" ")} { ${b.directives.map(show).join("; ")} }`);
+  parseCorefile(text, { env: ENV }).map(
+    (b) => `${b.zones.map((z) => z || ".").join(" ")} { ${b.directives.map(show).join("; ")} }`,
+  );
 
 const failure = (text: string): string => {
   try {
@@ -30,7 +32,11 @@ describe("Corefile: blocks and directives", () => {
     ["a name alone", "example.org", ["example.org {  }"]],
     ["two blocks", "a.org {\n log\n}\nb.org {\n errors\n}", ["a.org { log }", "b.org { errors }"]],
     ["the brace on its own line", ".\n{\nlog\n}", [". { log }"]],
-    ["zones: case, dots, ports, dns://", "Example.ORG. b.org:53 dns://c.org:053 {\n}", ["example.org b.org c.org {  }"]],
+    [
+      "zones: case, dots, ports, dns://",
+      "Example.ORG. b.org:53 dns://c.org:053 {\n}",
+      ["example.org b.org c.org {  }"],
+    ],
     ["zones with commas, on two lines", "a.org,\nb.org, c.org {\n}", ["a.org b.org c.org {  }"]],
     ["the root with a port", ".:53 {\n}", [". {  }"]],
     ["braces of a directive", "a.org {\n x a b {\n  p 1 2\n  q\n }\n y\n}", ["a.org { x a b { p 1 2; q }; y }"]],
@@ -45,8 +51,16 @@ describe("Corefile: blocks and directives", () => {
     ["variables", "{$ZONE} {\n x {%TTL%} a{$TTL}b {$NONE}c\n}", ["example.org { x 30 a30b c }"]],
     ["a variable is one word", "a.org {\n x {$WORDS}\n}", ["a.org { x a b }"]],
     ["an empty name is none", "{$EMPTY} a.org {\n}", ["a.org {  }"]],
-    ["a snippet", "(s) {\n log\n x {\n  p\n }\n}\na.org {\n errors\n import s\n y\n}", ["a.org { errors; log; x { p }; y }"]],
-    ["a snippet twice", "(s) {\n log\n}\na.org {\n import s\n}\nb.org {\n import s\n}", ["a.org { log }", "b.org { log }"]],
+    [
+      "a snippet",
+      "(s) {\n log\n x {\n  p\n }\n}\na.org {\n errors\n import s\n y\n}",
+      ["a.org { errors; log; x { p }; y }"],
+    ],
+    [
+      "a snippet twice",
+      "(s) {\n log\n}\na.org {\n import s\n}\nb.org {\n import s\n}",
+      ["a.org { log }", "b.org { log }"],
+    ],
     ["a snippet inside of braces", "(s) {\n p 1\n}\na.org {\n x {\n  import s\n  q\n }\n}", ["a.org { x { p 1; q } }"]],
     ["a snippet in a snippet", "(s) {\n p\n}\n(t) {\n import s\n q\n}\na.org {\n import t\n}", ["a.org { p; q }"]],
     ["a snippet with names", "(s) {\n a.org b.org\n}\nimport s\n{\n x\n}", ["a.org b.org { x }"]],
@@ -67,7 +81,10 @@ describe("Corefile: networks are their reverse zones, as CoreDNS makes them", ()
     ["10.0.0.1/32", "1.0.0.10.in-addr.arpa"],
     ["0.0.0.0/0", "in-addr.arpa"],
     ["10.96.0.0/14", "96.10.in-addr.arpa 97.10.in-addr.arpa 98.10.in-addr.arpa 99.10.in-addr.arpa"],
-    ["192.168.1.250/30", "248.1.168.192.in-addr.arpa 249.1.168.192.in-addr.arpa 250.1.168.192.in-addr.arpa 251.1.168.192.in-addr.arpa"],
+    [
+      "192.168.1.250/30",
+      "248.1.168.192.in-addr.arpa 249.1.168.192.in-addr.arpa 250.1.168.192.in-addr.arpa 251.1.168.192.in-addr.arpa",
+    ],
     ["2001:db8::/32", "8.b.d.0.1.0.0.2.ip6.arpa"],
     ["2001:db8::/31", "8.b.d.0.1.0.0.2.ip6.arpa 9.b.d.0.1.0.0.2.ip6.arpa"],
     ["fd00::/16", "0.0.d.f.ip6.arpa"],
@@ -78,7 +95,12 @@ describe("Corefile: networks are their reverse zones, as CoreDNS makes them", ()
   ])("%s", (network, zones) => expect(parseCorefile(`${network} {\n}`)[0].zones.join(" ")).toBe(zones));
 
   it("in their place among the others", () => {
-    expect(parseCorefile("a.org 10.0.0.0/15 b.org {\n}")[0].zones).toEqual(["a.org", "0.10.in-addr.arpa", "1.10.in-addr.arpa", "b.org"]);
+    expect(parseCorefile("a.org 10.0.0.0/15 b.org {\n}")[0].zones).toEqual([
+      "a.org",
+      "0.10.in-addr.arpa",
+      "1.10.in-addr.arpa",
+      "b.org",
+    ]);
   });
 });
 
@@ -95,13 +117,22 @@ describe("Corefile: what is wrong, and where", () => {
     ["(s) {\n log\n", "Corefile:2: Syntax error: Unexpected token 'log', expecting '}'"],
     ["(s)\nlog", "Corefile:2: Syntax error: Unexpected token 'log', expecting '{'"],
     ["(s) {\n import s\n}", "Corefile:2: maximum snippet import depth (10000) exceeded"],
-    ["(s) {\n import t\n}\n(t) {\n import s\n}\n. {\n import s\n}", "Corefile:5: maximum snippet import depth (10000) exceeded"],
+    [
+      "(s) {\n import t\n}\n(t) {\n import s\n}\n. {\n import s\n}",
+      "Corefile:5: maximum snippet import depth (10000) exceeded",
+    ],
     [". {\n import\n}", "Corefile:2: Wrong argument count or unexpected line ending after 'import'"],
     [". {\n import {$EMPTY}\n}", "Corefile:2: Import requires a non-empty filepath"],
     [". {\n import a b\n}", "Corefile:2: Import takes only one argument (glob pattern or file)"],
     ["(s) {\n a.org\n}\nimport s {\n}", "Corefile:4: Import takes only one argument (glob pattern or file)"],
-    [". {\n log\n import ../*.conf\n}", "Corefile:3: File to import not found: ../*.conf: there is no snippet '(../*.conf)', and files are not imported here"],
-    ["\n.:1053 {\n}", "Corefile:2: .:1053: port 1053 is not supported: 53 stands for the port of the responder, whatever that is"],
+    [
+      ". {\n log\n import ../*.conf\n}",
+      "Corefile:3: File to import not found: ../*.conf: there is no snippet '(../*.conf)', and files are not imported here",
+    ],
+    [
+      "\n.:1053 {\n}",
+      "Corefile:2: .:1053: port 1053 is not supported: 53 stands for the port of the responder, whatever that is",
+    ],
     ["tls://. {\n}", "Corefile:1: tls://.: transport tls is not supported, only dns"],
     ["a.org,\nhttps://b.org {\n}", "Corefile:2: https://b.org: transport https is not supported, only dns"],
     ["a.org: {\n}", 'Corefile:1: expecting data after last colon: "a.org:"'],
@@ -113,7 +144,10 @@ describe("Corefile: what is wrong, and where", () => {
     ["::/64 {\n}", "Corefile:1: invalid CIDR ::/64"],
     ["a.org {\n}\nb.org A.org. {\n}", "Corefile:3: cannot serve dns://a.org.:53 - it is already defined"],
     [". . {\n}", "Corefile:1: cannot serve dns://.:53 - it is already defined"],
-    ["10.0.0.0/8 {\n}\n10.in-addr.arpa {\n}", "Corefile:3: cannot serve dns://10.in-addr.arpa.:53 - it is already defined"],
+    [
+      "10.0.0.0/8 {\n}\n10.in-addr.arpa {\n}",
+      "Corefile:3: cannot serve dns://10.in-addr.arpa.:53 - it is already defined",
+    ],
   ])("%j", (text, message) => expect(failure(text)).toBe(message));
 
   it("names the file", () => {
@@ -123,6 +157,10 @@ describe("Corefile: what is wrong, and where", () => {
 
 describe("Corefile: those that clusters come with", () => {
   it.each(Object.entries(DEFAULTS))("%s", (_, { text, blocks }) => {
-    expect(parseCorefile(text).map((b) => `${b.zones.map((z) => z || ".").join(" ")}: ${b.directives.map((d) => d.name).join(" ")}`)).toEqual(blocks);
+    expect(
+      parseCorefile(text).map(
+        (b) => `${b.zones.map((z) => z || ".").join(" ")}: ${b.directives.map((d) => d.name).join(" ")}`,
+      ),
+    ).toEqual(blocks);
   });
 });

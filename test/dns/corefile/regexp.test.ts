@@ -14,7 +14,10 @@ describe("DNS: regular expressions of Go", () => {
     expect(regexpOf(text, 1).test(subject)).toBe(matches);
   });
 
-  it.each(["a(?=b)", "(?<!a)b", "(a)\\1", "\\pL", "\\Qa\\E", "(?i:a)b", "a(?i)b", "[[:^alpha:]]", "("])("%s is an error with its line", (text) => {
-    expect(() => regexpOf(text, 3)).toThrow(/^Corefile:3: error parsing regexp: /);
-  });
+  it.each(["a(?=b)", "(?<!a)b", "(a)\\1", "\\pL", "\\Qa\\E", "(?i:a)b", "a(?i)b", "[[:^alpha:]]", "("])(
+    "%s is an error with its line",
+    (text) => {
+      expect(() => regexpOf(text, 3)).toThrow(/^Corefile:3: error parsing regexp: /);
+    },
+  );
 });

@@ -43,7 +43,8 @@ export const pluginsOf = async (text: string, more: Partial<SetupContext> = {}):
   (await buildBlocks(parseCorefile(text, { env: {} }), contextOf(more)))[0].plugins;
 
 /** The only plugin of a block for all names, from its lines. */
-export const pluginOf = async (lines: string, more: Partial<SetupContext> = {}): Promise<DnsPlugin> => (await pluginsOf(`. {\n${lines}\n}`, more))[0];
+export const pluginOf = async (lines: string, more: Partial<SetupContext> = {}): Promise<DnsPlugin> =>
+  (await pluginsOf(`. {\n${lines}\n}`, more))[0];
 
 /** What is wrong with the lines in a block for all names: the message behind `Corefile:`; lines count from 1. */
 export const faultOf = (lines: string): Promise<string> =>
@@ -98,5 +99,9 @@ export const addressRecord = (name: string, bytes: readonly number[]): ResourceR
 /** The records of an answer as a zone file has them, or what it says without any. */
 export function shown({ rcode, answers }: DnsAnswer): string[] {
   if (answers.length > 0) return answers.map(line);
-  return [rcode === RCODE.NOERROR ? "NODATA" : (Object.entries(RCODE).find(([, code]) => code === rcode)?.[0] ?? String(rcode))];
+  return [
+    rcode === RCODE.NOERROR
+      ? "NODATA"
+      : (Object.entries(RCODE).find(([, code]) => code === rcode)?.[0] ?? String(rcode)),
+  ];
 }

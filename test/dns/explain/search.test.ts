@@ -10,8 +10,20 @@ describe("DNS: how a pod asks", () => {
     ["ClusterFirst on the network of its node", { dnsPolicy: "ClusterFirst", hostNetwork: true }, false, [], 1],
     ["ClusterFirstWithHostNet", { dnsPolicy: "ClusterFirstWithHostNet", hostNetwork: true }, true, CLUSTER, 5],
     ["Default", { dnsPolicy: "Default" }, false, [], 1],
-    ["None", { dnsPolicy: "None", dnsConfig: { nameservers: ["10.0.0.1"], searches: ["corp.test."] } }, false, ["corp.test"], 1],
-    ["more searches, each once", { dnsConfig: { searches: ["corp.test", "cluster.local"] } }, true, [...CLUSTER, "corp.test"], 5],
+    [
+      "None",
+      { dnsPolicy: "None", dnsConfig: { nameservers: ["10.0.0.1"], searches: ["corp.test."] } },
+      false,
+      ["corp.test"],
+      1,
+    ],
+    [
+      "more searches, each once",
+      { dnsConfig: { searches: ["corp.test", "cluster.local"] } },
+      true,
+      [...CLUSTER, "corp.test"],
+      5,
+    ],
     ["another ndots", { dnsConfig: { options: [{ name: "ndots", value: "2" }, { name: "edns0" }] } }, true, CLUSTER, 2],
   ])("%s", (_, pod, cluster, search, ndots) => {
     expect(stubOf("default", "cluster.local", pod)).toEqual({ cluster, search, ndots });

@@ -3,10 +3,10 @@ import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { Client, credentials, type ServiceError, status } from "@grpc/grpc-js";
 import * as other from "dns-packet";
 import { afterEach, describe, expect, it } from "vitest";
-import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { file_dns } from "../../../api/grpc/generated/dns_pb.js";
 import { Health } from "../../../api/grpc/generated/grpc/health/v1/health_pb.js";
 import { REFLECTION_SERVICES } from "../../../api/grpc/reflection.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
 
 const registry = createRegistry(file_dns, Health.file, ...REFLECTION_SERVICES.map(({ file }) => file));
 const messageType = (name: string): DescMessage => registry.getMessage(name)!;
@@ -19,7 +19,10 @@ afterEach(async () => {
 async function start(plaintext: boolean): Promise<{ readonly cluster: Cluster; readonly client: Client }> {
   const cluster = await startCluster({ nodes: 0, environment: "kind", dns: { grpc: { port: 0, plaintext } } });
   ends.push(() => cluster.stop());
-  const client = new Client(`127.0.0.1:${cluster.grpcPort}`, plaintext ? credentials.createInsecure() : credentials.createSsl(Buffer.from(cluster.ca)));
+  const client = new Client(
+    `127.0.0.1:${cluster.grpcPort}`,
+    plaintext ? credentials.createInsecure() : credentials.createSsl(Buffer.from(cluster.ca)),
+  );
   ends.push(() => client.close());
   return { cluster, client };
 }
@@ -28,7 +31,13 @@ type Fields = Readonly<Record<string, unknown>>;
 const writer = (desc: DescMessage) => (fields: Fields) => Buffer.from(toBinary(desc, create(desc, fields as never)));
 const reader = (desc: DescMessage) => (bytes: Buffer) => fromBinary(desc, bytes) as Message & Fields;
 
-function call(client: Client, path: string, request: string, response: string, fields: Fields): Promise<Message & Fields> {
+function call(
+  client: Client,
+  path: string,
+  request: string,
+  response: string,
+  fields: Fields,
+): Promise<Message & Fields> {
   return new Promise((resolve, reject) => {
     client.makeUnaryRequest(
       path,
@@ -63,7 +72,11 @@ describe("DNS over gRPC", () => {
     ["in plain text", true],
   ])("answers as over UDP and TCP, %s", async (_, plaintext) => {
     const { cluster, client } = await start(plaintext);
-    expect(await ask(client, KUBERNETES, "A")).toMatchObject({ id: 7, flag_aa: true, answers: [{ name: KUBERNETES, ttl: 5, data: "10.96.0.1" }] });
+    expect(await ask(client, KUBERNETES, "A")).toMatchObject({
+      id: 7,
+      flag_aa: true,
+      answers: [{ name: KUBERNETES, ttl: 5, data: "10.96.0.1" }],
+    });
     expect(await ask(client, `_https._tcp.${KUBERNETES}`, "SRV")).toMatchObject({
       answers: [{ data: { priority: 0, weight: 100, port: 443, target: KUBERNETES } }],
       additionals: [{ data: "10.96.0.1" }],
@@ -82,8 +95,11 @@ describe("DNS over gRPC", () => {
     two.writeUInt16BE(2, 4);
     const answer = Buffer.from(query);
     answer[2] |= 0x80;
-    for (const bytes of [Buffer.alloc(3), query.subarray(0, 20), two, answer]) await expect(send(client, bytes)).rejects.toMatchObject(rejected);
-    await expect(send(client, Buffer.alloc(65_536))).rejects.toMatchObject({ details: "dns message exceeds size limit: 65536" });
+    for (const bytes of [Buffer.alloc(3), query.subarray(0, 20), two, answer])
+      await expect(send(client, bytes)).rejects.toMatchObject(rejected);
+    await expect(send(client, Buffer.alloc(65_536))).rejects.toMatchObject({
+      details: "dns message exceeds size limit: 65536",
+    });
     expect(await ask(client, KUBERNETES, "A")).toMatchObject({ rcode: "NOERROR" });
   });
 
@@ -95,9 +111,14 @@ describe("DNS over gRPC", () => {
     await expect(check("nobody")).rejects.toMatchObject({ code: status.NOT_FOUND, details: "unknown service" });
     const first = (service: string): Promise<Fields> =>
       new Promise((resolve, reject) => {
-        const stream = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", writer(messageType(HEALTH[0])), reader(messageType(HEALTH[1])), {
-          service,
-        });
+        const stream = client.makeServerStreamRequest(
+          "/grpc.health.v1.Health/Watch",
+          writer(messageType(HEALTH[0])),
+          reader(messageType(HEALTH[1])),
+          {
+            service,
+          },
+        );
         stream.on("error", (error: ServiceError) => error.code !== status.CANCELLED && reject(error));
         stream.once("data", (value: Fields) => {
           stream.cancel();
@@ -111,7 +132,11 @@ describe("DNS over gRPC", () => {
   it.each(["v1", "v1alpha"])("shows its services and their files by reflection %s", async (version) => {
     const { client } = await start(true);
     const name = `grpc.reflection.${version}.ServerReflection`;
-    const stream = client.makeBidiStreamRequest(`/${name}/ServerReflectionInfo`, writer(messageType(`${name}Request`)), reader(messageType(`${name}Response`)));
+    const stream = client.makeBidiStreamRequest(
+      `/${name}/ServerReflectionInfo`,
+      writer(messageType(`${name}Request`)),
+      reader(messageType(`${name}Response`)),
+    );
     const answers: { readonly case: string; readonly value: Fields }[] = [];
     const done = new Promise<void>((resolve, reject) => {
       stream.on("data", (value: Fields) => answers.push(value.messageResponse as (typeof answers)[number]));
@@ -127,26 +152,34 @@ describe("DNS over gRPC", () => {
     for (const messageRequest of requests) stream.write({ messageRequest } as never);
     stream.end();
     await done;
-    const file = (i: number) => fromBinary(FileDescriptorProtoSchema, (answers[i].value.fileDescriptorProto as Uint8Array[])[0]);
+    const file = (i: number) =>
+      fromBinary(FileDescriptorProtoSchema, (answers[i].value.fileDescriptorProto as Uint8Array[])[0]);
     expect((answers[0].value.service as { readonly name: string }[]).map((service) => service.name)).toEqual([
       "coredns.dns.DnsService",
       "grpc.health.v1.Health",
       "grpc.reflection.v1.ServerReflection",
       "grpc.reflection.v1alpha.ServerReflection",
     ]);
-    expect(file(1)).toMatchObject({ name: "dns.proto", package: "coredns.dns", service: [{ name: "DnsService", method: [{ name: "Query" }] }] });
+    expect(file(1)).toMatchObject({
+      name: "dns.proto",
+      package: "coredns.dns",
+      service: [{ name: "DnsService", method: [{ name: "Query" }] }],
+    });
     expect(file(2).service[0].method.map((method) => [method.name, method.serverStreaming])).toEqual([
       ["Check", false],
       ["Watch", true],
     ]);
-    expect(answers[3]).toMatchObject({ case: "errorResponse", value: { errorCode: status.NOT_FOUND, errorMessage: 'symbol "nobody.Knows" not found' } });
+    expect(answers[3]).toMatchObject({
+      case: "errorResponse",
+      value: { errorCode: status.NOT_FOUND, errorMessage: 'symbol "nobody.Knows" not found' },
+    });
   });
 
   it("a port that is taken keeps the cluster from starting, and nothing is left of it", async () => {
     const { cluster } = await start(true);
-    await expect(startCluster({ nodes: 0, environment: "none", dns: { grpc: { port: cluster.grpcPort ?? 0, plaintext: true } } })).rejects.toThrow(
-      /EADDRINUSE|bind/,
-    );
+    await expect(
+      startCluster({ nodes: 0, environment: "none", dns: { grpc: { port: cluster.grpcPort ?? 0, plaintext: true } } }),
+    ).rejects.toThrow(/EADDRINUSE|bind/);
   });
 });
 

@@ -9,7 +9,16 @@ import { question } from "../support.js";
 const soa = (ttl: number): ResourceRecord => ({
   name: "example.org",
   ttl,
-  data: { type: TYPE.SOA, primary: "ns.example.org", mailbox: "root.example.org", serial: 1, refresh: 2, retry: 3, expire: 4, minimum: 5 },
+  data: {
+    type: TYPE.SOA,
+    primary: "ns.example.org",
+    mailbox: "root.example.org",
+    serial: 1,
+    refresh: 2,
+    retry: 3,
+    expire: 4,
+    minimum: 5,
+  },
 });
 const found = (ttl: number, more: Partial<DnsAnswer> = {}): DnsAnswer =>
   answerOf({ aa: true, answers: [{ ...addressRecord("a.example.org", [10, 0, 0, 1]), ttl }], by: "file", ...more });
@@ -19,12 +28,16 @@ const failed = answerOf({ rcode: RCODE.SERVFAIL, error: "no route to host" });
 /** A cache of these lines, time that is moved by hand, and what stands behind it. */
 async function cacheOf(lines: string, first: DnsAnswer) {
   const world = { now: 0, next: first, asked: [] as DnsRequest[], metrics: createMetrics() };
-  const plugin = await pluginOf(lines, { clock: { now: () => world.now, setTimeout: () => undefined, clearTimeout: () => undefined }, metrics: world.metrics });
+  const plugin = await pluginOf(lines, {
+    clock: { now: () => world.now, setTimeout: () => undefined, clearTimeout: () => undefined },
+    metrics: world.metrics,
+  });
   const next: DnsHandler = (r) => {
     world.asked.push(r);
     return world.next;
   };
-  const ask = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> => plugin.serve(request(text, more), next);
+  const ask = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> =>
+    plugin.serve(request(text, more), next);
   return { world, ask };
 }
 
@@ -84,7 +97,12 @@ describe("DNS: cache", () => {
       "an alias that leads nowhere, without a SOA",
       answerOf({ answers: [{ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target: "b.example.org" } }] }),
     ],
-    ["two aliases for one name", answerOf({ answers: ["b", "c"].map((target) => ({ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target } })) })],
+    [
+      "two aliases for one name",
+      answerOf({
+        answers: ["b", "c"].map((target) => ({ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target } })),
+      }),
+    ],
   ])("does not keep %s", async (_, answer) => {
     const { world, ask } = await cacheOf("cache", answer);
     await ask();
@@ -171,19 +189,33 @@ describe("DNS: cache", () => {
     const text = world.metrics.text();
     const labels = 'server="dns://:53",view="",zones="example.org."';
     expect(text).toContain(`coredns_cache_requests_total{${labels}} 1027`);
-    expect(text).toContain('coredns_cache_hits_total{server="dns://:53",type="success",view="",zones="example.org."} 1');
-    expect(text).toContain('coredns_cache_evictions_total{server="dns://:53",type="success",view="",zones="example.org."} 2');
+    expect(text).toContain(
+      'coredns_cache_hits_total{server="dns://:53",type="success",view="",zones="example.org."} 1',
+    );
+    expect(text).toContain(
+      'coredns_cache_evictions_total{server="dns://:53",type="success",view="",zones="example.org."} 2',
+    );
     expect(text).toContain("# TYPE coredns_cache_entries gauge\n");
-    expect(text).toContain('coredns_cache_entries{server="dns://:53",type="success",view="",zones="example.org."} 1024');
+    expect(text).toContain(
+      'coredns_cache_entries{server="dns://:53",type="success",view="",zones="example.org."} 1024',
+    );
   });
 
   it("a signature whose time is over makes an answer nobody's", () => {
     const bytes = Buffer.alloc(40);
     bytes.writeUInt32BE(2000, 8);
     bytes.writeUInt32BE(1000, 12);
-    const signed = found(60, { answers: [...found(60).answers, { name: "a.example.org", ttl: 60, data: { type: OPAQUE, of: 46, bytes } }] });
-    const kind = (now: number, wanted: boolean): string => kindOf(signed, "a.example.org", question("a.example.org A"), now, wanted);
-    expect([kind(1500, true), kind(2001, true), kind(999, true), kind(2001, false)]).toEqual(["success", "other", "other", "success"]);
+    const signed = found(60, {
+      answers: [...found(60).answers, { name: "a.example.org", ttl: 60, data: { type: OPAQUE, of: 46, bytes } }],
+    });
+    const kind = (now: number, wanted: boolean): string =>
+      kindOf(signed, "a.example.org", question("a.example.org A"), now, wanted);
+    expect([kind(1500, true), kind(2001, true), kind(999, true), kind(2001, false)]).toEqual([
+      "success",
+      "other",
+      "other",
+      "success",
+    ]);
   });
 
   it.each([

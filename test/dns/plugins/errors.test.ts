@@ -9,7 +9,9 @@ describe("DNS: errors", () => {
   it("says which question failed and why, each time; other answers it leaves alone", async () => {
     const printed: string[] = [];
     const plugin = await pluginOf("errors", { print: (level, line) => printed.push(`${level} ${line}`) });
-    expect(await plugin.serve(request("A.example.org SRV"), () => failed("i/o timeout"))).toMatchObject({ fixed: false });
+    expect(await plugin.serve(request("A.example.org SRV"), () => failed("i/o timeout"))).toMatchObject({
+      fixed: false,
+    });
     const fine = answerOf({ fixed: true });
     expect(await plugin.serve(request("a.example.org"), () => fine)).toBe(fine);
     expect(printed).toEqual(["error plugin/errors: 2 a.example.org. SRV: i/o timeout"]);
@@ -17,7 +19,13 @@ describe("DNS: errors", () => {
 
   it.each([
     [false, ["warning plugin/errors: 3 errors like 'timeout$' occurred in last 5m"]],
-    [true, ["warning plugin/errors: 2 a.example.org. A: i/o timeout", "warning plugin/errors: 3 errors like 'timeout$' occurred in last 5m"]],
+    [
+      true,
+      [
+        "warning plugin/errors: 2 a.example.org. A: i/o timeout",
+        "warning plugin/errors: 3 errors like 'timeout$' occurred in last 5m",
+      ],
+    ],
   ])("counts those that are alike (the first is shown: %s)", async (showFirst, expected) => {
     const printed: string[] = [];
     const waiting: (() => void)[] = [];
@@ -39,17 +47,25 @@ describe("DNS: errors", () => {
     await plugin.serve(request("a.example.org"), () => failed("i/o timeout"));
     const before = printed.length;
     await plugin.stop?.();
-    expect(printed.slice(before)).toEqual(showFirst ? [] : ["warning plugin/errors: 1 errors like 'timeout$' occurred in last 5m"]);
+    expect(printed.slice(before)).toEqual(
+      showFirst ? [] : ["warning plugin/errors: 1 errors like 'timeout$' occurred in last 5m"],
+    );
   });
 
   it.each([
     ["errors file", "1: plugin/errors: invalid log file: file"],
     ["errors {\nconsolidate 5m\n}", "2: plugin/errors: Wrong argument count or unexpected line ending after '5m'"],
     ["errors {\nconsolidate 5m ( \n}", "2: plugin/errors: error parsing regexp: /(/: Unterminated group: `(`"],
-    ["errors {\nconsolidate 5m a(?=b) \n}", "2: plugin/errors: error parsing regexp: invalid or unsupported Perl syntax: `a(?=b)`"],
+    [
+      "errors {\nconsolidate 5m a(?=b) \n}",
+      "2: plugin/errors: error parsing regexp: invalid or unsupported Perl syntax: `a(?=b)`",
+    ],
     ["errors {\nconsolidate 5m a loud\n}", "2: plugin/errors: unknown option in consolidate: loud"],
     ["errors {\nconsolidate 5m a info debug\n}", "2: plugin/errors: multiple log levels specified in consolidate"],
-    ["errors {\nconsolidate 5m a show_first info\n}", "2: plugin/errors: log level must come before show_first in consolidate"],
+    [
+      "errors {\nconsolidate 5m a show_first info\n}",
+      "2: plugin/errors: log level must come before show_first in consolidate",
+    ],
     ["errors {\nquiet\n}", "2: plugin/errors: Syntax error: Unexpected token 'quiet', expecting 'Unknown field quiet'"],
     ["errors {\nstacktrace\nconsolidate 5m ^a$ info show_first\n}", "no error"],
   ])("%j: %s", async (lines, message) => {

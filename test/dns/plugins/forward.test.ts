@@ -53,11 +53,14 @@ async function forwardOf(lines: string, random?: () => number) {
   const plugin: DnsPlugin = await pluginOf(lines, { metrics, random: random ?? (() => 0) });
   ends.push(() => plugin.stop?.());
   const next = nextOf();
-  const ask = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> => plugin.serve(request(text, more), next);
+  const ask = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> =>
+    plugin.serve(request(text, more), next);
   return { ask, metrics, next };
 }
 
-const address = (data: string): Partial<other.Packet> => ({ answers: [{ type: "A", name: "a.example.org", ttl: 60, data }] });
+const address = (data: string): Partial<other.Packet> => ({
+  answers: [{ type: "A", name: "a.example.org", ttl: 60, data }],
+});
 const rcode = (code: number): Partial<other.Packet> => ({ flags: code });
 
 describe("DNS: forward", () => {
@@ -85,7 +88,10 @@ describe("DNS: forward", () => {
       ] as other.Answer[],
     }));
     const { ask } = await forwardOf(`forward . ${at}`);
-    const answer = await ask("a.example.org MX", { flags: 0x0130, edns: { size: 1232, ttl: 0x8000, options: Buffer.from([0, 10, 0, 2, 1, 2]) } });
+    const answer = await ask("a.example.org MX", {
+      flags: 0x0130,
+      edns: { size: 1232, ttl: 0x8000, options: Buffer.from([0, 10, 0, 2, 1, 2]) },
+    });
     expect(answer).toMatchObject({
       rcode: 0,
       aa: true,
@@ -104,7 +110,9 @@ describe("DNS: forward", () => {
     ]);
     const [{ query }] = asked;
     expect([query.flag_rd, query.flag_ad, query.flag_cd, query.id === 7]).toEqual([true, true, true, false]);
-    expect(query.additionals).toMatchObject([{ type: "OPT", udpPayloadSize: 1232, flag_do: true, options: [{ code: 10, data: Buffer.from([1, 2]) }] }]);
+    expect(query.additionals).toMatchObject([
+      { type: "OPT", udpPayloadSize: 1232, flag_do: true, options: [{ code: 10, data: Buffer.from([1, 2]) }] },
+    ]);
   });
 
   it("asks as it was asked, over UDP or TCP, and as told", async () => {
@@ -117,7 +125,9 @@ describe("DNS: forward", () => {
     const forced = await forwardOf(`forward . ${at} {\nforce_tcp\n}`);
     expect(shown(await forced.ask())).toEqual(["a.example.org. 60 A 10.0.0.2"]);
     const preferring = await forwardOf(`forward . ${at} {\nprefer_udp\n}`);
-    expect(shown(await preferring.ask("a.example.org A", { transport: "tcp" }))).toEqual(["a.example.org. 60 A 10.0.0.2"]);
+    expect(shown(await preferring.ask("a.example.org A", { transport: "tcp" }))).toEqual([
+      "a.example.org. 60 A 10.0.0.2",
+    ]);
     expect(asked.map(({ transport }) => transport)).toEqual(["udp4", "tcp", "tcp", "udp4", "tcp"]);
   });
 
@@ -161,7 +171,9 @@ describe("DNS: forward", () => {
     const gone = await server(() => undefined);
     await gone.stop();
     const { at, asked } = await server(() => address("10.0.0.1"));
-    const { ask, metrics } = await forwardOf(`forward . ${gone.at} ${at} {\npolicy sequential\nmax_fails 1\nhealth_check 1ms\n}`);
+    const { ask, metrics } = await forwardOf(
+      `forward . ${gone.at} ${at} {\npolicy sequential\nmax_fails 1\nhealth_check 1ms\n}`,
+    );
     for (let i = 0; i < 3; i++) expect(shown(await ask())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
     expect(asked).toHaveLength(3);
     const back = await listen("127.0.0.1", Number(gone.at.split(":")[1]), (bytes) => {
@@ -170,14 +182,21 @@ describe("DNS: forward", () => {
     });
     ends.push(() => back.stop());
     await expect.poll(async () => shown(await ask()), { interval: 2 }).toEqual(["a.example.org. 60 A 10.0.0.2"]);
-    expect(metrics.text()).toMatch(new RegExp(`coredns_proxy_healthcheck_failures_total\\{proxy_name="forward",to="${gone.at}"\\} [1-9]`));
+    expect(metrics.text()).toMatch(
+      new RegExp(`coredns_proxy_healthcheck_failures_total\\{proxy_name="forward",to="${gone.at}"\\} [1-9]`),
+    );
   });
 
   it("an answer to another question is none; one over UDP that ends too early is passed on as cut, any other that cannot be read is an error", async () => {
     const wrong = await server(() => ({ questions: [{ type: "A", name: "b.example.org" }] }));
     expect((await (await forwardOf(`forward . ${wrong.at}`)).ask()).rcode).toBe(RCODE.FORMERR);
     const half = await server(({ query }) => {
-      const whole = other.encode({ type: "response", id: query.id, questions: query.questions, ...address("10.0.0.1") });
+      const whole = other.encode({
+        type: "response",
+        id: query.id,
+        questions: query.questions,
+        ...address("10.0.0.1"),
+      });
       return Buffer.from(whole.subarray(0, -2));
     });
     expect(await (await forwardOf(`forward . ${half.at}`)).ask()).toMatchObject({ rcode: 0, tc: true, answers: [] });
@@ -190,7 +209,12 @@ describe("DNS: forward", () => {
     const questions = half.asked.filter(({ query }) => query.questions?.[0]?.name === "a.example.org");
     expect(questions.slice(0, 2).map(({ transport }) => transport)).toEqual(["udp4", "tcp"]);
     const odd = await server(({ query }) => {
-      const whole = other.encode({ type: "response", id: query.id, questions: query.questions, ...address("10.0.0.1") });
+      const whole = other.encode({
+        type: "response",
+        id: query.id,
+        questions: query.questions,
+        ...address("10.0.0.1"),
+      });
       // the length of an address
       whole[whole.length - 5] = 3;
       return Buffer.from(whole);
@@ -199,7 +223,9 @@ describe("DNS: forward", () => {
   });
 
   it("other classes are let in where a block forwards, and their records passed on", async () => {
-    const { at, asked } = await server(() => ({ answers: [{ type: "TXT", class: "CH", name: "version.bind", ttl: 0, data: "other" }] }));
+    const { at, asked } = await server(() => ({
+      answers: [{ type: "TXT", class: "CH", name: "version.bind", ttl: 0, data: "other" }],
+    }));
     const query = (id: number): Buffer => {
       const labels = ["version", "bind"];
       return encode({ id, flags: 0x0100, question: { labels, type: TYPE.TXT, class: 3 } }, 512);
@@ -209,7 +235,9 @@ describe("DNS: forward", () => {
     const zone = new ClusterZone(() => 0);
     const reply = (await exchangeOf(zone, [plugin])(query(1), "udp4", PEER)) as Buffer;
     expect(readMessage(reply)?.answers.map(recordText)).toEqual(['version.bind. 0 CH TXT "other"']);
-    expect(asked.map(({ query: one }) => one.questions?.[0])).toEqual([{ name: "version.bind", type: "TXT", class: "CH" }]);
+    expect(asked.map(({ query: one }) => one.questions?.[0])).toEqual([
+      { name: "version.bind", type: "TXT", class: "CH" },
+    ]);
     const refusing = exchangeOf(zone, [{ ...plugin, name: "file" }]);
     expect(readHeader((await refusing(query(2), "udp4", PEER)) as Buffer)?.flags).toBe(0x8105);
   });
@@ -230,7 +258,9 @@ describe("DNS: forward", () => {
 
   it("other names go on to the next plugin, and no more questions than allowed at once", async () => {
     const { at, asked } = await server(() => address("10.0.0.1"));
-    const { ask, next, metrics } = await forwardOf(`forward example.org ${at} {\nexcept in.example.org\nmax_concurrent 1\n}`);
+    const { ask, next, metrics } = await forwardOf(
+      `forward example.org ${at} {\nexcept in.example.org\nmax_concurrent 1\n}`,
+    );
     await ask("a.in.example.org A");
     await ask("a.example.net A");
     expect(next.asked).toEqual(["a.in.example.org", "a.example.net"]);
@@ -242,8 +272,11 @@ describe("DNS: forward", () => {
   });
 
   it("policies: in turn, one after the other, in any order", () => {
-    const all = ["a", "b", "c"].map((name) => ({ upstream: { address: name }, health: {} })) as never as Parameters<typeof policyOf>[1];
-    const names = (list: ReturnType<ReturnType<typeof policyOf>>): string => list.map(({ upstream }) => upstream.address).join("");
+    const all = ["a", "b", "c"].map((name) => ({ upstream: { address: name }, health: {} })) as never as Parameters<
+      typeof policyOf
+    >[1];
+    const names = (list: ReturnType<ReturnType<typeof policyOf>>): string =>
+      list.map(({ upstream }) => upstream.address).join("");
     const robin = policyOf("round_robin", all, () => 0);
     expect([names(robin()), names(robin()), names(robin())]).toEqual(["bac", "cab", "abc"]);
     expect(names(policyOf("sequential", all, () => 0)())).toBe("abc");
@@ -265,14 +298,26 @@ describe("DNS: forward", () => {
 
   it.each([
     ["forward .", "1: plugin/forward: Wrong argument count or unexpected line ending after '.'"],
-    ["forward . dns.example.org", `1: plugin/forward: names of servers are not supported: write the address of "dns.example.org"`],
-    ["forward . tls://127.0.0.1", "1: plugin/forward: 'tls' is not supported as a destination protocol in forward: tls://127.0.0.1"],
+    [
+      "forward . dns.example.org",
+      `1: plugin/forward: names of servers are not supported: write the address of "dns.example.org"`,
+    ],
+    [
+      "forward . tls://127.0.0.1",
+      "1: plugin/forward: 'tls' is not supported as a destination protocol in forward: tls://127.0.0.1",
+    ],
     [
       "forward . /nowhere/resolv.conf",
       '1: plugin/forward: not an IP address or file "/nowhere/resolv.conf": failed to open file "/nowhere/resolv.conf": "open /nowhere/resolv.conf: no such file or directory"',
     ],
-    [`forward . ${Array.from({ length: 16 }, (_, i) => `127.0.0.${i + 1}`).join(" ")}`, "1: plugin/forward: more than 15 TOs configured: 16"],
-    ["forward . 127.0.0.1 {\nexcept\n}", "2: plugin/forward: Wrong argument count or unexpected line ending after 'except'"],
+    [
+      `forward . ${Array.from({ length: 16 }, (_, i) => `127.0.0.${i + 1}`).join(" ")}`,
+      "1: plugin/forward: more than 15 TOs configured: 16",
+    ],
+    [
+      "forward . 127.0.0.1 {\nexcept\n}",
+      "2: plugin/forward: Wrong argument count or unexpected line ending after 'except'",
+    ],
     ["forward . 127.0.0.1 {\npolicy best\n}", "2: plugin/forward: unknown policy 'best'"],
     ["forward . 127.0.0.1 {\nmax_fails -1\n}", '2: plugin/forward: strconv.ParseUint: parsing "-1": invalid syntax'],
     ["forward . 127.0.0.1 {\nexpire -1s\n}", "2: plugin/forward: expire can't be negative: -1s"],
@@ -280,8 +325,14 @@ describe("DNS: forward", () => {
     ["forward . 127.0.0.1 {\nhealth_check 1s often\n}", "2: plugin/forward: health_check: unknown option often"],
     ["forward . 127.0.0.1 {\nnext NOPE\n}", "2: plugin/forward: NOPE is not a valid rcode"],
     ["forward . 127.0.0.1 {\nfailover NOERROR\n}", "2: plugin/forward: NoError cannot be used in failover"],
-    ["forward . 127.0.0.1 {\nforce_tcp now\n}", "2: plugin/forward: Wrong argument count or unexpected line ending after 'now'"],
-    ["forward . 127.0.0.1 {\ntls\n}", "2: plugin/forward: tls is not supported; other servers are asked over UDP and TCP"],
+    [
+      "forward . 127.0.0.1 {\nforce_tcp now\n}",
+      "2: plugin/forward: Wrong argument count or unexpected line ending after 'now'",
+    ],
+    [
+      "forward . 127.0.0.1 {\ntls\n}",
+      "2: plugin/forward: tls is not supported; other servers are asked over UDP and TCP",
+    ],
     ["forward . 127.0.0.1 {\nfast\n}", "2: plugin/forward: unknown property 'fast'"],
   ])("%j: %s", async (lines, message) => {
     expect(await faultOf(lines)).toBe(message);

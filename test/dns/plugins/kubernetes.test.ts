@@ -7,7 +7,10 @@ import { addressRecord, answerOf, request, shown } from "../corefile/support.js"
 import { namespace, put, service, slice } from "../support.js";
 
 const D = "default.svc.cluster.local";
-const ADDRESSES: Readonly<Record<string, readonly [number, number, number, number]>> = { "a.example.com": [192, 0, 2, 1], "b.example.com": [192, 0, 2, 2] };
+const ADDRESSES: Readonly<Record<string, readonly [number, number, number, number]>> = {
+  "a.example.com": [192, 0, 2, 1],
+  "b.example.com": [192, 0, 2, 2],
+};
 
 const zone = put(
   new ClusterZone(() => 0),
@@ -33,7 +36,10 @@ describe("DNS: kubernetes looks aliases up wherever they are", () => {
   it.each<readonly [string, DnsHandler]>([
     ["at once", elsewhere],
     ["in a while", async (asked) => elsewhere(asked)],
-    ["some of them at once", (asked) => (asked.name === "gone.example.com" ? Promise.resolve(elsewhere(asked)) : elsewhere(asked))],
+    [
+      "some of them at once",
+      (asked) => (asked.name === "gone.example.com" ? Promise.resolve(elsewhere(asked)) : elsewhere(asked)),
+    ],
   ])("each behind its name, answered %s", async (_, resolve) => {
     const answer = await kubernetes({ ...PLAIN }, { cluster: zone, resolve }).serve(request(`named.${D} A`), elsewhere);
     expect(shown(answer)).toEqual(expected);
@@ -43,6 +49,7 @@ describe("DNS: kubernetes looks aliases up wherever they are", () => {
 
   it("a question for the name itself looks nothing up", () => {
     const plugin = kubernetes({ ...PLAIN }, { cluster: zone, resolve: () => expect.fail("nothing to look up") });
-    for (const type of ["CNAME", "SRV", "MX"]) expect(plugin.serve(request(`named.${D} ${type}`), elsewhere)).toMatchObject({ rcode: 0, fixed: true });
+    for (const type of ["CNAME", "SRV", "MX"])
+      expect(plugin.serve(request(`named.${D} ${type}`), elsewhere)).toMatchObject({ rcode: 0, fixed: true });
   });
 });

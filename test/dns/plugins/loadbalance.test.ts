@@ -4,7 +4,11 @@ import { setup } from "../../../dns/plugins/loadbalance/setup.js";
 import { parseAddress } from "../../../dns/wire/address.js";
 import { type DnsAnswer, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 
-const a = (text: string): ResourceRecord => ({ name: "x", ttl: 5, data: { type: TYPE.A, address: parseAddress(text)! } });
+const a = (text: string): ResourceRecord => ({
+  name: "x",
+  ttl: 5,
+  data: { type: TYPE.A, address: parseAddress(text)! },
+});
 const cname = (target: string): ResourceRecord => ({ name: "x", ttl: 5, data: { type: TYPE.CNAME, target } });
 const txt: ResourceRecord = { name: "x", ttl: 5, data: { type: TYPE.TXT, texts: ["t"] } };
 

@@ -19,7 +19,12 @@ async function linesOf(lines: string, answer: DnsAnswer, text = "a.example.org A
 
 describe("DNS: log", () => {
   it("the line of a question, as CoreDNS has it", () => {
-    const asked = request("a.example.org A", { id: 15389, size: 42, edns: { size: 1232, ttl: 0 }, peer: { address: "127.0.0.1", port: 42836 } });
+    const asked = request("a.example.org A", {
+      id: 15389,
+      size: 42,
+      edns: { size: 1232, ttl: 0 },
+      peer: { address: "127.0.0.1", port: 42836 },
+    });
     const exchanged = { request: asked, answer: found, took: 0.1 };
     const common = '127.0.0.1:42836 - 15389 "A IN a.example.org. udp 42 false 1232" NOERROR qr,aa,rd 60 0.0001s';
     const printed: string[] = [];
@@ -31,15 +36,25 @@ describe("DNS: log", () => {
     ).serve(asked, () => found);
     expect(printed).toEqual([common]);
     expect(
-      lineOf("{proto} {>bufsize} {>do} {type} {remote} {>opcode} {local} {/a/b} {none} {}", { ...exchanged, request: { ...asked, transport: "tcp" } }),
+      lineOf("{proto} {>bufsize} {>do} {type} {remote} {>opcode} {local} {/a/b} {none} {}", {
+        ...exchanged,
+        request: { ...asked, transport: "tcp" },
+      }),
     ).toBe("tcp 65535 false A 127.0.0.1 0 - - {none} {}");
     const cookie = { ...asked, size: 54, edns: { size: 1232, ttl: 0, options: Buffer.alloc(12) } };
     expect(lineOf("{size}", { ...exchanged, request: cookie })).toBe("42");
     expect(lineOf("{size}", { ...exchanged, request: cookie, answer: answerOf({ rcode: RCODE.SERVFAIL }) })).toBe("54");
-    const other = request("a.example.org 4711", { peer: { address: "::1", port: 1 }, edns: { size: 4096, ttl: 0x8000 } });
-    expect(lineOf("{remote}:{port} {type} {>do} {>bufsize} {rcode} {duration}", { request: other, answer: answerOf({ rcode: 16 }), took: 1500 })).toBe(
-      "[::1]:1 TYPE4711 true 4096 BADSIG 1.5s",
-    );
+    const other = request("a.example.org 4711", {
+      peer: { address: "::1", port: 1 },
+      edns: { size: 4096, ttl: 0x8000 },
+    });
+    expect(
+      lineOf("{remote}:{port} {type} {>do} {>bufsize} {rcode} {duration}", {
+        request: other,
+        answer: answerOf({ rcode: 16 }),
+        took: 1500,
+      }),
+    ).toBe("[::1]:1 TYPE4711 true 4096 BADSIG 1.5s");
   });
 
   it.each([
@@ -49,7 +64,13 @@ describe("DNS: log", () => {
     [found, TYPE.AXFR, "error"],
     [
       answerOf({
-        authorities: [{ name: "x", ttl: 5, data: { type: TYPE.SOA, primary: "", mailbox: "", serial: 1, refresh: 1, retry: 1, expire: 1, minimum: 1 } }],
+        authorities: [
+          {
+            name: "x",
+            ttl: 5,
+            data: { type: TYPE.SOA, primary: "", mailbox: "", serial: 1, refresh: 1, retry: 1, expire: 1, minimum: 1 },
+          },
+        ],
       }),
       TYPE.A,
       "denial",
@@ -68,7 +89,11 @@ describe("DNS: log", () => {
   });
 
   it("each question is seen, also the second of its kind", async () => {
-    const plugin = setup(directiveOf(". {\nlog\n}"), { ...contextOf(), block: { zones: [""], line: 1, directives: [] } }, [directiveOf(". {\nlog\n}")]);
+    const plugin = setup(
+      directiveOf(". {\nlog\n}"),
+      { ...contextOf(), block: { zones: [""], line: 1, directives: [] } },
+      [directiveOf(". {\nlog\n}")],
+    );
     expect(await plugin?.serve(request("a.example.org"), () => found)).toMatchObject({ fixed: false });
   });
 

@@ -35,7 +35,10 @@ describe("options of plugins", () => {
     ["loadbalance {\nprefer 10.0.0.0/8\n}", "prefer is not supported"],
     ["prometheus {\nverbose\n}", "unknown option: verbose"],
     ["ready {\nverbose\n}", "unknown property 'verbose'"],
-    ["rewrite ttl fuzzy example.org 5", "ttl rule supports only exact, prefix, suffix, substring, and regex name matching"],
+    [
+      "rewrite ttl fuzzy example.org 5",
+      "ttl rule supports only exact, prefix, suffix, substring, and regex name matching",
+    ],
   ])("%j is refused", async (lines, message) => {
     expect(await faultOf(lines)).toContain(message);
   });

@@ -29,12 +29,17 @@ describe("DNS: template", () => {
   });
 
   it("what matches nothing is a failure without fallthrough, and so is a record that is none", async () => {
-    expect(await ask("template IN A {\nmatch ^a\n}", "b.example.org")).toMatchObject({ rcode: RCODE.SERVFAIL, error: undefined });
+    expect(await ask("template IN A {\nmatch ^a\n}", "b.example.org")).toMatchObject({
+      rcode: RCODE.SERVFAIL,
+      error: undefined,
+    });
     expect(await ask('template IN A {\nanswer "{{ .Name }} 60 IN A {{ .Type }}"\n}', "a.example.org")).toMatchObject({
       rcode: RCODE.SERVFAIL,
       error: 'bad A A: "A"',
     });
-    expect(await ask('template IN A {\nanswer "{{ index .Match 1 }} 60 IN A 10.0.0.1"\n}', "a.example.org")).toMatchObject({ rcode: RCODE.SERVFAIL });
+    expect(
+      await ask('template IN A {\nanswer "{{ index .Match 1 }} 60 IN A 10.0.0.1"\n}', "a.example.org"),
+    ).toMatchObject({ rcode: RCODE.SERVFAIL });
   });
 
   it("an rcode, and all sections", async () => {
@@ -59,19 +64,31 @@ describe("DNS: template", () => {
         return answerOf({ answers: [addressRecord(name, [10, 0, 0, 1])] });
       },
     };
-    const lines = 'template IN ANY {\nanswer "{{ .Question.Name }} 60 IN CNAME web.{{- /* at once */ -}} other.test"\n}';
-    expect(shown(await ask(lines, "a.test", more))).toEqual(["a.test. 60 CNAME web.other.test.", "web.other.test. 5 A 10.0.0.1"]);
+    const lines =
+      'template IN ANY {\nanswer "{{ .Question.Name }} 60 IN CNAME web.{{- /* at once */ -}} other.test"\n}';
+    expect(shown(await ask(lines, "a.test", more))).toEqual([
+      "a.test. 60 CNAME web.other.test.",
+      "web.other.test. 5 A 10.0.0.1",
+    ]);
     expect(shown(await ask(lines, "a.test TXT", more))).toEqual(["a.test. 60 CNAME web.other.test."]);
     expect(asked).toEqual(["web.other.test 1 1"]);
-    expect(more.metrics?.text()).toContain('coredns_template_matches_total{class="IN",server="dns://:53",type="A",view="",zone="."} 1');
+    expect(more.metrics?.text()).toContain(
+      'coredns_template_matches_total{class="IN",server="dns://:53",type="A",view="",zone="."} 1',
+    );
   });
 
   it.each([
     ["template", "1: plugin/template: Wrong argument count or unexpected line ending after 'template'"],
     ["template XX A", "1: plugin/template: invalid query class XX"],
     ["template IN NOPE", "1: plugin/template: invalid RR class NOPE"],
-    ["template IN A {\nmatch (\n}", "2: plugin/template: could not parse regex: (, error parsing regexp: /(/: Unterminated group: `(`"],
-    ['template IN A {\nanswer "{{ .Name"\n}', "2: plugin/template: could not compile template: {{ .Name, unclosed action"],
+    [
+      "template IN A {\nmatch (\n}",
+      "2: plugin/template: could not parse regex: (, error parsing regexp: /(/: Unterminated group: `(`",
+    ],
+    [
+      'template IN A {\nanswer "{{ .Name"\n}',
+      "2: plugin/template: could not compile template: {{ .Name, unclosed action",
+    ],
     [
       'template IN A {\nanswer "{{ if .Name }}x{{ end }}"\n}',
       "2: plugin/template: could not compile template: {{ if .Name }}x{{ end }}, {{ if .Name }} is not supported; understood are .Name, .Zone, .Type, .Class, .Regex, .Remote, .Question.Name, .Group.NAME and index .Match NUMBER",

@@ -3,8 +3,8 @@ import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsPlugin, SetupContext } from "../../../dns/plugin.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { freePort } from "../../support/ports.js";
-import { faultOf, pluginsOf } from "../corefile/support.js";
 import { waitFor } from "../../support/wait-for.js";
+import { faultOf, pluginsOf } from "../corefile/support.js";
 
 const running: DnsPlugin[] = [];
 afterEach(async () => {
@@ -48,7 +48,9 @@ describe("DNS: health, ready and prometheus", () => {
     const metrics = createMetrics();
     metrics.panicked();
     await start(`prometheus localhost:${port}`, { metrics });
-    expect(await get(port, "/metrics")).toMatch(/^200 # HELP coredns_panics_total .*\n# TYPE coredns_panics_total counter\ncoredns_panics_total 1\n/);
+    expect(await get(port, "/metrics")).toMatch(
+      /^200 # HELP coredns_panics_total .*\n# TYPE coredns_panics_total counter\ncoredns_panics_total 1\n/,
+    );
   });
 
   it("plugins of one cluster share an address, those of two cannot; when the last one stops it is free", async () => {
@@ -68,7 +70,10 @@ describe("DNS: health, ready and prometheus", () => {
     ["health 0.0.0.0:8080", "1: plugin/health: address 0.0.0.0:8080: only loopback addresses are listened on here"],
     ["health ::1:8080", "1: plugin/health: address ::1:8080: too many colons in address"],
     ["health :http", "1: plugin/health: address :http: invalid port"],
-    ["health {\nlameduck long\n}", "2: plugin/health: unable to parse lameduck duration value: 'long' : time: invalid duration \"long\""],
+    [
+      "health {\nlameduck long\n}",
+      "2: plugin/health: unable to parse lameduck duration value: 'long' : time: invalid duration \"long\"",
+    ],
     ["health {\nfast\n}", "2: plugin/health: unknown property 'fast'"],
     ["health [::1]:8080", "no error"],
     ["ready :8181 {\nmonitor never\n}", "2: plugin/ready: monitor type 'never' not supported"],

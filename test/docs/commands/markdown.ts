@@ -5,7 +5,10 @@ export interface Block {
 }
 
 export function blocksOf(markdown: string): Block[] {
-  return [...markdown.matchAll(/^```([^\n]*)\n([\s\S]*?)^```$/gm)].map(([, info, body]) => ({ info, lines: body.replace(/\n$/, "").split("\n") }));
+  return [...markdown.matchAll(/^```([^\n]*)\n([\s\S]*?)^```$/gm)].map(([, info, body]) => ({
+    info,
+    lines: body.replace(/\n$/, "").split("\n"),
+  }));
 }
 
 /** The text of the block that is marked so: `sh start`. */
@@ -30,7 +33,10 @@ export function stepsOf(markdown: string): Step[] {
   return steps;
 }
 
-/** What differs from run to run, each by a name: ages, uids, addresses, random ends of names; runs of spaces count as one. */
+/**
+ * What differs from run to run, each by a name: ages, uids, addresses, random ends of names; runs of spaces count as
+ * one.
+ */
 export const normal = (line: string): string =>
   line
     .replace(/\bpvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "pvc-UID")

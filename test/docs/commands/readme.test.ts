@@ -32,7 +32,9 @@ describe("README", () => {
   });
   const programs = DOCUMENTS.flatMap((document) => {
     const blocks = blocksOf(read(document));
-    return blocks.flatMap(({ info, lines }, at) => (info === "js run" ? [{ document, code: lines.join("\n"), output: blocks[at + 1].lines }] : []));
+    return blocks.flatMap(({ info, lines }, at) =>
+      info === "js run" ? [{ document, code: lines.join("\n"), output: blocks[at + 1].lines }] : [],
+    );
   });
   it.for(programs)("a program in $document runs as it is", async ({ code, output: shown }, { skip }) => {
     skip(code.includes("kubectl ") && !hasTool("kubectl"));
@@ -54,14 +56,18 @@ describe("README", () => {
     const options = upCommand().options.filter(({ hidden }) => !hidden);
     expect(options.length).toBeGreaterThan(8);
     expect(options.filter(({ description }) => !description)).toEqual([]);
-    const named = [...read("docs/up.md").matchAll(/^\| .*/gm)].flatMap(([row]) => [...row.matchAll(/`(--[a-z-]*[a-z])`/g)].map(([, flag]) => flag));
+    const named = [...read("docs/up.md").matchAll(/^\| .*/gm)].flatMap(([row]) =>
+      [...row.matchAll(/`(--[a-z-]*[a-z])`/g)].map(([, flag]) => flag),
+    );
     expect(named.filter((flag) => !options.some(({ long }) => long === flag))).toEqual([]);
   });
   it.each(DOCUMENTS)("links of %s lead somewhere", (document) => {
     const files = projectFiles();
     const broken = [...read(document).matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
       .map((m) => path.posix.normalize(path.posix.join(path.posix.dirname(document), m[1])))
-      .filter((target) => !files.some((f) => f === target || f.startsWith(target.endsWith("/") ? target : `${target}/`)));
+      .filter(
+        (target) => !files.some((f) => f === target || f.startsWith(target.endsWith("/") ? target : `${target}/`)),
+      );
     expect(broken).toEqual([]);
   });
 });

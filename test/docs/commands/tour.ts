@@ -8,8 +8,8 @@ import { buildOnce, mockube, type Started } from "../../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../../repository/files.js";
 import { freePort } from "../../support/ports.js";
 import { hasTool, type Tool } from "../../support/tools.js";
-import { blocksOf, marked, normal, stepsOf } from "./markdown.js";
 import { WAIT_MS } from "../../support/wait-for.js";
+import { blocksOf, marked, normal, stepsOf } from "./markdown.js";
 
 export const DOCUMENTS = projectFiles().filter((f) => f.endsWith(".md"));
 
@@ -24,8 +24,12 @@ const USES: readonly (readonly [Tool, RegExp])[] = [
   ["curl", /^curl /],
   ["openssl", /webhook\/story\.sh/],
 ];
-const missingFor = (command: string): Tool[] => USES.filter(([tool, pattern]) => pattern.test(command) && !hasTool(tool)).map(([tool]) => tool);
-/** Later commands depend on what kubectl changes, and on the time that `timeout` waits. The other programs can be left out. */
+const missingFor = (command: string): Tool[] =>
+  USES.filter(([tool, pattern]) => pattern.test(command) && !hasTool(tool)).map(([tool]) => tool);
+/**
+ * Later commands depend on what kubectl changes, and on the time that `timeout` waits. The other programs can be left
+ * out.
+ */
 const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl" || tool === "timeout";
 
 /** A cluster in a home of its own. */
@@ -41,7 +45,10 @@ interface Stage {
 async function build(flags: readonly string[]): Promise<Stage> {
   const home = mkdtempSync(path.join(os.tmpdir(), "mockube-readme-"));
   const ingress = String(await freePort());
-  const cluster = mockube(["up", "--port", "0", "--dns-port", "0", ...flags.map((flag) => (flag === INGRESS ? ingress : flag))], { env: { HOME: home } });
+  const cluster = mockube(
+    ["up", "--port", "0", "--dns-port", "0", ...flags.map((flag) => (flag === INGRESS ? ingress : flag))],
+    { env: { HOME: home } },
+  );
   const dns = (await cluster.shows(/DNS +127\.0\.0\.1:(\d+)[\s\S]*export KUBECONFIG=/))[1];
   const kubeconfig = path.join(home, ".mockube/kubeconfig");
   const text = readFileSync(kubeconfig);
@@ -54,7 +61,10 @@ async function build(flags: readonly string[]): Promise<Stage> {
   return { home, cluster, dns, ingress, restore };
 }
 
-/** The clusters of one test file, by their flags: documents that start the same one have it in common, each as it was at first. */
+/**
+ * The clusters of one test file, by their flags: documents that start the same one have it in common, each as it was at
+ * first.
+ */
 class Stages {
   private readonly built = new Map<string, Promise<Stage>>();
 
@@ -81,7 +91,10 @@ class Stages {
   }
 }
 
-/** Runs the commands of a document on the cluster that it talks about, in the shell it shows: one after the other, in one home. */
+/**
+ * Runs the commands of a document on the cluster that it talks about, in the shell it shows: one after the other, in
+ * one home.
+ */
 function tour(document: string, stages: Stages): void {
   const text = read(document);
   const flags = (marked(text, "sh cluster") ?? "mockube up").split(" ").slice(2);
@@ -91,25 +104,38 @@ function tour(document: string, stages: Stages): void {
   beforeAll(async () => {
     stage = await stages.find(flags);
     const { home } = stage;
-    env = { ...process.env, HOME: home, KUBECONFIG: path.join(home, ".mockube/kubeconfig"), PATH: `${buildOnce()}:${process.env.PATH}` };
+    env = {
+      ...process.env,
+      HOME: home,
+      KUBECONFIG: path.join(home, ".mockube/kubeconfig"),
+      PATH: `${buildOnce()}:${process.env.PATH}`,
+    };
   });
 
   const start = blocksOf(text).findIndex((b) => b.info === "sh start");
   if (start >= 0)
     it("says what the start says", () => {
-      expect(blocksOf(text)[start + 1].lines.map(normal)).toEqual(stage.cluster.output().trimEnd().split("\n").map(normal));
+      expect(blocksOf(text)[start + 1].lines.map(normal)).toEqual(
+        stage.cluster.output().trimEnd().split("\n").map(normal),
+      );
     });
   let isBlocked = false;
   for (const { command, output } of stepsOf(text)) {
     const missing = missingFor(command);
     isBlocked ||= missing.some(blocksLaterCommands);
     it.skipIf(isBlocked || missing.length > 0)(`$ ${command}`, async () => {
-      const lines = await shell(command.replace("-p 10053", `-p ${stage.dns}`).replace(`localhost:${INGRESS}`, `localhost:${stage.ingress}`), env);
+      const lines = await shell(
+        command.replace("-p 10053", `-p ${stage.dns}`).replace(`localhost:${INGRESS}`, `localhost:${stage.ingress}`),
+        env,
+      );
       // a watch shows more states than the page does: those of the page, in its order
-      if (command.includes("--watch")) expect(lines).toEqual(expect.arrayContaining([...inOrder(lines, output.map(normal))]));
+      if (command.includes("--watch"))
+        expect(lines).toEqual(expect.arrayContaining([...inOrder(lines, output.map(normal))]));
       // kubectl says nothing of what is gone before it begins to wait
-      else if (command.includes("wait --for=delete")) expect([output.map(normal).sort(), []]).toContainEqual(lines.sort());
-      else if (/^dig .*\+short|rollout status|delete pod -l/.test(command)) expect([...new Set(lines)].sort()).toEqual([...new Set(output.map(normal))].sort());
+      else if (command.includes("wait --for=delete"))
+        expect([output.map(normal).sort(), []]).toContainEqual(lines.sort());
+      else if (/^dig .*\+short|rollout status|delete pod -l/.test(command))
+        expect([...new Set(lines)].sort()).toEqual([...new Set(output.map(normal))].sort());
       else expect(lines).toEqual(output.map(normal));
     });
   }
@@ -136,12 +162,22 @@ export function shell(command: string, env: NodeJS.ProcessEnv): Promise<string[]
   });
 }
 
-/** Files that stand side by side, because tours mostly wait for pods: each has some of the documents, and one has those that are left. */
-const TOURS = { readme: /^(README|docs\/tour)\.md$/, tutorials: /\/tutorials\b/, failures: /^examples\/failures/, examples: /^examples/, docs: /^/ } as const;
+/**
+ * Files that stand side by side, because tours mostly wait for pods: each has some of the documents, and one has those
+ * that are left.
+ */
+const TOURS = {
+  readme: /^(README|docs\/tour)\.md$/,
+  tutorials: /\/tutorials\b/,
+  failures: /^examples\/failures/,
+  examples: /^examples/,
+  docs: /^/,
+} as const;
 
 /** Follows the documents of one test file. */
 export function tours(name: keyof typeof TOURS): void {
-  const first = (document: string): string | undefined => Object.entries(TOURS).find(([, pattern]) => pattern.test(document))?.[0];
+  const first = (document: string): string | undefined =>
+    Object.entries(TOURS).find(([, pattern]) => pattern.test(document))?.[0];
   const documents = DOCUMENTS.filter((document) => first(document) === name && stepsOf(read(document)).length > 0);
   const stages = new Stages();
   afterAll(() => stages.end());

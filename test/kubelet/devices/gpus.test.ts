@@ -1,13 +1,21 @@
 import { describe, expect, it } from "vitest";
 import { NODES, type Node, type Pod } from "../../../client/api.js";
-import { DEVICE_CLASSES, RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim } from "../../../client/helpers/resource-claims.js";
+import {
+  DEVICE_CLASSES,
+  RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
+  type ResourceClaim,
+} from "../../../client/helpers/resource-claims.js";
 import { containerGPUs, withClaimedDevices } from "../../../kubelet/devices/claimed.js";
 import { runGPUDriver } from "../../../kubelet/devices/driver.js";
 import { gpuSlice, nodeGPUs } from "../../../kubelet/devices/gpus.js";
 import { onePod, statusOf } from "../one-pod.js";
 import { World } from "../world.js";
 
-const nodeWith = (gpus: string): Node => ({ metadata: { name: "n", uid: "u", annotations: { "simulate.mockube.dev/gpus": gpus } }, spec: {} });
+const nodeWith = (gpus: string): Node => ({
+  metadata: { name: "n", uid: "u", annotations: { "simulate.mockube.dev/gpus": gpus } },
+  spec: {},
+});
 
 describe("the GPUs of a node", () => {
   it.each([
@@ -30,16 +38,26 @@ describe("the GPUs of a node", () => {
     await world.add(NODES, nodeWith("2"));
     await world.settle();
     const slice = () => world.store(RESOURCE_SLICES).get("", "n-gpu.mockube.dev");
-    expect(slice()?.spec).toMatchObject({ driver: "gpu.mockube.dev", nodeName: "n", devices: [{ name: "gpu-0" }, { name: "gpu-1" }] });
+    expect(slice()?.spec).toMatchObject({
+      driver: "gpu.mockube.dev",
+      nodeName: "n",
+      devices: [{ name: "gpu-0" }, { name: "gpu-1" }],
+    });
     expect(world.store(DEVICE_CLASSES).get("", "gpu.mockube.dev")).toBeDefined();
     const nodes = world.ctx.client.resource<Node>(NODES);
     const annotate = async (gpus: string) => {
-      await nodes.modify("", "n", (now) => ({ ...now, metadata: { ...now.metadata, ...nodeWith(gpus).metadata, uid: now.metadata.uid } }));
+      await nodes.modify("", "n", (now) => ({
+        ...now,
+        metadata: { ...now.metadata, ...nodeWith(gpus).metadata, uid: now.metadata.uid },
+      }));
       await world.settle();
     };
     const taints = [{ key: "broken", effect: "NoExecute" }];
     const slices = world.ctx.client.resource(RESOURCE_SLICES);
-    await slices.modify("", "n-gpu.mockube.dev", (now) => ({ ...now, spec: { ...now.spec, devices: [{ ...now.spec.devices[0], taints }] } }));
+    await slices.modify("", "n-gpu.mockube.dev", (now) => ({
+      ...now,
+      spec: { ...now.spec, devices: [{ ...now.spec.devices[0], taints }] },
+    }));
     await annotate("1");
     expect(slice()?.spec.devices).toMatchObject([{ name: "gpu-0", taints }]);
     await world.ctx.client.resource(RESOURCE_SLICES).delete("", "n-gpu.mockube.dev");
@@ -56,11 +74,18 @@ describe("a pod whose claim is not reserved for it", () => {
     const w = await onePod("instant", { resourceClaims: [{ name: "gpu", resourceClaimName: "c" }] }, { uid: "u" });
     const claims = w.ctx.client.resource<ResourceClaim>(RESOURCE_CLAIMS);
     expect(statusOf(w).phase).toBe("Pending");
-    expect(w.events.filter(({ reason }) => reason === "FailedPrepareDynamicResources").map(({ message }) => message)).toEqual([
+    expect(
+      w.events.filter(({ reason }) => reason === "FailedPrepareDynamicResources").map(({ message }) => message),
+    ).toEqual([
       'Failed to prepare dynamic resources: prepare dynamic resources: fetch ResourceClaim c: resourceclaims.resource.k8s.io "c" not found',
     ]);
     await claims.create("default", { metadata: { name: "c", namespace: "default" }, spec: {} });
-    await claims.modify("default", "c", (now) => ({ ...now, status: { reservedFor: [{ resource: "pods", name: "p", uid: "u" }] } }), { subresource: "status" });
+    await claims.modify(
+      "default",
+      "c",
+      (now) => ({ ...now, status: { reservedFor: [{ resource: "pods", name: "p", uid: "u" }] } }),
+      { subresource: "status" },
+    );
     await w.settle();
     expect(statusOf(w).phase).toBe("Running");
   });
@@ -69,23 +94,44 @@ describe("a pod whose claim is not reserved for it", () => {
 describe("the devices of a container", () => {
   const node = nodeWith("4");
   const result = (request: string, device: string) => ({ request, driver: "gpu.mockube.dev", pool: "n", device });
-  const claim = { status: { allocation: { devices: { results: [result("a/large", "gpu-3"), result("b", "gpu-1")] } } } } as ResourceClaim;
+  const claim = {
+    status: { allocation: { devices: { results: [result("a/large", "gpu-3"), result("b", "gpu-1")] } } },
+  } as ResourceClaim;
   const podWith = (resources: object): Pod => ({
     metadata: { name: "p", uid: "p" },
-    spec: { nodeName: "n", resourceClaims: [{ name: "gpus", resourceClaimName: "c" }], containers: [{ name: "main", image: "i", resources }] },
+    spec: {
+      nodeName: "n",
+      resourceClaims: [{ name: "gpus", resourceClaimName: "c" }],
+      containers: [{ name: "main", image: "i", resources }],
+    },
   });
   const uuids = nodeGPUs(node).map(({ uuid }) => uuid);
   it.each([
     ["those of a claim", { claims: [{ name: "gpus" }] }, [1, 3], { name: "claim:gpus", ids: ["gpu-3", "gpu-1"] }],
-    ["those of one request", { claims: [{ name: "gpus", request: "a" }] }, [3], { name: "claim:gpus/a", ids: ["gpu-3"] }],
+    [
+      "those of one request",
+      { claims: [{ name: "gpus", request: "a" }] },
+      [3],
+      { name: "claim:gpus/a", ids: ["gpu-3"] },
+    ],
     ["none, when it names no claim", {}, [], undefined],
   ])("%s", (_, resources, indexes, told) => {
     const pod = podWith(resources);
     const claimOf = (name: string) => (name === "c" ? claim : undefined);
-    expect(containerGPUs(pod, pod.spec.containers[0], node, claimOf).map(({ uuid }) => uuid)).toEqual(indexes.map((i) => uuids[i]));
+    expect(containerGPUs(pod, pod.spec.containers[0], node, claimOf).map(({ uuid }) => uuid)).toEqual(
+      indexes.map((i) => uuids[i]),
+    );
     const containerStatuses = [{ name: "main", image: "i", imageID: "", ready: true, restartCount: 0 }];
-    const allocated = withClaimedDevices({ containerStatuses }, pod, claimOf).containerStatuses?.[0].allocatedResourcesStatus;
-    expect(allocated).toEqual(told && [{ name: told.name, resources: told.ids.map((id) => ({ resourceID: `gpu.mockube.dev/n/${id}`, health: "Unknown" })) }]);
+    const allocated = withClaimedDevices({ containerStatuses }, pod, claimOf).containerStatuses?.[0]
+      .allocatedResourcesStatus;
+    expect(allocated).toEqual(
+      told && [
+        {
+          name: told.name,
+          resources: told.ids.map((id) => ({ resourceID: `gpu.mockube.dev/n/${id}`, health: "Unknown" })),
+        },
+      ],
+    );
   });
 
   it("as many as its limit of nvidia.com/gpu", () => {

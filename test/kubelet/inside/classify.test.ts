@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import type { ProgramActivity } from "../../../containers/container.js";
 import { endsWell, isQuiet } from "../../../kubelet/command.js";
 import type { ContainerCourse } from "../../../kubelet/course.js";
 import { classifyContainer } from "../../../kubelet/inside/classify.js";
 import type { Recipe } from "../../../kubelet/inside/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
-import type { ProgramActivity } from "../../../containers/container.js";
 
 describe("commands that only wait", () => {
   it.each([
@@ -38,10 +38,25 @@ describe("commands of probes that need not be run", () => {
 });
 
 describe("what a container's program is like", () => {
-  const recipe = (): Recipe => ({ image: "", command: ["sleep", "5"], env: new Map(), hostname: "", address: "", mounts: [] });
+  const recipe = (): Recipe => ({
+    image: "",
+    command: ["sleep", "5"],
+    env: new Map(),
+    hostname: "",
+    address: "",
+    mounts: [],
+  });
   const runtime = (container: object, course?: ContainerCourse): ContainerRuntime => {
     const spec = { name: "c", image: "busybox:1.37", ...container };
-    return { spec, role: "main", state: { kind: "waiting" }, restarts: 0, started: false, ready: false, ...(course ? { course } : {}) };
+    return {
+      spec,
+      role: "main",
+      state: { kind: "waiting" },
+      restarts: 0,
+      started: false,
+      ready: false,
+      ...(course ? { course } : {}),
+    };
   };
   const asked: unknown[] = [];
   const containers = {
@@ -64,9 +79,25 @@ describe("what a container's program is like", () => {
     [{ image: "server", readinessProbe: { httpGet: { port: 80, path: "/healthz" } } }, "acts"],
     [{ image: "server", livenessProbe: { grpc: { port: 80 } } }, "acts"],
     // as it comes it is well
-    [{ image: "server", readinessProbe: { httpGet: { port: 80, path: "/" } }, livenessProbe: { tcpSocket: { port: 80 } } }, "waits"],
-    [{ image: "server", readinessProbe: { httpGet: { port: 80 } }, volumeMounts: [{ name: "config", mountPath: "/etc/nginx" }] }, "acts"],
-  ])("%j: %s", (container, nature) => expect(classifyContainer(containers, runtime(container), {}, recipe)).toBe(nature));
+    [
+      {
+        image: "server",
+        readinessProbe: { httpGet: { port: 80, path: "/" } },
+        livenessProbe: { tcpSocket: { port: 80 } },
+      },
+      "waits",
+    ],
+    [
+      {
+        image: "server",
+        readinessProbe: { httpGet: { port: 80 } },
+        volumeMounts: [{ name: "config", mountPath: "/etc/nginx" }],
+      },
+      "acts",
+    ],
+  ])("%j: %s", (container, nature) =>
+    expect(classifyContainer(containers, runtime(container), {}, recipe)).toBe(nature),
+  );
   it.each([
     ["ends at once", 0, "Always", "acts"],
     ["ends for good", 900, "Never", "acts"],
@@ -76,5 +107,6 @@ describe("what a container's program is like", () => {
     const c = runtime({ image: "server" }, { run: { exitCode: 0, seconds }, stopCode: 0 });
     expect(classifyContainer(containers, c, { restartPolicy: policy }, recipe)).toBe(nature);
   });
-  it("is asked by the image's full name", () => expect(asked[0]).toEqual(["docker.io/library/busybox:1.37", ["./work"]]));
+  it("is asked by the image's full name", () =>
+    expect(asked[0]).toEqual(["docker.io/library/busybox:1.37", ["./work"]]));
 });

@@ -18,7 +18,9 @@ const map = (color: string): ConfigObject & { apiVersion: string; kind: string }
 async function mounting(pace: Pace, optional = false): Promise<Inhabited> {
   const all = await inhabited({ programs: PROGRAMS, pace });
   if (!optional) await all.w.add(MAPS, map("red"));
-  const containers = [{ name: "c", image: "i:1", command: ["forever"], volumeMounts: [{ name: "v", mountPath: "/v" }] }];
+  const containers = [
+    { name: "c", image: "i:1", command: ["forever"], volumeMounts: [{ name: "v", mountPath: "/v" }] },
+  ];
   await all.addPod("p", { containers, volumes: [{ name: "v", configMap: { name: "settings", optional } }] });
   await all.w.pass(10_000);
   return all;
@@ -27,7 +29,8 @@ const shown = ({ containers }: Inhabited): unknown => {
   const source = containers.started.at(-1)?.mounts.find(({ path }) => path === "/v")?.source;
   return source?.kind === "files" ? source.files().map(({ content }) => content) : undefined;
 };
-const paint = (all: Inhabited, color: string) => all.w.ctx.client.resource(MAPS).modify("default", "settings", (one) => ({ ...one, data: { color } }));
+const paint = (all: Inhabited, color: string) =>
+  all.w.ctx.client.resource(MAPS).modify("default", "settings", (one) => ({ ...one, data: { color } }));
 
 describe("a ConfigMap that changes while a pod has it as a volume", () => {
   it.each<Pace>(["instant", "brisk"])("is seen at once at pace %s", async (pace) => {
@@ -58,8 +61,12 @@ describe("a ConfigMap that changes while a pod has it as a volume", () => {
     await paint(all, "blue");
     await all.w.pass(5_000);
     expect(shown(all)).toEqual(["red"]);
-    const managedFields = [{ manager: "kubectl-annotate", operation: "Update" as const, time: new Date(all.w.clock.now()).toISOString() }];
-    await all.w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, metadata: { ...pod.metadata, managedFields } }));
+    const managedFields = [
+      { manager: "kubectl-annotate", operation: "Update" as const, time: new Date(all.w.clock.now()).toISOString() },
+    ];
+    await all.w.ctx.client
+      .resource(PODS)
+      .modify("default", "p", (pod) => ({ ...pod, metadata: { ...pod.metadata, managedFields } }));
     expect(shown(all)).toEqual(["blue"]);
   });
 
@@ -80,11 +87,17 @@ it("changes are forgotten when all pods show them", () => {
   let now = 0;
   const history = new ConfigHistory(() => now);
   const asOf = (name: string, time: number) => history.asOf("Secret", "default", name, time, undefined);
-  const change = (name: string, color: string): void => history.changed("Secret", { metadata: { namespace: "default", name } }, map(color));
+  const change = (name: string, color: string): void =>
+    history.changed("Secret", { metadata: { namespace: "default", name } }, map(color));
   change("a", "red");
   now = 1000;
   change("b", "blue");
-  expect([asOf("a", -1)?.data, asOf("a", 0), asOf("b", 999)?.data, asOf("b", 1000)]).toEqual([{ color: "red" }, undefined, { color: "blue" }, undefined]);
+  expect([asOf("a", -1)?.data, asOf("a", 0), asOf("b", 999)?.data, asOf("b", 1000)]).toEqual([
+    { color: "red" },
+    undefined,
+    { color: "blue" },
+    undefined,
+  ]);
   now = 90_500;
   change("c", "green");
   expect([asOf("a", -1), asOf("b", 999)?.data]).toEqual([undefined, { color: "blue" }]);

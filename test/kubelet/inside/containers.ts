@@ -1,7 +1,7 @@
 /** A container runtime for tests: images have the programs that the test gives them, and files in memory. */
 import type { Writable } from "node:stream";
 import type { Clock } from "../../../client/component/types.js";
-import type { RunningContainer, ContainerConfig, Containers, ProgramActivity } from "../../../containers/container.js";
+import type { ContainerConfig, Containers, ProgramActivity, RunningContainer } from "../../../containers/container.js";
 import { SystemError } from "../../../containers/errors.js";
 import { executable, file, folder } from "../../../containers/files/layer.js";
 import { memoryVolume } from "../../../containers/files/memory.js";
@@ -25,16 +25,28 @@ export interface FakeOptions {
 }
 
 /** `started` are the containers that were started so far. */
-export function fakeContainers({ clock, work, programs, natures = {}, wake }: FakeOptions): Containers & { readonly started: ContainerConfig[] } {
+export function fakeContainers({
+  clock,
+  work,
+  programs,
+  natures = {},
+  wake,
+}: FakeOptions): Containers & { readonly started: ContainerConfig[] } {
   const wires = new Wires(wake ? { wake } : {});
   const turns = new ProgramTurns();
-  const bin = folder(Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)])));
+  const bin = folder(
+    Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)])),
+  );
   const layer = folder({ bin, tmp: folder({}), dev: folder({ "termination-log": file("") }) });
   const started: ContainerConfig[] = [];
 
   const start = (config: ContainerConfig): RunningContainer => {
     started.push(config);
-    const files = new FileTreeView(new FileTree(memoryVolume({ layer, size: 1_000_000, now: () => clock.now() }), []), { uid: 0, gid: 0, groups: [] });
+    const files = new FileTreeView(new FileTree(memoryVolume({ layer, size: 1_000_000, now: () => clock.now() }), []), {
+      uid: 0,
+      gid: 0,
+      groups: [],
+    });
     const time = {
       now: () => clock.now(),
       setTimeout: (run: () => void, ms: number) => clock.setTimeout(run, ms, config.isRoutine ? "periodic" : undefined),
@@ -50,7 +62,11 @@ export function fakeContainers({ clock, work, programs, natures = {}, wake }: Fa
       ]);
       return kernel.start({ args }, { env: config.env, files, descriptors });
     };
-    const task = run([...(config.command ?? ["serve"]), ...(config.args ?? [])], writing(config.stdout), writing(config.stderr));
+    const task = run(
+      [...(config.command ?? ["serve"]), ...(config.args ?? [])],
+      writing(config.stdout),
+      writing(config.stderr),
+    );
     return {
       exited: task.exited,
       isOomKilled: false,
@@ -81,7 +97,8 @@ export function fakeContainers({ clock, work, programs, natures = {}, wake }: Fa
   return {
     started,
     start,
-    classifyCommand: (image, command) => natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
+    classifyCommand: (image, command) =>
+      natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
     used: () => 0,
     create() {},
     forgetDisks() {},

@@ -9,7 +9,12 @@ const NEVER = { restartPolicy: "Never" };
 const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "u", controller: true }] };
 
 /** The pod `p` with one container, `c`. */
-async function run(container: object, spec: object = {}, options: Partial<InhabitedOptions> = {}, metadata: object = {}): Promise<Inhabited> {
+async function run(
+  container: object,
+  spec: object = {},
+  options: Partial<InhabitedOptions> = {},
+  metadata: object = {},
+): Promise<Inhabited> {
   const all = await inhabited({ programs: PROGRAMS, ...options });
   await all.addPod("p", { containers: [{ name: "c", image: "i:1", ...container }], ...spec }, metadata);
   return all;
@@ -20,10 +25,14 @@ const now = ({ w }: Inhabited): string => {
   const { phase, containerStatuses } = statusOf(w);
   const { state, lastState, restartCount } = containerStatuses[0];
   const { reason, exitCode } = state.terminated ?? state.waiting ?? { reason: "running" };
-  return [phase, reason, exitCode ?? lastState.terminated?.exitCode, restartCount].filter((part) => part !== undefined).join(" ");
+  return [phase, reason, exitCode ?? lastState.terminated?.exitCode, restartCount]
+    .filter((part) => part !== undefined)
+    .join(" ");
 };
-const statuses = ({ w }: Inhabited) => w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status);
-const events = ({ w }: Inhabited, ...reasons: string[]): string[] => w.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
+const statuses = ({ w }: Inhabited) =>
+  w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status);
+const events = ({ w }: Inhabited, ...reasons: string[]): string[] =>
+  w.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
 const remove = async ({ w }: Inhabited, gracePeriodSeconds = 30): Promise<void> => {
   await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds });
   await w.settle();
@@ -71,7 +80,10 @@ describe("a program's life is its container's", () => {
     expect(now(all)).toBe("Running running 0");
     await all.w.pass(1_000);
     expect(now(all)).toBe("Running running 2 1");
-    expect(statusOf(all.w).containerStatuses[0].lastState.terminated).toMatchObject({ startedAt: "2025-01-01T00:00:00Z", finishedAt: "2025-01-01T00:00:05Z" });
+    expect(statusOf(all.w).containerStatuses[0].lastState.terminated).toMatchObject({
+      startedAt: "2025-01-01T00:00:00Z",
+      finishedAt: "2025-01-01T00:00:05Z",
+    });
   });
 
   it("init containers come one after the other, as their programs end", async () => {
@@ -86,7 +98,12 @@ describe("a program's life is its container's", () => {
   });
 
   it("work that we have no program for ends as before, and what stands for it is heard", async () => {
-    const all = await run({ image: "other", command: ["say", "simulated"] }, NEVER, { natures: { other: "none" } }, OF_JOB);
+    const all = await run(
+      { image: "other", command: ["say", "simulated"] },
+      NEVER,
+      { natures: { other: "none" } },
+      OF_JOB,
+    );
     expect([now(all), all.logs]).toEqual(["Succeeded Completed 0 0", { "c/0": "simulated\n" }]);
   });
 
@@ -104,16 +121,28 @@ describe("a program's life is its container's", () => {
 
   it("another image: the program is asked to go, and the next one starts", async () => {
     const all = await run({ command: ["polite", "4", "2"] });
-    const change = (pod: KubeObject): KubeObject => ({ ...pod, spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] } });
+    const change = (pod: KubeObject): KubeObject => ({
+      ...pod,
+      spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
+    });
     await all.w.ctx.client.resource(PODS).modify("default", "p", change);
     await all.w.pass(1_000);
     expect(now(all)).toBe("Running running 0");
     await all.w.pass(2_000);
-    expect([now(all), all.logs, events(all, "Killing").length]).toEqual(["Running running 4 1", { "c/0": "asked to go\n" }, 1]);
+    expect([now(all), all.logs, events(all, "Killing").length]).toEqual([
+      "Running running 4 1",
+      { "c/0": "asked to go\n" },
+      1,
+    ]);
   });
 
   it("annotations win", async () => {
-    const all = await run({ command: ["say", "hello"] }, NEVER, {}, { annotations: { "simulate.mockube.dev/exit": "4 after 10s" } });
+    const all = await run(
+      { command: ["say", "hello"] },
+      NEVER,
+      {},
+      { annotations: { "simulate.mockube.dev/exit": "4 after 10s" } },
+    );
     expect(now(all)).toBe("Running running 0");
     await all.w.pass(10_000);
     expect([now(all), all.logs]).toEqual(["Failed Error 4 0", { "c/0": "hello\n" }]);
@@ -122,7 +151,9 @@ describe("a program's life is its container's", () => {
   it("a program that the image lacks cannot be started", async () => {
     const all = await run({ command: ["missing"] }, NEVER);
     expect(now(all)).toBe("Failed StartError 128 0");
-    expect(statusOf(all.w).containerStatuses[0].state.terminated.message).toMatch(/: exec: "missing": executable file not found in \$PATH$/);
+    expect(statusOf(all.w).containerStatuses[0].state.terminated.message).toMatch(
+      /: exec: "missing": executable file not found in \$PATH$/,
+    );
   });
 
   it("programs begin again when mockube does, without a restart", async () => {
@@ -130,7 +161,10 @@ describe("a program's life is its container's", () => {
     await all.w.pass(20_000);
     await all.startOver();
     expect([now(all), all.containers.started.length]).toEqual(["Running running 0", 2]);
-    expect(all.containers.started.map((config) => config.startedAt)).toEqual([Date.parse("2025-01-01T00:00:00Z"), Date.parse("2025-01-01T00:00:20Z")]);
+    expect(all.containers.started.map((config) => config.startedAt)).toEqual([
+      Date.parse("2025-01-01T00:00:00Z"),
+      Date.parse("2025-01-01T00:00:20Z"),
+    ]);
   });
 });
 
@@ -219,14 +253,22 @@ it("a sidecar is told to stop when the grace period is over, also where the othe
   await all.w.pass(2_100);
   const { initContainerStatuses, containerStatuses } = statuses(all).at(-1) ?? {};
   const codes = [initContainerStatuses, containerStatuses].map(([{ state }]) => state.terminated.exitCode);
-  expect([all.logs["side/0"], all.w.store(PODS).get("default", "p"), codes]).toEqual(["asked to go\n", undefined, [0, 137]]);
+  expect([all.logs["side/0"], all.w.store(PODS).get("default", "p"), codes]).toEqual([
+    "asked to go\n",
+    undefined,
+    [0, 137],
+  ]);
 });
 
 describe("last words", () => {
   const path = "/tmp/words";
   it.each<[string, object, string | undefined]>([
     ["of the file", { command: ["write", path, "bye"], terminationMessagePath: path }, "bye"],
-    ["no more than 4096 bytes", { command: ["write", path, "x".repeat(5000)], terminationMessagePath: path }, "x".repeat(4096)],
+    [
+      "no more than 4096 bytes",
+      { command: ["write", path, "x".repeat(5000)], terminationMessagePath: path },
+      "x".repeat(4096),
+    ],
     ["none", { command: ["say", "hello"], terminationMessagePolicy: "FallbackToLogsOnError" }, undefined],
     [
       "of the log, after an error",
@@ -235,7 +277,11 @@ describe("last words", () => {
     ],
     [
       "of the file, though there was an error",
-      { command: ["write", path, "bye", "1"], terminationMessagePath: path, terminationMessagePolicy: "FallbackToLogsOnError" },
+      {
+        command: ["write", path, "bye", "1"],
+        terminationMessagePath: path,
+        terminationMessagePolicy: "FallbackToLogsOnError",
+      },
       "bye",
     ],
   ])("%s", async (_what, container, message) => {
@@ -251,17 +297,28 @@ describe("hooks", () => {
     expect([now(well), events(well, "FailedPostStartHook")]).toEqual(["Running running 0", []]);
     const bad = await run({ command: ["forever"], ...exec("cat", "/missing") }, NEVER);
     expect(now(bad)).toBe("Failed Error 137 0");
-    expect(events(bad, "FailedPostStartHook", "Killing")).toEqual(["FailedPostStartHook: PostStartHook failed", "Killing: FailedPostStartHook"]);
+    expect(events(bad, "FailedPostStartHook", "Killing")).toEqual([
+      "FailedPostStartHook: PostStartHook failed",
+      "Killing: FailedPostStartHook",
+    ]);
   });
 
   it("one that the image would have and we do not is taken to go well", async () => {
-    const all = await run({ command: ["forever"], lifecycle: { postStart: { exec: { command: ["strange"] } } } }, {}, { natures: { strange: "none" } });
+    const all = await run(
+      { command: ["forever"], lifecycle: { postStart: { exec: { command: ["strange"] } } } },
+      {},
+      { natures: { strange: "none" } },
+    );
     expect([now(all), events(all, "FailedPostStartHook")]).toEqual(["Running running 0", []]);
   });
 
   it("a container has not started before its postStart hook is over", async () => {
     const all = await run({ command: ["forever"], lifecycle: { postStart: { exec: { command: ["nap", "5"] } } } });
-    expect(statusOf(all.w).containerStatuses[0]).toMatchObject({ started: false, ready: false, state: { waiting: { reason: "ContainerCreating" } } });
+    expect(statusOf(all.w).containerStatuses[0]).toMatchObject({
+      started: false,
+      ready: false,
+      state: { waiting: { reason: "ContainerCreating" } },
+    });
     await all.w.pass(5_000);
     expect(statusOf(all.w).containerStatuses[0]).toMatchObject({ started: true, ready: true, state: { running: {} } });
   });
@@ -272,7 +329,10 @@ describe("hooks", () => {
     await all.w.pass(3_000);
     expect(all.logs).toEqual({});
     await all.w.pass(1_000);
-    expect([all.logs, events(all, "FailedPreStopHook")]).toEqual([{ "c/0": "asked to go\n" }, ["FailedPreStopHook: PreStopHook failed"]]);
+    expect([all.logs, events(all, "FailedPreStopHook")]).toEqual([
+      { "c/0": "asked to go\n" },
+      ["FailedPreStopHook: PreStopHook failed"],
+    ]);
     expect(all.w.store(PODS).get("default", "p")).toBeUndefined();
   });
 
@@ -281,32 +341,50 @@ describe("hooks", () => {
     ["needs a second", ["polite", "0", "1"], 1_000, ["asked to go\n", "Succeeded", 0]],
     ["needs longer than that", ["polite", "0", "9"], 2_000, ["asked to go\n", "Failed", 137]],
     ["ignores TERM", ["forever"], 0, [undefined, "Failed", 137]],
-  ])("a preStop hook that uses up the grace period leaves 2 s after TERM to a program that %s", async (_what, command, ms, expected) => {
-    const all = await run({ command, lifecycle: { preStop: { exec: { command: ["nap", "60"] } } } });
-    await remove(all, 3);
-    await all.w.pass(2_900);
-    expect(all.logs).toEqual({});
-    await all.w.pass(100 + ms - 1);
-    if (ms > 0) expect(all.w.store(PODS).get("default", "p")).toBeDefined();
-    await all.w.pass(1);
-    const { phase, containerStatuses } = statuses(all).at(-1) ?? {};
-    expect([all.w.store(PODS).get("default", "p"), all.logs["c/0"], phase, containerStatuses[0].state.terminated.exitCode]).toEqual([undefined, ...expected]);
-  });
+  ])(
+    "a preStop hook that uses up the grace period leaves 2 s after TERM to a program that %s",
+    async (_what, command, ms, expected) => {
+      const all = await run({ command, lifecycle: { preStop: { exec: { command: ["nap", "60"] } } } });
+      await remove(all, 3);
+      await all.w.pass(2_900);
+      expect(all.logs).toEqual({});
+      await all.w.pass(100 + ms - 1);
+      if (ms > 0) expect(all.w.store(PODS).get("default", "p")).toBeDefined();
+      await all.w.pass(1);
+      const { phase, containerStatuses } = statuses(all).at(-1) ?? {};
+      expect([
+        all.w.store(PODS).get("default", "p"),
+        all.logs["c/0"],
+        phase,
+        containerStatuses[0].state.terminated.exitCode,
+      ]).toEqual([undefined, ...expected]);
+    },
+  );
 
   it("httpGet reaches other pods", async () => {
     const natures = { server: "waits" } as const;
     const all = await inhabited({ programs: PROGRAMS, natures });
     const hook = (path: string) => ({ httpGet: { host: "10.244.0.2", port: 80, path } });
     await all.addPod("other", { containers: [{ name: "s", image: "server", command: ["serve"] }] });
-    await all.addPod("p", { containers: [{ name: "c", image: "server", lifecycle: { postStart: hook("/begun?a=1"), preStop: hook("/over") } }] });
+    await all.addPod("p", {
+      containers: [
+        { name: "c", image: "server", lifecycle: { postStart: hook("/begun?a=1"), preStop: hook("/over") } },
+      ],
+    });
     await remove(all);
-    expect([all.logs["s/0"], events(all, "FailedPostStartHook", "FailedPreStopHook")]).toEqual(["GET /begun?a=1\nGET /over\n", []]);
+    expect([all.logs["s/0"], events(all, "FailedPostStartHook", "FailedPreStopHook")]).toEqual([
+      "GET /begun?a=1\nGET /over\n",
+      [],
+    ]);
   });
 
   it("one with TLS tries again without where nobody speaks it", async () => {
     const postStart = { httpGet: { port: 80, path: "/begun", scheme: "HTTPS" } };
     const all = await run({ command: ["serve"], lifecycle: { postStart } });
     const message = "request to HTTPS lifecycle hook 10.244.0.2:80 got HTTP response, retry with HTTP succeeded";
-    expect([all.logs["c/0"], events(all, "FailedPostStartHook", "LifecycleHTTPFallback")]).toEqual(["GET /begun\n", [`LifecycleHTTPFallback: ${message}`]]);
+    expect([all.logs["c/0"], events(all, "FailedPostStartHook", "LifecycleHTTPFallback")]).toEqual([
+      "GET /begun\n",
+      [`LifecycleHTTPFallback: ${message}`],
+    ]);
   });
 });

@@ -12,18 +12,28 @@ const seen = ({ w }: Inhabited) => {
   const { ready, restartCount } = statusOf(w).containerStatuses[0];
   return [ready, restartCount];
 };
-const said = ({ w }: Inhabited): string[] => w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => e.message);
+const said = ({ w }: Inhabited): string[] =>
+  w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => e.message);
 
 it("a container whose file goes away is started again: the example of Kubernetes' documentation", async () => {
-  const all = await run({ command: ["health"], livenessProbe: { exec: { command: ["cat", "/tmp/health"] }, initialDelaySeconds: 5, periodSeconds: 5 } });
+  const all = await run({
+    command: ["health"],
+    livenessProbe: { exec: { command: ["cat", "/tmp/health"] }, initialDelaySeconds: 5, periodSeconds: 5 },
+  });
   await all.w.pass(34_000);
-  expect([seen(all), said(all)]).toEqual([[true, 0], ["Liveness probe failed: cat: can't open '/tmp/health': No such file or directory\n"]]);
+  expect([seen(all), said(all)]).toEqual([
+    [true, 0],
+    ["Liveness probe failed: cat: can't open '/tmp/health': No such file or directory\n"],
+  ]);
   await all.w.pass(10_000);
   expect([seen(all), said(all).at(-1)]).toEqual([[true, 1], "Container c failed liveness probe, will be restarted"]);
 });
 
 it("a program that answers is not asked before its time where that is more than five minutes away", async () => {
-  const all = await run({ command: ["serve"], readinessProbe: { httpGet: { port: 80, path: "/a" }, initialDelaySeconds: 330 } });
+  const all = await run({
+    command: ["serve"],
+    readinessProbe: { httpGet: { port: 80, path: "/a" }, initialDelaySeconds: 330 },
+  });
   await all.w.pass(329_000);
   expect(seen(all)).toEqual([false, 0]);
   await all.w.pass(5_000);
@@ -34,7 +44,10 @@ it("readiness follows a file, both ways", async () => {
   const readinessProbe = { exec: { command: ["cat", "/tmp/ready"] }, periodSeconds: 5, failureThreshold: 2 };
   const all = await run({ command: ["forever"], readinessProbe });
   expect(seen(all)).toEqual([false, 0]);
-  const container = await all.kubelet.inside.container(all.w.store({ group: "", version: "v1", resource: "pods" }).list()[0].metadata.uid ?? "", "c");
+  const container = await all.kubelet.inside.container(
+    all.w.store({ group: "", version: "v1", resource: "pods" }).list()[0].metadata.uid ?? "",
+    "c",
+  );
   container?.exec(["write", "/tmp/ready", "yes"], {});
   await all.w.pass(5_000);
   expect(seen(all)).toEqual([true, 0]);
@@ -44,9 +57,24 @@ it("readiness follows a file, both ways", async () => {
 });
 
 it.each<[string, object, object, string]>([
-  ["a command that takes too long", { command: ["forever"] }, { exec: { command: ["nap", "10"] } }, 'command timed out: "nap 10" timed out after 1s'],
-  ["a server that is no longer well", { command: ["serve", "10"] }, { httpGet: { port: 80, path: "/healthz" } }, "HTTP probe failed with statuscode: 500"],
-  ["another port", { command: ["serve"] }, { httpGet: { port: 81 } }, 'Get "http://10.244.0.2:81/": dial tcp 10.244.0.2:81: connect: connection refused'],
+  [
+    "a command that takes too long",
+    { command: ["forever"] },
+    { exec: { command: ["nap", "10"] } },
+    'command timed out: "nap 10" timed out after 1s',
+  ],
+  [
+    "a server that is no longer well",
+    { command: ["serve", "10"] },
+    { httpGet: { port: 80, path: "/healthz" } },
+    "HTTP probe failed with statuscode: 500",
+  ],
+  [
+    "another port",
+    { command: ["serve"] },
+    { httpGet: { port: 81 } },
+    'Get "http://10.244.0.2:81/": dial tcp 10.244.0.2:81: connect: connection refused',
+  ],
   [
     "a server that speaks no TLS",
     { command: ["serve"] },
@@ -65,7 +93,12 @@ it.each<[string, object, object, string]>([
     { httpGet: { port: 80, scheme: "HTTPS" } },
     'Get "https://10.244.0.2:80/": context deadline exceeded (Client.Timeout exceeded while awaiting headers)',
   ],
-  ["another port, over TCP", { command: ["serve"] }, { tcpSocket: { port: 81 } }, "dial tcp 10.244.0.2:81: connect: connection refused"],
+  [
+    "another port, over TCP",
+    { command: ["serve"] },
+    { tcpSocket: { port: 81 } },
+    "dial tcp 10.244.0.2:81: connect: connection refused",
+  ],
   [
     "another port, over gRPC",
     { command: ["serve"] },
@@ -77,7 +110,10 @@ it.each<[string, object, object, string]>([
   await all.w.pass(14_000);
   expect(seen(all)).toEqual([true, 0]);
   await all.w.pass(3_000);
-  expect([seen(all)[1], said(all)]).toEqual([1, [`Liveness probe failed: ${output}`, "Container c failed liveness probe, will be restarted"]]);
+  expect([seen(all)[1], said(all)]).toEqual([
+    1,
+    [`Liveness probe failed: ${output}`, "Container c failed liveness probe, will be restarted"],
+  ]);
 });
 
 it.each<[string, object, object]>([
@@ -87,14 +123,21 @@ it.each<[string, object, object]>([
   ["a command that the image would have and we do not", { command: ["forever"] }, { exec: { command: ["strange"] } }],
   ["the same in a shell", { command: ["forever"] }, { exec: { command: ["nap", "0", "127"] } }],
 ])("liveness passes: %s", async (_what, container, probe) => {
-  const all = await run({ ...container, livenessProbe: { ...probe, failureThreshold: 1 } }, { server: "waits", strange: "none", nap: "none" });
+  const all = await run(
+    { ...container, livenessProbe: { ...probe, failureThreshold: 1 } },
+    { server: "waits", strange: "none", nap: "none" },
+  );
   await all.w.pass(120_000);
   expect([seen(all), said(all)]).toEqual([[true, 0], []]);
 });
 
 it("a container that could not be asked at its start is asked as soon as it can be", async () => {
   const readinessProbe = { exec: { command: ["cat", "/tmp/health"] } };
-  const all = await run({ command: ["health"], readinessProbe, lifecycle: { postStart: { exec: { command: ["nap", "3"] } } } });
+  const all = await run({
+    command: ["health"],
+    readinessProbe,
+    lifecycle: { postStart: { exec: { command: ["nap", "3"] } } },
+  });
   await all.w.pass(3_000);
   expect(seen(all)).toEqual([true, 0]);
 });

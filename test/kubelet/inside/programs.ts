@@ -16,7 +16,8 @@ const nap: Program = async (process) => {
   return Number(process.args[2] ?? 0);
 };
 
-const terminated = (process: Process): Promise<void> => process.until(new Promise<void>((resolve) => process.on("TERM", resolve)));
+const terminated = (process: Process): Promise<void> =>
+  process.until(new Promise<void>((resolve) => process.on("TERM", resolve)));
 
 /** Runs until TERM, and then ends with the code that it was given, after so many seconds. */
 const polite: Program = async (process) => {
@@ -71,7 +72,9 @@ const serve: Program = async (process) => {
 
 /** Takes connections on port 80 and says what it is told, or nothing. */
 const mumble: Program = async (process) => {
-  const close = process.machine.network.listen(80, (connection) => connection.once("data", () => process.args[1] && connection.end(process.args[1])));
+  const close = process.machine.network.listen(80, (connection) =>
+    connection.once("data", () => process.args[1] && connection.end(process.args[1])),
+  );
   try {
     await terminated(process);
     return 0;
@@ -80,4 +83,14 @@ const mumble: Program = async (process) => {
   }
 };
 
-export const PROGRAMS: Readonly<Record<string, Program>> = { say, nap, polite, health, cat, write, serve, mumble, forever: forEver };
+export const PROGRAMS: Readonly<Record<string, Program>> = {
+  say,
+  nap,
+  polite,
+  health,
+  cat,
+  write,
+  serve,
+  mumble,
+  forever: forEver,
+};

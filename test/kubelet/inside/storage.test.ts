@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import type { Program } from "../../../containers/program.js";
 import { findStorageExcess, isLimited } from "../../../kubelet/inside/storage.js";
 import type { InsideOptions, KubeletEnvironment } from "../../../kubelet/inside/types.js";
 import { newRuntime } from "../../../kubelet/runtime-manager/runtime.js";
-import type { Program } from "../../../containers/program.js";
 import { statusOf } from "../one-pod.js";
 import { PROGRAMS } from "./programs.js";
 import { inhabited } from "./world.js";
@@ -14,15 +14,39 @@ const limit = (storage: string) => ({ resources: { limits: { "ephemeral-storage"
 describe("what a pod may have on its node's disk", () => {
   // in the volume, and in each container: MiB
   it.each<[string, object, object[], number, number[], string | undefined]>([
-    ["a full volume", cache({ sizeLimit: "1024Ki" }), [{}], 1.5, [0], 'Usage of EmptyDir volume "cache" exceeds the limit "1Mi". '],
+    [
+      "a full volume",
+      cache({ sizeLimit: "1024Ki" }),
+      [{}],
+      1.5,
+      [0],
+      'Usage of EmptyDir volume "cache" exceeds the limit "1Mi". ',
+    ],
     ["a volume that is just full", cache({ sizeLimit: "1Mi" }), [{}], 1, [0], undefined],
     ["a volume without a limit", cache({}), [{}], 500, [500], undefined],
     ["one in memory", cache({ sizeLimit: "1Mi", medium: "Memory" }), [{}], 2, [0], undefined],
-    ["all of it", cache({}), [limit("2Mi"), limit("1Mi")], 2, [0.6, 0.6], "Pod ephemeral local storage usage exceeds the total limit of containers 3Mi. "],
-    ["one container", {}, [limit("1Mi"), limit("4Mi")], 0, [1.5, 1], 'Container c0 exceeded its local ephemeral storage limit "1Mi". '],
+    [
+      "all of it",
+      cache({}),
+      [limit("2Mi"), limit("1Mi")],
+      2,
+      [0.6, 0.6],
+      "Pod ephemeral local storage usage exceeds the total limit of containers 3Mi. ",
+    ],
+    [
+      "one container",
+      {},
+      [limit("1Mi"), limit("4Mi")],
+      0,
+      [1.5, 1],
+      'Container c0 exceeded its local ephemeral storage limit "1Mi". ',
+    ],
     ["one of the system's pods", { ...cache({ sizeLimit: "1Mi" }), priority: 2_000_001_000 }, [{}], 2, [0], undefined],
   ])("%s", (_, spec, limits, inVolume, inContainers, expected) => {
-    const pod = { metadata: { name: "p", uid: "u" }, spec: { containers: limits.map((one, i) => ({ name: `c${i}`, ...one })), ...spec } };
+    const pod = {
+      metadata: { name: "p", uid: "u" },
+      spec: { containers: limits.map((one, i) => ({ name: `c${i}`, ...one })), ...spec },
+    };
     const runtime = newRuntime(pod, 0);
     for (const [i, c] of runtime.containers.entries()) Object.assign(c, { program: { used: inContainers[i] * MiB } });
     const inside = {

@@ -1,10 +1,10 @@
 /** A node whose containers run programs. */
 import type { RunningController } from "../../../client/component/types.js";
+import type { ProgramActivity } from "../../../containers/container.js";
+import type { Program } from "../../../containers/program.js";
 import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../kubelet/index.js";
 import type { Folders } from "../../../kubelet/inside/folders.js";
 import type { ContainerAttempt, LogBook } from "../../../kubelet/inside/types.js";
-import type { ProgramActivity } from "../../../containers/container.js";
-import type { Program } from "../../../containers/program.js";
 import { PODS } from "../one-pod.js";
 import { World } from "../world.js";
 import { fakeContainers } from "./containers.js";

@@ -3,8 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
-import { createLogs, type ContainerLogs, type LogChunks } from "../../../kubelet/logs/index.js";
 import type { Sink } from "../../../containers/container.js";
+import { type ContainerLogs, createLogs, type LogChunks } from "../../../kubelet/logs/index.js";
 
 const START = Date.parse("2026-01-02T03:04:05Z");
 const ATTEMPT = { uid: "u1", container: "web", restarts: 0 };
@@ -80,7 +80,9 @@ describe("logs", () => {
     say(writer.stdout, "ready\n");
     writer.arrived();
     say(writer.stdout, "seen\n");
-    expect(await read({ timestamps: true })).toBe("2026-01-02T03:04:05.000000000Z ready\n2026-01-02T03:05:05.000000000Z seen\n");
+    expect(await read({ timestamps: true })).toBe(
+      "2026-01-02T03:04:05.000000000Z ready\n2026-01-02T03:05:05.000000000Z seen\n",
+    );
     expect(await read({ sinceSeconds: 10 })).toBe("seen\n");
   });
   it("of a container that goes on writing, no more lines are shown than were asked for", async () => {
@@ -105,7 +107,9 @@ describe("logs", () => {
     } finally {
       vi.useRealTimers();
     }
-    expect(await read({ timestamps: true })).toBe("2026-01-02T03:04:05.000000000Z one\n2026-01-02T03:05:05.000000000Z two\n");
+    expect(await read({ timestamps: true })).toBe(
+      "2026-01-02T03:04:05.000000000Z one\n2026-01-02T03:05:05.000000000Z two\n",
+    );
   });
   it("a container that begins again with mockube does not say twice what it said at its start", async () => {
     for (const text of ["before\n", "after\n"]) {
@@ -134,7 +138,9 @@ describe("logs", () => {
     say(writer.stdout, `${line}\nnext\n`);
     writer.end();
     expect(await read()).toBe(`${line}\nnext\n`);
-    expect(await read({ timestamps: true })).toBe(`2026-01-02T03:04:05.000000000Z ${line}\n2026-01-02T03:04:05.000000000Z next\n`);
+    expect(await read({ timestamps: true })).toBe(
+      `2026-01-02T03:04:05.000000000Z ${line}\n2026-01-02T03:04:05.000000000Z next\n`,
+    );
   });
   it("followers get what comes until the container ends", async () => {
     const writer = logs.writer(ATTEMPT);

@@ -1,18 +1,30 @@
 /** A pod's surroundings that tests can change. */
-import type { Node, Pod } from "../../../client/api.js";
+
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Node, Pod } from "../../../client/api.js";
+import type { Mount, VolumeFile } from "../../../containers/container.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
 import { recipeOf } from "../../../kubelet/inside/recipe/index.js";
 import { takeStartSnapshot } from "../../../kubelet/inside/recipe/start.js";
-import type { Recipe, PodEnvironment } from "../../../kubelet/inside/types.js";
+import type { PodEnvironment, Recipe } from "../../../kubelet/inside/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
-import type { Mount, VolumeFile } from "../../../containers/container.js";
 
 export const POD: Pod = {
-  metadata: { name: "web-0", namespace: "shop", uid: "uid-0", labels: { app: "web", tier: "a\nb" }, annotations: { note: "é" } },
+  metadata: {
+    name: "web-0",
+    namespace: "shop",
+    uid: "uid-0",
+    labels: { app: "web", tier: "a\nb" },
+    annotations: { note: "é" },
+  },
   spec: { nodeName: "node-1", serviceAccountName: "robot", containers: [] },
-  status: { hostIP: "172.18.0.2", hostIPs: [{ ip: "172.18.0.2" }], podIP: "10.244.0.7", podIPs: [{ ip: "10.244.0.7" }] },
+  status: {
+    hostIP: "172.18.0.2",
+    hostIPs: [{ ip: "172.18.0.2" }],
+    podIP: "10.244.0.7",
+    podIPs: [{ ip: "10.244.0.7" }],
+  },
 };
 
 export interface Around extends PodEnvironment {
@@ -23,7 +35,11 @@ export interface Around extends PodEnvironment {
   list: readonly StoredService[];
 }
 
-const NODE: Node = { metadata: { name: "node-1" }, spec: {}, status: { allocatable: { cpu: "3920m", memory: "7Gi", "ephemeral-storage": "90Gi" } } };
+const NODE: Node = {
+  metadata: { name: "node-1" },
+  spec: {},
+  status: { allocatable: { cpu: "3920m", memory: "7Gi", "ephemeral-storage": "90Gi" } },
+};
 
 export function around(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
   const objects = new Map<string, ConfigObject>();
@@ -56,7 +72,11 @@ export const podWith = (container: object, spec: object = {}, metadata: object =
 });
 
 /** Starts a container of a pod, the first where none is told. The result is asked when somebody looks. */
-export function start(pod: Pod, world: PodEnvironment = around(pod), more: Partial<ContainerRuntime> = {}): () => Recipe {
+export function start(
+  pod: Pod,
+  world: PodEnvironment = around(pod),
+  more: Partial<ContainerRuntime> = {},
+): () => Recipe {
   const c = { spec: pod.spec.containers[0], ...more } as ContainerRuntime;
   const container = c.spec as Container;
   const kept = takeStartSnapshot(pod, container, world);

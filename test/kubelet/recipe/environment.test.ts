@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../../client/api.js";
 import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
 import { around, base64, podWith, start } from "./around.js";
 
@@ -18,7 +18,12 @@ describe("variables of services", () => {
   };
   const link = (name: string, port: number, protocol: string, ip: string, host = ip): Record<string, string> => {
     const prefix = `${name}_PORT_${port}_${protocol.toUpperCase()}`;
-    return { [prefix]: `${protocol}://${host}:${port}`, [`${prefix}_PROTO`]: protocol, [`${prefix}_PORT`]: `${port}`, [`${prefix}_ADDR`]: ip };
+    return {
+      [prefix]: `${protocol}://${host}:${port}`,
+      [`${prefix}_PROTO`]: protocol,
+      [`${prefix}_PORT`]: `${port}`,
+      [`${prefix}_ADDR`]: ip,
+    };
   };
 
   it("the names, ports and protocols of each", () => {
@@ -40,12 +45,28 @@ describe("variables of services", () => {
   });
 
   const beside = service("db", "10.96.0.5", [{ port: 5432 }]);
-  const hosts = (env: Record<string, string>): string[] => Object.keys(env).filter((name) => name.endsWith("_SERVICE_HOST"));
+  const hosts = (env: Record<string, string>): string[] =>
+    Object.keys(env).filter((name) => name.endsWith("_SERVICE_HOST"));
   it.each([
-    ["those beside the pod, and the API server's", [MASTER, beside], {}, ["KUBERNETES_SERVICE_HOST", "DB_SERVICE_HOST"]],
-    ["not those of other namespaces", [MASTER, service("mail", "10.96.0.6", [{ port: 25 }], "office")], {}, ["KUBERNETES_SERVICE_HOST"]],
+    [
+      "those beside the pod, and the API server's",
+      [MASTER, beside],
+      {},
+      ["KUBERNETES_SERVICE_HOST", "DB_SERVICE_HOST"],
+    ],
+    [
+      "not those of other namespaces",
+      [MASTER, service("mail", "10.96.0.6", [{ port: 25 }], "office")],
+      {},
+      ["KUBERNETES_SERVICE_HOST"],
+    ],
     ["none without an address", [service("h", "None", [{ port: 1 }]), service("e", "", [])], {}, []],
-    ["only the API server's for a pod that wants no links", [MASTER, beside], { enableServiceLinks: false }, ["KUBERNETES_SERVICE_HOST"]],
+    [
+      "only the API server's for a pod that wants no links",
+      [MASTER, beside],
+      { enableServiceLinks: false },
+      ["KUBERNETES_SERVICE_HOST"],
+    ],
   ])("%s", (_, services, spec, expected) => expect(hosts(told(services, spec))).toEqual(expected));
 
   it("one beside the pod that is called as the API server's wins", () => {
@@ -67,8 +88,10 @@ describe("variables of services", () => {
 });
 
 describe("a container's own variables", () => {
-  const env = (...list: object[]): Pod => podWith({ env: list, resources: { requests: { cpu: "250m", memory: "64Mi" }, limits: { memory: "100M" } } });
-  const fieldOf = (fieldPath: string): string | undefined => envOf(env({ name: "X", valueFrom: { fieldRef: { fieldPath } } })).X;
+  const env = (...list: object[]): Pod =>
+    podWith({ env: list, resources: { requests: { cpu: "250m", memory: "64Mi" }, limits: { memory: "100M" } } });
+  const fieldOf = (fieldPath: string): string | undefined =>
+    envOf(env({ name: "X", valueFrom: { fieldRef: { fieldPath } } })).X;
   it.each([
     ["metadata.name", "web-0"],
     ["metadata.namespace", "shop"],
@@ -122,7 +145,11 @@ describe("a container's own variables", () => {
 
   it("objects as a whole, with prefixes, and their keys; own variables come before them", () => {
     const pod = podWith({
-      envFrom: [{ configMapRef: { name: "settings" } }, { prefix: "S_", secretRef: { name: "keys" } }, { secretRef: { name: "none", optional: true } }],
+      envFrom: [
+        { configMapRef: { name: "settings" } },
+        { prefix: "S_", secretRef: { name: "keys" } },
+        { secretRef: { name: "none", optional: true } },
+      ],
       env: [
         { name: "color", value: "$(color)ish" },
         { name: "PASSWORD", valueFrom: { secretKeyRef: { name: "keys", key: "password" } } },
@@ -132,7 +159,11 @@ describe("a container's own variables", () => {
       ],
     });
     const world = around(pod);
-    world.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "red", size: "9" }, binaryData: { raw: "AA==" } });
+    world.objects.set("ConfigMap/settings", {
+      metadata: {},
+      data: { color: "red", size: "9" },
+      binaryData: { raw: "AA==" },
+    });
     world.objects.set("Secret/keys", { metadata: {}, data: { password: base64("pä$$") } });
     expect(envOf(pod, world)).toEqual({ color: "redish", size: "9", S_password: "pä$$", PASSWORD: "pä$$", SIZE: "9" });
   });
@@ -151,7 +182,10 @@ describe("a container's own variables", () => {
   });
 
   it("a value out of a file that another container wrote", () => {
-    const ref = (key: string, optional = false): object => ({ name: key, valueFrom: { fileKeyRef: { volumeName: "out", path: "env/all", key, optional } } });
+    const ref = (key: string, optional = false): object => ({
+      name: key,
+      valueFrom: { fileKeyRef: { volumeName: "out", path: "env/all", key, optional } },
+    });
     const pod = podWith({ env: [ref("A"), ref("B", true)] }, { volumes: [{ name: "out", emptyDir: {} }] });
     const world = around(pod);
     const read = (folder: string, path: string): string | undefined =>

@@ -27,7 +27,11 @@ describe("folders of pods and nodes", () => {
     symlinkSync(folder, join(volumes, "out", "up"));
     symlinkSync(join(folder, "secret"), join(volumes, "out", "link"));
     const paths = ["all", "./all", "none", "../out/all", "up/secret", "link", "all/x", ""];
-    expect(paths.map((path) => folders.read(join(volumes, "out"), path))).toEqual(["A='1'", "A='1'", ...Array(6).fill(undefined)]);
+    expect(paths.map((path) => folders.read(join(volumes, "out"), path))).toEqual([
+      "A='1'",
+      "A='1'",
+      ...Array(6).fill(undefined),
+    ]);
   });
 
   it.each([
@@ -54,7 +58,16 @@ describe("folders of pods and nodes", () => {
   ])("%j stays in its volume: %s", (path, expected) => {
     const folder = state();
     const folders = createFolders(folder);
-    const links = { in: "out", round: "in/../in/./all", own: "/data/volume/out", lost: "out/none", up: "..", away: "/", machine: folder, loop: "loop" };
+    const links = {
+      in: "out",
+      round: "in/../in/./all",
+      own: "/data/volume/out",
+      lost: "out/none",
+      up: "..",
+      away: "/",
+      machine: folder,
+      loop: "loop",
+    };
     const stays = (disk: string): boolean => {
       mkdirSync(join(disk, "data", "volume", "out"), { recursive: true });
       writeFileSync(join(disk, "data", "volume", "out", "all"), "");
@@ -73,8 +86,16 @@ describe("folders of pods and nodes", () => {
     expect(folders.pods()).toEqual(["uid-0", "uid-1"]);
     folders.remove("pod", "uid-0");
     folders.remove("node", "none");
-    await waitFor(() => expect(["uid-0", ".uid-0.owners", "uid-1"].map((name) => existsSync(join(folder, "pods", name)))).toEqual([false, false, true]));
+    await waitFor(() =>
+      expect(["uid-0", ".uid-0.owners", "uid-1"].map((name) => existsSync(join(folder, "pods", name)))).toEqual([
+        false,
+        false,
+        true,
+      ]),
+    );
   });
 
-  it.each(["..", "a/b", "", ".hidden"])("%j is no name", (name) => expect(() => createFolders("/state").path("pod", name)).toThrow("is no name of a pod"));
+  it.each(["..", "a/b", "", ".hidden"])("%j is no name", (name) =>
+    expect(() => createFolders("/state").path("pod", name)).toThrow("is no name of a pod"),
+  );
 });

@@ -13,7 +13,10 @@ const run = (command: string[], more: object = {}): object => ({ name: "c", imag
 describe("what the kubelet knows when a container starts", () => {
   it("the pod's addresses, which no status has yet, its claims' folders, and the services of that moment", async () => {
     const { w, containers, addPod } = await inhabited({ programs: { say: () => 0 } });
-    const service = (name: string): object => ({ metadata: { name, namespace: "default" }, spec: { clusterIP: "10.96.0.5", ports: [{ port: 80 }] } });
+    const service = (name: string): object => ({
+      metadata: { name, namespace: "default" },
+      spec: { clusterIP: "10.96.0.5", ports: [{ port: 80 }] },
+    });
     await w.add(ref("services"), service("early") as KubeObject);
     await w.add(ref("persistentvolumes"), { metadata: { name: "pv" }, spec: { csi: {}, claimRef: { uid: "claim" } } });
     await w.add(ref("persistentvolumeclaims"), {
@@ -41,15 +44,21 @@ describe("what the kubelet knows when a container starts", () => {
     await addPod("p", { containers: [run(["serve"], { env, volumeMounts })], volumes: [{ name: "d", emptyDir: {} }] });
     const waiting = (): unknown => w.store(PODS).get("default", "p")?.status.containerStatuses[0].state.waiting;
     expect(waiting()).toEqual({ reason: "CreateContainerConfigError", message: "missing value for PART" });
-    await w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: { part: "one" } } }));
+    await w.ctx.client
+      .resource(PODS)
+      .modify("default", "p", (pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: { part: "one" } } }));
     await w.pass(10_000);
     expect([waiting(), containers.started[0]?.mounts[0].subPath]).toEqual([undefined, "one"]);
   });
 });
 
 describe("why a container cannot be made", () => {
-  const from = (key: string, optional = false): object => ({ name: "X", valueFrom: { fileKeyRef: { volumeName: "out", path: "all", key, optional } } });
-  const absent = 'environment variable key "B" not found in file "/var/lib/kubelet/pods/uid-0/volumes/kubernetes.io~empty-dir/out/all"';
+  const from = (key: string, optional = false): object => ({
+    name: "X",
+    valueFrom: { fileKeyRef: { volumeName: "out", path: "all", key, optional } },
+  });
+  const absent =
+    'environment variable key "B" not found in file "/var/lib/kubelet/pods/uid-0/volumes/kubernetes.io~empty-dir/out/all"';
   it.each([
     ["a value in a file", from("A"), "A='1'\n", undefined],
     ["a key that is not there", from("B"), "A='1'\n", absent],
@@ -59,16 +68,34 @@ describe("why a container cannot be made", () => {
   ])("%s", (_, variable, text, expected) => {
     const pod = podWith({ env: [variable] }, { volumes: [{ name: "out", emptyDir: {} }] });
     const world = around(pod);
-    expect(validateContainerStart(pod, pod.spec.containers[0], { ...world, folders: { ...world.folders, read: () => text } })).toBe(expected);
+    expect(
+      validateContainerStart(pod, pod.spec.containers[0], {
+        ...world,
+        folders: { ...world.folders, read: () => text },
+      }),
+    ).toBe(expected);
   });
 
   it.each([
-    ["a link leads out of its volume", { emptyDir: {} }, false, 'failed to prepare subPath for volumeMount "v" of container "c"'],
+    [
+      "a link leads out of its volume",
+      { emptyDir: {} },
+      false,
+      'failed to prepare subPath for volumeMount "v" of container "c"',
+    ],
     ["none does", { emptyDir: {} }, true, undefined],
     ["its volume is made of an object", { configMap: { name: "a" } }, false, undefined],
   ])("a part of a volume, where %s", (_, volume, holds, expected) => {
-    const pod = podWith({ volumeMounts: [{ name: "v", mountPath: "/v", subPath: "a/b" }] }, { volumes: [{ name: "v", ...volume }] });
+    const pod = podWith(
+      { volumeMounts: [{ name: "v", mountPath: "/v", subPath: "a/b" }] },
+      { volumes: [{ name: "v", ...volume }] },
+    );
     const world = around(pod);
-    expect(validateContainerStart(pod, pod.spec.containers[0], { ...world, folders: { ...world.folders, holds: () => holds } })).toBe(expected);
+    expect(
+      validateContainerStart(pod, pod.spec.containers[0], {
+        ...world,
+        folders: { ...world.folders, holds: () => holds },
+      }),
+    ).toBe(expected);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { validateMountpoints, notMounted } from "../../../kubelet/inside/recipe/mount-point.js";
 import { createContainers } from "../../../containers/runtime.js";
+import { notMounted, validateMountpoints } from "../../../kubelet/inside/recipe/mount-point.js";
 import { around, podWith } from "./around.js";
 
 const images = createContainers({
@@ -16,19 +16,39 @@ const said = (source: string, path: string): string =>
 
 describe("a volume in the place of something of another kind", () => {
   it("a place that cannot be made", () => {
-    const pod = podWith({ volumeMounts: [{ name: "v", mountPath: "/a/b/" }] }, { volumes: [{ name: "v", emptyDir: {} }] });
+    const pod = podWith(
+      { volumeMounts: [{ name: "v", mountPath: "/a/b/" }] },
+      { volumes: [{ name: "v", emptyDir: {} }] },
+    );
     const told = notMounted(pod, pod.spec.containers[0], around(pod), "/a/b", "Read-only file system");
     const place = 'create mountpoint for /a/b mount: make mountpoint "/a/b": read-only file system';
-    expect(told).toMatch(new RegExp(`error mounting "${POD}/volumes/kubernetes.io~empty-dir/v" to rootfs at "/a/b": ${place}$`));
+    expect(told).toMatch(
+      new RegExp(`error mounting "${POD}/volumes/kubernetes.io~empty-dir/v" to rootfs at "/a/b": ${place}$`),
+    );
   });
 
   const config = { configMap: { name: "config" } };
   it.each<[string, object, object, string | undefined]>([
     ["a folder on a file", config, { mountPath: CONF }, said(`${POD}/volumes/kubernetes.io~configmap/v`, CONF)],
-    ["a claim on a file", { persistentVolumeClaim: { claimName: "data" } }, { mountPath: CONF }, said(`${POD}/volumes/kubernetes.io~csi/v/mount`, CONF)],
+    [
+      "a claim on a file",
+      { persistentVolumeClaim: { claimName: "data" } },
+      { mountPath: CONF },
+      said(`${POD}/volumes/kubernetes.io~csi/v/mount`, CONF),
+    ],
     ["a key on a file", config, { mountPath: CONF, subPath: "nginx.conf" }, undefined],
-    ["a key that is not there on a file", config, { mountPath: CONF, subPath: "nginx.cnf" }, said(`${POD}/volume-subpaths/v/c/0`, CONF)],
-    ["a key on a folder", config, { mountPath: `${SITES}/`, subPath: "nginx.conf" }, said(`${POD}/volume-subpaths/v/c/0`, SITES)],
+    [
+      "a key that is not there on a file",
+      config,
+      { mountPath: CONF, subPath: "nginx.cnf" },
+      said(`${POD}/volume-subpaths/v/c/0`, CONF),
+    ],
+    [
+      "a key on a folder",
+      config,
+      { mountPath: `${SITES}/`, subPath: "nginx.conf" },
+      said(`${POD}/volume-subpaths/v/c/0`, SITES),
+    ],
     ["a folder on a folder", config, { mountPath: SITES }, undefined],
     ["a key where nothing is", config, { mountPath: `${SITES}/new`, subPath: "nginx.conf" }, undefined],
     ["a node's file on a folder", { hostPath: { path: "/x", type: "File" } }, { mountPath: SITES }, said("/x", SITES)],

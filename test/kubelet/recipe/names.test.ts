@@ -49,7 +49,10 @@ describe("/etc/hosts", () => {
     const { source } = mountAt(recipe, "/etc/hosts");
     const first = source.kind === "folder" ? source.first?.() : undefined;
     expect(first?.find(({ path }) => path === "etc/hosts")?.content).toBe(NODE_LINES);
-    expect([source, recipe.mounts.length]).toMatchObject([{ folder: "/state/nodes/node-1/etc/hosts", isFile: true }, 3]);
+    expect([source, recipe.mounts.length]).toMatchObject([
+      { folder: "/state/nodes/node-1/etc/hosts", isFile: true },
+      3,
+    ]);
   });
 });
 
@@ -60,7 +63,11 @@ describe("the name of the machine", () => {
     ["its own", { hostname: "one", subdomain: "web" }, "one"],
     ["the whole one", { subdomain: "web", setHostnameAsFQDN: true }, "web-0.web.shop.svc.cluster.local"],
     ["the node's", { hostNetwork: true, hostname: "one" }, "node-1"],
-    ["one that is no label", { hostnameOverride: "a.b.example", subdomain: "web", setHostnameAsFQDN: true }, "a.b.example"],
+    [
+      "one that is no label",
+      { hostnameOverride: "a.b.example", subdomain: "web", setHostnameAsFQDN: true },
+      "a.b.example",
+    ],
     ["the first 63 letters", { hostnameOverride: `${long}-b` }, long],
   ])("%s", (_, spec, expected) => {
     const recipe = start(podWith({}, spec))();
@@ -69,15 +76,24 @@ describe("the name of the machine", () => {
 });
 
 describe("/etc/resolv.conf", () => {
-  const CLUSTER = "search shop.svc.cluster.local svc.cluster.local cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n";
+  const CLUSTER =
+    "search shop.svc.cluster.local svc.cluster.local cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n";
   const NODE = "nameserver 172.18.0.1\n";
-  const own = { nameservers: ["203.0.113.1"], searches: ["my.domain", "svc.cluster.local"], options: [{ name: "ndots", value: "3" }, { name: "debug" }] };
+  const own = {
+    nameservers: ["203.0.113.1"],
+    searches: ["my.domain", "svc.cluster.local"],
+    options: [{ name: "ndots", value: "3" }, { name: "debug" }],
+  };
   it.each([
     ["ClusterFirst", { dnsPolicy: "ClusterFirst" }, CLUSTER],
     ["ClusterFirst in the node's network", { dnsPolicy: "ClusterFirst", hostNetwork: true }, NODE],
     ["ClusterFirstWithHostNet", { dnsPolicy: "ClusterFirstWithHostNet", hostNetwork: true }, CLUSTER],
     ["Default", { dnsPolicy: "Default" }, NODE],
-    ["None", { dnsPolicy: "None", dnsConfig: own }, "search my.domain svc.cluster.local\nnameserver 203.0.113.1\noptions ndots:3 debug\n"],
+    [
+      "None",
+      { dnsPolicy: "None", dnsConfig: own },
+      "search my.domain svc.cluster.local\nnameserver 203.0.113.1\noptions ndots:3 debug\n",
+    ],
     [
       "ClusterFirst and more",
       { dnsConfig: own },

@@ -9,14 +9,20 @@ describe("a node's disk", () => {
     ["etc/machine-id", "abc\n"],
     ["etc/os-release", 'PRETTY_NAME="Simulated"\nNAME="Simulated"\nID=linux\n'],
   ])("has %s", (path, content) => {
-    const node = { metadata: { name: "node-1" }, status: { nodeInfo: { machineID: "abc", osImage: "Simulated" } } } as Node;
+    const node = {
+      metadata: { name: "node-1" },
+      status: { nodeInfo: { machineID: "abc", osImage: "Simulated" } },
+    } as Node;
     expect(nodeDisk("node-1", "172.18.0.2", node)).toContainEqual({ path, mode: 0o644, content });
   });
   it.each([
     ["/", ["/host", "/host/bin", "/host/usr/bin", "/host/sbin"]],
     ["/etc", ["/host"]],
   ])("whoever mounts %s sees %j", (path, seen) => {
-    const pod = podWith({ volumeMounts: [{ name: "v", mountPath: "/host" }] }, { volumes: [{ name: "v", hostPath: { path } }] });
+    const pod = podWith(
+      { volumeMounts: [{ name: "v", mountPath: "/host" }] },
+      { volumes: [{ name: "v", hostPath: { path } }] },
+    );
     const paths = start(pod)().mounts.map((mount) => mount.path);
     expect(paths.filter((one) => one.startsWith("/host"))).toEqual(seen);
   });

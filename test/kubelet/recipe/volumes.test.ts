@@ -5,7 +5,10 @@ import { validateMount } from "../../../kubelet/inside/recipe/mounts.js";
 import { around, base64, filesAt, mountAt, podWith, start } from "./around.js";
 
 const mounting = (volume: object, mount: object = {}, spec: object = {}): Pod =>
-  podWith({ volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] }, { volumes: [{ name: "v", ...volume }], ...spec });
+  podWith(
+    { volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] },
+    { volumes: [{ name: "v", ...volume }], ...spec },
+  );
 
 const SETTINGS: ConfigObject = { metadata: {}, data: { color: "red", size: "9" }, binaryData: { raw: "3sr+" } };
 const KEYS: ConfigObject = { metadata: {}, data: { password: base64("secret") } };
@@ -23,7 +26,10 @@ const contentOf = (pod: Pod, more = {}): unknown =>
   ]);
 
 describe("volumes that are made of objects", () => {
-  const resource = (path: string, name: string, divisor?: string): object => ({ path, resourceFieldRef: { containerName: "c", resource: name, divisor } });
+  const resource = (path: string, name: string, divisor?: string): object => ({
+    path,
+    resourceFieldRef: { containerName: "c", resource: name, divisor },
+  });
   const field = (path: string, fieldPath: string, mode?: number): object => ({ path, fieldRef: { fieldPath }, mode });
   const token = { serviceAccountToken: { path: "token", audience: "vault", expirationSeconds: 600 } };
   it.each<[string, object, unknown]>([
@@ -53,12 +59,24 @@ describe("volumes that are made of objects", () => {
         ["c", "\xde\xca\xfe", "777"],
       ],
     ],
-    ["an optional key that is not there", { configMap: { name: "settings", optional: true, items: [{ key: "none", path: "n" }] } }, []],
+    [
+      "an optional key that is not there",
+      { configMap: { name: "settings", optional: true, items: [{ key: "none", path: "n" }] } },
+      [],
+    ],
     ["an optional object that is not there", { secret: { secretName: "none", optional: true } }, []],
     ["a Secret", { secret: { secretName: "keys", defaultMode: 0o440 } }, [["password", "secret", "440"]]],
     [
       "fields of the pod",
-      { downwardAPI: { items: [field("./labels", "metadata.labels"), field("name", "metadata.name", 0o400), field("note", "metadata.annotations['note']")] } },
+      {
+        downwardAPI: {
+          items: [
+            field("./labels", "metadata.labels"),
+            field("name", "metadata.name", 0o400),
+            field("note", "metadata.annotations['note']"),
+          ],
+        },
+      },
       [
         ["labels", 'app="web"\ntier="a\\nb"', "644"],
         ["name", "web-0", "400"],
@@ -93,7 +111,9 @@ describe("volumes that are made of objects", () => {
       ],
     ],
   ])("%s", (_, volume, expected) =>
-    expect(contentOf(mounting(volume), { token: (audience: string, seconds: number) => `${audience} for ${seconds}` })).toEqual(expected),
+    expect(
+      contentOf(mounting(volume), { token: (audience: string, seconds: number) => `${audience} for ${seconds}` }),
+    ).toEqual(expected),
   );
 
   it.each([
@@ -136,7 +156,8 @@ describe("volumes follow their objects", () => {
     const pod = podWith({ volumeMounts: mounts }, { volumes });
     const world = worldOf(pod);
     const [looked, idle] = [start(pod, world)(), start(pod, world)];
-    const all = (): string[][] => [looked, idle()].flatMap((recipe) => [paths(filesAt(recipe, "/v")), paths(filesAt(recipe, "/w"))]);
+    const all = (): string[][] =>
+      [looked, idle()].flatMap((recipe) => [paths(filesAt(recipe, "/v")), paths(filesAt(recipe, "/w"))]);
     expect(all()).toEqual([["password"], ["password"], ["password"], ["password"]]);
     world.objects.delete("Secret/keys");
     expect(all()).toEqual([[], ["password"], [], ["password"]]);
@@ -160,13 +181,20 @@ describe("volumes follow their objects", () => {
 
 describe("volumes that are folders", () => {
   const PV = { metadata: { name: "pv-1" }, spec: { capacity: { storage: "2Gi" } } };
-  const provisioned = { metadata: { ...PV.metadata, annotations: { "pv.kubernetes.io/provisioned-by": "rancher.io/local-path" } } };
+  const provisioned = {
+    metadata: { ...PV.metadata, annotations: { "pv.kubernetes.io/provisioned-by": "rancher.io/local-path" } },
+  };
   const claim = { persistentVolumeClaim: { claimName: "data" } };
   const folder = (path: string, more = {}): object => ({ kind: "folder", folder: `/state/${path}`, ...more });
   const [SIZE, first] = [expect.any(Function), expect.any(Function)];
   it.each<[string, object, object | undefined, object]>([
     ["emptyDir", { emptyDir: {} }, undefined, folder("pods/uid-0/volumes/v", { group: 9 })],
-    ["the node's", { hostPath: { path: "/data/../../x/", type: "DirectoryOrCreate" } }, undefined, folder("nodes/node-1/x", { first })],
+    [
+      "the node's",
+      { hostPath: { path: "/data/../../x/", type: "DirectoryOrCreate" } },
+      undefined,
+      folder("nodes/node-1/x", { first }),
+    ],
     [
       "a file of the node's",
       { hostPath: { path: "/data/a.txt", type: "FileOrCreate" } },
@@ -174,8 +202,18 @@ describe("volumes that are folders", () => {
       folder("nodes/node-1/data/a.txt", { isFile: true, first }),
     ],
     ["a claim's", claim, { ...PV, spec: { nfs: { server: "s", path: "/" } } }, folder("volumes/pv-1")],
-    ["a claim's that was made for it", claim, { ...provisioned, spec: { hostPath: { path: "/opt/pv-1" } } }, folder("volumes/pv-1")],
-    ["a claim's on the node", claim, { ...PV, spec: { local: { path: "/mnt/disk" } } }, folder("nodes/node-1/mnt/disk", { first })],
+    [
+      "a claim's that was made for it",
+      claim,
+      { ...provisioned, spec: { hostPath: { path: "/opt/pv-1" } } },
+      folder("volumes/pv-1"),
+    ],
+    [
+      "a claim's on the node",
+      claim,
+      { ...PV, spec: { local: { path: "/mnt/disk" } } },
+      folder("nodes/node-1/mnt/disk", { first }),
+    ],
     [
       "an ephemeral claim's",
       { ephemeral: {} },
@@ -219,7 +257,9 @@ describe("volumes that are folders", () => {
     ["a claim", { persistentVolumeClaim: { claimName: "data", readOnly: true } }, {}, true],
     ["a mount", { emptyDir: {} }, { readOnly: true }, true],
     ["neither", { emptyDir: {} }, {}, undefined],
-  ])("read-only where %s says so", (_, volume, mount, expected) => expect(mountAt(start(mounting(volume, mount))(), "/v").readOnly).toBe(expected));
+  ])("read-only where %s says so", (_, volume, mount, expected) =>
+    expect(mountAt(start(mounting(volume, mount))(), "/v").readOnly).toBe(expected),
+  );
 });
 
 describe("paths below a volume", () => {
@@ -234,7 +274,9 @@ describe("paths below a volume", () => {
     [{ subPathExpr: "$(Z)/$(EMPTY)/$(POD)" }, "missing value for EMPTY, Z"],
     [{ subPathExpr: "$(ROOT)" }, "error SubPath `/tmp` must not be an absolute path"],
     [{ subPathExpr: "a/$(UP)" }, "unable to provision SubPath `a/..`: must not contain '..'"],
-  ])("%j: %s", (mount, expected) => expect(validateMount({ name: "v", mountPath: "/v", ...mount }, env)).toBe(expected));
+  ])("%j: %s", (mount, expected) =>
+    expect(validateMount({ name: "v", mountPath: "/v", ...mount }, env)).toBe(expected),
+  );
 
   it("they can be named after variables", () => {
     const pod = mounting({ emptyDir: {} }, { mountPath: "logs/", subPathExpr: "$(POD)/x" });

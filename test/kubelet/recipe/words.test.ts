@@ -31,7 +31,9 @@ describe("$(NAME) in commands and variables", () => {
 });
 
 describe("variables out of a file", () => {
-  const format = (line: number, why: string): object => ({ fault: `invalid environment variable format at line ${line}: ${why}` });
+  const format = (line: number, why: string): object => ({
+    fault: `invalid environment variable format at line ${line}: ${why}`,
+  });
   it.each([
     ["leading blanks", "   KEY1='val1'\n\tKEY2='val2'\n", "KEY2", { text: "val2" }],
     ["comments and empty lines", "# one\n\nKEY1='foo'\n   # two\n\nKEY2='bar' # three\n", "KEY2", { text: "bar" }],
@@ -41,7 +43,12 @@ describe("variables out of a file", () => {
     ["a name that is not there", "KEY1='foo'\n", "KEY3", { text: "" }],
     ["several lines", "KEY1='a\n  b\n\nc'\nKEY2='d'\n", "KEY1", { text: "a\n  b\n\nc" }],
     ["behind several lines", "KEY1='a\nb'\nKEY2='d'\n", "KEY2", { text: "d" }],
-    ["no quote at the end", "\nKEY1='a\nb\n", "KEY1", { fault: "invalid environment variable format starting at line 2: unclosed single quote" }],
+    [
+      "no quote at the end",
+      "\nKEY1='a\nb\n",
+      "KEY1",
+      { fault: "invalid environment variable format starting at line 2: unclosed single quote" },
+    ],
     ["no quotes", "KEY1=a\n", "KEY1", format(1, "value must be enclosed in single quotes")],
     ["more behind the value", "KEY1='a'b\n", "KEY1", format(1, "unexpected content after closing quote")],
     ["no name", "='a'\n", "KEY1", format(1, "empty variable name")],

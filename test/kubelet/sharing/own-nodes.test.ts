@@ -30,7 +30,10 @@ it("a kubelet sees only the nodes of its process and their pods, and they come a
   await client.modify("default", "new", (pod) => ({ ...pod, spec: { ...pod.spec, nodeName: "a" } }));
   await client.modify("default", "new", (pod) => ({ ...pod, status: { phase: "Running" } }), { subresource: "status" });
   expect(said()).toEqual(["+pod new", "~pod new"]);
-  expect([nodes.list(), pods.list()].map((all) => all.map(({ metadata }) => metadata.name))).toEqual([["a"], ["new", "on-a"]]);
+  expect([nodes.list(), pods.list()].map((all) => all.map(({ metadata }) => metadata.name))).toEqual([
+    ["a"],
+    ["new", "on-a"],
+  ]);
   expect(nodes.get("", "b")).toBeUndefined();
 
   own.delete("a");

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type SharedNode, shareNodes } from "../../../kubelet/sharing/plan.js";
 
-const nodes = (holders: Readonly<Record<string, string | undefined>>): SharedNode[] => Object.entries(holders).map(([name, holder]) => ({ name, holder }));
+const nodes = (holders: Readonly<Record<string, string | undefined>>): SharedNode[] =>
+  Object.entries(holders).map(([name, holder]) => ({ name, holder }));
 
 describe("the nodes of a cluster", () => {
   it("go to the only process", () => {

@@ -1,8 +1,8 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
-import { createClient, createInformers, type Informers } from "../../../client/index.js";
 import { NODES, type Node } from "../../../client/api.js";
 import { silentLog } from "../../../client/component/context.js";
+import { createClient, createInformers, type Informers } from "../../../client/index.js";
 import { LEASES, type NodeLease } from "../../../kubelet/node/lease.js";
 import { STOPPED } from "../../../kubelet/node/status.js";
 import { type Sharing, shareByLeases } from "../../../kubelet/sharing/index.js";
@@ -77,7 +77,8 @@ async function pass(seconds: number): Promise<void> {
     for (let i = 0; i < 20; i++) await turn();
   }
 }
-const renewed = (node: string): string | undefined => informers.informer<NodeLease>(LEASES).get("kube-node-lease", node)?.spec?.renewTime;
+const renewed = (node: string): string | undefined =>
+  informers.informer<NodeLease>(LEASES).get("kube-node-lease", node)?.spec?.renewTime;
 
 it("processes share the nodes, and each node has one of them", async () => {
   await clusterWith(10);
@@ -92,7 +93,8 @@ it("processes share the nodes, and each node has one of them", async () => {
   const before = [...x.runs];
   await pass(60);
   expect([...x.runs]).toEqual(before);
-  for (let i = 0; i < 10; i++) expect(made.clock.now() - Date.parse(renewed(`n${i}`) ?? "")).toBeLessThanOrEqual(11_000);
+  for (let i = 0; i < 10; i++)
+    expect(made.clock.now() - Date.parse(renewed(`n${i}`) ?? "")).toBeLessThanOrEqual(11_000);
 
   // kill -9: the others have the nodes within a minute, and before the node controller gives them up (50 s)
   y.kill();
@@ -129,7 +131,10 @@ it("a stopped node keeps its process, and its Lease expires", async () => {
   const [node = ""] = x.runs;
   const nodes = createClient(made.services).resource<Node>(NODES);
   const say = (isStopped: boolean): Promise<Node> =>
-    nodes.modify("", node, (now) => ({ ...now, metadata: { ...now.metadata, annotations: { [STOPPED]: String(isStopped) } } }));
+    nodes.modify("", node, (now) => ({
+      ...now,
+      metadata: { ...now.metadata, annotations: { [STOPPED]: String(isStopped) } },
+    }));
   await say(true);
   await pass(60);
   expect([[...x.runs], y.runs.size]).toEqual([[node], 1]);
@@ -154,20 +159,23 @@ it("a node that is deleted ends, and a new one of its name begins anew", async (
 
 const age = (node: string): number => made.clock.now() - Date.parse(renewed(node) ?? "");
 
-it.each(["n0", "mockube-process-x"])("an unanswered renewal of %s delays no other Lease, and is retried after its timeout", async (lease) => {
-  await clusterWith(3);
-  let timeOut: ((error: Error) => void) | undefined;
-  const lost = (): Promise<void> =>
-    new Promise((_, reject) => {
-      timeOut = reject;
-    });
-  const x = join("x", { network: (name) => (name === lease && !timeOut ? lost() : undefined) });
-  await pass(35);
-  expect(["n1", "n2", lease].map((name) => age(name) <= 11_000)).toEqual([true, true, false]);
-  timeOut?.(new Error("timeout"));
-  await pass(5);
-  expect([age(lease) <= 5000, x.runs.size]).toEqual([true, 3]);
-});
+it.each(["n0", "mockube-process-x"])(
+  "an unanswered renewal of %s delays no other Lease, and is retried after its timeout",
+  async (lease) => {
+    await clusterWith(3);
+    let timeOut: ((error: Error) => void) | undefined;
+    const lost = (): Promise<void> =>
+      new Promise((_, reject) => {
+        timeOut = reject;
+      });
+    const x = join("x", { network: (name) => (name === lease && !timeOut ? lost() : undefined) });
+    await pass(35);
+    expect(["n1", "n2", lease].map((name) => age(name) <= 11_000)).toEqual([true, true, false]);
+    timeOut?.(new Error("timeout"));
+    await pass(5);
+    expect([age(lease) <= 5000, x.runs.size]).toEqual([true, 3]);
+  },
+);
 
 it("a process does not take the nodes of one whose clock is behind", async () => {
   await clusterWith(4);
@@ -194,7 +202,9 @@ it("nodes stay with their processes after an outage, whichever process is back f
   await clusterWith(4);
   const cutOff = new Set<string>();
   const [x, y] = ["x", "y"].map((identity) =>
-    join(identity, { network: () => (cutOff.has(identity) ? Promise.reject(new Error("connection refused")) : undefined) }),
+    join(identity, {
+      network: () => (cutOff.has(identity) ? Promise.reject(new Error("connection refused")) : undefined),
+    }),
   );
   await pass(5);
   const before = [[...x.runs], [...y.runs]];

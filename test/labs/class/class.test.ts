@@ -5,13 +5,13 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
-import { forget } from "../../../labs/engine/forget.js";
 import { writeHandouts } from "../../../labs/class/handouts.js";
+import { forget } from "../../../labs/engine/forget.js";
+import { type PageApi, serverWith } from "../../../ui/api.js";
 import type { Board, Kit } from "../../../ui/class/state.js";
 import type { CheckResult, LabCourse } from "../../../ui/lab/state.js";
-import { type PageApi, serverWith } from "../../../ui/api.js";
-import { Api } from "../../support/http.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
+import { Api } from "../../support/http.js";
 
 const LAB = `level: beginner
 minutes: 10
@@ -21,7 +21,8 @@ steps:
 - checks: [{name: second, get: configmap/second, holds: "true"}]
   solution: kubectl create configmap second
 `;
-const WORDS = "# Maps\n\n## One\n\nCreate it.\n\n### Missing: first\nno first\n\n## Two\n\nAnd this.\n\n### Missing: second\nno second\n";
+const WORDS =
+  "# Maps\n\n## One\n\nCreate it.\n\n### Missing: first\nno first\n\n## Two\n\nAnd this.\n\n### Missing: second\nno second\n";
 
 let folder: string;
 let lab: string;
@@ -98,8 +99,17 @@ describe("a class folder that stores the path of a lesson as labs/NAME", () => {
   it.each([undefined, "first-pod"])("continues with the built-in lab, given --lab %s", async (wanted) => {
     const state = mkdtempSync(path.join(folder, "old-"));
     const roster = path.join(state, "class.json");
-    writeFileSync(roster, JSON.stringify({ token: "board", port: 0, lab: "/gone/mockube/labs/first-pod", names: ["ana"], ports: [] }));
-    const resumed = await openClass({ folder: state, address: { listen: "127.0.0.1", host: "127.0.0.1" }, lab: wanted, language: "en", pace: "instant" });
+    writeFileSync(
+      roster,
+      JSON.stringify({ token: "board", port: 0, lab: "/gone/mockube/labs/first-pod", names: ["ana"], ports: [] }),
+    );
+    const resumed = await openClass({
+      folder: state,
+      address: { listen: "127.0.0.1", host: "127.0.0.1" },
+      lab: wanted,
+      language: "en",
+      pace: "instant",
+    });
     await resumed.stop();
     expect(resumed.lab.name).toBe("first-pod");
     expect(JSON.parse(readFileSync(roster, "utf8")).lab).toBe("first-pod");
@@ -126,10 +136,16 @@ describe("who may see what", () => {
   it("a learner cannot say which commands run here", async () => {
     const own = path.join(folder, "own");
     cpSync(lab, own, { recursive: true });
-    writeFileSync(path.join(own, "lab.yaml"), LAB.replaceAll(/get: configmap\/(\w+), holds: "true"/g, `run: touch ${folder}/$1, prints: ""`));
+    writeFileSync(
+      path.join(own, "lab.yaml"),
+      LAB.replaceAll(/get: configmap\/(\w+), holds: "true"/g, `run: touch ${folder}/$1, prints: ""`),
+    );
     const api = await connect(kubeconfigOf(folder, "김민수"));
     const place = "/api/v1/namespaces/kube-system/configmaps/mockube-lab";
-    expect((await api.ask("PATCH", place, { data: { lab: own, desk: "/", step: "-7" } }, "application/merge-patch+json")).code).toBe(200);
+    expect(
+      (await api.ask("PATCH", place, { data: { lab: own, desk: "/", step: "-7" } }, "application/merge-patch+json"))
+        .code,
+    ).toBe(200);
     expect(await createMap(kubeconfigOf(folder, "김민수"), "first")).toBe(201);
     expect(await at(learner("김민수").link).ask<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
     expect(existsSync(path.join(folder, "first"))).toBe(false);
@@ -176,16 +192,33 @@ describe("mockube class", () => {
     expect((await second.shows(ready)).slice(1)).toEqual(before);
     expect(await at(before[0]).ask<LabCourse>("/lab")).toMatchObject({ step: 1 });
     await expect(forget(path.join(state, "learners/ana"))).rejects.toThrow("in use by another mockube");
-    expect(await at(before[1]).ask<Board>("/board")).toMatchObject({ learners: [{ name: "ana", step: 1, hasCome: true }] });
+    expect(await at(before[1]).ask<Board>("/board")).toMatchObject({
+      learners: [{ name: "ana", step: 1, hasCome: true }],
+    });
     expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(409);
     second.kill("SIGINT");
-    expect(await second.ended).toMatchObject({ code: 0, stderr: expect.stringContaining("only this machine can open these links") });
+    expect(await second.ended).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("only this machine can open these links"),
+    });
   });
   it("says why the pages have no terminals, which learners can do without", { timeout: 60_000 }, async () => {
     const programs = path.join(folder, "programs");
     mkdirSync(programs);
     symlinkSync(process.execPath, path.join(programs, "node"));
-    const flags = ["class", "--state", path.join(folder, "without"), "--names", "ana", "--lab", lab, "--port", "0", "--pace", "instant"];
+    const flags = [
+      "class",
+      "--state",
+      path.join(folder, "without"),
+      "--names",
+      "ana",
+      "--lab",
+      lab,
+      "--port",
+      "0",
+      "--pace",
+      "instant",
+    ];
     const started = mockube(flags, { env: { PATH: programs } });
     const [, link = ""] = await started.shows(/^ana +\S+ +(\S+)\n[\s\S]*is ready/m);
     expect(await at(link).ask<LabCourse>("/lab")).toMatchObject({ terminal: false });
@@ -197,16 +230,22 @@ describe("mockube class", () => {
   it("says when names would not stay what they are", async () => {
     const file = path.join(folder, "names.txt");
     writeFileSync(file, Buffer.from([0xb1, 0xe8, 0x0a]));
-    expect((await mockube(["class", "--names-file", file, "--state", path.join(folder, "none")]).ended).stderr).toContain("this is not valid UTF-8");
+    expect(
+      (await mockube(["class", "--names-file", file, "--state", path.join(folder, "none")]).ended).stderr,
+    ).toContain("this is not valid UTF-8");
   });
   it("throws away what learners have done only with --again, and never their links", { timeout: 60_000 }, async () => {
     const state = path.join(folder, "killed");
     const settings = { address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant" } as const;
     await expect(openClass({ ...settings, folder: path.join(folder, "none") })).rejects.toThrow(/who learns\?/);
-    await expect(openClass({ ...settings, folder: state, lab: "volumes" })).rejects.toThrow(/--again begins volumes instead/);
+    await expect(openClass({ ...settings, folder: state, lab: "volumes" })).rejects.toThrow(
+      /--again begins volumes instead/,
+    );
     const anew = await openClass({ ...settings, folder: state, lab: "volumes", again: true });
     expect(readFileSync(path.join(state, "links.txt"), "utf8")).toContain(anew.learners[0].link);
-    expect(await at(anew.link).ask<Board>("/board")).toMatchObject({ learners: [{ name: "ana", step: 0, hasCome: false }] });
+    expect(await at(anew.link).ask<Board>("/board")).toMatchObject({
+      learners: [{ name: "ana", step: 0, hasCome: false }],
+    });
     expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(201);
     await anew.stop();
   });

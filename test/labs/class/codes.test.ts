@@ -13,7 +13,9 @@ describe("the codes of learners", () => {
   it("differ for two learners with the same token", () => {
     expect(new Set(codesOf(["one", "one"])).size).toBe(2);
   });
-  it.each(["ACD-346", " acd 346 ", "acd346"])("are understood as %j", (typed) => expect(readCode(typed)).toBe("acd-346"));
+  it.each(["ACD-346", " acd 346 ", "acd346"])("are understood as %j", (typed) =>
+    expect(readCode(typed)).toBe("acd-346"),
+  );
 });
 
 describe("who guesses codes", () => {

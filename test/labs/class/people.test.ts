@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { decodeText } from "../../../api/kinds/text.js";
+import { createLimiter } from "../../../client/limiter.js";
 import { addressOf } from "../../../labs/class/address.js";
 import { learnersOf, namesIn, namesInTable, numbered } from "../../../labs/class/names.js";
-import { recordCheck, recordVisit, type LearnerNotes, recordStep } from "../../../labs/class/notes.js";
-import { createLimiter } from "../../../client/limiter.js";
-import { decodeText } from "../../../api/kinds/text.js";
+import { type LearnerNotes, recordCheck, recordStep, recordVisit } from "../../../labs/class/notes.js";
 
 describe("who learns", () => {
   it("comes from a file as people save it", () => {
@@ -48,7 +48,9 @@ describe("where a class listens", () => {
     expect(addressOf(host, ["192.0.2.7"])).toEqual({ host, listen });
   });
   it("is an address that somebody else can open", () => {
-    expect(() => addressOf("0.0.0.0", ["192.0.2.7"])).toThrow("links need an address of this machine that learners can reach: --host 192.0.2.7");
+    expect(() => addressOf("0.0.0.0", ["192.0.2.7"])).toThrow(
+      "links need an address of this machine that learners can reach: --host 192.0.2.7",
+    );
   });
 });
 
@@ -65,7 +67,12 @@ describe("what the board knows", () => {
     ["a new step", { step: 2, begun: 250 }],
     ["a step that begins anew", { step: 1, begun: 250 }],
   ])("%s has not been checked", (_, now) => {
-    expect(recordStep(recordCheck(notes, ["a"], 200), now, 300)).toEqual({ ...now, vain: 0, hasCome: true, since: 300 });
+    expect(recordStep(recordCheck(notes, ["a"], 200), now, 300)).toEqual({
+      ...now,
+      vain: 0,
+      hasCome: true,
+      since: 300,
+    });
     expect(recordStep(notes, { step: 1, begun: 50 }, 300)).toBe(notes);
   });
   it("time begins when the learner comes", () => {

@@ -1,5 +1,16 @@
 import { spawn } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { availableParallelism, tmpdir } from "node:os";
@@ -7,16 +18,16 @@ import path from "node:path";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from "vitest";
+import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { createEndFinder } from "../../../labs/class/sandbox/end-mark.js";
 import { sandboxFor } from "../../../labs/class/sandbox/index.js";
-import { bundle } from "../../crash/child.js";
-import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
 import { createPlaces } from "../../../labs/class/sandbox/places.js";
 import type { Sandbox, SandboxedCommand, SandboxedProcess, SandboxOptions } from "../../../labs/class/sandbox/types.js";
-import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
+import { bundle } from "../../crash/child.js";
 import { until } from "../../support/cluster.js";
 import { KUBECTL } from "../../support/kubectl.js";
+import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
 
 const HOME = "/home/you";
 const EDITOR_PORT = 61_000;
@@ -30,7 +41,9 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const left = (): string[] =>
   readdirSync("/proc").filter((pid) => {
     try {
-      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/mountinfo`, "utf8").includes(`${path.basename(folder)}/home `);
+      return (
+        /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/mountinfo`, "utf8").includes(`${path.basename(folder)}/home `)
+      );
     } catch {
       return false;
     }
@@ -50,7 +63,10 @@ describeSandboxed("a learner's kubectl", () => {
     const file = path.join(source, path.relative(HOME, url));
     // some versions first ask for that of the server
     if (!existsSync(file)) return void response.writeHead(404).end();
-    writeFileSync(file, readFileSync(file, "utf8").replace("metadata:\n", "metadata:\n  annotations: {edited: 'yes'}\n"));
+    writeFileSync(
+      file,
+      readFileSync(file, "utf8").replace("metadata:\n", "metadata:\n  annotations: {edited: 'yes'}\n"),
+    );
     response.end();
   });
   beforeAll(async () => {
@@ -64,7 +80,9 @@ describeSandboxed("a learner's kubectl", () => {
     cluster = await startCluster({ dnsPort: false });
     const connection = { server: `https://127.0.0.1:${cluster.port}`, ca: cluster.ca, token: cluster.token };
     writeFileSync(path.join(source, ".kube/config"), renderKubeconfig(connection));
-    await cluster.apply("kind: Pod\napiVersion: v1\nmetadata: {name: web}\nspec: {containers: [{name: web, image: nginx}]}");
+    await cluster.apply(
+      "kind: Pod\napiVersion: v1\nmetadata: {name: web}\nspec: {containers: [{name: web, image: nginx}]}",
+    );
     await cluster.wait("pod/web", "ready");
     sandbox = await open({
       home: { source, path: HOME },
@@ -79,15 +97,23 @@ describeSandboxed("a learner's kubectl", () => {
   const start = (line: string, { env, ...options }: Partial<SandboxedCommand> = {}): Promise<SandboxedProcess> =>
     sandbox.run({ args: line.split(" "), folder: HOME, env: { HOME, ...env }, ...options });
   /** All that a command writes, and its exit code. */
-  async function kubectl(line: string, options: Partial<SandboxedCommand> & { readonly input?: string } = {}): Promise<{ text: string; code: number }> {
+  async function kubectl(
+    line: string,
+    options: Partial<SandboxedCommand> & { readonly input?: string } = {},
+  ): Promise<{ text: string; code: number }> {
     const child = await start(line, options);
     if (options.input) child.write(Buffer.from(options.input));
     if (!options.terminal) child.write(undefined);
-    const [stdout, stderr, code] = await Promise.all([text(child.stdout), child.stderr ? text(child.stderr) : "", child.exited]);
+    const [stdout, stderr, code] = await Promise.all([
+      text(child.stdout),
+      child.stderr ? text(child.stderr) : "",
+      child.exited,
+    ]);
     return { text: stdout + stderr, code };
   }
   /** Resolves when the command has written something. */
-  const speaks = ({ stdout }: SandboxedProcess): Promise<string> => new Promise((resolve) => stdout.once("data", (bytes) => resolve(String(bytes))));
+  const speaks = ({ stdout }: SandboxedProcess): Promise<string> =>
+    new Promise((resolve) => stdout.once("data", (bytes) => resolve(String(bytes))));
 
   it("works with the learner's cluster and files, in the folder where the learner is", async () => {
     expect(await kubectl("get pods -o name")).toEqual({ text: "pod/web\n", code: 0 });
@@ -113,7 +139,9 @@ describeSandboxed("a learner's kubectl", () => {
 
   it("writes long output to a terminal completely, and waits for the reader", async () => {
     writeFileSync(path.join(source, "long"), "x".repeat(300_000));
-    const child = await start("create configmap long --from-file=long --dry-run=client -o json", { terminal: { columns: 80, rows: 24 } });
+    const child = await start("create configmap long --from-file=long --dry-run=client -o json", {
+      terminal: { columns: 80, rows: 24 },
+    });
     // more than its buffer holds
     await until(
       () => child.stdout.readableLength,
@@ -128,13 +156,30 @@ describeSandboxed("a learner's kubectl", () => {
   it.each<[what: string, line: string, says: string | RegExp, options?: Partial<SandboxedCommand>]>([
     ["a manifest", `create -f ${outside}`, missing],
     ["a link that leads out", "create -f link.yaml", missing.replace(outside, "link.yaml")],
-    ["a folder behind such a link", "create -f outside.yaml", missing.replace(outside, "outside.yaml"), { folder: `${HOME}/out` }],
-    ["a path that leads up and out", `create -f ../../../..${outside}`, missing.replace(outside, `../../../..${outside}`)],
-    ["such a path on a terminal", `create -f ../../../..${outside}`, /does not exist/, { terminal: { columns: 80, rows: 24 } }],
+    [
+      "a folder behind such a link",
+      "create -f outside.yaml",
+      missing.replace(outside, "outside.yaml"),
+      { folder: `${HOME}/out` },
+    ],
+    [
+      "a path that leads up and out",
+      `create -f ../../../..${outside}`,
+      missing.replace(outside, `../../../..${outside}`),
+    ],
+    [
+      "such a path on a terminal",
+      `create -f ../../../..${outside}`,
+      /does not exist/,
+      { terminal: { columns: 80, rows: 24 } },
+    ],
     ["a kubeconfig", `get pods --kubeconfig ${outside}`, `error: stat ${outside}: no such file or directory\n`],
     ["a file to copy", `cp ${outside} web:/tmp/map`, `error: ${outside} doesn't exist in local filesystem\n`],
   ])("finds no file outside of the learner's folder: %s", async (_what, line, says, options) => {
-    expect(await kubectl(line, options)).toMatchObject({ text: says instanceof RegExp ? expect.stringMatching(says) : says, code: 1 });
+    expect(await kubectl(line, options)).toMatchObject({
+      text: says instanceof RegExp ? expect.stringMatching(says) : says,
+      code: 1,
+    });
   });
   it("copies files into the learner's folder only", async () => {
     // this fails, or writes to the sandbox's own /tmp, depending on where the machine keeps temporary folders
@@ -151,19 +196,30 @@ describeSandboxed("a learner's kubectl", () => {
     const user = `{exec: {apiVersion: client.authentication.k8s.io/v1, interactiveMode: Never, command: ${HOME}/kubectl-hello}}`;
     const config = readFileSync(path.join(source, ".kube/config"), "utf8");
     writeFileSync(path.join(source, "exec.yaml"), config.replace(/( +user:)\n(?: {4}.*\n)+/, `$1 ${user}\n`));
-    expect(await kubectl("edit pod web", { env: { KUBE_EDITOR: "touch" } })).toEqual({ text: 'error: unable to launch the editor "touch"\n', code: 1 });
-    expect((await kubectl("diff -f maps/map.yaml", { env: { KUBECTL_EXTERNAL_DIFF: "/usr/bin/diff" } })).text).toContain("executable file not found");
+    expect(await kubectl("edit pod web", { env: { KUBE_EDITOR: "touch" } })).toEqual({
+      text: 'error: unable to launch the editor "touch"\n',
+      code: 1,
+    });
+    expect(
+      (await kubectl("diff -f maps/map.yaml", { env: { KUBECTL_EXTERNAL_DIFF: "/usr/bin/diff" } })).text,
+    ).toContain("executable file not found");
     expect((await kubectl("hello", { env: { PATH: HOME } })).text).toContain('unknown command "hello"');
     expect((await kubectl("get pods --kubeconfig exec.yaml")).text).toContain("permission denied");
     expect(existsSync(proof)).toBe(false);
   });
   it("can edit all the same: kubectl itself asks mockube to open the file in an editor", async () => {
     const command = `kubectl --server=http://127.0.0.1:${EDITOR_PORT} get --raw`;
-    expect(await kubectl("edit pod web", { env: { KUBE_EDITOR: command, TMPDIR: HOME } })).toEqual({ text: "pod/web edited\n", code: 0 });
+    expect(await kubectl("edit pod web", { env: { KUBE_EDITOR: command, TMPDIR: HOME } })).toEqual({
+      text: "pod/web edited\n",
+      code: 0,
+    });
     expect(await kubectl("get pod web -o jsonpath={.metadata.annotations.edited}")).toEqual({ text: "yes", code: 0 });
   });
   it("keeps variables that are not for kubectl from the programs that start it", async () => {
-    expect(await kubectl("get pods -o name", { env: { LD_PRELOAD: `${HOME}/missing.so` } })).toEqual({ text: "pod/web\n", code: 0 });
+    expect(await kubectl("get pods -o name", { env: { LD_PRELOAD: `${HOME}/missing.so` } })).toEqual({
+      text: "pod/web\n",
+      code: 0,
+    });
   });
 
   it("reaches the learner's API server only, and no other port of the machine", async () => {
@@ -174,8 +230,12 @@ describeSandboxed("a learner's kubectl", () => {
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const { port } = server.address() as AddressInfo;
-    expect((await kubectl(`get pods --server http://127.0.0.1:${port}`)).text).toContain(`127.0.0.1:${port} was refused`);
-    expect((await kubectl(`get pods --server http://localhost:${port}`)).text).toContain(`localhost:${port} was refused`);
+    expect((await kubectl(`get pods --server http://127.0.0.1:${port}`)).text).toContain(
+      `127.0.0.1:${port} was refused`,
+    );
+    expect((await kubectl(`get pods --server http://localhost:${port}`)).text).toContain(
+      `localhost:${port} was refused`,
+    );
     server.close();
     expect(visits).toBe(0);
   });
@@ -195,12 +255,21 @@ describeSandboxed("a learner's kubectl", () => {
   it("has limits: for its arguments, memory and time, and eight commands at once", async () => {
     writeFileSync(path.join(source, "big"), "");
     truncateSync(path.join(source, "big"), 2e9);
-    expect(await kubectl("create configmap big --from-file=big")).toMatchObject({ text: expect.stringContaining("out of memory"), code: 2 });
-    await expect(start(`annotate pod web long=${"x".repeat(200_000)}`)).rejects.toMatchObject({ name: "SandboxBusy", message: "Argument list too long" });
+    expect(await kubectl("create configmap big --from-file=big")).toMatchObject({
+      text: expect.stringContaining("out of memory"),
+      code: 2,
+    });
+    await expect(start(`annotate pod web long=${"x".repeat(200_000)}`)).rejects.toMatchObject({
+      name: "SandboxBusy",
+      message: "Argument list too long",
+    });
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     try {
       const commands = await Promise.all(Array.from({ length: 8 }, () => start("proxy --port=0")));
-      await expect(start("get pods")).rejects.toMatchObject({ name: "SandboxBusy", message: expect.stringContaining("Ctrl-C") });
+      await expect(start("get pods")).rejects.toMatchObject({
+        name: "SandboxBusy",
+        message: expect.stringContaining("Ctrl-C"),
+      });
       await Promise.all(commands.map(speaks));
       vi.advanceTimersByTime(60 * 60 * 1000);
       expect(await Promise.all(commands.map(({ exited }) => exited))).toEqual(Array(8).fill(143));
@@ -225,7 +294,9 @@ describeSandboxed("a learner's kubectl", () => {
       const sandbox = await open({ home: { source: ${JSON.stringify(source)}, path: "/home/you" }, ports: { 6443: () => {} } });
       await sandbox.run({ args: ["proxy"], folder: "/", env: {} });
       console.log("runs");`;
-    const child = spawn(process.execPath, ["--input-type=module", "-e", program], { stdio: ["ignore", "pipe", "inherit"] });
+    const child = spawn(process.execPath, ["--input-type=module", "-e", program], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
     await new Promise((resolve) => child.stdout.once("data", resolve));
     expect(left().length).toBeGreaterThan(2);
     child.kill("SIGKILL");
@@ -265,7 +336,8 @@ describe("a class", () => {
     const { inTurn } = createPlaces()();
     const atOnce = 2 * availableParallelism();
     const ends: (() => void)[] = [];
-    const start = async (): Promise<SandboxedProcess> => ({ exited: new Promise<number>((end) => ends.push(() => end(0))) }) as SandboxedProcess;
+    const start = async (): Promise<SandboxedProcess> =>
+      ({ exited: new Promise<number>((end) => ends.push(() => end(0))) }) as SandboxedProcess;
     const started = Array.from({ length: atOnce + 1 }, () => inTurn(start));
     await Promise.all(started.slice(0, atOnce));
     expect(ends).toHaveLength(atOnce);
@@ -279,6 +351,8 @@ describeSandboxed("a machine with another kubectl", () => {
   it("says which kubectl cannot run there", async () => {
     const script = path.join(folder, "kubectl");
     writeFileSync(script, "#!/bin/sh\nexec kubectl\n", { mode: 0o755 });
-    expect(await sandboxFor(script)).toBe(`${script} needs other files of the machine: get the kubectl that https://kubernetes.io/docs/tasks/tools/ offers`);
+    expect(await sandboxFor(script)).toBe(
+      `${script} needs other files of the machine: get the kubectl that https://kubernetes.io/docs/tasks/tools/ offers`,
+    );
   });
 });

@@ -30,49 +30,72 @@ describe("an exam", () => {
     lab = path.join(folder, "maps");
     state = ["--state", path.join(folder, "state")];
     mkdirSync(lab);
-    writeFileSync(path.join(lab, "lab.yaml"), JSON.stringify({ level: "beginner", minutes: 5, exam: { pass: 60 }, steps: ["a", "b", "c"].map(task) }));
+    writeFileSync(
+      path.join(lab, "lab.yaml"),
+      JSON.stringify({ level: "beginner", minutes: 5, exam: { pass: 60 }, steps: ["a", "b", "c"].map(task) }),
+    );
     writeFileSync(path.join(lab, "en.md"), WORDS);
     buildOnce();
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   const play = (script: string, ...flags: string[]) =>
-    mockube(["lab", "start", lab, ...state, "--language", "en", ...flags, "--", "sh", "-c", script], { env: { HOME: folder } }).ended;
+    mockube(["lab", "start", lab, ...state, "--language", "en", ...flags, "--", "sh", "-c", script], {
+      env: { HOME: folder },
+    }).ended;
 
   it("keeps its result, whatever the learner does after it, until it is begun again", { timeout: 90_000 }, async () => {
     const first = await play(`
       mockube lab next; kubectl create configmap b; mockube lab step 1; mockube lab finish
       mockube lab solution; kubectl create configmap a; mockube lab check; mockube lab reset; mockube lab finish`);
-    const results = first.stdout.match(/✗ 0\/1 {2}The first\n {7}no a\n✓ 1\/1 {2}The second\n✗ 0\/1 {2}The third\n {7}You did not begin this task\./g);
+    const results = first.stdout.match(
+      /✗ 0\/1 {2}The first\n {7}no a\n✓ 1\/1 {2}The second\n✗ 0\/1 {2}The third\n {7}You did not begin this task\./g,
+    );
     expect(results).toHaveLength(2);
     expect(first.stdout.match(/not passed: 1 of 3 points/g)).toHaveLength(2);
-    expect(first.stdout).toMatch(/The exam is over[\s\S]*kubectl create configmap c[\s\S]*✓ done[\s\S]*1\/3, the exam is over The first/);
+    expect(first.stdout).toMatch(
+      /The exam is over[\s\S]*kubectl create configmap c[\s\S]*✓ done[\s\S]*1\/3, the exam is over The first/,
+    );
 
     const later = await play(
-      'mockube lab start "$LAB" --again --state "$STATE" -- true; kubectl get namespaces -o name'.replace("$LAB", lab).replace("$STATE", state[1]),
+      'mockube lab start "$LAB" --again --state "$STATE" -- true; kubectl get namespaces -o name'
+        .replace("$LAB", lab)
+        .replace("$STATE", state[1]),
     );
     expect(later.stdout).toMatch(/not passed: 1 of 3 points[\s\S]*namespace\/default/);
     expect(later.stderr).toBe("mockube: this lab is running: end its shell with Ctrl-D first\n");
 
     const again = await play("mockube lab finish", "--again");
-    expect(again.stdout).toMatch(/\nMake \*\*maps\*\* with kubectl\.\n[\s\S]*1\/3, 5 min The first[\s\S]*not passed: 0 of 3 points/);
+    expect(again.stdout).toMatch(
+      /\nMake \*\*maps\*\* with kubectl\.\n[\s\S]*1\/3, 5 min The first[\s\S]*not passed: 0 of 3 points/,
+    );
   });
 
   it("says at its last task that it was the last, and which ones were not begun", { timeout: 60_000 }, async () => {
     const { stdout } = await play("mockube lab step 3; mockube lab next", "--again");
-    expect(stdout).toMatch(/3\/3, 5 min The third[\s\S]*This was the last task\.[^\n]*\nTasks that you have not begun: 2\n$/);
+    expect(stdout).toMatch(
+      /3\/3, 5 min The third[\s\S]*This was the last task\.[^\n]*\nTasks that you have not begun: 2\n$/,
+    );
   });
 });
 
 describe("a lesson", () => {
-  it("that mockube solves shows the commands and why they work, and its end names the next one", { timeout: 90_000 }, async () => {
+  it("that mockube solves shows the commands and why they work, and its end names the next one", {
+    timeout: 90_000,
+  }, async () => {
     const home = mkdtempSync(path.join(os.tmpdir(), "lesson-"));
     try {
       const script = "for i in 1 2 3 4; do mockube lab next --anyway; done; mockube lab next";
-      const { stdout } = await mockube(["lab", "start", "first-pod", "--language", "en", "--", "sh", "-c", script], { env: { HOME: home } }).ended;
-      expect(stdout).toMatch(/solved this step with these commands:\n {4}kubectl run web --image=nginx\nYou did not choose a node\./);
+      const { stdout } = await mockube(["lab", "start", "first-pod", "--language", "en", "--", "sh", "-c", script], {
+        env: { HOME: home },
+      }).ended;
+      expect(stdout).toMatch(
+        /solved this step with these commands:\n {4}kubectl run web --image=nginx\nYou did not choose a node\./,
+      );
       expect(
-        stdout.match(/all steps are done: [^\n]+\n\nThe next lab of the course is "[^"]+"\. Ctrl-D[^\n]* mockube lab start first-deployment begins it\./g),
+        stdout.match(
+          /all steps are done: [^\n]+\n\nThe next lab of the course is "[^"]+"\. Ctrl-D[^\n]* mockube lab start first-deployment begins it\./g,
+        ),
       ).toHaveLength(2);
     } finally {
       rmSync(home, { recursive: true, force: true });

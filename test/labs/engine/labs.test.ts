@@ -3,19 +3,19 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { failuresOf, holds } from "../../../labs/engine/check.js";
 import { connect } from "../../../client/remote/cluster-api.js";
+import { startCluster } from "../../../cluster/index.js";
+import { failuresOf, holds } from "../../../labs/engine/check.js";
 import { run } from "../../../labs/engine/commands.js";
 import { findAgain, findLab, readLab } from "../../../labs/engine/format.js";
 import { get, type Wish, wishOf } from "../../../labs/engine/get.js";
+import { playAll, playLab } from "../../../labs/engine/play.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { shellFor } from "../../../labs/engine/shell.js";
 import { type LabSession, whyOf } from "../../../labs/engine/steps.js";
-import { playAll, playLab } from "../../../labs/engine/play.js";
 import { wordsOf } from "../../../labs/engine/words.js";
-import { startCluster } from "../../../cluster/index.js";
-import { ROOT } from "../../repository/files.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
+import { ROOT } from "../../repository/files.js";
 
 const LABS = path.join(ROOT, "labs/lessons");
 const LANGUAGES = ["en", "ko"];
@@ -75,26 +75,40 @@ describe("a lab that has begun, when mockube has moved", () => {
 });
 
 describe("mockube lab", () => {
-  it("leads through a lab: what is missing, hints, the next step, and back to its beginning", { timeout: 90_000 }, async () => {
+  it("leads through a lab: what is missing, hints, the next step, and back to its beginning", {
+    timeout: 90_000,
+  }, async () => {
     const script = `
       mockube lab check; mockube lab hint; mockube lab hint
       kubectl apply -f deployment.yaml; kubectl rollout status deployment/db --timeout=60s; kubectl delete $(kubectl get pods -l app=db -o name | head -1)
       mockube lab next && kubectl create configmap extra && mockube lab reset; kubectl get configmap extra; mockube lab next`;
     const env = { LANG: "en_US.UTF-8" };
     const state = path.join(folder, "state");
-    const { stdout, stderr, code } = await mockube(["lab", "start", "deployment-or-statefulset", "--state", state, "--", "sh", "-c", script], { env }).ended;
-    expect(stdout).toMatch(/1\/3 Pods without names of their own[\s\S]*✗ The Deployment db does not have two ready pods\.\n {4}Error from server \(NotFound\)/);
+    const { stdout, stderr, code } = await mockube(
+      ["lab", "start", "deployment-or-statefulset", "--state", state, "--", "sh", "-c", script],
+      { env },
+    ).ended;
+    expect(stdout).toMatch(
+      /1\/3 Pods without names of their own[\s\S]*✗ The Deployment db does not have two ready pods\.\n {4}Error from server \(NotFound\)/,
+    );
     expect(stdout).toMatch(
       /kubectl get pods shows the names[\s\S]*If the pods do not come up, ask why[\s\S]*✓ done[\s\S]*2\/3 A mistake[\s\S]*configmap\/extra created[\s\S]*All containers have started anew[\s\S]*2\/3 A mistake/,
     );
     expect(stderr).toContain('configmaps "extra" not found');
     expect([code, stderr]).toEqual([1, expect.stringMatching(/this step is not done yet\n$/)]);
-    const again = await mockube(["lab", "start", "deployment-or-statefulset", "--language", "ko", "--state", state, "--", "true"], { env }).ended;
+    const again = await mockube(
+      ["lab", "start", "deployment-or-statefulset", "--language", "ko", "--state", state, "--", "true"],
+      { env },
+    ).ended;
     expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining("2/3 서버가 알려 주는 실수") });
   });
   it("lists the labs, and says which there are", async () => {
-    expect((await mockube(["lab", "list", "--language", "ko"]).ended).stdout).toContain("데이터베이스에 디플로이먼트만으로는 부족한 이유");
-    expect((await mockube(["lab", "start", "nothing"]).ended).stderr).toMatch(/^mockube: there is no lab "nothing"; there are .*volumes/);
+    expect((await mockube(["lab", "list", "--language", "ko"]).ended).stdout).toContain(
+      "데이터베이스에 디플로이먼트만으로는 부족한 이유",
+    );
+    expect((await mockube(["lab", "start", "nothing"]).ended).stderr).toMatch(
+      /^mockube: there is no lab "nothing"; there are .*volumes/,
+    );
   });
 });
 
@@ -103,14 +117,25 @@ describe("the shell of a lab", () => {
     const home = path.join(folder, `home-${name}`);
     mkdirSync(home);
     writeFileSync(path.join(home, ".bashrc"), "export KUBECONFIG=/other PATH=/usr/bin:/bin\n");
-    const { words, env } = await shellFor(name, { PATH: process.env.PATH, HOME: home, KUBECONFIG: "/it's/mine" }, "/my bin", path.join(home, "shell"));
-    const { stdout } = spawnSync(words[0], [...words.slice(1), "-i"], { env, encoding: "utf8", input: 'echo "$KUBECONFIG" "$PATH"\n' });
+    const { words, env } = await shellFor(
+      name,
+      { PATH: process.env.PATH, HOME: home, KUBECONFIG: "/it's/mine" },
+      "/my bin",
+      path.join(home, "shell"),
+    );
+    const { stdout } = spawnSync(words[0], [...words.slice(1), "-i"], {
+      env,
+      encoding: "utf8",
+      input: 'echo "$KUBECONFIG" "$PATH"\n',
+    });
     expect(stdout).toMatch(/^\/it's\/mine \/my bin:/m);
   });
 });
 
 describe("exams", () => {
-  it("help nobody until they are finished, take tasks in any order, and count points", { timeout: 90_000 }, async () => {
+  it("help nobody until they are finished, take tasks in any order, and count points", {
+    timeout: 90_000,
+  }, async () => {
     const script = `
       mockube lab check; mockube lab hint; mockube lab next
       kubectl create -n paint -f - <<'POD'
@@ -120,8 +145,19 @@ POD
       mockube lab step 6; kubectl create cronjob other --image=busybox --schedule='* * * * *' -n night -- true
       mockube lab reset; kubectl get cronjobs,pods -A -o name; mockube lab step 9
       kubectl wait --for=condition=Ready pod/painter -n paint --timeout=60s; mockube lab finish; mockube lab solution | head -3`;
-    const { stdout, stderr } = await mockube(["lab", "start", "exam", "--language", "en", "--state", path.join(folder, "exam"), "--", "sh", "-c", script])
-      .ended;
+    const { stdout, stderr } = await mockube([
+      "lab",
+      "start",
+      "exam",
+      "--language",
+      "en",
+      "--state",
+      path.join(folder, "exam"),
+      "--",
+      "sh",
+      "-c",
+      script,
+    ]).ended;
     expect(stderr.match(/this is an exam/g)).toHaveLength(2);
     expect(stderr).toContain("the tasks have the numbers 1 to 8");
     expect(stdout).toMatch(/1\/8, 45 min[\s\S]*2\/8, 4\d min Settings from outside[\s\S]*6\/8, 4\d min Every night/);
@@ -164,16 +200,27 @@ describe("what a check gets", () => {
   });
   it("is also what the cluster is asked about when the check fails", async () => {
     const asked: string[] = [];
-    const ask = async (_: string, route: string) => ({ code: 200, body: { text: String(asked.push(route)), reasons: [] } });
+    const ask = async (_: string, route: string) => ({
+      code: 200,
+      body: { text: String(asked.push(route)), reasons: [] },
+    });
     const session = { api: { namespace: "mine", ask }, progress: { language: "ko" } } as unknown as LabSession;
-    for (const got of ["deployment/client -n shop", "pod web-0", "pods"]) await whyOf(session, { check: { name: "ready", get: got }, found: "" });
-    expect(asked).toEqual(["deployment%2Fclient&namespace=shop", "pod%2Fweb-0&namespace=mine"].map((one) => `/mockube/why?object=${one}&language=ko`));
+    for (const got of ["deployment/client -n shop", "pod web-0", "pods"])
+      await whyOf(session, { check: { name: "ready", get: got }, found: "" });
+    expect(asked).toEqual(
+      ["deployment%2Fclient&namespace=shop", "pod%2Fweb-0&namespace=mine"].map(
+        (one) => `/mockube/why?object=${one}&language=ko`,
+      ),
+    );
   });
   it("is looked at again only while something happens in the cluster", async () => {
     const revisions = ["1", "2", "3"];
     const ask = async (_: string, route: string) => {
       if (!route.endsWith("?limit=1")) return { code: 404, body: { message: "not there" } };
-      return { code: 200, body: { metadata: { resourceVersion: revisions.length > 1 ? revisions.shift() : revisions[0] } } };
+      return {
+        code: 200,
+        body: { metadata: { resourceVersion: revisions.length > 1 ? revisions.shift() : revisions[0] } },
+      };
     };
     const place = { api: { namespace: "default", ask }, desk: { folder, env: {} } } as unknown as LabSession;
     const step = { checks: [{ name: "ready", get: "pod/web", holds: "true" }], solution: "" };
@@ -196,7 +243,9 @@ describe("what a check gets", () => {
       ]) {
         const { stdout } = await run(`kubectl get ${what} -o json`, desk);
         const { kind, metadata, ...printed } = JSON.parse(stdout);
-        expect(await get(api, what)).toMatchObject({ object: printed.items ? { items: printed.items } : { kind, metadata, ...printed } });
+        expect(await get(api, what)).toMatchObject({
+          object: printed.items ? { items: printed.items } : { kind, metadata, ...printed },
+        });
       }
       const { stderr } = await run("kubectl get deploy web", desk);
       expect(await get(api, "deploy web")).toEqual({ error: stderr.trim() });
@@ -258,7 +307,14 @@ describe("labs of others", () => {
       JSON.stringify({
         level: "beginner",
         minutes: 1,
-        steps: [{ checks: [{ name: "count", get: "configmap/web", holds }], solution: create(2), also: [create(3)], wrong: [create(1), "true"] }],
+        steps: [
+          {
+            checks: [{ name: "count", get: "configmap/web", holds }],
+            solution: create(2),
+            also: [create(3)],
+            wrong: [create(1), "true"],
+          },
+        ],
       });
     writeFileSync(path.join(own, "en.md"), "# A\n## One\n### Why\nBecause.\n### Missing: count\nm\n");
     writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) > 1"));
@@ -276,7 +332,9 @@ describe("labs of others", () => {
     expect(holds(expression, object)).toBe(wanted);
   });
   it("have words in Markdown, whose code may hold what looks like a heading", () => {
-    const words = wordsOf("# A\nintro\n## One\ntext\n```sh\n# comment\n```\n### More\nof it\n### Hint\nh\n### Missing: x\nm\n");
+    const words = wordsOf(
+      "# A\nintro\n## One\ntext\n```sh\n# comment\n```\n### More\nof it\n### Hint\nh\n### Missing: x\nm\n",
+    );
     expect(words).toMatchObject({
       title: "A",
       intro: "intro",

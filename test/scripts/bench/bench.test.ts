@@ -14,7 +14,10 @@ const exec = promisify(execFile);
 describe("bench", () => {
   let built: Built;
   let main: string;
-  /** What every API server can be measured by has one in common here: to start one for each takes longer than all of them. */
+  /**
+   * What every API server can be measured by has one in common here: to start one for each takes longer than all of
+   * them.
+   */
   let server: Server;
   let target: string;
   beforeAll(async () => {
@@ -31,10 +34,14 @@ describe("bench", () => {
   });
 
   const bench = async (...flags: string[]): Promise<BenchReport> =>
-    JSON.parse((await exec(process.execPath, [main, "--runs", "1", "--scale", "0.002", "--json", "-", ...flags])).stdout) as BenchReport;
+    JSON.parse(
+      (await exec(process.execPath, [main, "--runs", "1", "--scale", "0.002", "--json", "-", ...flags])).stdout,
+    ) as BenchReport;
   const wellFormed = (report: BenchReport): void => {
     for (const figure of report.figures) {
-      expect(figure, figure.note).toEqual(expect.objectContaining({ name: expect.any(String), value: expect.any(Number) }));
+      expect(figure, figure.note).toEqual(
+        expect.objectContaining({ name: expect.any(String), value: expect.any(Number) }),
+      );
       // a difference of two times can be below 0 where each was measured once
       for (const value of figure.runs ?? [figure.value]) expect(value).toBeGreaterThan(0);
       expect(["ms", "/s", "MB", "%"]).toContain(figure.unit);
@@ -61,7 +68,9 @@ describe("bench", () => {
     "logs",
     "network",
   ];
-  const own = MEASUREMENTS.map(({ name }) => name).filter((name) => ![...BESIDE_CEILING, ...SHARED, "page"].includes(name));
+  const own = MEASUREMENTS.map(({ name }) => name).filter(
+    (name) => ![...BESIDE_CEILING, ...SHARED, "page"].includes(name),
+  );
 
   it("measures mockube, beside the ceiling", async () => {
     const report = await bench("--only", own.join(), "--pods", "40");
@@ -128,6 +137,8 @@ describe("bench", () => {
   }, 300_000);
 
   it("refuses measurements that do not exist", async () => {
-    await expect(exec(process.execPath, [main, "--only", "nothing"])).rejects.toThrow(MEASUREMENTS.map((m) => m.name).join(", "));
+    await expect(exec(process.execPath, [main, "--only", "nothing"])).rejects.toThrow(
+      MEASUREMENTS.map((m) => m.name).join(", "),
+    );
   });
 });

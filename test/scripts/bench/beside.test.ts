@@ -25,7 +25,9 @@ describe("bench beside kube-apiserver and etcd", () => {
   });
 
   it("shows them in columns", () => {
-    const text = besideTable(ratiosOf({ get: { perSecond: 7000.4, cpuMs: 0.1 } }, { get: { perSecond: 2000, cpuMs: 1.5 } }, {}));
+    const text = besideTable(
+      ratiosOf({ get: { perSecond: 7000.4, cpuMs: 0.1 } }, { get: { perSecond: 2000, cpuMs: 1.5 } }, {}),
+    );
     expect(text.split("\n").map((line) => line.replace(/ {2,}/g, " | "))).toEqual([
       " | mockube | kube-apiserver, etcd | better | server CPU each | client alone",
       "get pods | 7,000 /s | 2,000 /s | 3.5× | 0.100 ms / 1.5 ms | -",
@@ -33,6 +35,8 @@ describe("bench beside kube-apiserver and etcd", () => {
   });
 
   it("says what is missing where the programs do not lie in the folder", async () => {
-    await expect(startUpstream(path.join(ROOT, "no-such-folder"))).rejects.toThrow(/no-such-folder\/etcd is not there: .*README/);
+    await expect(startUpstream(path.join(ROOT, "no-such-folder"))).rejects.toThrow(
+      /no-such-folder\/etcd is not there: .*README/,
+    );
   });
 });

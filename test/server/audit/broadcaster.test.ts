@@ -7,12 +7,22 @@ it("shows each of several listeners only the annotations of its level", () => {
   const audience = new AuditBroadcaster();
   const listen = (level: AuditLevel): AuditRecord[] => {
     const heard: AuditRecord[] = [];
-    audience.subscribe({ evaluatePolicy: () => ({ level, omitStages: [], omitManagedFields: false }), emit: (event) => heard.push(event), now: () => 0 });
+    audience.subscribe({
+      evaluatePolicy: () => ({ level, omitStages: [], omitManagedFields: false }),
+      emit: (event) => heard.push(event),
+      now: () => 0,
+    });
     return heard;
   };
   const [brief, full] = [listen("Metadata"), listen("Request")];
   const attributes = { user: undefined, verb: "get", path: "/healthz" };
-  const telling = audience.record({ auditID: "1", requestURI: "/healthz", sourceIPs: [], userAgent: "", getAttributes: () => ({ attributes, version: "" }) });
+  const telling = audience.record({
+    auditID: "1",
+    requestURI: "/healthz",
+    sourceIPs: [],
+    userAgent: "",
+    getAttributes: () => ({ attributes, version: "" }),
+  });
   telling.annotate("round", "1");
   telling.annotate("patch", "[]", "Request");
   telling.started(200);

@@ -54,7 +54,11 @@ describe("the file of the audit log", () => {
     );
     log.write("next\n");
     await log.close();
-    expect(names).toEqual([expect.stringMatching(/^audit-20\d\d-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}\.log$/), notes, "audit.log"]);
+    expect(names).toEqual([
+      expect.stringMatching(/^audit-20\d\d-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}\.log$/),
+      notes,
+      "audit.log",
+    ]);
     expect(readFileSync(path.join(folder, names[0] as string), "utf8")).toBe(line);
     expect(readFileSync(settings.path, "utf8")).toBe("next\n");
   });

@@ -1,10 +1,19 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { describe, expect, it } from "vitest";
-import { type AuthenticationRequest, InvalidCredentialsError, createAuthenticator, type RequestAuthenticator, type TokenAuthenticator } from "../../../server/auth/authenticator.js";
+import {
+  type AuthenticationRequest,
+  createAuthenticator,
+  InvalidCredentialsError,
+  type RequestAuthenticator,
+  type TokenAuthenticator,
+} from "../../../server/auth/authenticator.js";
 import { ADMIN, ANONYMOUS, staticTokenAuthenticator } from "../../../server/auth/tokens.js";
 
 const API = ["api"];
-const asking = (headers: IncomingHttpHeaders): AuthenticationRequest => ({ headers, socket: {} as AuthenticationRequest["socket"] });
+const asking = (headers: IncomingHttpHeaders): AuthenticationRequest => ({
+  headers,
+  socket: {} as AuthenticationRequest["socket"],
+});
 const as = (token: string) => asking({ authorization: `Bearer ${token}` });
 const table = staticTokenAuthenticator(new Map([["secret", ADMIN]]), API);
 /** Knows `NAME@AUDIENCE`, refuses `old@…`, in its own time. */
@@ -44,7 +53,11 @@ describe("who asks", () => {
     ["a bad certificate", { from: "bad" }, undefined],
     ["a bad certificate and a good token", { from: "bad", authorization: "Bearer ann@api" }, ann],
     ["a token as a protocol", { ...socket, "sec-websocket-protocol": `${protocol("ann@api")}, v5` }, ann],
-    ["the same where the header is of nobody", { ...socket, authorization: "Bearer x", "sec-websocket-protocol": `${protocol("ann@api")}, v5` }, ann],
+    [
+      "the same where the header is of nobody",
+      { ...socket, authorization: "Bearer x", "sec-websocket-protocol": `${protocol("ann@api")}, v5` },
+      ann,
+    ],
     ["a token as the only protocol", { ...socket, "sec-websocket-protocol": protocol("ann@api") }, undefined],
     ["a protocol without WebSocket", { "sec-websocket-protocol": protocol("ann@api") }, ANONYMOUS],
   ])("%s", async (_, headers, user) => {
@@ -74,7 +87,10 @@ describe("who asks", () => {
     const refuse = (why: string) => () => {
       throw new InvalidCredentialsError(why);
     };
-    const strict = createAuthenticator({ audiences: API, tokens: [refuse("too old"), async () => refuse("too new")(), () => undefined] });
+    const strict = createAuthenticator({
+      audiences: API,
+      tokens: [refuse("too old"), async () => refuse("too new")(), () => undefined],
+    });
     await expect(strict.token("x", [])).rejects.toThrow("[invalid bearer token, too old, too new]");
   });
 

@@ -6,10 +6,19 @@ const TOKEN = "07401b.f395accd246ae52d";
 const DATA = { "token-id": "07401b", "token-secret": "f395accd246ae52d", "usage-bootstrap-authentication": "true" };
 
 function login(token: string, data: Record<string, string> = {}, more: object = {}, metadata: object = {}) {
-  const encoded = Object.entries({ ...DATA, ...data }).map(([key, text]) => [key, Buffer.from(text).toString("base64")]);
-  const secret = { type: "bootstrap.kubernetes.io/token", data: Object.fromEntries(encoded), metadata: { namespace: "kube-system", ...metadata }, ...more };
+  const encoded = Object.entries({ ...DATA, ...data }).map(([key, text]) => [
+    key,
+    Buffer.from(text).toString("base64"),
+  ]);
+  const secret = {
+    type: "bootstrap.kubernetes.io/token",
+    data: Object.fromEntries(encoded),
+    metadata: { namespace: "kube-system", ...metadata },
+    ...more,
+  };
   const knows = bootstrapTokenAuthenticator(
-    (resource, namespace, name) => (`${resource}/${namespace}/${name}` === "secrets/kube-system/bootstrap-token-07401b" ? secret : undefined),
+    (resource, namespace, name) =>
+      `${resource}/${namespace}/${name}` === "secrets/kube-system/bootstrap-token-07401b" ? secret : undefined,
     ["api"],
     () => NOW,
   );

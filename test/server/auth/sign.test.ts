@@ -2,12 +2,18 @@
 import "node:tls";
 import { X509Certificate } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/random.js";
 import { parseCertificateRequest } from "../../../api/kinds/certificates/request.js";
 import { context, element, oid, sequence, set } from "../../../api/kinds/certificates/write.js";
+import { seededRandom } from "../../../cluster/random.js";
 import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
 import { signRequest } from "../../../server/auth/sign.js";
-import { attribute, requestFor, STRING_TYPES, type StringType, stringValue } from "../../api/kinds/certificates/build.js";
+import {
+  attribute,
+  requestFor,
+  STRING_TYPES,
+  type StringType,
+  stringValue,
+} from "../../api/kinds/certificates/build.js";
 import { EC, ED25519, pem, SERVING } from "../../api/kinds/certificates/samples.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
@@ -34,7 +40,11 @@ describe("certificates of the cluster's own authority", () => {
 
   it("are made of the first block, whatever stands around it", async () => {
     const text = Buffer.from(pem(EC, undefined, "A: b\n\n"), "base64").toString();
-    const certificate = await signed(Buffer.from(`to sign:\n${text}thank you`).toString("base64"), ["client auth"], 3600);
+    const certificate = await signed(
+      Buffer.from(`to sign:\n${text}thank you`).toString("base64"),
+      ["client auth"],
+      3600,
+    );
     expect(certificate.subject).toBe("O=one + O=two\nCN=me");
   });
 
@@ -64,18 +74,26 @@ describe("what is signed is what was checked", () => {
   /** Go reads these, and others it leaves out. */
   const KNOWN = new Set([O, CN, "2.5.4.11"]);
   const fits = (type: StringType, text: string): boolean =>
-    /^[1 2]*$/.test(text) || (type !== "NumericString" && /^[a-z:]*$/.test(text)) || type === "UTF8String" || (type === "BMPString" && text !== "");
+    /^[1 2]*$/.test(text) ||
+    (type !== "NumericString" && /^[a-z:]*$/.test(text)) ||
+    type === "UTF8String" ||
+    (type === "BMPString" && text !== "");
 
   /** Sets of attributes at random, and the texts of each kind that Go sees in them. */
   function anySubject() {
     const seen = new Map<string, string[]>();
     const one = (): Buffer => {
-      const [kind, type, text] = [pick([O, O, O, CN, "2.5.4.11", "1.2.3", "2.5.4.100"]), pick(Object.keys(STRING_TYPES) as StringType[]), pick(TEXTS)];
+      const [kind, type, text] = [
+        pick([O, O, O, CN, "2.5.4.11", "1.2.3", "2.5.4.100"]),
+        pick(Object.keys(STRING_TYPES) as StringType[]),
+        pick(TEXTS),
+      ];
       const written = fits(type, text) ? text : "1";
       if (STRING_TYPES[type][2] && KNOWN.has(kind)) seen.set(kind, [...(seen.get(kind) ?? []), written]);
       return attribute(kind, stringValue(type, written));
     };
-    // one attribute in each: those of one set are sorted when they are written, so the order of what is seen would be another
+    // one attribute in each: those of one set are sorted when they are written, so the order of what is seen would be
+    // another
     return { rdns: Array.from({ length: Math.floor(random() * 5) }, () => [one()]), seen };
   }
 
@@ -86,10 +104,16 @@ describe("what is signed is what was checked", () => {
       const request = requestFor(rdns);
       const { subject } = parseCertificateRequest(request);
       expect([subject.organization, subject.commonName]).toEqual([seen.get(O) ?? [], seen.get(CN)?.at(-1) ?? ""]);
-      const certificate = new X509Certificate(Buffer.from(await signRequest(ca, request, { usages: ["client auth"], seconds: 600, now: NOW }), "base64"));
+      const certificate = new X509Certificate(
+        Buffer.from(await signRequest(ca, request, { usages: ["client auth"], seconds: 600, now: NOW }), "base64"),
+      );
       const { subject: signed } = certificate.toLegacyObject();
       const list = (value: unknown): unknown[] => (value === undefined ? [] : [value].flat());
-      const wanted = { O: [...subject.organization].sort(), OU: [...subject.organizationalUnit].sort(), CN: subject.commonName ? [subject.commonName] : [] };
+      const wanted = {
+        O: [...subject.organization].sort(),
+        OU: [...subject.organizationalUnit].sort(),
+        CN: subject.commonName ? [subject.commonName] : [],
+      };
       const found = { O: list(signed?.O).sort(), OU: list(signed?.OU).sort(), CN: list(signed?.CN) };
       expect(found).toEqual(wanted);
       expect(Object.keys(signed ?? {}).filter((key) => !["O", "OU", "CN"].includes(key))).toEqual([]);
@@ -108,8 +132,15 @@ describe("what is signed is what was checked", () => {
     ];
     const extension = (type: string, value: Buffer): Buffer => sequence([oid(type), element(4, [value])]);
     const isAuthority = sequence([element(1, [Buffer.from([0xff])])]);
-    const asked = sequence([oid("1.2.840.113549.1.9.14"), set([sequence([extension("2.5.29.17", sequence(names)), extension("2.5.29.19", isAuthority)])])]);
-    const text = await signRequest(ca, requestFor([], asked), { usages: ["decipher only", "digital signature"], seconds: 600, now: NOW });
+    const asked = sequence([
+      oid("1.2.840.113549.1.9.14"),
+      set([sequence([extension("2.5.29.17", sequence(names)), extension("2.5.29.19", isAuthority)])]),
+    ]);
+    const text = await signRequest(ca, requestFor([], asked), {
+      usages: ["decipher only", "digital signature"],
+      seconds: 600,
+      now: NOW,
+    });
     const certificate = new X509Certificate(Buffer.from(text, "base64"));
     expect(certificate.subjectAltName).toBe("DNS:n1, email:a@b, IP Address:10.0.0.1, URI:http://a/b");
     expect([certificate.ca, certificate.verify(new X509Certificate(ca.cert).publicKey)]).toEqual([false, true]);
@@ -127,6 +158,8 @@ describe("what is signed is what was checked", () => {
       "base64",
     );
     forged[forged.length - 1] = (forged.at(-1) as number) ^ 1;
-    await expect(signRequest(ca, pem(forged), { usages: [], seconds: 600, now: NOW })).rejects.toThrow("x509: ECDSA verification failure");
+    await expect(signRequest(ca, pem(forged), { usages: [], seconds: 600, now: NOW })).rejects.toThrow(
+      "x509: ECDSA verification failure",
+    );
   });
 });

@@ -4,7 +4,10 @@ import { readTokenFile } from "../../../server/auth/token-file.js";
 describe("--token-auth-file", () => {
   it.each([
     ["a,ann,1\n", { a: { name: "ann", uid: "1", groups: [] } }],
-    ['a,ann,1,"x,y"\r\n\r\nb,"b ""the"" b",,z', { a: { name: "ann", uid: "1", groups: ["x", "y"] }, b: { name: 'b "the" b', uid: "", groups: ["z"] } }],
+    [
+      'a,ann,1,"x,y"\r\n\r\nb,"b ""the"" b",,z',
+      { a: { name: "ann", uid: "1", groups: ["x", "y"] }, b: { name: 'b "the" b', uid: "", groups: ["z"] } },
+    ],
     [",nobody,1\n", {}],
     ["", {}],
   ])("%j", (text, users) => expect(Object.fromEntries(readTokenFile(text, "f"))).toEqual(users));
@@ -12,7 +15,9 @@ describe("--token-auth-file", () => {
     ["a byte order mark", Buffer.from("\ufeffa,ann,1\n")],
     ["UTF-16", Buffer.from("\ufeffa,ann,1\r\n", "utf16le")],
     ["line ends of old Macs", Buffer.from("a,ann,1\r")],
-  ])("reads a file with %s", (_, bytes) => expect([...readTokenFile(bytes, "f")]).toEqual([["a", { name: "ann", uid: "1", groups: [] }]]));
+  ])("reads a file with %s", (_, bytes) =>
+    expect([...readTokenFile(bytes, "f")]).toEqual([["a", { name: "ann", uid: "1", groups: [] }]]),
+  );
   it("refuses a file in the code page of a country by its name", () => {
     expect(() => readTokenFile(Buffer.from("a,Jürgen,1\n", "latin1"), "users.csv")).toThrow(
       new Error("users.csv, line 1: this is not valid UTF-8. Save the file as UTF-8"),

@@ -5,8 +5,18 @@ import { encodeStored, listFrame, stringify, withTypeMeta } from "../../../serve
 import { resolvePlain } from "../../../server/codec/yaml/resolve.js";
 import { jsonToYaml, yamlToJson } from "../../../server/codec/yaml.js";
 
-const MAP: ExpectedType = { group: "", version: "v1", kind: "ConfigMap", schema: builtIn("io.k8s.api.core.v1.ConfigMap") };
-const SET: ExpectedType = { group: "apps", version: "v1", kind: "StatefulSet", schema: builtIn("io.k8s.api.apps.v1.StatefulSet") };
+const MAP: ExpectedType = {
+  group: "",
+  version: "v1",
+  kind: "ConfigMap",
+  schema: builtIn("io.k8s.api.core.v1.ConfigMap"),
+};
+const SET: ExpectedType = {
+  group: "apps",
+  version: "v1",
+  kind: "StatefulSet",
+  schema: builtIn("io.k8s.api.apps.v1.StatefulSet"),
+};
 
 const read = (expected: ExpectedType, text: string, options = {}) => decodeBody(Buffer.from(text), expected, options);
 const refusal = async (expected: ExpectedType, text: string, options = {}) =>
@@ -74,11 +84,18 @@ describe("bodies", () => {
   });
 
   it("reads YAML", async () => {
-    const { object, strictErrors } = await read(MAP, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\ndata:\n  a: one\n  a: two\nzz: 1\n", {
-      yaml: true,
-    });
+    const { object, strictErrors } = await read(
+      MAP,
+      "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\ndata:\n  a: one\n  a: two\nzz: 1\n",
+      {
+        yaml: true,
+      },
+    );
     expect(object.data).toEqual({ a: "two" });
-    expect(strictErrors).toEqual(['yaml: unmarshal errors:\n  line 6: key "a" already set in map', 'unknown field "zz"']);
+    expect(strictErrors).toEqual([
+      'yaml: unmarshal errors:\n  line 6: key "a" already set in map',
+      'unknown field "zz"',
+    ]);
     expect(await refusal(MAP, "kind: ConfigMap\nmetadata: {name: yes}\n", { yaml: true })).toContain(
       "cannot unmarshal bool into Go struct field ObjectMeta.metadata.name of type string",
     );
@@ -128,7 +145,9 @@ describe("encoding", () => {
   it("stores without kind and apiVersion, and puts them back without parsing", () => {
     const bytes = encodeStored({ kind: "Pod", apiVersion: "v1", metadata: { name: "é" } });
     expect(bytes.toString()).toBe('{"metadata":{"name":"é"}}');
-    expect(withTypeMeta(bytes, "v1", "Pod").toString()).toBe('{"kind":"Pod","apiVersion":"v1","metadata":{"name":"é"}}');
+    expect(withTypeMeta(bytes, "v1", "Pod").toString()).toBe(
+      '{"kind":"Pod","apiVersion":"v1","metadata":{"name":"é"}}',
+    );
     expect(withTypeMeta(Buffer.from("{}"), "v1", "Pod").toString()).toBe('{"kind":"Pod","apiVersion":"v1"}');
     expect(bytes.toString()).toBe('{"metadata":{"name":"é"}}');
   });

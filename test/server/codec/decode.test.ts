@@ -27,22 +27,58 @@ describe("decoding: type errors in Go's words", () => {
     [SET, { spec: { replicas: "3" } }, `${at} string into Go struct field StatefulSetSpec.spec.replicas of type int32`],
     [MAP, { data: { a: 1 } }, `${at} number into Go struct field ConfigMap.data of type string`],
     [MAP, { data: [] }, `${at} array into Go struct field ConfigMap.data of type map[string]string`],
-    [MAP, { metadata: { labels: { a: true } } }, `${at} bool into Go struct field ObjectMeta.metadata.labels of type string`],
-    [POD, { spec: { containers: {} } }, `${at} object into Go struct field PodSpec.spec.containers of type []v1.Container`],
-    [POD, { spec: { containers: ["x"] } }, `${at} string into Go struct field PodSpec.spec.containers of type v1.Container`],
-    [POD, { spec: { priority: 9999999999 } }, `${at} number 9999999999 into Go struct field PodSpec.spec.priority of type int32`],
-    [POD, { spec: { terminationGracePeriodSeconds: 1.5 } }, `${at} number 1.5 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64`],
-    [POD, { spec: { restartPolicy: 5 } }, `${at} number into Go struct field PodSpec.spec.restartPolicy of type v1.RestartPolicy`],
+    [
+      MAP,
+      { metadata: { labels: { a: true } } },
+      `${at} bool into Go struct field ObjectMeta.metadata.labels of type string`,
+    ],
+    [
+      POD,
+      { spec: { containers: {} } },
+      `${at} object into Go struct field PodSpec.spec.containers of type []v1.Container`,
+    ],
+    [
+      POD,
+      { spec: { containers: ["x"] } },
+      `${at} string into Go struct field PodSpec.spec.containers of type v1.Container`,
+    ],
+    [
+      POD,
+      { spec: { priority: 9999999999 } },
+      `${at} number 9999999999 into Go struct field PodSpec.spec.priority of type int32`,
+    ],
+    [
+      POD,
+      { spec: { terminationGracePeriodSeconds: 1.5 } },
+      `${at} number 1.5 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64`,
+    ],
+    [
+      POD,
+      { spec: { restartPolicy: 5 } },
+      `${at} number into Go struct field PodSpec.spec.restartPolicy of type v1.RestartPolicy`,
+    ],
     [
       POD,
       { spec: { volumes: [{ hostPath: 5 }] } },
       `${at} number into Go struct field Volume.spec.volumes.VolumeSource.hostPath of type v1.HostPathVolumeSource`,
     ],
-    [POD, { metadata: { creationTimestamp: 5 } }, `${at} number into Go struct field ObjectMeta.metadata.creationTimestamp of type string`],
-    [`${CORE}Service`, { spec: { ports: [{ targetPort: true }] } }, `${at} bool into Go struct field ServicePort.spec.ports.targetPort of type int32`],
+    [
+      POD,
+      { metadata: { creationTimestamp: 5 } },
+      `${at} number into Go struct field ObjectMeta.metadata.creationTimestamp of type string`,
+    ],
+    [
+      `${CORE}Service`,
+      { spec: { ports: [{ targetPort: true }] } },
+      `${at} bool into Go struct field ServicePort.spec.ports.targetPort of type int32`,
+    ],
     [`${CORE}Secret`, { data: { a: "abc" } }, "illegal base64 data at input byte 0"],
     [`${CORE}Secret`, { data: { a: "abcd*" } }, "illegal base64 data at input byte 4"],
-    [POD, { spec: { containers: [{ resources: { limits: { cpu: "x" } } }] } }, "quantities must match the regular expression"],
+    [
+      POD,
+      { spec: { containers: [{ resources: { limits: { cpu: "x" } } }] } },
+      "quantities must match the regular expression",
+    ],
   ])("%s %j", (schema, body, message) => {
     expect(refusal(() => decodeJson(JSON.stringify(body), builtIn(schema)))).toContain(message);
     expect(refusal(() => decodeValue(builtIn(schema), body))).toContain(message);
@@ -56,13 +92,22 @@ describe("decoding: type errors in Go's words", () => {
 
   it("writes base64 as Go does: without line breaks, and with nothing in the bits that no byte has", () => {
     const data = { a: "QQ==", b: "QR==", c: "QUE=", d: "QUF=", e: "QU\nFB", f: "" };
-    expect(decodeValue(builtIn(`${CORE}Secret`), { data }).object.data).toEqual({ a: "QQ==", b: "QQ==", c: "QUE=", d: "QUE=", e: "QUFB", f: "" });
+    expect(decodeValue(builtIn(`${CORE}Secret`), { data }).object.data).toEqual({
+      a: "QQ==",
+      b: "QQ==",
+      c: "QUE=",
+      d: "QUE=",
+      e: "QUFB",
+      f: "",
+    });
   });
 
   it("tells the first type error, unless an unmarshaller fails later", () => {
     const two = '{"spec":{"replicas":"x","minReadySeconds":"y"}}';
     expect(refusal(() => decodeJson(two, builtIn(SET)))).toContain("spec.replicas");
-    expect(refusal(() => decodeJson('{"data":5,"metadata":{"creationTimestamp":"now"}}', builtIn(MAP)))).toContain('parsing time "now"');
+    expect(refusal(() => decodeJson('{"data":5,"metadata":{"creationTimestamp":"now"}}', builtIn(MAP)))).toContain(
+      'parsing time "now"',
+    );
   });
 
   it.each([
@@ -100,14 +145,20 @@ describe("decoding: strict findings", () => {
   });
 
   it("finds duplicates, of fields and of map keys, and takes the last", () => {
-    const { object, strictErrors } = decodeJson('{"data":{"a":"1","a":"2"},"metadata":{"name":"x","name":"y"}}', builtIn(MAP));
+    const { object, strictErrors } = decodeJson(
+      '{"data":{"a":"1","a":"2"},"metadata":{"name":"x","name":"y"}}',
+      builtIn(MAP),
+    );
     expect(strictErrors).toEqual(['duplicate field "data.a"', 'duplicate field "metadata.name"']);
     expect(object.data).toEqual({ a: "2" });
     expect(object.metadata.name).toBe("y");
   });
 
   it("reads a second struct over the first", () => {
-    const { object } = decodeJson('{"metadata":{"name":"x","labels":{"a":"1"}},"metadata":{"labels":{"b":"2"}}}', builtIn(MAP));
+    const { object } = decodeJson(
+      '{"metadata":{"name":"x","labels":{"a":"1"}},"metadata":{"labels":{"b":"2"}}}',
+      builtIn(MAP),
+    );
     expect(object.metadata).toEqual({ name: "x", labels: { a: "1", b: "2" } });
   });
 
@@ -121,9 +172,15 @@ describe("canonical form", () => {
   const text = (schema: string, value: unknown) => JSON.stringify(canonical(builtIn(schema), value));
 
   it("puts fields in Go's order and map keys in byte order, and drops what no field takes", () => {
-    expect(text(MAP, { data: { b: "2", B: "1", a: "0" }, zz: 1, metadata: { uid: "u", name: "n" }, apiVersion: "v1", kind: "ConfigMap" })).toBe(
-      '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"n","uid":"u"},"data":{"B":"1","a":"0","b":"2"}}',
-    );
+    expect(
+      text(MAP, {
+        data: { b: "2", B: "1", a: "0" },
+        zz: 1,
+        metadata: { uid: "u", name: "n" },
+        apiVersion: "v1",
+        kind: "ConfigMap",
+      }),
+    ).toBe('{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"n","uid":"u"},"data":{"B":"1","a":"0","b":"2"}}');
   });
 
   it("spells out what Go spells out and leaves out what Go leaves out", () => {
@@ -138,7 +195,9 @@ describe("canonical form", () => {
       '{"metadata":{},"addressType":"IPv4","endpoints":null,"ports":null}',
     );
     expect(text(SET, { spec: { replicas: 0 } })).toContain('"replicas":0');
-    expect(text("io.k8s.api.core.v1.Event", {})).toContain('"firstTimestamp":null,"lastTimestamp":null,"eventTime":null');
+    expect(text("io.k8s.api.core.v1.Event", {})).toContain(
+      '"firstTimestamp":null,"lastTimestamp":null,"eventTime":null',
+    );
   });
 
   it("keeps empty lists where objects are stored as JSON", () => {
@@ -164,7 +223,11 @@ describe("canonical form", () => {
 
   it("is idempotent and leaves its argument alone", () => {
     const value = Object.freeze({
-      spec: Object.freeze({ replicas: 2, template: {}, volumeClaimTemplates: [{ spec: { resources: { requests: { storage: "1024Mi" } } } }] }),
+      spec: Object.freeze({
+        replicas: 2,
+        template: {},
+        volumeClaimTemplates: [{ spec: { resources: { requests: { storage: "1024Mi" } } } }],
+      }),
     });
     const once = canonical(builtIn(SET), value);
     expect(canonical(builtIn(SET), once)).toEqual(once);
@@ -192,6 +255,9 @@ describe("unstructured conversion", () => {
   });
 
   it("sorts unknown fields", () => {
-    expect(fromUnstructured(builtIn(MAP), { zz: 1, metadata: { nope: 1 } }).strictErrors).toEqual(['unknown field "metadata.nope"', 'unknown field "zz"']);
+    expect(fromUnstructured(builtIn(MAP), { zz: 1, metadata: { nope: 1 } }).strictErrors).toEqual([
+      'unknown field "metadata.nope"',
+      'unknown field "zz"',
+    ]);
   });
 });

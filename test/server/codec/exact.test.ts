@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { compact, RawText } from "../../../api/machinery/exact.js";
 import { decodeExact, decodeJson, decodeValue } from "../../../server/codec/decode.js";
 import { encodeStored, indented, isInexact, stringify } from "../../../server/codec/encode.js";
-import { compact, RawText } from "../../../api/machinery/exact.js";
 import { parseExactly, parseJson } from "../../../server/codec/json.js";
-import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
+import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 
 const POD = builtIn("io.k8s.api.core.v1.Pod");
 const REVISION = builtIn("io.k8s.api.apps.v1.ControllerRevision");
@@ -26,7 +26,9 @@ describe("whole numbers beyond 2^53", () => {
 
   it("keep them in protobuf", () => {
     const message = encodeMessage(POD.name, decodeJson(text, POD).object);
-    expect((decodeMessage(POD.name, message).spec as Record<string, unknown>).terminationGracePeriodSeconds).toBe(2n ** 63n - 1n);
+    expect((decodeMessage(POD.name, message).spec as Record<string, unknown>).terminationGracePeriodSeconds).toBe(
+      2n ** 63n - 1n,
+    );
   });
 
   it.each([
@@ -42,8 +44,14 @@ describe("whole numbers beyond 2^53", () => {
   });
 
   it.each([
-    ["9223372036854775808", "cannot unmarshal number 9223372036854775808 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64"],
-    ["1e3", "cannot unmarshal number 1e3 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64"],
+    [
+      "9223372036854775808",
+      "cannot unmarshal number 9223372036854775808 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64",
+    ],
+    [
+      "1e3",
+      "cannot unmarshal number 1e3 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64",
+    ],
   ])("an int64 refuses %s", (given, message) => {
     expect(() => decodeJson(text.replace(MAX, given), POD)).toThrow(message);
   });
@@ -55,7 +63,10 @@ describe("whole numbers beyond 2^53", () => {
 
 describe("keys that look like numbers", () => {
   it("stand where Go puts them: in the order of their bytes", () => {
-    const { object } = decodeJson('{"metadata":{"labels":{"9":"b","10":"a","a":"c","1":"d"}},"data":{"7":"","-":"","100":""}}', MAP);
+    const { object } = decodeJson(
+      '{"metadata":{"labels":{"9":"b","10":"a","a":"c","1":"d"}},"data":{"7":"","-":"","100":""}}',
+      MAP,
+    );
     expect(stringify(object.metadata.labels)).toBe('{"1":"d","10":"a","9":"b","a":"c"}');
     expect(encodeStored(object).toString()).toContain('"data":{"-":"","100":"","7":""}');
   });
@@ -66,7 +77,8 @@ describe("keys that look like numbers", () => {
 });
 
 describe("free-form fields", () => {
-  const data = (text: string): unknown => decodeJson(`{"metadata":{},"revision":1,"data":${text}}`, REVISION).object.data;
+  const data = (text: string): unknown =>
+    decodeJson(`{"metadata":{},"revision":1,"data":${text}}`, REVISION).object.data;
 
   it.each([
     ['{"b":1,"a":"x"}', '{"b":1,"a":"x"}'],
@@ -114,7 +126,10 @@ describe("nesting", () => {
 
 describe("JSON for readers", () => {
   it.each([
-    ['{"a":[],"b":{},"c":[1,{"d":"x, y: [z]"}]}', '{\n  "a": [],\n  "b": {},\n  "c": [\n    1,\n    {\n      "d": "x, y: [z]"\n    }\n  ]\n}'],
+    [
+      '{"a":[],"b":{},"c":[1,{"d":"x, y: [z]"}]}',
+      '{\n  "a": [],\n  "b": {},\n  "c": [\n    1,\n    {\n      "d": "x, y: [z]"\n    }\n  ]\n}',
+    ],
     [`{"a":${MAX}} `, `{\n  "a": ${MAX}\n}`],
     ['{"a":"\\"\\\\"}', '{\n  "a": "\\"\\\\"\n}'],
   ])("lays out %s", (given, expected) => {

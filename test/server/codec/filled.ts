@@ -6,7 +6,8 @@ const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.J
 /** Every field of a struct set, to values that a count tells apart. */
 export function filled(struct: string, count: { n: number }, depth = 0): Record<string, unknown> {
   const out: Record<string, unknown> = {};
-  for (const field of mustStruct(struct).fields) if (field.proto !== undefined) out[field.name] = drawn(field.type, count, depth);
+  for (const field of mustStruct(struct).fields)
+    if (field.proto !== undefined) out[field.name] = drawn(field.type, count, depth);
   return out;
 }
 

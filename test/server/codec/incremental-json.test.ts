@@ -4,7 +4,11 @@ import { IncrementalJsonParser } from "../../../server/codec/incremental-json.js
 
 const pod = (i: number) => ({
   metadata: { name: `web-${10 ** i}`, labels: { app: "web" } },
-  spec: { volumes: [{ name: `token-${i}`, projected: { sources: [{ path: "token" }] } }], tolerations: [{ key: "a" }], priority: 10 ** i },
+  spec: {
+    volumes: [{ name: `token-${i}`, projected: { sources: [{ path: "token" }] } }],
+    tolerations: [{ key: "a" }],
+    priority: 10 ** i,
+  },
 });
 
 /** The text of what a function returns, which shows the order of keys, or its error. */
@@ -40,14 +44,18 @@ describe("JSON texts that are alike", () => {
     ["nothing", "{}", ""],
   ])("are read as JSON.parse reads them: %s", (_, ...given) => {
     const texts = new IncrementalJsonParser();
-    for (const text of [...given, ...given]) expect(outcome(() => texts.parse(Buffer.from(text)))).toBe(outcome(() => JSON.parse(text)));
+    for (const text of [...given, ...given])
+      expect(outcome(() => texts.parse(Buffer.from(text)))).toBe(outcome(() => JSON.parse(text)));
   });
 
   it.each(["a", "app.kubernetes.io/name", "__proto__", "7", 'k:{"ip":"1"}', 'a":globalThis.wrong=1,"b', "a\n", "é"])(
     "are read in the same way when the key %j comes often, and then goes",
     (key) => {
       const texts = new IncrementalJsonParser();
-      const given = Array.from({ length: 40 }, (_, i) => `{${JSON.stringify(i < 38 ? key : "other")}:${i},"z":"${i % 3}","z":["${i}"]}`);
+      const given = Array.from(
+        { length: 40 },
+        (_, i) => `{${JSON.stringify(i < 38 ? key : "other")}:${i},"z":"${i % 3}","z":["${i}"]}`,
+      );
       const read = given.map((text) => texts.parse(Buffer.from(text)));
       expect(read.map((value) => JSON.stringify(value))).toEqual(given.map((text) => JSON.stringify(JSON.parse(text))));
       expect(read.every((value) => Object.getPrototypeOf(value) === Object.prototype)).toBe(true);

@@ -24,7 +24,9 @@ describe("protobuf: members that objects share", () => {
   it("are encoded again in another field, and if their object is not stored", () => {
     const data = { a: "YQ==" };
     encodeMessage(CONFIG_MAP, { data }, true);
-    expect(encodeMessage(CONFIG_MAP, { binaryData: data })).toEqual(encodeMessage(CONFIG_MAP, { binaryData: { ...data } }));
+    expect(encodeMessage(CONFIG_MAP, { binaryData: data })).toEqual(
+      encodeMessage(CONFIG_MAP, { binaryData: { ...data } }),
+    );
     const changing = { a: "1" };
     encodeMessage(CONFIG_MAP, { data: changing });
     changing.a = "2";

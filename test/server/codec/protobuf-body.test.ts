@@ -2,11 +2,21 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { describe, expect, it } from "vitest";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
 import { decodeBody, type ExpectedType } from "../../../server/codec/body.js";
-import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { wrap } from "../../../server/codec/protobuf/envelope.js";
+import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 
-const CONFIG_MAP: ExpectedType = { group: "", version: "v1", kind: "ConfigMap", schema: builtIn("io.k8s.api.core.v1.ConfigMap") };
-const DEPLOYMENT: ExpectedType = { group: "apps", version: "v1", kind: "Deployment", schema: builtIn("io.k8s.api.apps.v1.Deployment") };
+const CONFIG_MAP: ExpectedType = {
+  group: "",
+  version: "v1",
+  kind: "ConfigMap",
+  schema: builtIn("io.k8s.api.core.v1.ConfigMap"),
+};
+const DEPLOYMENT: ExpectedType = {
+  group: "apps",
+  version: "v1",
+  kind: "Deployment",
+  schema: builtIn("io.k8s.api.apps.v1.Deployment"),
+};
 const configMap = encodeMessage(CONFIG_MAP.schema.name, { metadata: { name: "a" }, data: { k: "v" } });
 
 const decode = (body: Buffer, expected = CONFIG_MAP) => decodeBody(body, expected, { protobuf: true, strict: true });
@@ -41,19 +51,37 @@ describe("protobuf: bodies", () => {
     ],
     ["the magic number alone", Buffer.from([0x6b, 0x38, 0x73, 0]), "empty body (6b387300)"],
     ["a cut envelope", Buffer.from([0x6b, 0x38, 0x73, 0, 0x0a, 0x09, 0x0a]), "unexpected EOF (6b3873000a090a)"],
-    ["an envelope of another shape", Buffer.from([0x6b, 0x38, 0x73, 0, 0x08, 0x01]), "proto: wrong wireType = 0 for field TypeMeta (6b3873000801)"],
-    ["a tag without end", Buffer.from([0x6b, 0x38, 0x73, 0, ...new Array(11).fill(0xff)]), `proto: integer overflow (6b387300${"ff".repeat(11)})`],
+    [
+      "an envelope of another shape",
+      Buffer.from([0x6b, 0x38, 0x73, 0, 0x08, 0x01]),
+      "proto: wrong wireType = 0 for field TypeMeta (6b3873000801)",
+    ],
+    [
+      "a tag without end",
+      Buffer.from([0x6b, 0x38, 0x73, 0, ...new Array(11).fill(0xff)]),
+      `proto: integer overflow (6b387300${"ff".repeat(11)})`,
+    ],
   ])("refuses %s", async (_, body, text) => {
     expect(await refusal(body)).toBe(`the object provided is unrecognized (must be of type ConfigMap): ${text}`);
   });
 
   it.each([
     ["a cut message", configMap.subarray(0, configMap.length - 1), "unexpected EOF"],
-    ["a field of the wrong wire type", field(1, WireType.Varint, (w) => w.uint32(1)), "proto: wrong wireType = 0 for field ObjectMeta"],
-    ["the end of a group", field(9, WireType.EndGroup, () => undefined), "proto: ConfigMap: wiretype end group for non-group"],
+    [
+      "a field of the wrong wire type",
+      field(1, WireType.Varint, (w) => w.uint32(1)),
+      "proto: wrong wireType = 0 for field ObjectMeta",
+    ],
+    [
+      "the end of a group",
+      field(9, WireType.EndGroup, () => undefined),
+      "proto: ConfigMap: wiretype end group for non-group",
+    ],
     ["field 0", Buffer.from([0x02, 0x00]), "proto: ConfigMap: illegal tag 0 (wire type 2)"],
   ])("refuses %s", async (_, message, text) => {
-    expect(await refusal(wrap("v1", "ConfigMap", message))).toBe(`ConfigMap in version "v1" cannot be handled as a ConfigMap: ${text}`);
+    expect(await refusal(wrap("v1", "ConfigMap", message))).toBe(
+      `ConfigMap in version "v1" cannot be handled as a ConfigMap: ${text}`,
+    );
   });
 
   it("refuses another kind and another version in the words of JSON", async () => {
@@ -69,7 +97,12 @@ describe("protobuf: bodies", () => {
   });
 
   it("refuses a custom resource: it has no message", async () => {
-    const thing: ExpectedType = { group: "example.com", version: "v1", kind: "Thing", schema: { builtIn: false, name: "com.example.v1.Thing" } };
+    const thing: ExpectedType = {
+      group: "example.com",
+      version: "v1",
+      kind: "Thing",
+      schema: { builtIn: false, name: "com.example.v1.Thing" },
+    };
     expect(await refusal(wrap("example.com/v1", "Thing", Buffer.alloc(0)), thing)).toBe(
       'Thing in version "v1" cannot be handled as a Thing: object *unstructured.Unstructured does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message',
     );
@@ -77,14 +110,23 @@ describe("protobuf: bodies", () => {
 
   it("skips fields it does not know, reads packed numbers, and merges a message that comes twice", async () => {
     const unknown = field(99, WireType.LengthDelimited, (w) => w.string("later"));
-    const twice = Buffer.concat([encodeMessage(CONFIG_MAP.schema.name, { metadata: { labels: { a: "1" } } }), unknown, configMap]);
-    expect((await decode(wrap("v1", "ConfigMap", twice))).object).toMatchObject({ metadata: { name: "a", labels: { a: "1" } }, data: { k: "v" } });
+    const twice = Buffer.concat([
+      encodeMessage(CONFIG_MAP.schema.name, { metadata: { labels: { a: "1" } } }),
+      unknown,
+      configMap,
+    ]);
+    expect((await decode(wrap("v1", "ConfigMap", twice))).object).toMatchObject({
+      metadata: { name: "a", labels: { a: "1" } },
+      data: { k: "v" },
+    });
 
     const groups = field(4, WireType.LengthDelimited, (w) => w.bytes(new BinaryWriter().int64(5).int64(-6).finish()));
     const security = field(14, WireType.LengthDelimited, (w) => w.bytes(groups));
     const pod = field(2, WireType.LengthDelimited, (w) => w.bytes(security));
     const expected: ExpectedType = { group: "", version: "v1", kind: "Pod", schema: builtIn("io.k8s.api.core.v1.Pod") };
-    expect((await decode(wrap("v1", "Pod", pod), expected)).object).toMatchObject({ spec: { securityContext: { supplementalGroups: [5, -6] } } });
+    expect((await decode(wrap("v1", "Pod", pod), expected)).object).toMatchObject({
+      spec: { securityContext: { supplementalGroups: [5, -6] } },
+    });
   });
 
   it("refuses a quantity that is none", async () => {
@@ -94,18 +136,35 @@ describe("protobuf: bodies", () => {
     ]);
     const status = field(1, WireType.LengthDelimited, (w) => w.bytes(entry));
     const node = field(3, WireType.LengthDelimited, (w) => w.bytes(status));
-    expect(await refusal(wrap("v1", "Node", node), { group: "", version: "v1", kind: "Node", schema: builtIn("io.k8s.api.core.v1.Node") })).toBe(
+    expect(
+      await refusal(wrap("v1", "Node", node), {
+        group: "",
+        version: "v1",
+        kind: "Node",
+        schema: builtIn("io.k8s.api.core.v1.Node"),
+      }),
+    ).toBe(
       `Node in version "v1" cannot be handled as a Node: quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'`,
     );
   });
 
   it.each([
     ["a length beyond 32 bits", Buffer.from("0affffffffff0f", "hex"), "unexpected EOF"],
-    ["a negative length", Buffer.from("0affffffffffffffffff01", "hex"), "proto: negative length found during unmarshaling"],
-    ["a tag beyond 32 bits", Buffer.from("ffffffffff0f01", "hex"), "proto: ConfigMap: illegal tag -1 (wire type 549755813887)"],
+    [
+      "a negative length",
+      Buffer.from("0affffffffffffffffff01", "hex"),
+      "proto: negative length found during unmarshaling",
+    ],
+    [
+      "a tag beyond 32 bits",
+      Buffer.from("ffffffffff0f01", "hex"),
+      "proto: ConfigMap: illegal tag -1 (wire type 549755813887)",
+    ],
     ["a group that does not end", Buffer.from("9b0608", "hex"), "unexpected EOF"],
     ["a wire type that is none", Buffer.from("9e0601", "hex"), "proto: illegal wireType 6"],
   ])("refuses %s", async (_, message, text) => {
-    expect(await refusal(wrap("v1", "ConfigMap", message))).toBe(`ConfigMap in version "v1" cannot be handled as a ConfigMap: ${text}`);
+    expect(await refusal(wrap("v1", "ConfigMap", message))).toBe(
+      `ConfigMap in version "v1" cannot be handled as a ConfigMap: ${text}`,
+    );
   });
 });

@@ -1,6 +1,7 @@
 /**
- * The first 16 hex digits of the SHA-256 of what Go's protobuf serializer writes, envelope included, for an object of each type that has a group, version and
- * kind, filled as `filled.ts` fills it (the JSON text it was read from escapes <, > and &).
+ * The first 16 hex digits of the SHA-256 of what Go's protobuf serializer writes, envelope included, for an object of
+ * each type that has a group, version and kind, filled as `filled.ts` fills it (the JSON text it was read from escapes
+ * <, > and &).
  */
 export const DIGESTS: Readonly<Record<string, string>> = {
   "io.k8s.api.admission.v1.AdmissionReview": "e7a4afa4b7d6357e",

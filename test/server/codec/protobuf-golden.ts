@@ -1,5 +1,10 @@
 /** Objects, and what Go's protobuf serializer writes for them (base64). */
-export const GOLDEN: Readonly<Record<string, { readonly object: { kind: string; apiVersion: string; [field: string]: unknown }; readonly bytes: string }>> = {
+export const GOLDEN: Readonly<
+  Record<
+    string,
+    { readonly object: { kind: string; apiVersion: string; [field: string]: unknown }; readonly bytes: string }
+  >
+> = {
   configMap: {
     object: {
       kind: "ConfigMap",
@@ -12,7 +17,14 @@ export const GOLDEN: Readonly<Record<string, { readonly object: { kind: string; 
         creationTimestamp: "2026-01-02T03:04:05Z",
         labels: { b: "2", a: "1" },
         managedFields: [
-          { manager: "m", operation: "Update", apiVersion: "v1", time: "2026-01-02T03:04:05Z", fieldsType: "FieldsV1", fieldsV1: { "f:data": {} } },
+          {
+            manager: "m",
+            operation: "Update",
+            apiVersion: "v1",
+            time: "2026-01-02T03:04:05Z",
+            fieldsType: "FieldsV1",
+            fieldsV1: { "f:data": {} },
+          },
         ],
       },
       data: { x: "", é: "<&>" },
@@ -51,7 +63,8 @@ export const GOLDEN: Readonly<Record<string, { readonly object: { kind: string; 
       metadata: { name: "l" },
       spec: { holderIdentity: "h", renewTime: "1969-12-31T23:59:59.250001Z" },
     },
-    bytes: "azhzAAofChZjb29yZGluYXRpb24uazhzLmlvL3YxEgVMZWFzZRIqChEKAWwSABoAIgAqADIAOABCABIVCgFoIhAI////////////ARDo7Jp3GgAiAA==",
+    bytes:
+      "azhzAAofChZjb29yZGluYXRpb24uazhzLmlvL3YxEgVMZWFzZRIqChEKAWwSABoAIgAqADIAOABCABIVCgFoIhAI////////////ARDo7Jp3GgAiAA==",
   },
   status: {
     object: {
@@ -64,7 +77,8 @@ export const GOLDEN: Readonly<Record<string, { readonly object: { kind: string; 
       details: { name: "a", kind: "configmaps", causes: [{ reason: "FieldValueInvalid", message: "m", field: "f" }] },
       code: 404,
     },
-    bytes: "azhzAAoMCgJ2MRIGU3RhdHVzElQKBgoAEgAaABIHRmFpbHVyZRoCbm8iCE5vdEZvdW5kKjAKAWESABoKY29uZmlnbWFwcyIZChFGaWVsZFZhbHVlSW52YWxpZBIBbRoBZigAMgAwlAMaACIA",
+    bytes:
+      "azhzAAoMCgJ2MRIGU3RhdHVzElQKBgoAEgAaABIHRmFpbHVyZRoCbm8iCE5vdEZvdW5kKjAKAWESABoKY29uZmlnbWFwcyIZChFGaWVsZFZhbHVlSW52YWxpZBIBbRoBZigAMgAwlAMaACIA",
   },
   list: {
     object: {
@@ -73,14 +87,26 @@ export const GOLDEN: Readonly<Record<string, { readonly object: { kind: string; 
       metadata: { resourceVersion: "9", continue: "c", remainingItemCount: 3 },
       items: [{ metadata: { name: "a" } }, { metadata: { name: "b" }, immutable: false }],
     },
-    bytes: "azhzAAoTCgJ2MRINQ29uZmlnTWFwTGlzdBI4CgoKABIBORoBYyADEhMKEQoBYRIAGgAiACoAMgA4AEIAEhUKEQoBYhIAGgAiACoAMgA4AEIAIAAaACIA",
+    bytes:
+      "azhzAAoTCgJ2MRINQ29uZmlnTWFwTGlzdBI4CgoKABIBORoBYyADEhMKEQoBYRIAGgAiACoAMgA4AEIAEhUKEQoBYhIAGgAiACoAMgA4AEIAIAAaACIA",
   },
   deleteOptions: {
-    object: { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds: 0, preconditions: { uid: "u" }, propagationPolicy: "Foreground" },
+    object: {
+      kind: "DeleteOptions",
+      apiVersion: "v1",
+      gracePeriodSeconds: 0,
+      preconditions: { uid: "u" },
+      propagationPolicy: "Foreground",
+    },
     bytes: "azhzAAoTCgJ2MRINRGVsZXRlT3B0aW9ucxITCAASAwoBdSIKRm9yZWdyb3VuZBoAIgA=",
   },
   subjectReview: {
-    object: { kind: "SubjectAccessReview", apiVersion: "authorization.k8s.io/v1", metadata: {}, spec: { user: "u", extra: { b: ["1", "2"], a: [] } } },
+    object: {
+      kind: "SubjectAccessReview",
+      apiVersion: "authorization.k8s.io/v1",
+      metadata: {},
+      spec: { user: "u", extra: { b: ["1", "2"], a: [] } },
+    },
     bytes:
       "azhzAAouChdhdXRob3JpemF0aW9uLms4cy5pby92MRITU3ViamVjdEFjY2Vzc1JldmlldxI3ChAKABIAGgAiACoAMgA4AEIAEhkaAXUqBQoBYRIAKgsKAWISBgoBMQoBMjIAGggIABIAGgAgABoAIgA=",
   },
@@ -122,7 +148,8 @@ export const GOLDEN: Readonly<Record<string, { readonly object: { kind: string; 
       data: { spec: { template: { x: [1, null] } } },
       revision: 5000000000,
     },
-    bytes: "azhzAAodCgdhcHBzL3YxEhJDb250cm9sbGVyUmV2aXNpb24SQQoRCgFyEgAaACIAKgAyADgAQgASJgokeyJzcGVjIjp7InRlbXBsYXRlIjp7IngiOlsxLG51bGxdfX19GIDkl9ASGgAiAA==",
+    bytes:
+      "azhzAAodCgdhcHBzL3YxEhJDb250cm9sbGVyUmV2aXNpb24SQQoRCgFyEgAaACIAKgAyADgAQgASJgokeyJzcGVjIjp7InRlbXBsYXRlIjp7IngiOlsxLG51bGxdfX19GIDkl9ASGgAiAA==",
   },
   partial: {
     object: { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: { name: "a" } },

@@ -1,8 +1,8 @@
 import https from "node:https";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { unwrap } from "../../../server/codec/protobuf/envelope.js";
+import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
 import { negotiate } from "../../../server/http/negotiate.js";
 import { type Wired, wire } from "../../support/cluster.js";
 
@@ -25,10 +25,14 @@ describe("protobuf: negotiation", () => {
       version: "v1",
     });
     expect(media(`${PROTOBUF},application/json`, { protobuf: false })).toBe("application/json");
-    expect(negotiate(`${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`, { protobuf: false }).mediaType).toBe(PROTOBUF);
+    expect(negotiate(`${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`, { protobuf: false }).mediaType).toBe(
+      PROTOBUF,
+    );
   });
   it("refuses when only a Table in protobuf would do", () => {
-    expect(() => negotiate(`${PROTOBUF};as=Table;g=meta.k8s.io;v=v1`)).toThrow("only the following media types are accepted");
+    expect(() => negotiate(`${PROTOBUF};as=Table;g=meta.k8s.io;v=v1`)).toThrow(
+      "only the following media types are accepted",
+    );
     expect(() => negotiate(PROTOBUF, { protobuf: false })).toThrow("only the following media types are accepted");
   });
   it("knows no transforms for errors", () => {
@@ -51,13 +55,24 @@ describe("protobuf: on the wire", () => {
     readonly bytes: Buffer;
   }
   /** A request whose answer is bytes; `stop` sees the bytes so far and ends a stream. */
-  const ask = (method: string, path: string, body?: Buffer, accept = PROTOBUF, stop?: (bytes: Buffer) => boolean): Promise<Reply> =>
+  const ask = (
+    method: string,
+    path: string,
+    body?: Buffer,
+    accept = PROTOBUF,
+    stop?: (bytes: Buffer) => boolean,
+  ): Promise<Reply> =>
     new Promise((resolve, reject) => {
       const { cluster } = wired;
-      const headers = { authorization: `Bearer ${cluster.token}`, accept, ...(body ? { "content-type": PROTOBUF, "content-length": body.length } : {}) };
+      const headers = {
+        authorization: `Bearer ${cluster.token}`,
+        accept,
+        ...(body ? { "content-type": PROTOBUF, "content-length": body.length } : {}),
+      };
       const request = https.request(cluster.url + path, { method, ca: cluster.ca, headers }, (response) => {
         let bytes = Buffer.alloc(0);
-        const done = (): void => resolve({ code: response.statusCode ?? 0, type: response.headers["content-type"] ?? "", bytes });
+        const done = (): void =>
+          resolve({ code: response.statusCode ?? 0, type: response.headers["content-type"] ?? "", bytes });
         response.on("data", (chunk: Buffer) => {
           bytes = Buffer.concat([bytes, chunk]);
           if (!stop?.(bytes)) return;
@@ -86,18 +101,37 @@ describe("protobuf: on the wire", () => {
     expect(opened((await ask("GET", `${CONFIG_MAPS}/a`)).bytes, CONFIG_MAP)).toMatchObject({ data: { k: "2" } });
     // the same object, whichever way it is asked for
     expect((await wired.api.ask("GET", `${CONFIG_MAPS}/a`)).body).toMatchObject({ data: { k: "2" } });
-    const list = opened((await ask("GET", `${CONFIG_MAPS}?fieldSelector=metadata.name=a`)).bytes, "io.k8s.api.core.v1.ConfigMapList");
-    expect(list).toMatchObject({ kind: "ConfigMapList", apiVersion: "v1", items: [{ metadata: { name: "a" }, data: { k: "2" } }] });
-    const options = encodeProtobuf({ kind: "DeleteOptions", apiVersion: "v1", preconditions: { uid: "other" } } as { kind: string }) as Buffer;
+    const list = opened(
+      (await ask("GET", `${CONFIG_MAPS}?fieldSelector=metadata.name=a`)).bytes,
+      "io.k8s.api.core.v1.ConfigMapList",
+    );
+    expect(list).toMatchObject({
+      kind: "ConfigMapList",
+      apiVersion: "v1",
+      items: [{ metadata: { name: "a" }, data: { k: "2" } }],
+    });
+    const options = encodeProtobuf({ kind: "DeleteOptions", apiVersion: "v1", preconditions: { uid: "other" } } as {
+      kind: string;
+    }) as Buffer;
     expect((await ask("DELETE", `${CONFIG_MAPS}/a`, options)).code).toBe(409);
     const deleted = await ask("DELETE", `${CONFIG_MAPS}/a`);
-    expect(opened(deleted.bytes, `${META}.Status`)).toMatchObject({ kind: "Status", apiVersion: "v1", status: "Success", details: { name: "a" } });
+    expect(opened(deleted.bytes, `${META}.Status`)).toMatchObject({
+      kind: "Status",
+      apiVersion: "v1",
+      status: "Success",
+      details: { name: "a" },
+    });
   });
 
   it("says no in protobuf to who asked in protobuf", async () => {
     const missing = await ask("GET", `${CONFIG_MAPS}/missing`);
     expect([missing.code, missing.type]).toEqual([404, PROTOBUF]);
-    expect(opened(missing.bytes, `${META}.Status`)).toMatchObject({ kind: "Status", reason: "NotFound", message: 'configmaps "missing" not found', code: 404 });
+    expect(opened(missing.bytes, `${META}.Status`)).toMatchObject({
+      kind: "Status",
+      reason: "NotFound",
+      message: 'configmaps "missing" not found',
+      code: 404,
+    });
     const json = await ask("POST", CONFIG_MAPS, Buffer.from("{}"), "application/json");
     expect(json.code).toBe(400);
     expect(JSON.parse(json.bytes.toString()).message).toBe(
@@ -132,8 +166,13 @@ describe("protobuf: on the wire", () => {
     expect([watched.code, watched.type]).toEqual([200, `${PROTOBUF};stream=watch`]);
     const events = frames(watched.bytes).map(event);
     expect(events.map((e) => e.type)).toEqual(["ADDED", "BOOKMARK"]);
-    expect(opened(events[0]?.object as Buffer, CONFIG_MAP)).toMatchObject({ kind: "ConfigMap", metadata: { name: "w" } });
-    expect(opened(events[1]?.object as Buffer, CONFIG_MAP)).toMatchObject({ metadata: { annotations: { "k8s.io/initial-events-end": "true" } } });
+    expect(opened(events[0]?.object as Buffer, CONFIG_MAP)).toMatchObject({
+      kind: "ConfigMap",
+      metadata: { name: "w" },
+    });
+    expect(opened(events[1]?.object as Buffer, CONFIG_MAP)).toMatchObject({
+      metadata: { annotations: { "k8s.io/initial-events-end": "true" } },
+    });
 
     const old = await ask("GET", `${CONFIG_MAPS}?watch=1&resourceVersion=notanumber`);
     expect([old.type, opened(old.bytes, `${META}.Status`).kind]).toEqual([PROTOBUF, "Status"]);
@@ -141,7 +180,10 @@ describe("protobuf: on the wire", () => {
 
   it("has metadata alone, and the documents of discovery", async () => {
     const accept = `${PROTOBUF};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
-    const list = opened((await ask("GET", "/api/v1/namespaces", undefined, accept)).bytes, `${META}.PartialObjectMetadataList`);
+    const list = opened(
+      (await ask("GET", "/api/v1/namespaces", undefined, accept)).bytes,
+      `${META}.PartialObjectMetadataList`,
+    );
     expect(list).toMatchObject({ kind: "PartialObjectMetadataList", apiVersion: "meta.k8s.io/v1" });
     expect((list.items as { metadata: { name: string } }[]).map((item) => item.metadata.name)).toContain("default");
     for (const [path, kind, apiVersion] of [

@@ -1,16 +1,16 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
 import { KINDS } from "../../../api/kinds/registry.js";
 import { facts, gvkType, mustStruct, structFact } from "../../../api/kinds/schema/index.js";
+import { builtIn } from "../../../api/kinds/schema/schema.js";
 import type { FieldFact } from "../../../api/kinds/schema/types.js";
 import { decodeJson, decodeValue } from "../../../server/codec/decode.js";
-import { joinList } from "../../../server/http/compressed-list.js";
-import { encodeList, encodeProtobuf, measureProtobuf, watchFrame } from "../../../server/codec/protobuf/response.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
-import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { unwrap } from "../../../server/codec/protobuf/envelope.js";
+import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { getMessageDescriptor } from "../../../server/codec/protobuf/messages.js";
+import { encodeList, encodeProtobuf, measureProtobuf, watchFrame } from "../../../server/codec/protobuf/response.js";
+import { joinList } from "../../../server/http/compressed-list.js";
 import type { KeyValue } from "../../../storage/store.js";
 import { filled } from "./filled.js";
 import { DIGESTS } from "./protobuf-digests.js";
@@ -27,13 +27,17 @@ describe("protobuf: the bytes Go writes", () => {
     const schema = schemaOf(object.apiVersion, object.kind);
     it(`writes a ${name}`, () => {
       const canonical = decodeValue(builtIn(schema), object).object;
-      expect(encodeProtobuf({ ...canonical, kind: object.kind, apiVersion: object.apiVersion })?.toString("base64")).toBe(bytes);
+      expect(
+        encodeProtobuf({ ...canonical, kind: object.kind, apiVersion: object.apiVersion })?.toString("base64"),
+      ).toBe(bytes);
     });
     it(`reads a ${name}`, () => {
       const { apiVersion, kind, raw } = unwrap(Buffer.from(bytes, "base64"));
       expect({ apiVersion, kind }).toEqual({ apiVersion: object.apiVersion, kind: object.kind });
       const { kind: _, apiVersion: __, ...rest } = object;
-      expect(JSON.stringify(decodeValue(builtIn(schema), decodeMessage(schema, raw)).object)).toBe(JSON.stringify(decodeValue(builtIn(schema), rest).object));
+      expect(JSON.stringify(decodeValue(builtIn(schema), decodeMessage(schema, raw)).object)).toBe(
+        JSON.stringify(decodeValue(builtIn(schema), rest).object),
+      );
     });
   }
 
@@ -52,7 +56,8 @@ describe("protobuf: the bytes Go writes", () => {
         return Reflect.get(target, key);
       },
     });
-    const measure = (name: string) => measureProtobuf({ ...{ metadata: { name }, spec: watched }, kind: "Pod", apiVersion: "v1" }, pod);
+    const measure = (name: string) =>
+      measureProtobuf({ ...{ metadata: { name }, spec: watched }, kind: "Pod", apiVersion: "v1" }, pod);
     measure("a");
     const first = reads;
     measure("b");
@@ -75,7 +80,8 @@ describe("protobuf: the bytes Go writes", () => {
       parsed++;
       return entry.memo as object;
     };
-    const whole = (): string => joinList({ ...encodeList(kind, metadata, entries, objectOf), form: "protobuf", entries }).toString("base64");
+    const whole = (): string =>
+      joinList({ ...encodeList(kind, metadata, entries, objectOf), form: "protobuf", entries }).toString("base64");
     expect(whole()).toBe(list.bytes);
     expect(whole()).toBe(list.bytes);
     expect(parsed).toBe(items.length);
@@ -89,7 +95,9 @@ describe("protobuf: the bytes Go writes", () => {
 
 describe("protobuf: the bytes Go writes for every type, all fields set", () => {
   // What Go reads out of an envelope of its own makes this the one type that never stands in one.
-  const types = Object.entries(facts().structs).flatMap(([name, struct]) => (struct.gvk && !name.endsWith(".WatchEvent") ? [name] : []));
+  const types = Object.entries(facts().structs).flatMap(([name, struct]) =>
+    struct.gvk && !name.endsWith(".WatchEvent") ? [name] : [],
+  );
 
   it("has a digest of each", () => {
     expect(Object.keys(DIGESTS).sort()).toEqual(types.sort());
@@ -121,9 +129,11 @@ describe("protobuf: every kind goes there and back", () => {
     });
     it(`${kind.group || "core"}/${kind.version} ${kind.kind} with nothing in it`, () => {
       const object = decodeJson("{}", kind.schema).object;
-      expect(JSON.stringify(decodeValue(kind.schema, decodeMessage(kind.schema.name, encodeMessage(kind.schema.name, object))).object)).toBe(
-        JSON.stringify(object),
-      );
+      expect(
+        JSON.stringify(
+          decodeValue(kind.schema, decodeMessage(kind.schema.name, encodeMessage(kind.schema.name, object))).object,
+        ),
+      ).toBe(JSON.stringify(object));
     });
   }
 

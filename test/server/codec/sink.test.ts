@@ -17,7 +17,8 @@ function nested<W extends Writer>(writer: W, text: string): W {
 const library = (text: string): Buffer => Buffer.from(nested(new BinaryWriter(), text).finish());
 
 describe("the buffer that messages are written into", () => {
-  // whatever the buffer holds when it grows must be there afterwards: also what a message's length, longer than the byte that was left for it, pushes aside
+  // whatever the buffer holds when it grows must be there afterwards: also what a message's length, longer than the
+  // byte that was left for it, pushes aside
   it.each([
     ["the first buffer ends", 16 * 1024],
     ["the second ends", 32 * 1024],
@@ -39,10 +40,14 @@ describe("the buffer that messages are written into", () => {
       }
   });
 
-  it.each([0, 1, 127, 128, 16383, 16384, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, -1, -(2 ** 31), -(2 ** 53)])("writes the number %s the same", (value) => {
-    const bytes = (writer: Writer) => Buffer.from(writer.tag(1, WireType.Varint).int64(value).finish()).toString("hex");
-    expect(bytes(new ProtobufSink())).toBe(bytes(new BinaryWriter()));
-  });
+  it.each([0, 1, 127, 128, 16383, 16384, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, -1, -(2 ** 31), -(2 ** 53)])(
+    "writes the number %s the same",
+    (value) => {
+      const bytes = (writer: Writer) =>
+        Buffer.from(writer.tag(1, WireType.Varint).int64(value).finish()).toString("hex");
+      expect(bytes(new ProtobufSink())).toBe(bytes(new BinaryWriter()));
+    },
+  );
 
   it("begins anew after a message that failed", () => {
     const sink = new ProtobufSink();

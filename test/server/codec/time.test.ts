@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { canonicalMicroTime, canonicalTime, formatDuration, formatTime, parseDuration } from "../../../api/kinds/time.js";
+import {
+  canonicalMicroTime,
+  canonicalTime,
+  formatDuration,
+  formatTime,
+  parseDuration,
+} from "../../../api/kinds/time.js";
 
 describe("times", () => {
   it.each([

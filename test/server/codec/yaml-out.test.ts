@@ -6,7 +6,11 @@ const LONG = "word ".repeat(20).trim();
 
 describe("YAML as sigs.k8s.io/yaml writes it", () => {
   it.each<[what: string, value: unknown, text: string]>([
-    ["scalars", { a: 1, b: true, c: null, d: "x", e: 1.5, f: [], g: {} }, "a: 1\nb: true\nc: null\nd: x\ne: 1.5\nf: []\ng: {}\n"],
+    [
+      "scalars",
+      { a: 1, b: true, c: null, d: "x", e: 1.5, f: [], g: {} },
+      "a: 1\nb: true\nc: null\nd: x\ne: 1.5\nf: []\ng: {}\n",
+    ],
     [
       "words that mean something else",
       { a: "yes", b: "1", c: "", d: "null", e: "1.5", f: "0x1F", g: "12:30", h: "1_000", i: ".5" },
@@ -28,13 +32,25 @@ describe("YAML as sigs.k8s.io/yaml writes it", () => {
       { a: "x\ny", b: "x\n", c: "x\n\n", d: " x\ny", e: "x \ny", f: "\n" },
       'a: |-\n  x\n  y\nb: |\n  x\nc: |+\n  x\n\nd: |2-\n   x\n  y\ne: "x \\ny"\nf: |2+\n\n',
     ],
-    ["what is escaped", { a: "\t", b: 'q"\u0007\u001b', c: "😀", d: "é日" }, 'a: "\\t"\nb: "q\\"\\a\\e"\nc: "\\U0001F600"\nd: é日\n'],
+    [
+      "what is escaped",
+      { a: "\t", b: 'q"\u0007\u001b', c: "😀", d: "é日" },
+      'a: "\\t"\nb: "q\\"\\a\\e"\nc: "\\U0001F600"\nd: é日\n',
+    ],
     ["a long plain text", { a: LONG }, `a: ${"word ".repeat(15)}word\n  word word word word\n`],
     ["a long quoted text", { a: `: ${LONG}` }, `a: ': ${"word ".repeat(15)}word\n  word word word word'\n`],
     ["a long text in double quotes", { a: `\t${LONG}` }, `a: "\\t${"word ".repeat(15)}word\n  word word word word"\n`],
-    ["lists at the indentation of their key, lists in lists", { a: [1, [2, [3]], { b: 1, c: [4] }] }, "a:\n- 1\n- - 2\n  - - 3\n- b: 1\n  c:\n  - 4\n"],
+    [
+      "lists at the indentation of their key, lists in lists",
+      { a: [1, [2, [3]], { b: 1, c: [4] }] },
+      "a:\n- 1\n- - 2\n  - - 3\n- b: 1\n  c:\n  - 4\n",
+    ],
     ["keys in natural order", { b10: 1, b9: 2, B: 3, "1": 4, a: 5, _: 6 }, '_: 6\n"1": 4\nB: 3\na: 5\nb9: 2\nb10: 1\n'],
-    ["keys that mean something else", { yes: 1, "": 2, "x: y": 3 }, '"": 2\nx: y: 3\n"yes": 1\n'.replace("x: y: 3", "'x: y': 3")],
+    [
+      "keys that mean something else",
+      { yes: 1, "": 2, "x: y": 3 },
+      '"": 2\nx: y: 3\n"yes": 1\n'.replace("x: y: 3", "'x: y': 3"),
+    ],
     ["a key that is too long for its line", { ["k".repeat(129)]: [1] }, `? ${"k".repeat(129)}\n: - 1\n`],
   ])("%s", (_what, value, text) => {
     expect(jsonToYaml(JSON.stringify(value))).toBe(text);
@@ -61,6 +77,17 @@ describe("YAML as sigs.k8s.io/yaml writes it", () => {
   });
 
   it("orders runs of digits by their size, letters last", () => {
-    expect(["a10", "a9", "a", "A", "1", "02", "2", "-", "a1b", "ab"].sort(compareNaturally)).toEqual(["-", "1", "2", "02", "A", "a", "a1b", "a9", "a10", "ab"]);
+    expect(["a10", "a9", "a", "A", "1", "02", "2", "-", "a1b", "ab"].sort(compareNaturally)).toEqual([
+      "-",
+      "1",
+      "2",
+      "02",
+      "A",
+      "a",
+      "a1b",
+      "a9",
+      "a10",
+      "ab",
+    ]);
   });
 });

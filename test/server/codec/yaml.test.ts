@@ -60,7 +60,10 @@ const READ: [yaml: string | Uint8Array, json: string][] = [
   [Buffer.from("\ufeffa: 가"), '{"a":"가"}'],
   // numbers and words
   ["[0777, 0o17, 0x1F, 0b101, 1_000, 1e3, .5, 1.50, 08]", "[511,15,31,5,1000,1000,0.5,1.5,8]"],
-  ["[18446744073709551615, 18446744073709551616, 1152921504606846976.0, 1e999]", '[18446744073709551615,18446744073709552000,1152921504606847000,"1e999"]'],
+  [
+    "[18446744073709551615, 18446744073709551616, 1152921504606846976.0, 1e999]",
+    '[18446744073709551615,18446744073709552000,1152921504606847000,"1e999"]',
+  ],
   ["[y, Off, ~, NULL, yEs, 'yes']", '[true,false,null,null,"yEs","yes"]'],
   ["[12:30, 2001-01-01, 1.2.3, +, .]", '["12:30","2001-01-01","1.2.3","+","."]'],
   ["{1: a, 1.5: b, yes: c, .inf: d, 1e6: e}", '{".inf":"d","1":"a","1.5":"b","1e+06":"e","true":"c"}'],
@@ -103,19 +106,33 @@ const REFUSED: [yaml: string | Uint8Array, message: string][] = [
 
 describe("YAML as people type it", () => {
   it.each(READ)("reads %j", async (yaml, json) => expect(exactText((await yamlToJson(yaml)).value)).toBe(json));
-  it.each(REFUSED)("refuses %j", async (yaml, message) => expect(yamlToJson(yaml)).rejects.toThrow(new DecodeError(message)));
+  it.each(REFUSED)("refuses %j", async (yaml, message) =>
+    expect(yamlToJson(yaml)).rejects.toThrow(new DecodeError(message)),
+  );
 
   it.each([
     ['a: 1\n"a": 2', { a: 2 }, ['line 2: key "a" already set in map']],
-    ["a: 1\nb:\n  c: 1\n  c: 2\na:\n  x: 1", { a: { x: 1 }, b: { c: 2 } }, ['line 4: key "c" already set in map', 'line 6: key "a" already set in map']],
+    [
+      "a: 1\nb:\n  c: 1\n  c: 2\na:\n  x: 1",
+      { a: { x: 1 }, b: { c: 2 } },
+      ['line 4: key "c" already set in map', 'line 6: key "a" already set in map'],
+    ],
     ["1: a\n1: b\ntrue: c\n", { 1: "b", true: "c" }, ["line 2: key 1 already set in map"]],
     ["x: &x {p: 1}\nz: {p: 2, <<: *x}", { x: { p: 1 }, z: { p: 1 } }, ['line 1: key "p" already set in map']],
-  ])("finds keys that stand twice in %j", async (yaml, value, duplicates) => expect(await yamlToJson(yaml)).toMatchObject({ value, duplicates }));
+  ])("finds keys that stand twice in %j", async (yaml, value, duplicates) =>
+    expect(await yamlToJson(yaml)).toMatchObject({ value, duplicates }),
+  );
 });
 
 describe("large YAML", () => {
   it.each([
-    ["lists of lists", ["a: &a [x,x,x,x,x,x,x,x,x]", ..."bcdefghi".split("").map((c, i) => `${c}: &${c} [${`*${"abcdefgh"[i]},`.repeat(9)}]`)].join("\n")],
+    [
+      "lists of lists",
+      [
+        "a: &a [x,x,x,x,x,x,x,x,x]",
+        ..."bcdefghi".split("").map((c, i) => `${c}: &${c} [${`*${"abcdefgh"[i]},`.repeat(9)}]`),
+      ].join("\n"),
+    ],
     ["a long text", `a: &a ${"x".repeat(100_000)}\nb: [${"*a,".repeat(1000)}]`],
   ])("refuses aliases that grow: %s", async (_, yaml) =>
     expect(yamlToJson(yaml)).rejects.toThrow(new DecodeError("yaml: document contains excessive aliasing")),

@@ -37,7 +37,10 @@ describe("a connection through a proxy", () => {
     const { port, asked } = await kept(httpProxy(farPort));
     expect(await said(`http://127.0.0.1:${port}`)).toBe("hello");
     expect(await said(`http://jane:p%40ss@127.0.0.1:${port}`, { ...TARGET, host: "2001:db8::1" })).toBe("hello");
-    expect(asked).toEqual(["CONNECT far.example:6443", `CONNECT [2001:db8::1]:6443 Basic ${Buffer.from("jane:p@ss").toString("base64")}`]);
+    expect(asked).toEqual([
+      "CONNECT far.example:6443",
+      `CONNECT [2001:db8::1]:6443 Basic ${Buffer.from("jane:p@ss").toString("base64")}`,
+    ]);
   });
   it("that speaks SOCKS5, which looks names up", async () => {
     const { port, asked } = await kept(socksProxy(farPort));
@@ -49,7 +52,9 @@ describe("a connection through a proxy", () => {
     const { port, asked } = await kept(socksProxy(farPort, { login: "jane:secret" }));
     expect(await said(`socks5://jane:secret@127.0.0.1:${port}`)).toBe("hello");
     expect(asked).toEqual(["jane:secret", "far.example:6443"]);
-    await expect(said(`socks5://jane:wrong@127.0.0.1:${port}`)).rejects.toThrow("username/password authentication failed");
+    await expect(said(`socks5://jane:wrong@127.0.0.1:${port}`)).rejects.toThrow(
+      "username/password authentication failed",
+    );
     await expect(said(`socks5://127.0.0.1:${port}`)).rejects.toThrow("unsupported authentication method 2");
   });
   it("that refuses, or is none", async () => {
@@ -61,6 +66,8 @@ describe("a connection through a proxy", () => {
     );
     await expect(said(`http://127.0.0.1:${farPort()}`)).rejects.toThrow("EOF");
     await expect(said("http://127.0.0.1:1")).rejects.toThrow(/^proxyconnect tcp: .*ECONNREFUSED/);
-    await expect(said("ftp://127.0.0.1:1")).rejects.toThrow("the proxy ftp://127.0.0.1:1 is not supported: it must have http, https or socks5");
+    await expect(said("ftp://127.0.0.1:1")).rejects.toThrow(
+      "the proxy ftp://127.0.0.1:1 is not supported: it must have http, https or socks5",
+    );
   });
 });

@@ -1,11 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { proxyFromEnvironment, type EgressTarget } from "../../../server/egress/rules.js";
+import { type EgressTarget, proxyFromEnvironment } from "../../../server/egress/rules.js";
 
 function target(url: string): EgressTarget {
   const [, protocol, address, name, port] = /^(\w+:)\/\/(?:\[(.*)\]|([^:]*))(?::(\d+))?$/.exec(url) ?? [];
-  return { protocol: protocol as EgressTarget["protocol"], host: address ?? name, port: Number(port ?? (protocol === "http:" ? 80 : 443)) };
+  return {
+    protocol: protocol as EgressTarget["protocol"],
+    host: address ?? name,
+    port: Number(port ?? (protocol === "http:" ? 80 : 443)),
+  };
 }
-const through = (url: string, env: NodeJS.ProcessEnv): string | undefined => proxyFromEnvironment(env)(target(url))?.href;
+const through = (url: string, env: NodeJS.ProcessEnv): string | undefined =>
+  proxyFromEnvironment(env)(target(url))?.href;
 
 describe("the proxy of a request is the one that Go's ProxyFromEnvironment finds", () => {
   it.each<[string, NodeJS.ProcessEnv, string | undefined]>([
@@ -24,7 +29,9 @@ describe("the proxy of a request is the one that Go's ProxyFromEnvironment finds
   ])("%s with %j", (url, env, proxy) => expect(through(url, env)).toBe(proxy));
 
   it("none where HTTP_PROXY may be a header of whoever asks", () =>
-    expect(() => through("http://h", { HTTP_PROXY: "p", REQUEST_METHOD: "GET" })).toThrow("refusing to use HTTP_PROXY value in CGI environment"));
+    expect(() => through("http://h", { HTTP_PROXY: "p", REQUEST_METHOD: "GET" })).toThrow(
+      "refusing to use HTTP_PROXY value in CGI environment",
+    ));
 
   // each as golang.org/x/net/http/httpproxy answers it
   const DIRECT = [
@@ -79,8 +86,12 @@ describe("the proxy of a request is the one that Go's ProxyFromEnvironment finds
     ["https://h", "https://h"],
     ["a:b:c", "http://h"],
   ];
-  const CASES = [DIRECT, PROXIED].flatMap((list, i) => list.map(([exceptions = "", url = ""]) => [exceptions, url, i === 1] as const));
+  const CASES = [DIRECT, PROXIED].flatMap((list, i) =>
+    list.map(([exceptions = "", url = ""]) => [exceptions, url, i === 1] as const),
+  );
   it.each(CASES)("NO_PROXY=%s: %s through a proxy: %s", (list, url, isProxied) =>
-    expect(through(url, { HTTP_PROXY: "p", HTTPS_PROXY: "p", NO_PROXY: list })).toBe(isProxied ? "http://p/" : undefined),
+    expect(through(url, { HTTP_PROXY: "p", HTTPS_PROXY: "p", NO_PROXY: list })).toBe(
+      isProxied ? "http://p/" : undefined,
+    ),
   );
 });

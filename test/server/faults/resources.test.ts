@@ -1,9 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
-import { type RequestedResource, checkResource, checkSubresource, compileResourceMatcher } from "../../../server/faults/resources.js";
+import {
+  checkResource,
+  checkSubresource,
+  compileResourceMatcher,
+  type RequestedResource,
+} from "../../../server/faults/resources.js";
 
 const kinds = new KindCatalogue();
-const asked = (resource: string, group = "", subresource = "", version = "v1"): RequestedResource => ({ group, version, resource, subresource });
+const asked = (resource: string, group = "", subresource = "", version = "v1"): RequestedResource => ({
+  group,
+  version,
+  resource,
+  subresource,
+});
 
 describe("words of kubectl in faults and recorded requests", () => {
   it.each<[word: string, fits: RequestedResource[], others: RequestedResource[]]>([
@@ -14,7 +24,11 @@ describe("words of kubectl in faults and recorded requests", () => {
     ["deploy", [asked("deployments", "apps"), asked("deployments", "apps", "scale")], [asked("replicasets", "apps")]],
     ["deployment.apps", [asked("deployments", "apps")], [asked("deployments", "example.com")]],
     ["deploy.v1.apps", [asked("deployments", "apps")], [asked("deployments", "apps", "", "v2")]],
-    ["hpa.v2.autoscaling", [asked("horizontalpodautoscalers", "autoscaling", "", "v2")], [asked("horizontalpodautoscalers", "autoscaling")]],
+    [
+      "hpa.v2.autoscaling",
+      [asked("horizontalpodautoscalers", "autoscaling", "", "v2")],
+      [asked("horizontalpodautoscalers", "autoscaling")],
+    ],
     ["po/status", [asked("pods", "", "status")], [asked("pods"), asked("pods", "", "log")]],
     ["Pod/", [asked("pods")], [asked("pods", "", "status")]],
     ["pod*", [asked("pods"), asked("podtemplates")], [asked("configmaps")]],
@@ -30,7 +44,15 @@ describe("words of kubectl in faults and recorded requests", () => {
   it("are looked up at each request: a kind may be defined later, and go", () => {
     const changing = new KindCatalogue();
     const test = compileResourceMatcher("wd", changing);
-    const widget = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets", singular: "widget", shortNames: ["wd"], namespaced: true };
+    const widget = {
+      group: "example.com",
+      version: "v1",
+      kind: "Widget",
+      resource: "widgets",
+      singular: "widget",
+      shortNames: ["wd"],
+      namespaced: true,
+    };
     const request = asked("widgets", "example.com");
     expect(test(request)).toBe(false);
     const added = [{ ...widget, schema: { builtIn: false as const, name: "com.example.v1.Widget" } }];
@@ -53,7 +75,9 @@ describe("words of kubectl in faults and recorded requests", () => {
     ["ingresses.extensions", "ingresses.networking.k8s.io"],
     ["ingress.networking.k8s.oi", "ingress.networking.k8s.io"],
   ])("%s is refused: did you mean %s?", (word, meant) => {
-    expect(() => checkResource(word, kinds)).toThrow(`the server doesn't have a resource type "${word}". Did you mean "${meant}"?`);
+    expect(() => checkResource(word, kinds)).toThrow(
+      `the server doesn't have a resource type "${word}". Did you mean "${meant}"?`,
+    );
   });
 
   it.each([
@@ -72,7 +96,9 @@ describe("words of kubectl in faults and recorded requests", () => {
   });
 
   it("subresources that no request can have are refused", () => {
-    expect(() => checkResource("pods/logs", kinds)).toThrow(/^pods have no subresource "logs", only status, .* or .*\. Did you mean "log"\?$/);
+    expect(() => checkResource("pods/logs", kinds)).toThrow(
+      /^pods have no subresource "logs", only status, .* or .*\. Did you mean "log"\?$/,
+    );
     expect(() => checkResource("cm/status", kinds)).toThrow('configmaps have no subresource "status".');
     expect(() => checkResource("", kinds)).toThrow("resource must name a resource");
     expect(() => checkSubresource("staus", kinds)).toThrow('there is no subresource "staus". Did you mean "status"?');

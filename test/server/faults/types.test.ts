@@ -4,7 +4,7 @@ import { FAULT_OPTION_TYPES, withoutUnits } from "../../../server/faults/options
 
 it("control.proto has a field for every option of a fault", () => {
   const options = [...FAULT_OPTION_TYPES].filter(([name]) => name in withoutUnits({ [name]: 1 }));
-  expect(Object.fromEntries(FaultSchema.fields.map(({ jsonName, fieldKind }) => [jsonName, fieldKind === "list"]))).toEqual(
-    Object.fromEntries(options.map(([name, type]) => [name, type === "list"])),
-  );
+  expect(
+    Object.fromEntries(FaultSchema.fields.map(({ jsonName, fieldKind }) => [jsonName, fieldKind === "list"])),
+  ).toEqual(Object.fromEntries(options.map(([name, type]) => [name, type === "list"])));
 });

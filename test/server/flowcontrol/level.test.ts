@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../client/clock/clock.js";
-import { dealHand } from "../../../server/flowcontrol/shuffle-sharding.js";
-import { type RequestFlow, PriorityLevel, type FlowSeat, TooManyRequests } from "../../../server/flowcontrol/level.js";
+import { type FlowSeat, PriorityLevel, type RequestFlow, TooManyRequests } from "../../../server/flowcontrol/level.js";
 import { RetryAfter } from "../../../server/flowcontrol/retry-after.js";
+import { dealHand } from "../../../server/flowcontrol/shuffle-sharding.js";
 
 const flow = (distinguisher: string): RequestFlow => ({ schema: "s", distinguisher, details: () => [] });
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

@@ -1,31 +1,48 @@
 import { describe, expect, it } from "vitest";
 import { MANDATORY_LEVELS, SUGGESTED_LEVELS } from "../../../api/kinds/flowcontrol/bootstrap.js";
-import { allocate, type SeatBounds, computeSeatBounds } from "../../../server/flowcontrol/shares.js";
+import { allocate, computeSeatBounds, type SeatBounds } from "../../../server/flowcontrol/shares.js";
 
 const { exempt, ...limited } = { ...MANDATORY_LEVELS, ...SUGGESTED_LEVELS };
 const names = Object.keys(limited);
 const bounds = computeSeatBounds([...Object.values(limited), exempt]);
 const free = bounds.pop() as SeatBounds;
-const at = (wants: Readonly<Record<string, readonly [peak: number, smoothed: number]>>, peak = 1): Record<string, number> => {
-  const levels = bounds.map((one, i) => ({ ...one, peak: wants[names[i]]?.[0] ?? 0, smoothed: wants[names[i]]?.[1] ?? 0 }));
+const at = (
+  wants: Readonly<Record<string, readonly [peak: number, smoothed: number]>>,
+  peak = 1,
+): Record<string, number> => {
+  const levels = bounds.map((one, i) => ({
+    ...one,
+    peak: wants[names[i]]?.[0] ?? 0,
+    smoothed: wants[names[i]]?.[1] ?? 0,
+  }));
   return Object.fromEntries(allocate(levels, { ...free, peak }).map((seats, i) => [names[i], seats]));
 };
 
 describe("flow control: seats of priority levels", () => {
   it("has 600 for all, by their shares", () => {
-    expect(Object.fromEntries(bounds.map(({ nominal, least, most }, i) => [names[i], [nominal, least, most]]))).toEqual({
-      "catch-all": [13, 13, 613],
-      system: [74, 50, 674],
-      "node-high": [98, 73, 698],
-      "leader-election": [25, 25, 625],
-      "workload-high": [98, 49, 698],
-      "workload-low": [245, 24, 845],
-      "global-default": [49, 24, 649],
-    });
+    expect(Object.fromEntries(bounds.map(({ nominal, least, most }, i) => [names[i], [nominal, least, most]]))).toEqual(
+      {
+        "catch-all": [13, 13, 613],
+        system: [74, 50, 674],
+        "node-high": [98, 73, 698],
+        "leader-election": [25, 25, 625],
+        "workload-high": [98, 49, 698],
+        "workload-low": [245, 24, 845],
+        "global-default": [49, 24, 649],
+      },
+    );
   });
 
   it("lends what nobody wants", () => {
-    const idle = { "catch-all": 30, system: 117, "node-high": 170, "leader-election": 58, "workload-high": 114, "workload-low": 56, "global-default": 56 };
+    const idle = {
+      "catch-all": 30,
+      system: 117,
+      "node-high": 170,
+      "leader-election": 58,
+      "workload-high": 114,
+      "workload-low": 56,
+      "global-default": 56,
+    };
     expect(at({})).toEqual(idle);
     const busy = at({ "workload-low": [400, 380] });
     expect(busy["workload-low"]).toBeGreaterThan(245);
@@ -38,7 +55,10 @@ describe("flow control: seats of priority levels", () => {
   });
 
   it("gives a level without shares nothing while it may not borrow", () => {
-    const levels = computeSeatBounds([{ type: "Limited", limited: { nominalConcurrencyShares: 0, borrowingLimitPercent: 0 } }, limited["global-default"]]);
+    const levels = computeSeatBounds([
+      { type: "Limited", limited: { nominalConcurrencyShares: 0, borrowingLimitPercent: 0 } },
+      limited["global-default"],
+    ]);
     const seats = allocate(
       levels.map((level) => ({ ...level, peak: 9, smoothed: 9 })),
       { ...free, peak: 0 },

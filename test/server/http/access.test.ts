@@ -13,9 +13,19 @@ const GROUP = "rbac.authorization.k8s.io";
 /** `eve`, `eve: devs, ops`: the headers that make it so. */
 function as(text: string): More {
   const [user = "", groups] = text.split(": ");
-  return { headers: { "impersonate-user": user, ...(groups ? { "impersonate-group": groups.split(", ") as unknown as string } : {}) } };
+  return {
+    headers: {
+      "impersonate-user": user,
+      ...(groups ? { "impersonate-group": groups.split(", ") as unknown as string } : {}),
+    },
+  };
 }
-const rule = (resources: string[], verbs: string[], apiGroups = [""], more: object = {}) => ({ apiGroups, resources, verbs, ...more });
+const rule = (resources: string[], verbs: string[], apiGroups = [""], more: object = {}) => ({
+  apiGroups,
+  resources,
+  verbs,
+  ...more,
+});
 const role = (name: string, ...rules: object[]) => ({ metadata: { name }, rules });
 const binding = (name: string, kind: string, to: string, ...users: string[]) => ({
   metadata: { name },
@@ -28,10 +38,13 @@ const cannot = (user: string, rest: string) => `User "${user}" cannot ${rest}`;
 describe("access: who may not", () => {
   const bob = as("bob");
   const denied = (verb: string, name: string, where = 'in the namespace "default"') =>
-    forbidden(`secrets ${name && `"${name}" `}is forbidden: ${cannot("bob", `${verb} resource "secrets" in API group "" ${where}`)}`, {
-      ...(name && { name }),
-      kind: "secrets",
-    });
+    forbidden(
+      `secrets ${name && `"${name}" `}is forbidden: ${cannot("bob", `${verb} resource "secrets" in API group "" ${where}`)}`,
+      {
+        ...(name && { name }),
+        kind: "secrets",
+      },
+    );
   refusals(server, [
     ["list", "get", `${HOME}/secrets`, denied("list", ""), bob],
     ["watch", "get", `${HOME}/secrets?watch=1`, denied("watch", ""), bob],
@@ -49,37 +62,58 @@ describe("access: who may not", () => {
       "a subresource of a group",
       "get",
       "/apis/apps/v1/namespaces/default/deployments/d/scale",
-      forbidden(`deployments.apps "d" is forbidden: ${cannot("bob", 'get resource "deployments/scale" in API group "apps" in the namespace "default"')}`, {
-        name: "d",
-        group: "apps",
-        kind: "deployments",
-      }),
+      forbidden(
+        `deployments.apps "d" is forbidden: ${cannot("bob", 'get resource "deployments/scale" in API group "apps" in the namespace "default"')}`,
+        {
+          name: "d",
+          group: "apps",
+          kind: "deployments",
+        },
+      ),
       bob,
     ],
     [
       "a namespace is in itself",
       "get",
       "/api/v1/namespaces/shop/status",
-      forbidden(`namespaces "shop" is forbidden: ${cannot("bob", 'get resource "namespaces/status" in API group "" in the namespace "shop"')}`, {
-        name: "shop",
-        kind: "namespaces",
-      }),
+      forbidden(
+        `namespaces "shop" is forbidden: ${cannot("bob", 'get resource "namespaces/status" in API group "" in the namespace "shop"')}`,
+        {
+          name: "shop",
+          kind: "namespaces",
+        },
+      ),
       bob,
     ],
     [
       "before anybody looks whether it is there",
       "get",
       `${HOME}/gadgets/x`,
-      forbidden(`gadgets "x" is forbidden: ${cannot("bob", 'get resource "gadgets" in API group "" in the namespace "default"')}`, {
-        name: "x",
-        kind: "gadgets",
-      }),
+      forbidden(
+        `gadgets "x" is forbidden: ${cannot("bob", 'get resource "gadgets" in API group "" in the namespace "default"')}`,
+        {
+          name: "x",
+          kind: "gadgets",
+        },
+      ),
       bob,
     ],
     ["a path", "get", "/metrics", forbidden(`forbidden: ${cannot("bob", 'get path "/metrics"')}`, {}), bob],
     ["a path, posted", "post", "/apis", forbidden(`forbidden: ${cannot("bob", 'post path "/apis"')}`, {}), bob],
-    ["names that look like HTML", "get", "/metrics", forbidden('forbidden: User "&lt;b&gt;&amp;" cannot get path "/metrics"', {}), as("<b>&")],
-    ["nobody", "get", "/api", forbidden(`forbidden: ${cannot("system:anonymous", 'get path "/api"')}`, {}), { headers: { authorization: "" } }],
+    [
+      "names that look like HTML",
+      "get",
+      "/metrics",
+      forbidden('forbidden: User "&lt;b&gt;&amp;" cannot get path "/metrics"', {}),
+      as("<b>&"),
+    ],
+    [
+      "nobody",
+      "get",
+      "/api",
+      forbidden(`forbidden: ${cannot("system:anonymous", 'get path "/api"')}`, {}),
+      { headers: { authorization: "" } },
+    ],
     [
       "basic authentication is nobody",
       "get",
@@ -94,7 +128,13 @@ describe("access: who may not", () => {
       forbidden(`forbidden: ${cannot("system:anonymous", 'get path "/api"')}`, {}),
       { headers: { authorization: "Bearer  x" } },
     ],
-    ["a wrong token", "get", "/healthz", failure(401, "Unauthorized", "Unauthorized"), { headers: { authorization: "Bearer wrong" } }],
+    [
+      "a wrong token",
+      "get",
+      "/healthz",
+      failure(401, "Unauthorized", "Unauthorized"),
+      { headers: { authorization: "Bearer wrong" } },
+    ],
   ]);
   it.each([
     ["/healthz", "", 200],
@@ -123,7 +163,8 @@ describe("access: roles and bindings", () => {
       { kind: "ServiceAccount", name: "robot" },
     ];
     await make(BINDINGS, { metadata: { name: "reader" }, roleRef: { kind: "Role", name: "reader" }, subjects });
-    for (const who of ["ann", "zoe: readers", "system:serviceaccount:default:robot"]) expect([who, await may(who, `${HOME}/configmaps`)]).toEqual([who, 200]);
+    for (const who of ["ann", "zoe: readers", "system:serviceaccount:default:robot"])
+      expect([who, await may(who, `${HOME}/configmaps`)]).toEqual([who, 200]);
     expect(await may("system:serviceaccount:kube-system:robot", `${HOME}/configmaps`)).toBe(403);
     expect(await may("ann", "/api/v1/configmaps")).toBe(403);
     expect(await may("ann", `${HOME}/configmaps/none`)).toBe(404);
@@ -155,9 +196,15 @@ describe("access: roles and bindings", () => {
       { name: "x", group: "coordination.k8s.io", kind: "leases" },
     );
     expect((await ask("put", `${leases}/x`, { ...as("tom"), body })).body).toEqual(expected);
-    expect((await ask("patch", `${leases}/x?fieldManager=m`, { ...as("tom"), body, type: "application/apply-patch+yaml" })).body).toEqual(expected);
+    expect(
+      (await ask("patch", `${leases}/x?fieldManager=m`, { ...as("tom"), body, type: "application/apply-patch+yaml" }))
+        .body,
+    ).toEqual(expected);
     await ask("put", `${leases}/x`, { body });
-    expect((await ask("patch", `${leases}/x?fieldManager=m`, { ...as("tom"), body, type: "application/apply-patch+yaml" })).code).toBe(200);
+    expect(
+      (await ask("patch", `${leases}/x?fieldManager=m`, { ...as("tom"), body, type: "application/apply-patch+yaml" }))
+        .code,
+    ).toBe(200);
   });
 });
 
@@ -169,49 +216,100 @@ describe("access: nobody grants what he does not hold", () => {
     );
   const max = as("max");
   it("roles, bindings, and the rights to do it all the same", async () => {
-    await make(ROLES, role("manager", rule(["roles", "rolebindings"], ["create", "patch", "update"], [GROUP]), rule(["configmaps"], ["get"])));
+    await make(
+      ROLES,
+      role(
+        "manager",
+        rule(["roles", "rolebindings"], ["create", "patch", "update"], [GROUP]),
+        rule(["configmaps"], ["get"]),
+      ),
+    );
     await make(BINDINGS, binding("manager", "Role", "manager", "max"));
     expect((await ask("post", ROLES, { ...max, body: role("fine", rule(["configmaps"], ["get"])) })).code).toBe(201);
-    expect((await ask("post", ROLES, { ...max, body: role("more", rule(["configmaps", "secrets"], ["get", "delete"])) })).body).toEqual(
-      refused("roles", "more", '{APIGroups:[""], Resources:["configmaps"], Verbs:["delete"]}\n{APIGroups:[""], Resources:["secrets"], Verbs:["get" "delete"]}'),
+    expect(
+      (await ask("post", ROLES, { ...max, body: role("more", rule(["configmaps", "secrets"], ["get", "delete"])) }))
+        .body,
+    ).toEqual(
+      refused(
+        "roles",
+        "more",
+        '{APIGroups:[""], Resources:["configmaps"], Verbs:["delete"]}\n{APIGroups:[""], Resources:["secrets"], Verbs:["get" "delete"]}',
+      ),
     );
     // before validation, and before a name is made up
-    const unnamed = (await ask("post", ROLES, { ...max, body: { metadata: { generateName: "r-" }, rules: [rule(["secrets"], ["get"]), {}] } })).body;
+    const unnamed = (
+      await ask("post", ROLES, {
+        ...max,
+        body: { metadata: { generateName: "r-" }, rules: [rule(["secrets"], ["get"]), {}] },
+      })
+    ).body;
     expect(unnamed.message).toMatch(/^roles\.rbac\.authorization\.k8s\.io is forbidden: user "max"/);
-    expect((await ask("patch", `${ROLES}/fine`, { ...max, type: MERGE, body: { rules: [rule(["secrets"], ["get"])] } })).body).toEqual(
-      refused("roles", "fine", '{APIGroups:[""], Resources:["secrets"], Verbs:["get"]}'),
-    );
+    expect(
+      (await ask("patch", `${ROLES}/fine`, { ...max, type: MERGE, body: { rules: [rule(["secrets"], ["get"])] } }))
+        .body,
+    ).toEqual(refused("roles", "fine", '{APIGroups:[""], Resources:["secrets"], Verbs:["get"]}'));
     expect((await ask("post", BINDINGS, { ...max, body: binding("ok", "Role", "fine", "x") })).code).toBe(201);
-    expect((await ask("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") })).body).toEqual(
-      refused("rolebindings", "no", '{APIGroups:["certificates.k8s.io"], Resources:["certificatesigningrequests"], Verbs:["create" "get" "list" "watch"]}'),
+    expect(
+      (await ask("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") }))
+        .body,
+    ).toEqual(
+      refused(
+        "rolebindings",
+        "no",
+        '{APIGroups:["certificates.k8s.io"], Resources:["certificatesigningrequests"], Verbs:["create" "get" "list" "watch"]}',
+      ),
     );
     expect((await ask("post", BINDINGS, { ...max, body: binding("no", "Role", "not-there", "x") })).body).toEqual(
-      failure(404, "NotFound", `rolebindings.${GROUP} "not-there" not found`, { name: "not-there", group: GROUP, kind: "rolebindings" }),
+      failure(404, "NotFound", `rolebindings.${GROUP} "not-there" not found`, {
+        name: "not-there",
+        group: GROUP,
+        kind: "rolebindings",
+      }),
     );
     expect((await ask("post", BINDINGS, { ...max, body: binding("no", "Thing", "x", "x") })).body).toEqual(
       failure(500, undefined, 'unsupported role reference kind: "Thing"'),
     );
     // who holds too much of another's may still let it go
-    await make(ROLES, { ...role("theirs", rule(["secrets"], ["get"])), metadata: { name: "theirs", finalizers: ["x.org/f"] } });
-    expect((await ask("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { finalizers: null } } })).code).toBe(200);
-    expect((await ask("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { labels: { a: "b" } } } })).code).toBe(403);
+    await make(ROLES, {
+      ...role("theirs", rule(["secrets"], ["get"])),
+      metadata: { name: "theirs", finalizers: ["x.org/f"] },
+    });
+    expect(
+      (await ask("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { finalizers: null } } })).code,
+    ).toBe(200);
+    expect(
+      (await ask("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { labels: { a: "b" } } } })).code,
+    ).toBe(403);
 
-    await make(ROLES, role("escalator", rule(["roles"], ["escalate"], [GROUP]), rule(["clusterroles"], ["bind"], [GROUP], { resourceNames: ["view"] })));
+    await make(
+      ROLES,
+      role(
+        "escalator",
+        rule(["roles"], ["escalate"], [GROUP]),
+        rule(["clusterroles"], ["bind"], [GROUP], { resourceNames: ["view"] }),
+      ),
+    );
     await make(BINDINGS, binding("escalator", "Role", "escalator", "max"));
     expect((await ask("post", ROLES, { ...max, body: role("more", rule(["secrets"], ["get"])) })).code).toBe(201);
     expect((await ask("post", BINDINGS, { ...max, body: binding("view", "ClusterRole", "view", "x") })).code).toBe(201);
-    expect((await ask("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") })).code).toBe(403);
+    expect(
+      (await ask("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") }))
+        .code,
+    ).toBe(403);
   });
   it("an aggregated role wants everything", async () => {
     await make(`${RBAC}/clusterroles`, role("collector", rule(["clusterroles"], ["create"], [GROUP])));
     await make(`${RBAC}/clusterrolebindings`, binding("collector", "ClusterRole", "collector", "max"));
     const body = { metadata: { name: "all" }, aggregationRule: { clusterRoleSelectors: [{}] } };
     expect((await ask("post", `${RBAC}/clusterroles`, { ...max, body })).body).toEqual(
-      forbidden(`clusterroles.${GROUP} "all" is forbidden: must have cluster-admin privileges to use the aggregationRule`, {
-        name: "all",
-        group: GROUP,
-        kind: "clusterroles",
-      }),
+      forbidden(
+        `clusterroles.${GROUP} "all" is forbidden: must have cluster-admin privileges to use the aggregationRule`,
+        {
+          name: "all",
+          group: GROUP,
+          kind: "clusterroles",
+        },
+      ),
     );
     expect((await ask("post", `${RBAC}/clusterroles`, { body })).code).toBe(201);
   });
@@ -222,13 +320,24 @@ describe("access: acting as somebody else", () => {
     (await ask("post", `${WHO}/selfsubjectreviews`, { headers: headers as Record<string, string>, body: {} })).body;
   it.each([
     ["a user", { "impersonate-user": "eve" }, { username: "eve", groups: ["system:authenticated"] }],
-    ["with groups", { "impersonate-user": "eve", "impersonate-group": ["devs", "ops"] }, { username: "eve", groups: ["devs", "ops", "system:authenticated"] }],
+    [
+      "with groups",
+      { "impersonate-user": "eve", "impersonate-group": ["devs", "ops"] },
+      { username: "eve", groups: ["devs", "ops", "system:authenticated"] },
+    ],
     [
       "an account",
       { "impersonate-user": "system:serviceaccount:shop:till" },
-      { username: "system:serviceaccount:shop:till", groups: ["system:serviceaccounts", "system:serviceaccounts:shop", "system:authenticated"] },
+      {
+        username: "system:serviceaccount:shop:till",
+        groups: ["system:serviceaccounts", "system:serviceaccounts:shop", "system:authenticated"],
+      },
     ],
-    ["a node", { "impersonate-user": "system:node:n1" }, { username: "system:node:n1", groups: ["system:nodes", "system:authenticated"] }],
+    [
+      "a node",
+      { "impersonate-user": "system:node:n1" },
+      { username: "system:node:n1", groups: ["system:nodes", "system:authenticated"] },
+    ],
     [
       "the administrators' group",
       { "impersonate-user": "eve", "impersonate-group": "system:masters" },
@@ -249,7 +358,8 @@ describe("access: acting as somebody else", () => {
     const admin = { "impersonate-user": "system:anonymous", "impersonate-group": "system:masters" };
     expect((await whoami(admin)).status.userInfo.groups).toEqual(["system:masters", "system:unauthenticated"]);
   });
-  const without = (user: string) => failure(400, "BadRequest", `requested &user.DefaultInfo{Name:"", ${user}} without impersonating a user name`);
+  const without = (user: string) =>
+    failure(400, "BadRequest", `requested &user.DefaultInfo{Name:"", ${user}} without impersonating a user name`);
   refusals(server, [
     [
       "a group without a user",
@@ -287,16 +397,34 @@ describe("access: reviews", () => {
     const get = { namespace: "default", verb: "get", resource: "configmaps" };
     const why = 'RBAC: allowed by RoleBinding "seer/default" of Role "seer" to User "sam"';
     const found = await review("subjectaccessreviews", { user: "sam", resourceAttributes: get });
-    expect([found.kind, found.spec, found.status]).toEqual(["SubjectAccessReview", { resourceAttributes: get, user: "sam" }, { allowed: true, reason: why }]);
-    expect((await review("subjectaccessreviews", { user: "sam", resourceAttributes: { ...get, verb: "list" } })).status).toEqual({ allowed: false });
-    expect((await review("subjectaccessreviews", { groups: ["system:masters"], nonResourceAttributes: { path: "/x", verb: "get" } })).status).toEqual({
+    expect([found.kind, found.spec, found.status]).toEqual([
+      "SubjectAccessReview",
+      { resourceAttributes: get, user: "sam" },
+      { allowed: true, reason: why },
+    ]);
+    expect(
+      (await review("subjectaccessreviews", { user: "sam", resourceAttributes: { ...get, verb: "list" } })).status,
+    ).toEqual({ allowed: false });
+    expect(
+      (
+        await review("subjectaccessreviews", {
+          groups: ["system:masters"],
+          nonResourceAttributes: { path: "/x", verb: "get" },
+        })
+      ).status,
+    ).toEqual({
       allowed: true,
     });
-    expect((await review("namespaces/default/localsubjectaccessreviews", { user: "sam", resourceAttributes: get })).status).toEqual({
+    expect(
+      (await review("namespaces/default/localsubjectaccessreviews", { user: "sam", resourceAttributes: get })).status,
+    ).toEqual({
       allowed: true,
       reason: why,
     });
-    expect((await review("selfsubjectaccessreviews", { resourceAttributes: get }, as("sam"))).status).toEqual({ allowed: true, reason: why });
+    expect((await review("selfsubjectaccessreviews", { resourceAttributes: get }, as("sam"))).status).toEqual({
+      allowed: true,
+      reason: why,
+    });
     expect((await review("subjectaccessreviews", { user: "lou", resourceAttributes: get })).status).toEqual({
       allowed: false,
       reason: `RBAC: role.${GROUP} "nowhere" not found`,
@@ -310,24 +438,42 @@ describe("access: reviews", () => {
         ],
       },
     };
-    expect((await review("subjectaccessreviews", { user: "sam", resourceAttributes: { ...get, ...selectors } })).status.evaluationError).toBe(
+    expect(
+      (await review("subjectaccessreviews", { user: "sam", resourceAttributes: { ...get, ...selectors } })).status
+        .evaluationError,
+    ).toBe(
       "spec.resourceAttributes.fieldSelector partially ignored due to parse error; spec.resourceAttributes.labelSelector ignored due to parse error",
     );
     const { status } = await review("selfsubjectrulesreviews", { namespace: "default" }, as("sam"));
     expect(status.resourceRules).toEqual([
-      { verbs: ["create"], apiGroups: ["authorization.k8s.io"], resources: ["selfsubjectaccessreviews", "selfsubjectrulesreviews"] },
+      {
+        verbs: ["create"],
+        apiGroups: ["authorization.k8s.io"],
+        resources: ["selfsubjectaccessreviews", "selfsubjectrulesreviews"],
+      },
       { verbs: ["create"], apiGroups: ["authentication.k8s.io"], resources: ["selfsubjectreviews"] },
       { verbs: ["get"], apiGroups: [""], resources: ["configmaps"] },
     ]);
-    expect(status.nonResourceRules.map((r: { nonResourceURLs: string[] }) => r.nonResourceURLs.length)).toEqual([11, 5]);
+    expect(status.nonResourceRules.map((r: { nonResourceURLs: string[] }) => r.nonResourceURLs.length)).toEqual([
+      11, 5,
+    ]);
     expect(status.incomplete).toBe(false);
   });
   const findings = (...errors: (readonly [field: string, message: string])[]) => {
     const texts = errors.map(([field, message]) => `${field}: Invalid value: ${message}`);
-    return failure(422, "Invalid", `.authorization.k8s.io "" is invalid: ${texts.length > 1 ? `[${texts.join(", ")}]` : texts[0]}`, {
-      group: "authorization.k8s.io",
-      causes: errors.map(([field, message]) => ({ reason: "FieldValueInvalid", message: `Invalid value: ${message}`, field })),
-    });
+    return failure(
+      422,
+      "Invalid",
+      `.authorization.k8s.io "" is invalid: ${texts.length > 1 ? `[${texts.join(", ")}]` : texts[0]}`,
+      {
+        group: "authorization.k8s.io",
+        causes: errors.map(([field, message]) => ({
+          reason: "FieldValueInvalid",
+          message: `Invalid value: ${message}`,
+          field,
+        })),
+      },
+    );
   };
   const local = `${REVIEWS}/namespaces/default/localsubjectaccessreviews`;
   const path = { path: "/", verb: "get" };
@@ -337,7 +483,10 @@ describe("access: reviews", () => {
       "post",
       `${REVIEWS}/subjectaccessreviews`,
       findings(
-        ["spec.resourceAttributes", "null: exactly one of nonResourceAttributes or resourceAttributes must be specified"],
+        [
+          "spec.resourceAttributes",
+          "null: exactly one of nonResourceAttributes or resourceAttributes must be specified",
+        ],
         ["spec.user", '"": at least one of user or group must be specified'],
       ),
       { body: {} },
@@ -346,7 +495,10 @@ describe("access: reviews", () => {
       "about two things",
       "post",
       `${REVIEWS}/selfsubjectaccessreviews`,
-      findings(["spec.nonResourceAttributes", '{"Path":"/","Verb":"get"}: cannot be specified in combination with resourceAttributes']),
+      findings([
+        "spec.nonResourceAttributes",
+        '{"Path":"/","Verb":"get"}: cannot be specified in combination with resourceAttributes',
+      ]),
       { body: { spec: { resourceAttributes: {}, nonResourceAttributes: path } } },
     ],
     [
@@ -363,15 +515,32 @@ describe("access: reviews", () => {
       findings(["spec.nonResourceAttributes", '{"Path":"/","Verb":"get"}: disallowed on this kind of request']),
       { body: { spec: { user: "a", nonResourceAttributes: path } } },
     ],
-    ["without a namespace", "post", `${REVIEWS}/selfsubjectrulesreviews`, failure(400, "BadRequest", "no namespace on request"), { body: {} }],
-    ["without a token", "post", `${WHO}/tokenreviews`, failure(400, "BadRequest", "token is required for TokenReview in authentication"), { body: {} }],
+    [
+      "without a namespace",
+      "post",
+      `${REVIEWS}/selfsubjectrulesreviews`,
+      failure(400, "BadRequest", "no namespace on request"),
+      { body: {} },
+    ],
+    [
+      "without a token",
+      "post",
+      `${WHO}/tokenreviews`,
+      failure(400, "BadRequest", "token is required for TokenReview in authentication"),
+      { body: {} },
+    ],
     [
       "are not listed",
       "get",
       `${REVIEWS}/subjectaccessreviews`,
       failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
     ],
-    ["are not kept", "get", `${REVIEWS}/subjectaccessreviews/x`, failure(404, "NotFound", "the server could not find the requested resource", {})],
+    [
+      "are not kept",
+      "get",
+      `${REVIEWS}/subjectaccessreviews/x`,
+      failure(404, "NotFound", "the server could not find the requested resource", {}),
+    ],
     [
       "are not made elsewhere",
       "post",
@@ -386,16 +555,21 @@ describe("access: reviews", () => {
     expect(message).toMatch(
       /^\.authorization\.k8s\.io "" is invalid: metadata: Invalid value: \{"name":"x","managedFields":\[\{"manager":"wire-test",.*\}\]\}: must be empty$/,
     );
-    expect((await review("namespaces/default/localsubjectaccessreviews", spec, {}, { labels: { a: "b" } })).details.causes[0].message).toMatch(
-      /: must be empty except for namespace$/,
-    );
+    expect(
+      (await review("namespaces/default/localsubjectaccessreviews", spec, {}, { labels: { a: "b" } })).details.causes[0]
+        .message,
+    ).toMatch(/: must be empty except for namespace$/);
   });
   it("know a token", async () => {
     const judge = async (spec: object) => (await ask("post", `${WHO}/tokenreviews`, { body: { spec } })).body.status;
     const audiences = ["https://kubernetes.default.svc.cluster.local"];
     const user = { username: "admin", uid: "admin", groups: ["system:masters", "system:authenticated"] };
     expect(await judge({ token: server.cluster.token })).toEqual({ authenticated: true, user, audiences });
-    expect(await judge({ token: server.cluster.token, audiences: ["shop", ...audiences] })).toEqual({ authenticated: true, user, audiences });
+    expect(await judge({ token: server.cluster.token, audiences: ["shop", ...audiences] })).toEqual({
+      authenticated: true,
+      user,
+      audiences,
+    });
     for (const spec of [{ token: "x" }, { token: server.cluster.token, audiences: ["shop"] }])
       expect(await judge(spec)).toEqual({ error: "invalid bearer token", user: {} });
   });
@@ -407,8 +581,13 @@ describe("access: AlwaysAllow", () => {
     expect((await open.ask("get", `${HOME}/secrets`, as("bob"))).code).toBe(200);
     expect((await open.ask("get", "/api", { headers: { authorization: "" } })).code).toBe(200);
     expect((await open.ask("get", "/api", { headers: { authorization: "Bearer x" } })).code).toBe(401);
-    expect((await open.ask("post", ROLES, { ...as("bob"), body: role("all", rule(["*"], ["*"], ["*"])) })).code).toBe(201);
-    const rules = await open.ask("post", `${REVIEWS}/selfsubjectrulesreviews`, { ...as("bob"), body: { spec: { namespace: "x" } } });
+    expect((await open.ask("post", ROLES, { ...as("bob"), body: role("all", rule(["*"], ["*"], ["*"])) })).code).toBe(
+      201,
+    );
+    const rules = await open.ask("post", `${REVIEWS}/selfsubjectrulesreviews`, {
+      ...as("bob"),
+      body: { spec: { namespace: "x" } },
+    });
     expect(rules.body.status.resourceRules).toEqual([{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }]);
     expect((await open.ask("post", `${HOME}/configmaps`, { ...as("bob"), body: config("c") })).code).toBe(201);
   });

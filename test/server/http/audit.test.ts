@@ -36,13 +36,19 @@ type Method = "get" | "post" | "put" | "patch" | "delete";
 /** Sends a request, and gives the events that its client could already have read when the answer came. */
 async function told(method: Method, path: string, { body, headers = {} }: More = {}): Promise<AuditEvent[]> {
   const request = now.request(method, path);
-  for (const [name, value] of Object.entries({ "content-type": "application/json", ...headers })) request.set(name, value);
+  for (const [name, value] of Object.entries({ "content-type": "application/json", ...headers }))
+    request.set(name, value);
   await (body === undefined ? request : request.send(typeof body === "string" ? body : JSON.stringify(body)));
   return events.splice(0);
 }
 const last = async (...request: Parameters<typeof told>): Promise<Doc> => (await told(...request)).at(-1);
 
-const configMap = (name: string): object => ({ kind: "ConfigMap", apiVersion: "v1", metadata: { name }, data: { a: "<1>" } });
+const configMap = (name: string): object => ({
+  kind: "ConfigMap",
+  apiVersion: "v1",
+  metadata: { name },
+  data: { a: "<1>" },
+});
 
 describe("what the audit log is told of a request", () => {
   it("when it comes and when it is answered, with the objects as the server understands them", async () => {
@@ -65,7 +71,11 @@ describe("what the audit log is told of a request", () => {
       objectRef: { resource: "configmaps", namespace: "default", apiVersion: "v1" },
     };
     const time = expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
-    expect(received).toEqual({ ...asked, requestReceivedTimestamp: time, stageTimestamp: received.requestReceivedTimestamp });
+    expect(received).toEqual({
+      ...asked,
+      requestReceivedTimestamp: time,
+      stageTimestamp: received.requestReceivedTimestamp,
+    });
     const object = configMap("first");
     const { uid, resourceVersion, creationTimestamp } = complete.responseObject.metadata;
     expect(complete).toEqual({
@@ -74,7 +84,10 @@ describe("what the audit log is told of a request", () => {
       objectRef: { ...asked.objectRef, name: "first" },
       responseStatus: { metadata: {}, code: 201 },
       requestObject: object,
-      responseObject: { ...object, metadata: { name: "first", namespace: "default", uid, resourceVersion, creationTimestamp } },
+      responseObject: {
+        ...object,
+        metadata: { name: "first", namespace: "default", uid, resourceVersion, creationTimestamp },
+      },
       requestReceivedTimestamp: received.requestReceivedTimestamp,
       stageTimestamp: time,
       annotations: { "authorization.k8s.io/decision": "allow", "authorization.k8s.io/reason": "" },
@@ -97,7 +110,15 @@ describe("what the audit log is told of a request", () => {
     [
       "a refusal",
       ["get", `${HOME}/secrets/none`],
-      { responseStatus: { status: "Failure", message: 'secrets "none" not found', reason: "NotFound", details: { name: "none", kind: "secrets" }, code: 404 } },
+      {
+        responseStatus: {
+          status: "Failure",
+          message: 'secrets "none" not found',
+          reason: "NotFound",
+          details: { name: "none", kind: "secrets" },
+          code: 404,
+        },
+      },
     ],
     [
       "a patch, as it came",
@@ -106,7 +127,11 @@ describe("what the audit log is told of a request", () => {
     ],
     [
       "a patch in YAML",
-      ["patch", `${HOME}/configmaps/none?fieldManager=me`, { body: "data: {b: x}", headers: { "content-type": "application/apply-patch+yaml" } }],
+      [
+        "patch",
+        `${HOME}/configmaps/none?fieldManager=me`,
+        { body: "data: {b: x}", headers: { "content-type": "application/apply-patch+yaml" } },
+      ],
       { requestObject: { data: { b: "x" } } },
     ],
     [
@@ -169,21 +194,29 @@ describe("what the audit log is told of a request", () => {
   ])("once, and without a user: %s", async (_, request, code) => {
     const [event, ...others] = await told(...request);
     expect(others).toEqual([]);
-    expect(event).toMatchObject({ stage: "ResponseStarted", user: {}, responseStatus: { status: "Failure", code }, responseObject: { code } });
+    expect(event).toMatchObject({
+      stage: "ResponseStarted",
+      user: {},
+      responseStatus: { status: "Failure", code },
+      responseObject: { code },
+    });
   });
 
   it("a body that is too large is told of, and who may not send any hears that instead", async () => {
     const body = "x".repeat(4_000_000);
-    expect(await last("post", `${HOME}/configmaps`, { body })).toMatchObject({ user: { username: "admin" }, responseStatus: { code: 413 } });
-    expect(await last("post", `${HOME}/configmaps`, { body, headers: { authorization: "" } })).toMatchObject({ responseStatus: { code: 403 } });
+    expect(await last("post", `${HOME}/configmaps`, { body })).toMatchObject({
+      user: { username: "admin" },
+      responseStatus: { code: 413 },
+    });
+    expect(await last("post", `${HOME}/configmaps`, { body, headers: { authorization: "" } })).toMatchObject({
+      responseStatus: { code: 403 },
+    });
   });
 
   it("a watch when it starts and when it ends", async () => {
-    const stages = (await told("get", `${HOME}/configmaps?watch=1&timeoutSeconds=1`)).map(({ verb, stage, responseStatus }) => [
-      verb,
-      stage,
-      responseStatus?.code,
-    ]);
+    const stages = (await told("get", `${HOME}/configmaps?watch=1&timeoutSeconds=1`)).map(
+      ({ verb, stage, responseStatus }) => [verb, stage, responseStatus?.code],
+    );
     expect(stages).toEqual([
       ["watch", "RequestReceived", undefined],
       ["watch", "ResponseStarted", 200],
@@ -194,7 +227,10 @@ describe("what the audit log is told of a request", () => {
 
 describe("the requests of controllers", () => {
   it("are told with their users, and with no event for a write that was none", async () => {
-    const client = now.cluster.client.as("system:serviceaccount:kube-system:test-controller", "kube-controller-manager");
+    const client = now.cluster.client.as(
+      "system:serviceaccount:kube-system:test-controller",
+      "kube-controller-manager",
+    );
     const maps = client.resource({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "own" } });
     await maps.modify("default", "own", () => undefined);
@@ -202,8 +238,20 @@ describe("the requests of controllers", () => {
     await expect(maps.get("default", "none")).rejects.toThrow('configmaps "none" not found');
     const user = { username: "system:serviceaccount:kube-system:test-controller" };
     expect(events.filter(({ stage }) => stage === "ResponseComplete")).toMatchObject([
-      { user, verb: "create", requestURI: `${HOME}/configmaps`, userAgent: "kube-controller-manager", responseStatus: { code: 201 } },
-      { user, verb: "update", requestURI: `${HOME}/configmaps/own`, requestObject: { data: { a: "b" } }, responseStatus: { code: 200 } },
+      {
+        user,
+        verb: "create",
+        requestURI: `${HOME}/configmaps`,
+        userAgent: "kube-controller-manager",
+        responseStatus: { code: 201 },
+      },
+      {
+        user,
+        verb: "update",
+        requestURI: `${HOME}/configmaps/own`,
+        requestObject: { data: { a: "b" } },
+        responseStatus: { code: 200 },
+      },
       { user, verb: "get", responseStatus: { code: 404, reason: "NotFound" } },
     ]);
     expect(events.every(({ sourceIPs }) => sourceIPs === undefined)).toBe(true);
@@ -214,11 +262,22 @@ describe("the requests of controllers", () => {
     await client
       .resource({ group: "", version: "v1", resource: "namespaces" })
       .create("", { metadata: { name: "watched", labels: { "pod-security.kubernetes.io/audit": "baseline" } } });
-    const templates = client.as("system:serviceaccount:kube-system:test-controller", "test").resource({ group: "", version: "v1", resource: "podtemplates" });
+    const templates = client
+      .as("system:serviceaccount:kube-system:test-controller", "test")
+      .resource({ group: "", version: "v1", resource: "podtemplates" });
     events.length = 0;
-    await templates.create("watched", { metadata: { name: "a" }, template: { spec: { hostPID: true, containers: [{ name: "c", image: "i" }] } } });
-    await templates.modify("watched", "a", ({ metadata, ...rest }) => ({ ...rest, metadata: { ...metadata, labels: { a: "b" } } }));
-    const annotations = { "pod-security.kubernetes.io/audit-violations": 'would violate PodSecurity "baseline:latest": host namespaces (hostPID=true)' };
+    await templates.create("watched", {
+      metadata: { name: "a" },
+      template: { spec: { hostPID: true, containers: [{ name: "c", image: "i" }] } },
+    });
+    await templates.modify("watched", "a", ({ metadata, ...rest }) => ({
+      ...rest,
+      metadata: { ...metadata, labels: { a: "b" } },
+    }));
+    const annotations = {
+      "pod-security.kubernetes.io/audit-violations":
+        'would violate PodSecurity "baseline:latest": host namespaces (hostPID=true)',
+    };
     expect(events.filter(({ stage }) => stage === "ResponseComplete")).toMatchObject([
       { verb: "create", annotations },
       { verb: "update", annotations },

@@ -8,7 +8,12 @@ const server = wired();
 /** A connection that has asked for something. `session`: that of an earlier one, as most clients keep it. */
 function asking(path: string, session?: Buffer): TLSSocket {
   const { url, ca, token } = server.cluster;
-  const socket = tls.connect({ host: "127.0.0.1", port: Number(new URL(url).port), secureContext: contextFor(ca), session });
+  const socket = tls.connect({
+    host: "127.0.0.1",
+    port: Number(new URL(url).port),
+    secureContext: contextFor(ca),
+    session,
+  });
   socket.write(`GET ${path} HTTP/1.1\r\nHost: test\r\nAuthorization: Bearer ${token}\r\n\r\n`);
   return socket;
 }
@@ -44,7 +49,9 @@ describe("a bad day", () => {
     expect((await reading).map(({ object }) => object.metadata.name)).toEqual(names);
     // what had been sent before can still be read; then comes the last chunk
     silent.resume();
-    await new Promise<void>((resolve) => silent.on("data", (data) => data.subarray(-5).toString() === "0\r\n\r\n" && resolve()));
+    await new Promise<void>((resolve) =>
+      silent.on("data", (data) => data.subarray(-5).toString() === "0\r\n\r\n" && resolve()),
+    );
     silent.destroy();
   });
 });

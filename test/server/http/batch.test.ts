@@ -28,7 +28,9 @@ describe("wire: jobs", () => {
   it("can be selected by how many pods succeeded, and by no other field of theirs", async () => {
     await ask("post", `${BATCH}/jobs`, { body: job("c") });
     const names = async (selector: string) =>
-      (await ask("get", `${BATCH}/jobs?fieldSelector=${selector}`)).body.items?.map((o: { metadata: { name: string } }) => o.metadata.name);
+      (await ask("get", `${BATCH}/jobs?fieldSelector=${selector}`)).body.items?.map(
+        (o: { metadata: { name: string } }) => o.metadata.name,
+      );
     expect(await names("status.successful=0,metadata.name=c")).toEqual(["c"]);
     expect(await names("status.successful=1,metadata.name=c")).toEqual([]);
     const { code, body } = await ask("get", `${BATCH}/jobs?fieldSelector=spec.suspend=true`);
@@ -53,22 +55,36 @@ describe("wire: evictions", () => {
   };
   const eviction = (apiVersion: string) => ({ apiVersion, kind: "Eviction", metadata: { name: "p" } });
   it("in both versions there were; a budget refuses with 429 and when to come again", async () => {
-    await ask("post", `${HOME}/serviceaccounts`, { body: { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } } });
+    await ask("post", `${HOME}/serviceaccounts`, {
+      body: { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } },
+    });
     expect((await ask("post", `${HOME}/pods`, { body: pod })).code).toBe(201);
-    await ask("patch", `${HOME}/pods/p/status`, { body: { status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } }, type: MERGE });
+    await ask("patch", `${HOME}/pods/p/status`, {
+      body: { status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } },
+      type: MERGE,
+    });
     await ask("post", BUDGETS, {
-      body: { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: "b" }, spec: { minAvailable: 1, selector: {} } },
+      body: {
+        apiVersion: "policy/v1",
+        kind: "PodDisruptionBudget",
+        metadata: { name: "b" },
+        spec: { minAvailable: 1, selector: {} },
+      },
     });
     const { code, body, headers } = await ask("post", `${HOME}/pods/p/eviction`, { body: eviction("policy/v1") });
     expect([code, headers["retry-after"]]).toEqual([429, "10"]);
     expect(body).toEqual(
       failure(429, "TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.", {
-        causes: [{ reason: "DisruptionBudget", message: "The disruption budget b is still being processed by the server." }],
+        causes: [
+          { reason: "DisruptionBudget", message: "The disruption budget b is still being processed by the server." },
+        ],
         retryAfterSeconds: 10,
       }),
     );
     await ask("delete", `${BUDGETS}/b`);
-    expect((await ask("post", `${HOME}/pods/p/eviction?dryRun=All`, { body: eviction("policy/v1beta1") })).code).toBe(201);
+    expect((await ask("post", `${HOME}/pods/p/eviction?dryRun=All`, { body: eviction("policy/v1beta1") })).code).toBe(
+      201,
+    );
     const odd = await ask("post", `${HOME}/pods/p/eviction`, { body: eviction("policy/v2") });
     expect([odd.code, odd.body.message]).toEqual([
       400,
@@ -79,10 +95,17 @@ describe("wire: evictions", () => {
 
 describe("wire: disruption budgets", () => {
   it("are not asked for more of a name than that a path can hold it", async () => {
-    const budget = (name: string, spec: object = {}) => ({ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name }, spec });
+    const budget = (name: string, spec: object = {}) => ({
+      apiVersion: "policy/v1",
+      kind: "PodDisruptionBudget",
+      metadata: { name },
+      spec,
+    });
     expect((await ask("post", `${BUDGETS}?dryRun=All`, { body: budget("Not_A-Label") })).code).toBe(201);
     const slash = await ask("post", `${BUDGETS}?dryRun=All`, { body: budget("a/b") });
-    expect(slash.body.message).toBe('PodDisruptionBudget.policy "a/b" is invalid: metadata.name: Invalid value: "a/b": may not contain \'/\'');
+    expect(slash.body.message).toBe(
+      'PodDisruptionBudget.policy "a/b" is invalid: metadata.name: Invalid value: "a/b": may not contain \'/\'',
+    );
     const both = await ask("post", `${BUDGETS}?dryRun=All`, { body: budget("a/b", { minAvailable: -1 }) });
     expect(both.body.details.causes.map((c: { field: string }) => c.field)).toEqual(["spec.minAvailable"]);
   });

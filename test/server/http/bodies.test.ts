@@ -8,7 +8,11 @@ const server = wired();
 function announce(token: string, path: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     const { ca, url } = server.cluster;
-    const headers = { authorization: `Bearer ${token}`, "content-type": "application/yaml", "content-length": "3000000" };
+    const headers = {
+      authorization: `Bearer ${token}`,
+      "content-type": "application/yaml",
+      "content-length": "3000000",
+    };
     const request = https.request(url + path, { method: "POST", ca, agent: false, headers }, (response) => {
       resolve(response.statusCode);
       request.destroy();
@@ -31,10 +35,14 @@ describe("wire: large bodies", () => {
     const post = (name: string, spaces: number): Promise<unknown> =>
       new Promise((resolve, reject) => {
         const headers = { authorization: `Bearer ${token}`, "content-type": "Application/JSON; charset=utf-8" };
-        const request = https.request(`${url}${HOME}/configmaps`, { method: "POST", ca, agent: false, headers }, (response) => {
-          resolve(response.statusCode);
-          request.destroy();
-        });
+        const request = https.request(
+          `${url}${HOME}/configmaps`,
+          { method: "POST", ca, agent: false, headers },
+          (response) => {
+            resolve(response.statusCode);
+            request.destroy();
+          },
+        );
         request.on("error", reject).write(`{"metadata":${" ".repeat(spaces)}`);
         request.end(`{"name":"${name}"}}`);
       });

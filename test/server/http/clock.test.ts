@@ -16,7 +16,10 @@ async function hourOfCrashes(): Promise<string[]> {
   try {
     await wired.request("post", PODS).send(pod("crash", { "simulate.mockube.dev/exit": "1 after 1s" }));
     await wired.cluster.time?.advance(HOUR);
-    const events = (await wired.request("get", "/api/v1/namespaces/default/events")).body.items as Record<string, never>[];
+    const events = (await wired.request("get", "/api/v1/namespaces/default/events")).body.items as Record<
+      string,
+      never
+    >[];
     return events.map((e) => [e.lastTimestamp, e.reason, e.count, e.message].join(" "));
   } finally {
     await wired.stop();
@@ -43,7 +46,10 @@ describe("a clock that is moved by hand", () => {
     const { body } = await wired.request("post", "/mockube/clock/settle");
     expect(body).toMatchObject({ pending: false });
     expect(body.movedMs).toBeLessThan(HOUR);
-    const conditions = (await wired.request("get", `${PODS}/slow`)).body.status.conditions as { type: string; status: string }[];
+    const conditions = (await wired.request("get", `${PODS}/slow`)).body.status.conditions as {
+      type: string;
+      status: string;
+    }[];
     expect(conditions).toContainEqual(expect.objectContaining({ type: "Ready", status: "True" }));
     const again = (await wired.request("post", "/mockube/clock/settle")).body;
     expect(again).toMatchObject({ movedMs: 0, pending: false });
@@ -53,7 +59,9 @@ describe("a clock that is moved by hand", () => {
     const { body } = await wired.request("post", "/mockube/clock/settle?within=10m");
     expect(body.pending).toBe(true);
     expect(body.movedMs).toBeLessThanOrEqual(600_000);
-    expect((await wired.request("get", `${PODS}/crash`)).body.status.containerStatuses[0].restartCount).toBeGreaterThan(3);
+    expect((await wired.request("get", `${PODS}/crash`)).body.status.containerStatuses[0].restartCount).toBeGreaterThan(
+      3,
+    );
     await wired.request("delete", `${PODS}/crash?gracePeriodSeconds=0`);
   });
   it("a watch is in its client's own time: hours that are moved do not end it", async () => {
@@ -64,7 +72,9 @@ describe("a clock that is moved by hand", () => {
     let moved: Promise<unknown> | undefined;
     const events = await wired.api.watch(`${maps}?${query}`, (seen) => {
       // once the watch is there
-      moved ??= wired.request("post", "/mockube/clock/advance?by=2h").then(() => wired.request("post", maps).send({ metadata: { name: "late" } }));
+      moved ??= wired
+        .request("post", "/mockube/clock/advance?by=2h")
+        .then(() => wired.request("post", maps).send({ metadata: { name: "late" } }));
       return seen.length === 2;
     });
     await moved;
@@ -95,7 +105,10 @@ it("the machine's clock is not moved by anybody", async () => {
   try {
     expect((await wired.request("get", "/mockube/clock")).body.clock).toBe("real");
     const { status, body } = await wired.request("post", "/mockube/clock/advance?by=1h");
-    expect([status, body.message]).toEqual([400, "the clock of this cluster is the machine's: start it with --clock manual to move it"]);
+    expect([status, body.message]).toEqual([
+      400,
+      "the clock of this cluster is the machine's: start it with --clock manual to move it",
+    ]);
   } finally {
     await wired.stop();
   }

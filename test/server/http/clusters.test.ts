@@ -24,7 +24,10 @@ const set = (replicas: number): Doc => ({
       spec: { containers: [{ name: "db", image: "shop/db:1", volumeMounts: [{ name: "data", mountPath: "/data" }] }] },
     },
     volumeClaimTemplates: [
-      { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], storageClassName: "gp2", resources: { requests: { storage: "1Gi" } } } },
+      {
+        metadata: { name: "data" },
+        spec: { accessModes: ["ReadWriteOnce"], storageClassName: "gp2", resources: { requests: { storage: "1Gi" } } },
+      },
     ],
   },
 });
@@ -49,7 +52,8 @@ describe("library: many clusters in one process", () => {
   });
 
   it(`${COUNT} start side by side, each with its own objects, keys, addresses and volumes, and leave nothing`, async () => {
-    const handles = (): string[] => process.getActiveResourcesInfo().filter((kind) => /TCP|UDP|TLS|Timeout|FSEvent/.test(kind));
+    const handles = (): string[] =>
+      process.getActiveResourcesInfo().filter((kind) => /TCP|UDP|TLS|Timeout|FSEvent/.test(kind));
     const before = handles().length;
     const clusters = await Promise.all(Array.from({ length: COUNT }, () => startCluster()));
     const apis = clusters.map((cluster) => new Api(cluster.url, cluster));
@@ -62,7 +66,9 @@ describe("library: many clusters in one process", () => {
         }),
       );
       for (const [i, api] of apis.entries()) {
-        const own = (await api.get(`${HOME}/configmaps`)).body.items.map((item: Doc) => item.metadata.name).filter((name: string) => name.startsWith("only-"));
+        const own = (await api.get(`${HOME}/configmaps`)).body.items
+          .map((item: Doc) => item.metadata.name)
+          .filter((name: string) => name.startsWith("only-"));
         expect(own).toEqual([`only-${i}`]);
         expect((await api.get("/api/v1/persistentvolumes")).body.items).toHaveLength(1 + (i % 3));
         expect(readdirSync(clusters[i].volumesDir)).toHaveLength(1 + (i % 3));
@@ -81,7 +87,12 @@ describe("library: many clusters in one process", () => {
       // one goes, the others go on
       await clusters[0].stop();
       expect(
-        (await apis[1].ask("PATCH", `${APPS}/statefulsets/db/scale`, { body: { spec: { replicas: 1 } }, type: "application/merge-patch+json" })).code,
+        (
+          await apis[1].ask("PATCH", `${APPS}/statefulsets/db/scale`, {
+            body: { spec: { replicas: 1 } },
+            type: "application/merge-patch+json",
+          })
+        ).code,
       ).toBe(200);
       await until(
         async () => (await apis[1].get(`${HOME}/pods`)).body.items,
@@ -134,9 +145,16 @@ describe("library: many clusters in one process", () => {
     const tell = async (): Promise<string[]> => {
       const clock = manualClock(Date.UTC(2030, 0, 1));
       const cluster: Cluster = await startCluster({ clock, seed: 7, dnsPort: false, controllers: false });
-      const made = await cluster.client.resource({ group: "", version: "v1", resource: "configmaps" }).create("default", { metadata: { generateName: "x-" } });
+      const made = await cluster.client
+        .resource({ group: "", version: "v1", resource: "configmaps" })
+        .create("default", { metadata: { generateName: "x-" } });
       await cluster.stop();
-      return [made.metadata.name, made.metadata.uid, made.metadata.resourceVersion, made.metadata.creationTimestamp] as string[];
+      return [
+        made.metadata.name,
+        made.metadata.uid,
+        made.metadata.resourceVersion,
+        made.metadata.creationTimestamp,
+      ] as string[];
     };
     const first = await tell();
     expect(await tell()).toEqual(first);

@@ -1,13 +1,21 @@
 import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { joinGzipParts, compressPart, storedPart } from "../../../server/http/gzip-parts.js";
-import { exceedsSize, joinList, type ListParts, compressList, streamList } from "../../../server/http/compressed-list.js";
+import {
+  compressList,
+  exceedsSize,
+  joinList,
+  type ListParts,
+  streamList,
+} from "../../../server/http/compressed-list.js";
+import { compressPart, joinGzipParts, storedPart } from "../../../server/http/gzip-parts.js";
 import type { KeyValue } from "../../../storage/store.js";
 
 describe("gzip out of parts", () => {
   it("is one member that says what its parts say, one after the other", async () => {
-    const texts = ["head", "", "a".repeat(100_000), "\u{1f600}é", JSON.stringify({ some: "json" }).repeat(5000)].map((text) => Buffer.from(text));
+    const texts = ["head", "", "a".repeat(100_000), "\u{1f600}é", JSON.stringify({ some: "json" }).repeat(5000)].map(
+      (text) => Buffer.from(text),
+    );
     const parts = await Promise.all(texts.map(compressPart));
     const stream = joinGzipParts([storedPart(Buffer.from("first")), ...parts, storedPart(Buffer.from("last"), true)]);
     // gunzip checks length and CRC, and would stop at the end of a first member

@@ -4,7 +4,7 @@ import { PassThrough } from "node:stream";
 import tls, { type TLSSocket } from "node:tls";
 import { describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
-import { keepParsing, handleClientError } from "../../../server/http/connection.js";
+import { handleClientError, keepParsing } from "../../../server/http/connection.js";
 import { config, HOME, MERGE, wired } from "./support.js";
 
 const server = wired();
@@ -41,7 +41,9 @@ function read(socket: TLSSocket, count: number): Promise<number[]> {
     };
     socket.on("data", take).on("error", reject);
     socket.on("close", () =>
-      codes.length === count ? resolve(codes) : reject(new Error(`the connection ended after ${codes.length} of ${count} answers: ${codes.slice(-3)}`)),
+      codes.length === count
+        ? resolve(codes)
+        : reject(new Error(`the connection ended after ${codes.length} of ${count} answers: ${codes.slice(-3)}`)),
     );
     socket.resume();
   });
@@ -53,10 +55,13 @@ describe("wire: connections", () => {
     const { port } = new URL(server.cluster.url);
     const { socket, answers } = connect(Number(port), server.cluster.ca);
     const head = `HTTP/1.1\r\nHost: test\r\nAuthorization: Bearer ${server.cluster.token}\r\n`;
-    // more than the buffers between the two hold, so that the last request comes while the server waits for the client to read
+    // more than the buffers between the two hold, so that the last request comes while the server waits for the client
+    // to read
     for (let i = 0; i < 20; i++) socket.write(`GET ${HOME}/configmaps/long ${head}\r\n`);
     const patch = JSON.stringify({ data: { more: "y".repeat(40_000) } });
-    socket.write(`PATCH ${HOME}/configmaps/long ${head}Content-Type: ${MERGE}\r\nContent-Length: ${patch.length}\r\n\r\n${patch}`);
+    socket.write(
+      `PATCH ${HOME}/configmaps/long ${head}Content-Type: ${MERGE}\r\nContent-Length: ${patch.length}\r\n\r\n${patch}`,
+    );
     expect(await answers(21)).toEqual(Array.from({ length: 21 }, () => 200));
     socket.destroy();
   });
@@ -77,7 +82,9 @@ describe("wire: connections", () => {
     const answer = Buffer.alloc(1_000_000);
     const bare = https.createServer(tlsPair, (_request, response) => response.end(answer));
     keepParsing(bare);
-    const paused = new Promise<void>((resolve) => bare.on("secureConnection", (socket: TLSSocket) => socket.on("pause", resolve)));
+    const paused = new Promise<void>((resolve) =>
+      bare.on("secureConnection", (socket: TLSSocket) => socket.on("pause", resolve)),
+    );
     await new Promise<void>((resolve) => bare.listen(0, "127.0.0.1", resolve));
     const { socket, answers } = connect((bare.address() as AddressInfo).port);
     for (let i = 0; i < 40; i++) socket.write("GET / HTTP/1.1\r\nHost: test\r\n\r\n");

@@ -9,7 +9,8 @@ const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const server = wired({ nodes: 0, environment: "none" });
 const { ask, get200, make } = server;
 
-const at = (version: string, name = "", plural = "balls"): string => `/apis/${GROUP}/${version}/namespaces/default/${plural}${name && `/${name}`}`;
+const at = (version: string, name = "", plural = "balls"): string =>
+  `/apis/${GROUP}/${version}/namespaces/default/${plural}${name && `/${name}`}`;
 const ball = (version: string, name: string, spec: object, metadata: object = {}): Doc => ({
   apiVersion: `${GROUP}/${version}`,
   kind: "Ball",
@@ -23,7 +24,11 @@ function convert(object: Doc, apiVersion: string): Doc {
   if (!object.spec) return { ...object, apiVersion };
   const { place = ":", host, port, ...rest } = object.spec;
   const [first, second] = place.split(":");
-  return { ...object, apiVersion, spec: apiVersion.endsWith("/v1") ? { ...rest, place: `${host}:${port}` } : { ...rest, host: first, port: second } };
+  return {
+    ...object,
+    apiVersion,
+    spec: apiVersion.endsWith("/v1") ? { ...rest, place: `${host}:${port}` } : { ...rest, host: first, port: second },
+  };
 }
 
 /** What has been asked since the last look, as `name→version`. */
@@ -68,7 +73,13 @@ function definition(plural: string, clientConfig: object = {}, reviews = ["v1"])
   const conversion = { strategy: "Webhook", webhook: { conversionReviewVersions: reviews, clientConfig: config } };
   return {
     metadata: { name: `${plural}.${GROUP}` },
-    spec: { group: GROUP, scope: "Namespaced", names: { plural, kind: plural === "balls" ? "Ball" : plural }, versions, conversion },
+    spec: {
+      group: GROUP,
+      scope: "Namespaced",
+      names: { plural, kind: plural === "balls" ? "Ball" : plural },
+      versions,
+      conversion,
+    },
   };
 }
 
@@ -102,15 +113,43 @@ describe("conversion webhooks", () => {
   it("every verb works in every version", async () => {
     const made = await make(at("v2"), ball("v2", "a", { host: "h", port: "1" }));
     // it is stored in v1: what only v2 has is gone, and what v1 adds is there
-    expect([made.apiVersion, made.spec, seen()]).toEqual([`${GROUP}/v2`, { host: "h", port: "1", size: 1 }, ["a→v1", "a→v2"]]);
+    expect([made.apiVersion, made.spec, seen()]).toEqual([
+      `${GROUP}/v2`,
+      { host: "h", port: "1", size: 1 },
+      ["a→v1", "a→v2"],
+    ]);
     expect([(await get200(at("v1", "a"))).spec, seen()]).toEqual([{ place: "h:1", size: 1 }, []]);
     const rows: readonly [string, "get" | "put" | "patch", string, More, object][] = [
       ["get", "get", at("v2", "a"), {}, { host: "h", port: "1", size: 1 }],
-      ["merge patch", "patch", at("v2", "a"), { type: MERGE, body: { spec: { port: "2" } } }, { host: "h", port: "2", size: 1 }],
-      ["put", "put", at("v2", "a"), { body: ball("v2", "a", { host: "i", port: "3" }) }, { host: "i", port: "3", size: 1 }],
-      ["apply", "patch", `${at("v2", "a")}?fieldManager=me&force=1`, { type: APPLY, body: ball("v2", "a", { host: "j" }) }, { host: "j", port: "3", size: 1 }],
+      [
+        "merge patch",
+        "patch",
+        at("v2", "a"),
+        { type: MERGE, body: { spec: { port: "2" } } },
+        { host: "h", port: "2", size: 1 },
+      ],
+      [
+        "put",
+        "put",
+        at("v2", "a"),
+        { body: ball("v2", "a", { host: "i", port: "3" }) },
+        { host: "i", port: "3", size: 1 },
+      ],
+      [
+        "apply",
+        "patch",
+        `${at("v2", "a")}?fieldManager=me&force=1`,
+        { type: APPLY, body: ball("v2", "a", { host: "j" }) },
+        { host: "j", port: "3", size: 1 },
+      ],
       ["the other version", "get", at("v1", "a"), {}, { place: "j:3", size: 1 }],
-      ["dry run", "patch", `${at("v2", "a")}?dryRun=All`, { type: MERGE, body: { spec: { port: "4" } } }, { host: "j", port: "4", size: 1 }],
+      [
+        "dry run",
+        "patch",
+        `${at("v2", "a")}?dryRun=All`,
+        { type: MERGE, body: { spec: { port: "4" } } },
+        { host: "j", port: "4", size: 1 },
+      ],
     ];
     const got: unknown[] = [];
     for (const [name, method, path, more] of rows) {
@@ -126,11 +165,18 @@ describe("conversion webhooks", () => {
 
   it("asks for each object of a list, once; a single object is converted anew each time", async () => {
     const names = Array.from({ length: 40 }, (_, i) => `n${String(i).padStart(2, "0")}`);
-    for (const name of names) await make(at("v1"), ball("v1", name, { place: `${name}:1` }, { labels: { even: String(Number(name.slice(1)) % 2 === 0) } }));
+    for (const name of names)
+      await make(
+        at("v1"),
+        ball("v1", name, { place: `${name}:1` }, { labels: { even: String(Number(name.slice(1)) % 2 === 0) } }),
+      );
     const few = await get200(`${at("v2")}?limit=3`);
     expect([specs(few).length, seen()]).toEqual([3, ["n00→v2", "n01→v2", "n02→v2"]]);
     const all = await get200(at("v2"));
-    expect([specs(all), seen().sort()]).toEqual([names.map((host) => ["v2", { host, port: "1", size: 1 }]), names.slice(3).map((name) => `${name}→v2`)]);
+    expect([specs(all), seen().sort()]).toEqual([
+      names.map((host) => ["v2", { host, port: "1", size: 1 }]),
+      names.slice(3).map((name) => `${name}→v2`),
+    ]);
     const picked = await get200(`${at("v2")}?fieldSelector=spec.host%3Dn07`);
     expect([specs(picked), specs(await get200(`${at("v2")}?labelSelector=even%3Dtrue`)).length, seen()]).toEqual([
       [["v2", { host: "n07", port: "1", size: 1 }]],
@@ -152,14 +198,27 @@ describe("conversion webhooks", () => {
     };
     await get200(at("v2", "a"));
     const { uid, creationTimestamp, managedFields } = (await get200(at("v1", "a"))).metadata;
-    expect(review.response.convertedObjects[0].metadata).toEqual({ name: "a", namespace: "default", generation: 1, uid, creationTimestamp, managedFields });
+    expect(review.response.convertedObjects[0].metadata).toEqual({
+      name: "a",
+      namespace: "default",
+      generation: 1,
+      uid,
+      creationTimestamp,
+      managedFields,
+    });
   });
 
   it("takes new labels and annotations, and no other metadata", async () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { old: "" }, finalizers: ["a.example.com/b"] }));
     change = ({ response, ...rest }) => {
       const [object] = response.convertedObjects;
-      object.metadata = { ...object.metadata, labels: { new: "" }, annotations: { why: "so" }, finalizers: [], generation: 7 };
+      object.metadata = {
+        ...object.metadata,
+        labels: { new: "" },
+        annotations: { why: "so" },
+        finalizers: [],
+        generation: 7,
+      };
       return { ...rest, response };
     };
     const { labels, annotations, finalizers, generation } = (await get200(at("v2", "a"))).metadata;
@@ -184,15 +243,31 @@ describe("conversion webhooks", () => {
     };
   const object = (edit: (object: Doc) => void): Change => response(({ convertedObjects }) => edit(convertedObjects[0]));
   it.each<[string, Change, string]>([
-    ["a failure", response((it) => Object.assign(it, { result: { status: "Failure", message: "no such port" } })), `${webhookFor} failed: no such port`],
+    [
+      "a failure",
+      response((it) => Object.assign(it, { result: { status: "Failure", message: "no such port" } })),
+      `${webhookFor} failed: no such port`,
+    ],
     [
       "no message",
       response((it) => Object.assign(it, { result: { status: "Failure" } })),
       `${webhookFor} failed: response.result.status was 'Failure', not 'Success'`,
     ],
-    ["no result", response((it) => Object.assign(it, { result: undefined })), `${webhookFor} failed: response.result.status was '', not 'Success'`],
-    ["no response", () => ({ kind: "ConversionReview", apiVersion: `${REVIEW}/v1` }), `${webhookFor} failed: no response provided`],
-    ["no type", ({ response }) => ({ response }), `${webhookFor} failed: expected webhook response of ${REVIEW}/v1, Kind=ConversionReview, got /, Kind=`],
+    [
+      "no result",
+      response((it) => Object.assign(it, { result: undefined })),
+      `${webhookFor} failed: response.result.status was '', not 'Success'`,
+    ],
+    [
+      "no response",
+      () => ({ kind: "ConversionReview", apiVersion: `${REVIEW}/v1` }),
+      `${webhookFor} failed: no response provided`,
+    ],
+    [
+      "no type",
+      ({ response }) => ({ response }),
+      `${webhookFor} failed: expected webhook response of ${REVIEW}/v1, Kind=ConversionReview, got /, Kind=`,
+    ],
     [
       "another version",
       (it) => ({ ...it, apiVersion: `${REVIEW}/v1beta1` }),
@@ -218,9 +293,17 @@ describe("conversion webhooks", () => {
       response((it) => Object.assign(it, { convertedObjects: "x" })),
       `${webhookFor} failed: json: cannot unmarshal string into Go struct field ConversionResponse.response.convertedObjects of type []runtime.RawExtension`,
     ],
-    ["no objects", response((it) => Object.assign(it, { convertedObjects: [] })), `${webhookFor} returned 0 objects, expected 1`],
+    [
+      "no objects",
+      response((it) => Object.assign(it, { convertedObjects: [] })),
+      `${webhookFor} returned 0 objects, expected 1`,
+    ],
     ["null", response((it) => Object.assign(it, { convertedObjects: [null] })), "unexpected end of JSON input"],
-    ["an empty object", response((it) => Object.assign(it, { convertedObjects: [{}] })), "Object 'Kind' is missing in '{}'"],
+    [
+      "an empty object",
+      response((it) => Object.assign(it, { convertedObjects: [{}] })),
+      "Object 'Kind' is missing in '{}'",
+    ],
     [
       "the same version",
       object((it) => Object.assign(it, { apiVersion: `${GROUP}/v1` })),
@@ -231,8 +314,16 @@ describe("conversion webhooks", () => {
       object((it) => Object.assign(it, { kind: "Cube" })),
       `${webhookFor} returned invalid object at index 0: invalid kind (expected Ball, received Cube)`,
     ],
-    ["another name", object((it) => Object.assign(it.metadata, { name: "b" })), `${webhookFor} returned invalid object: must have the same name: a != b`],
-    ["no metadata", object((it) => Object.assign(it, { metadata: undefined })), `${webhookFor} returned invalid object: must have the same name: a != `],
+    [
+      "another name",
+      object((it) => Object.assign(it.metadata, { name: "b" })),
+      `${webhookFor} returned invalid object: must have the same name: a != b`,
+    ],
+    [
+      "no metadata",
+      object((it) => Object.assign(it, { metadata: undefined })),
+      `${webhookFor} returned invalid object: must have the same name: a != `,
+    ],
     [
       "labels that are a list",
       object((it) => Object.assign(it.metadata, { labels: ["x"] })),
@@ -263,9 +354,12 @@ describe("conversion webhooks", () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }));
     await get200(at("v2", "a"));
     change = response((it) => Object.assign(it, { result: { status: "Failure", message: "closed" } }));
-    const closed = (from: string) => failure(500, undefined, `conversion webhook for ${GROUP}/${from}, Kind=Ball failed: closed`);
+    const closed = (from: string) =>
+      failure(500, undefined, `conversion webhook for ${GROUP}/${from}, Kind=Ball failed: closed`);
     expect((await ask("post", at("v2"), { body: ball("v2", "b", { host: "h" }) })).body).toEqual(closed("v2"));
-    expect((await ask("patch", at("v2", "a"), { type: MERGE, body: { spec: { port: "2" } } })).body).toEqual(closed("v2"));
+    expect((await ask("patch", at("v2", "a"), { type: MERGE, body: { spec: { port: "2" } } })).body).toEqual(
+      closed("v2"),
+    );
     expect((await ask("delete", at("v2", "a"))).body).toEqual(closed("v1"));
     // what was converted before can still be listed
     expect([specs(await get200(at("v2"))), specs(await get200(at("v1")))]).toEqual([
@@ -278,7 +372,10 @@ describe("conversion webhooks", () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { in: "yes" } }));
     const from = (await get200(at("v1"))).metadata.resourceVersion;
     const events = server.api.watch(`${at("v2")}?watch=1`, (all) => all.length === 5);
-    const selected = server.api.watch(`${at("v2")}?watch=1&labelSelector=in%3Dyes&resourceVersion=${from}`, (all) => all.length === 2);
+    const selected = server.api.watch(
+      `${at("v2")}?watch=1&labelSelector=in%3Dyes&resourceVersion=${from}`,
+      (all) => all.length === 2,
+    );
     await until(seen, (names) => names.includes("a→v2"));
     change = response((it) => Object.assign(it, { result: { status: "Failure" } }));
     await make(at("v1"), ball("v1", "b", { place: "i:2" }));
@@ -289,7 +386,13 @@ describe("conversion webhooks", () => {
     change = good;
     const brief = ({ type, object }: { type: string; object: Doc }): string =>
       `${type} ${object.apiVersion.split("/")[1]} ${object.metadata.name} ${object.spec.host}:${object.spec.port}`;
-    expect((await events).map(brief)).toEqual(["ADDED v2 a h:1", "ADDED v2 b i:2", "MODIFIED v2 a h:3", "MODIFIED v2 a h:3", "DELETED v2 b i:2"]);
+    expect((await events).map(brief)).toEqual([
+      "ADDED v2 a h:1",
+      "ADDED v2 b i:2",
+      "MODIFIED v2 a h:3",
+      "MODIFIED v2 a h:3",
+      "DELETED v2 b i:2",
+    ]);
     expect((await selected).map(brief)).toEqual(["MODIFIED v2 a h:3", "DELETED v2 a h:3"]);
   });
 
@@ -297,10 +400,17 @@ describe("conversion webhooks", () => {
     const apply = (v: string, manager: string, spec: object) =>
       ask("patch", `${at(v, "a")}?fieldManager=${manager}`, { type: APPLY, body: ball(v, "a", spec) });
     const owners = (object: Doc): unknown[] =>
-      object.metadata.managedFields.map((one: Doc) => [one.manager, one.apiVersion.split("/")[1], Object.keys(one.fieldsV1["f:spec"] ?? {})]);
+      object.metadata.managedFields.map((one: Doc) => [
+        one.manager,
+        one.apiVersion.split("/")[1],
+        Object.keys(one.fieldsV1["f:spec"] ?? {}),
+      ]);
     await apply("v1", "one", { place: "h:1", size: 3 });
     const conflict = await apply("v2", "two", { host: "i", port: "1" });
-    expect([conflict.code, conflict.body.message]).toEqual([409, `Apply failed with 1 conflict: conflict with "one": .spec.place`]);
+    expect([conflict.code, conflict.body.message]).toEqual([
+      409,
+      `Apply failed with 1 conflict: conflict with "one": .spec.place`,
+    ]);
     await apply("v2", "two", { size: 3 });
     // the size stays as long as the other wants it
     const { body } = await apply("v2", "one", { host: "h", port: "1" });
@@ -360,7 +470,9 @@ describe("conversion webhooks", () => {
     await make(at("v1", "", plural), cube("v1", "old", { place: "h:1" }));
     const name = `${DEFINITIONS}/${plural}.${GROUP}`;
     const versions = given.spec.versions.map((one: Doc) => ({ ...one, storage: one.name === "v2" }));
-    expect((await ask("patch", name, { type: MERGE, body: { spec: { versions } } })).body.status.storedVersions).toEqual(["v1", "v2"]);
+    expect(
+      (await ask("patch", name, { type: MERGE, body: { spec: { versions } } })).body.status.storedVersions,
+    ).toEqual(["v1", "v2"]);
     await make(at("v2", "", plural), cube("v2", "new", { host: "i", port: "2" }));
     seen();
     expect([specs(await get200(at("v1", "", plural))), seen()]).toEqual([
@@ -378,7 +490,8 @@ describe("conversion webhooks", () => {
       ["old→v2"],
     ]);
     // any write stores it anew, also one that changes nothing
-    const touch = async (): Promise<string> => (await ask("patch", at("v1", "old", plural), { type: MERGE, body: {} })).body.metadata.resourceVersion;
+    const touch = async (): Promise<string> =>
+      (await ask("patch", at("v1", "old", plural), { type: MERGE, body: {} })).body.metadata.resourceVersion;
     const [first, second] = [await touch(), await touch()];
     expect(second).toBe(first);
     await ask("patch", at("v1", "old", plural), { type: MERGE, body: { spec: { size: 2 } } });
@@ -400,9 +513,14 @@ describe("conversion webhooks", () => {
       review = answer;
       return { response: { ...answer.response, uid: "any" } };
     };
-    expect([(await get200(at("v2", "a", "olds"))).spec.host, review.apiVersion]).toEqual(["h", "apiextensions.k8s.io/v1beta1"]);
+    expect([(await get200(at("v2", "a", "olds"))).spec.host, review.apiVersion]).toEqual([
+      "h",
+      "apiextensions.k8s.io/v1beta1",
+    ]);
 
-    await install(definition("lost", { url: undefined, service: { namespace: "default", name: "nobody", path: "/convert" } }));
+    await install(
+      definition("lost", { url: undefined, service: { namespace: "default", name: "nobody", path: "/convert" } }),
+    );
     await make(at("v1", "", "lost"), { ...ball("v1", "a", { place: "h:1" }), kind: "lost" });
     const message = `conversion webhook for ${GROUP}/v1, Kind=lost failed: Post "https://nobody.default.svc:443/convert?timeout=30s": service "nobody" not found`;
     expect((await ask("get", at("v2", "a", "lost"))).body).toEqual(failure(500, undefined, message));

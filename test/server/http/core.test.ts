@@ -28,14 +28,27 @@ describe("wire: component statuses", () => {
   });
 
   refusals(server, [
-    ["another name", "get", `${STATUSES}/x`, failure(404, "NotFound", 'componentstatus "x" not found', { name: "x", kind: "componentstatus" })],
+    [
+      "another name",
+      "get",
+      `${STATUSES}/x`,
+      failure(404, "NotFound", 'componentstatus "x" not found', { name: "x", kind: "componentstatus" }),
+    ],
     [
       "watching",
       "get",
       `${STATUSES}?watch=1`,
-      failure(405, "MethodNotAllowed", 'watch is not supported on resources of kind "componentstatuses"', { kind: "componentstatuses" }),
+      failure(405, "MethodNotAllowed", 'watch is not supported on resources of kind "componentstatuses"', {
+        kind: "componentstatuses",
+      }),
     ],
-    ["writing", "post", STATUSES, failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}), { body: {} }],
+    [
+      "writing",
+      "post",
+      STATUSES,
+      failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
+      { body: {} },
+    ],
   ]);
 
   it("do not warn where nothing is served", async () => {
@@ -44,21 +57,47 @@ describe("wire: component statuses", () => {
 });
 
 describe("wire: bindings", () => {
-  const pod = (name: string) => ({ metadata: { name }, spec: { schedulerName: "nobody", containers: [{ name: "c", image: "i" }] } });
+  const pod = (name: string) => ({
+    metadata: { name },
+    spec: { schedulerName: "nobody", containers: [{ name: "c", image: "i" }] },
+  });
   const binding = (name: string, target: object = { kind: "Node", name: "n" }) => ({ metadata: { name }, target });
 
   it("put a pod on a node, by its name in the body", async () => {
     await make(`${HOME}/pods`, pod("a"));
-    const { code, body } = await ask("post", `${HOME}/bindings`, { body: { ...binding("a"), metadata: { name: "a", uid: "wiped", labels: { by: "me" } } } });
-    expect([code, body]).toEqual([201, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 }]);
+    const { code, body } = await ask("post", `${HOME}/bindings`, {
+      body: { ...binding("a"), metadata: { name: "a", uid: "wiped", labels: { by: "me" } } },
+    });
+    expect([code, body]).toEqual([
+      201,
+      { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 },
+    ]);
     const { spec, metadata } = await get200(`${HOME}/pods/a`);
     expect([spec.nodeName, metadata.labels]).toEqual(["n", { by: "me" }]);
   });
 
   refusals(server, [
-    ["no such pod", "post", `${HOME}/bindings`, failure(404, "NotFound", 'pods "b" not found', { name: "b", kind: "pods" }), { body: binding("b") }],
-    ["no name", "post", `${HOME}/bindings`, failure(400, "BadRequest", "Name parameter required."), { body: { target: { name: "n" } } }],
-    ["no node", "post", `${HOME}/bindings`, failure(500, undefined, "target.name: Required value"), { body: binding("b", {}) }],
+    [
+      "no such pod",
+      "post",
+      `${HOME}/bindings`,
+      failure(404, "NotFound", 'pods "b" not found', { name: "b", kind: "pods" }),
+      { body: binding("b") },
+    ],
+    [
+      "no name",
+      "post",
+      `${HOME}/bindings`,
+      failure(400, "BadRequest", "Name parameter required."),
+      { body: { target: { name: "n" } } },
+    ],
+    [
+      "no node",
+      "post",
+      `${HOME}/bindings`,
+      failure(500, undefined, "target.name: Required value"),
+      { body: binding("b", {}) },
+    ],
     [
       "no namespace",
       "post",
@@ -66,15 +105,25 @@ describe("wire: bindings", () => {
       failure(404, "NotFound", 'namespaces "none" not found', { name: "none", kind: "namespaces" }),
       { body: binding("b") },
     ],
-    ["reading", "get", `${HOME}/bindings`, failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {})],
+    [
+      "reading",
+      "get",
+      `${HOME}/bindings`,
+      failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
+    ],
   ]);
 });
 
 describe("wire: a scale as a Table", () => {
   it("shows what is wanted and what is there", async () => {
     const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
-    await make(`${APPS}/replicasets`, { metadata: { name: "r" }, spec: { replicas: 0, selector: { matchLabels: { a: "b" } }, template } });
-    const { columnDefinitions, rows } = await get200(`${APPS}/replicasets/r/scale`, { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" });
+    await make(`${APPS}/replicasets`, {
+      metadata: { name: "r" },
+      spec: { replicas: 0, selector: { matchLabels: { a: "b" } }, template },
+    });
+    const { columnDefinitions, rows } = await get200(`${APPS}/replicasets/r/scale`, {
+      accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
+    });
     expect(columnDefinitions.map((c: { name: string; format: string }) => [c.name, c.format])).toEqual([
       ["Name", ""],
       ["Desired", ""],
@@ -84,6 +133,8 @@ describe("wire: a scale as a Table", () => {
     expect(rows[0].cells.slice(0, 3)).toEqual(["r", 0, 0]);
     expect((await ask("get", `${APPS}/replicasets/none/scale`)).body.message).toBe('replicasets.apps "none" not found');
     const body = { apiVersion: "autoscaling/v1", kind: "Scale", metadata: { name: "none" }, spec: { replicas: 1 } };
-    expect((await ask("put", `${APPS}/replicasets/none/scale`, { body })).body.message).toBe('replicasets.apps "none" not found');
+    expect((await ask("put", `${APPS}/replicasets/none/scale`, { body })).body.message).toBe(
+      'replicasets.apps "none" not found',
+    );
   });
 });

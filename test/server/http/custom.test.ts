@@ -1,16 +1,25 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { until } from "../../support/cluster.js";
 import type { Doc } from "../../support/http.js";
-import { APPLY, failure, MERGE, type Method, type More, refusals, type Row, wired } from "./support.js";
+import { APPLY, failure, MERGE, type Method, type More, type Row, refusals, wired } from "./support.js";
 
-/** Answers on custom kinds that differ from those on built-in ones, seen on kube-apiserver 1.36.3: no router stands before their handler. */
+/**
+ * Answers on custom kinds that differ from those on built-in ones, seen on kube-apiserver 1.36.3: no router stands
+ * before their handler.
+ */
 
 const GROUP = "odd.example.com";
 const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const server = wired({ nodes: 0, environment: "none" });
 const { ask, get200, make } = server;
-const at = (name = "", version = "v1"): string => `/apis/${GROUP}/${version}/namespaces/default/gears${name && `/${name}`}`;
-const gear = (name: string, more: object = { spec: { replicas: 3 } }): Doc => ({ apiVersion: `${GROUP}/v1`, kind: "Gear", metadata: { name }, ...more });
+const at = (name = "", version = "v1"): string =>
+  `/apis/${GROUP}/${version}/namespaces/default/gears${name && `/${name}`}`;
+const gear = (name: string, more: object = { spec: { replicas: 3 } }): Doc => ({
+  apiVersion: `${GROUP}/v1`,
+  kind: "Gear",
+  metadata: { name },
+  ...more,
+});
 const scale = (name: string, replicas: unknown, more: object = {}): Doc => ({
   apiVersion: "autoscaling/v1",
   kind: "Scale",
@@ -51,7 +60,12 @@ const version = (name: string, storage: boolean): Doc => ({
 beforeAll(async () => {
   await make(DEFINITIONS, {
     metadata: { name: `gears.${GROUP}` },
-    spec: { group: GROUP, scope: "Namespaced", names: { plural: "gears", kind: "Gear" }, versions: [version("v1", true), version("v2", false)] },
+    spec: {
+      group: GROUP,
+      scope: "Namespaced",
+      names: { plural: "gears", kind: "Gear" },
+      versions: [version("v1", true), version("v2", false)],
+    },
   });
   await until(
     () => ask("get", at()),
@@ -65,15 +79,26 @@ const MEDIA = "application/json, application/yaml, application/vnd.kubernetes.pr
 const unnamed = failure(400, "BadRequest", "name must be provided");
 const notAcceptable = failure(406, "NotAcceptable", `only the following media types are accepted: ${MEDIA}`);
 const notSupported = (verb: string): Doc =>
-  failure(405, "MethodNotAllowed", `${verb} is not supported on resources of kind "gears.${GROUP}"`, { group: GROUP, kind: "gears" });
+  failure(405, "MethodNotAllowed", `${verb} is not supported on resources of kind "gears.${GROUP}"`, {
+    group: GROUP,
+    kind: "gears",
+  });
 const unknownPatch = failure(
   415,
   "UnsupportedMediaType",
   "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml",
 );
-const unreadableScale = failure(400, "BadRequest", 'no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"');
+const unreadableScale = failure(
+  400,
+  "BadRequest",
+  'no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"',
+);
 const unreadable = (text: string, why: string): Doc =>
-  failure(400, "BadRequest", `the object provided is unrecognized (must be of type Gear): couldn't get version/kind; json parse error: ${why} (${text})`);
+  failure(
+    400,
+    "BadRequest",
+    `the object provided is unrecognized (must be of type Gear): couldn't get version/kind; json parse error: ${why} (${text})`,
+  );
 
 const REFUSALS: readonly Row[] = [
   ["PUT on the collection", "put", at(), unnamed, { body: gear("a") }],
@@ -94,7 +119,11 @@ const REFUSALS: readonly Row[] = [
     "metadata of one object, asked of a list",
     "get",
     at(),
-    failure(406, "NotAcceptable", "you requested PartialObjectMetadata, but the requested object is a list (*unstructured.UnstructuredList)"),
+    failure(
+      406,
+      "NotAcceptable",
+      "you requested PartialObjectMetadata, but the requested object is a list (*unstructured.UnstructuredList)",
+    ),
     { accept: "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1", raw: true },
   ],
   [
@@ -104,16 +133,50 @@ const REFUSALS: readonly Row[] = [
     failure(500, undefined, "content is not a list"),
     { accept: "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1", raw: true },
   ],
-  ["a Scale of another group", "put", at("a/scale"), unreadableScale, { body: scale("a", 1, { apiVersion: "apps/v1" }) }],
-  ["an unknown field in a Scale", "put", `${at("a/scale")}?fieldValidation=Strict`, unreadableScale, { body: scale("a", 1, { odd: 1 }) }],
-  ["text that ends within a word", "post", at(), unreadable("747275", "invalid character ' ' in literal true (expecting 'e')"), { body: "tru" }],
-  ["text that ends within a number", "post", at(), unreadable('{"a":-', "invalid character ' ' in numeric literal"), { body: '{"a":-' }],
-  ["text that ends within a string", "post", at(), unreadable('{"a":"x', "unexpected end of JSON input"), { body: '{"a":"x' }],
+  [
+    "a Scale of another group",
+    "put",
+    at("a/scale"),
+    unreadableScale,
+    { body: scale("a", 1, { apiVersion: "apps/v1" }) },
+  ],
+  [
+    "an unknown field in a Scale",
+    "put",
+    `${at("a/scale")}?fieldValidation=Strict`,
+    unreadableScale,
+    { body: scale("a", 1, { odd: 1 }) },
+  ],
+  [
+    "text that ends within a word",
+    "post",
+    at(),
+    unreadable("747275", "invalid character ' ' in literal true (expecting 'e')"),
+    { body: "tru" },
+  ],
+  [
+    "text that ends within a number",
+    "post",
+    at(),
+    unreadable('{"a":-', "invalid character ' ' in numeric literal"),
+    { body: '{"a":-' },
+  ],
+  [
+    "text that ends within a string",
+    "post",
+    at(),
+    unreadable('{"a":"x', "unexpected end of JSON input"),
+    { body: '{"a":"x' },
+  ],
   [
     "a continue token of one character",
     "get",
     `${at()}?continue=a`,
-    failure(400, "BadRequest", "invalid continue token: continue key is not valid: illegal base64 data at input byte 0"),
+    failure(
+      400,
+      "BadRequest",
+      "invalid continue token: continue key is not valid: illegal base64 data at input byte 0",
+    ),
   ],
 ];
 
@@ -137,7 +200,9 @@ describe("requests on custom kinds", () => {
     await make(at(), gear("order", { data: 1, above: 2 }));
     await make(at(), gear("ratio", { spec: {} }));
     for (const path of [at("order"), at("order", "v2"), `${at()}?fieldSelector=metadata.name%3Dorder`])
-      expect((await ask("get", path)).text).toMatch(/"above":2,"apiVersion":"[^"]*","data":1,"kind":"Gear","metadata":/);
+      expect((await ask("get", path)).text).toMatch(
+        /"above":2,"apiVersion":"[^"]*","data":1,"kind":"Gear","metadata":/,
+      );
     expect((await get200(at("ratio"))).spec).toEqual({ ratio: 0.5 });
   });
 
@@ -150,20 +215,38 @@ describe("requests on custom kinds", () => {
   it("a change of the status through another version leaves the spec without that version's defaults", async () => {
     await make(at(), gear("plain"));
     const body = { status: { replicas: 1 } };
-    expect((await ask("patch", at("plain/status", "v2"), { type: MERGE, body })).body.spec).toEqual({ ratio: 0.5, replicas: 3 });
-    expect((await ask("patch", at("plain/status", "v2"), { type: MERGE, body: { status: null } })).body.spec).toEqual({ ratio: 0.5, replicas: 3 });
+    expect((await ask("patch", at("plain/status", "v2"), { type: MERGE, body })).body.spec).toEqual({
+      ratio: 0.5,
+      replicas: 3,
+    });
+    expect((await ask("patch", at("plain/status", "v2"), { type: MERGE, body: { status: null } })).body.spec).toEqual({
+      ratio: 0.5,
+      replicas: 3,
+    });
   });
 
   it("a Scale is a row of its own columns", async () => {
-    const { columnDefinitions, rows } = await get200(at("a/scale"), { accept: "application/json;as=Table;g=meta.k8s.io;v=v1" });
-    expect(columnDefinitions.map(({ name, type }: Doc) => `${name} ${type}`)).toEqual(["Name string", "Desired integer", "Available integer", "Age date"]);
+    const { columnDefinitions, rows } = await get200(at("a/scale"), {
+      accept: "application/json;as=Table;g=meta.k8s.io;v=v1",
+    });
+    expect(columnDefinitions.map(({ name, type }: Doc) => `${name} ${type}`)).toEqual([
+      "Name string",
+      "Desired integer",
+      "Available integer",
+      "Age date",
+    ]);
     expect(rows[0].cells.slice(0, 3)).toEqual(["a", 3, 0]);
   });
 
   it("whole objects in rows are maps, as everywhere", async () => {
-    const { rows } = await get200(`${at()}?includeObject=Object`, { accept: "application/json;as=Table;g=meta.k8s.io;v=v1" });
+    const { rows } = await get200(`${at()}?includeObject=Object`, {
+      accept: "application/json;as=Table;g=meta.k8s.io;v=v1",
+    });
     const { object } = rows[0];
-    expect([Object.keys(object), Object.keys(object.metadata)[0]]).toEqual([["apiVersion", "kind", "metadata", "spec"], "creationTimestamp"]);
+    expect([Object.keys(object), Object.keys(object.metadata)[0]]).toEqual([
+      ["apiVersion", "kind", "metadata", "spec"],
+      "creationTimestamp",
+    ]);
   });
 
   it("a list by name shows the version that is asked for", async () => {
@@ -179,16 +262,26 @@ describe("requests on custom kinds", () => {
 });
 
 describe("server-side apply on custom kinds", () => {
-  const apply = (path: string, manager: string, object: Doc) => ask("patch", `${path}?fieldManager=${manager}`, { type: APPLY, body: object });
+  const apply = (path: string, manager: string, object: Doc) =>
+    ask("patch", `${path}?fieldManager=${manager}`, { type: APPLY, body: object });
 
   it("drops unknown fields where something above takes any", async () => {
-    const { body } = await apply(at("parts"), "me", gear("parts", { spec: { odd: 1, parts: { x: { a: "b", odd: 1 } } } }));
+    const { body } = await apply(
+      at("parts"),
+      "me",
+      gear("parts", { spec: { odd: 1, parts: { x: { a: "b", odd: 1 } } } }),
+    );
     expect(body.spec).toEqual({ odd: 1, parts: { x: { a: "b" } }, ratio: 0.5 });
   });
 
   it("fails while somebody owns fields in a version that is gone; an update forgets them all", async () => {
     const names = { plural: "cogs", kind: "Cog" };
-    const cog = (of: string): Doc => ({ apiVersion: `${GROUP}/${of}`, kind: "Cog", metadata: { name: "a" }, spec: { replicas: 1 } });
+    const cog = (of: string): Doc => ({
+      apiVersion: `${GROUP}/${of}`,
+      kind: "Cog",
+      metadata: { name: "a" },
+      spec: { replicas: 1 },
+    });
     const path = (of: string): string => `/apis/${GROUP}/${of}/cogs/a`;
     const definition = `${DEFINITIONS}/cogs.${GROUP}`;
     const served = (code: number): Promise<unknown> =>
@@ -206,7 +299,9 @@ describe("server-side apply on custom kinds", () => {
     await served(404);
     const { body } = await apply(path("v1"), "two", cog("v1"));
     expect([body.code, body.message]).toEqual([500, `request to convert CR to an invalid group/version: ${GROUP}/v2`]);
-    expect((await ask("patch", path("v1"), { type: MERGE, body: { spec: { odd: 1 } } })).body.metadata.managedFields).toBeUndefined();
+    expect(
+      (await ask("patch", path("v1"), { type: MERGE, body: { spec: { odd: 1 } } })).body.metadata.managedFields,
+    ).toBeUndefined();
   });
 
   it("on status, nobody minds what is said below spec, in whichever version it is owned", async () => {
@@ -219,12 +314,17 @@ describe("server-side apply on custom kinds", () => {
 /** What becomes of those who own fields, as `manager operation subresource fields`. */
 const owners = async (name: string): Promise<string[]> =>
   ((await get200(at(name))).metadata.managedFields ?? []).map((one: Doc) =>
-    [one.manager, one.operation, one.subresource, Object.keys(one.fieldsV1["f:spec"])].filter((part) => part !== undefined).join(" "),
+    [one.manager, one.operation, one.subresource, Object.keys(one.fieldsV1["f:spec"])]
+      .filter((part) => part !== undefined)
+      .join(" "),
   );
 
 describe("who owns the replicas of a custom object", () => {
   const apply = (name: string, replicas: number, force = false) =>
-    ask("patch", `${at(name, "v2")}/scale?fieldManager=me&force=${force}`, { type: APPLY, body: scale(name, replicas) });
+    ask("patch", `${at(name, "v2")}/scale?fieldManager=me&force=${force}`, {
+      type: APPLY,
+      body: scale(name, replicas),
+    });
   const unconverted = (which: string, object: string): string =>
     `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;
 
@@ -237,7 +337,9 @@ describe("who owns the replicas of a custom object", () => {
 
   it("and else is not: upstream cannot convert these Scales", async () => {
     await make(`${at()}?fieldManager=maker`, gear("bare", { spec: { x: 1 } }));
-    expect((await apply("bare", 5)).body.message).toBe(`failed to create manager for existing fields: ${unconverted("live", "/")}`);
+    expect((await apply("bare", 5)).body.message).toBe(
+      `failed to create manager for existing fields: ${unconverted("live", "/")}`,
+    );
     await ask("put", `${at("bare", "v2")}/scale?fieldManager=me`, { body: scale("bare", 5) });
     expect(await owners("bare")).toEqual(["maker Update .,f:ratio,f:x"]);
   });

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { ALL_VERBS, apiVersionOf, storedKind } from "../../../api/kinds/kind.js";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
+import { ALL_VERBS, apiVersionOf, storedKind } from "../../../api/kinds/kind.js";
 import { KINDS } from "../../../api/kinds/registry.js";
 import type { Doc } from "../../support/http.js";
 import { failure, refusals, wired } from "./support.js";
@@ -13,17 +13,32 @@ const registry = new KindCatalogue();
 const pathOf = (group: string, version: string): string => (group ? `/apis/${group}/${version}` : `/api/${version}`);
 
 describe("discovery shows every kind of the registry", () => {
-  const rows = registry.groups.flatMap(({ name, versions }) => versions.map((version) => [pathOf(name, version), name, version] as const));
+  const rows = registry.groups.flatMap(({ name, versions }) =>
+    versions.map((version) => [pathOf(name, version), name, version] as const),
+  );
 
   it.each(rows)("%s", async (path, group, version) => {
     const list = await get200(path);
-    expect([list.kind, list.apiVersion, list.groupVersion]).toEqual(["APIResourceList", group ? "v1" : undefined, apiVersionOf({ group, version })]);
+    expect([list.kind, list.apiVersion, list.groupVersion]).toEqual([
+      "APIResourceList",
+      group ? "v1" : undefined,
+      apiVersionOf({ group, version }),
+    ]);
     const names: string[] = list.resources.map((r: Doc) => r.name);
     expect(names).toEqual([...names].sort());
     for (const kind of registry.all.filter((k) => k.group === group && k.version === version)) {
       const found = list.resources.find((r: Doc) => r.name === kind.resource);
-      const { group: storedGroup, version: own, storageVersion: storedVersion = own, kind: storedName } = storedKind(kind);
-      const hash = createHash("sha256").update(`${storedGroup}/${storedVersion}/${storedName}`).digest().subarray(0, 8).toString("base64");
+      const {
+        group: storedGroup,
+        version: own,
+        storageVersion: storedVersion = own,
+        kind: storedName,
+      } = storedKind(kind);
+      const hash = createHash("sha256")
+        .update(`${storedGroup}/${storedVersion}/${storedName}`)
+        .digest()
+        .subarray(0, 8)
+        .toString("base64");
       expect(found).toEqual({
         name: kind.resource,
         singularName: kind.singular,
@@ -89,7 +104,9 @@ describe("discovery shows every kind of the registry", () => {
         for (const r of resources) {
           flat.push(`${metadata.name ?? ""}/${version}/${r.resource} ${r.responseKind.kind} ${r.scope} ${r.verbs}`);
           for (const s of r.subresources ?? [])
-            flat.push(`${metadata.name ?? ""}/${version}/${r.resource}/${s.subresource} ${s.responseKind.kind} ${r.scope} ${s.verbs}`);
+            flat.push(
+              `${metadata.name ?? ""}/${version}/${r.resource}/${s.subresource} ${s.responseKind.kind} ${r.scope} ${s.verbs}`,
+            );
         }
       }
     const single: string[] = [];
@@ -107,13 +124,21 @@ describe("the aggregated document", () => {
     const json = await ask("get", "/apis", { accept: AGGREGATED });
     const protobuf = await ask("get", "/apis", { accept: AGGREGATED.replace("json", "vnd.kubernetes.protobuf") });
     const yaml = await ask("get", "/apis", { accept: AGGREGATED.replace("json", "yaml") });
-    expect(protobuf.headers["content-type"]).toBe("application/vnd.kubernetes.protobuf;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
+    expect(protobuf.headers["content-type"]).toBe(
+      "application/vnd.kubernetes.protobuf;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
+    );
     expect(yaml.headers["content-type"]).toBe("application/yaml;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
     const { metadata, items } = json.body;
     const tag = `"${createHash("sha512").update(JSON.stringify({ metadata, items })).digest("hex").toUpperCase()}"`;
-    for (const { headers } of [json, protobuf, yaml]) expect([headers.etag, headers.vary, headers["cache-control"]]).toEqual([tag, "Accept", "public"]);
+    for (const { headers } of [json, protobuf, yaml])
+      expect([headers.etag, headers.vary, headers["cache-control"]]).toEqual([tag, "Accept", "public"]);
     const again = await ask("get", "/apis", { accept: AGGREGATED, headers: { "if-none-match": tag } });
-    expect([again.code, again.text, again.headers["content-type"], again.headers.etag]).toEqual([304, "", undefined, tag]);
+    expect([again.code, again.text, again.headers["content-type"], again.headers.etag]).toEqual([
+      304,
+      "",
+      undefined,
+      tag,
+    ]);
     const other = await ask("get", "/apis", { accept: AGGREGATED, headers: { "if-none-match": '"A"' } });
     expect(other.code).toBe(200);
   });
@@ -121,8 +146,16 @@ describe("the aggregated document", () => {
   it.each([
     ["only what went with 1.35", AGGREGATED.replace("v=v2", "v=v2beta1"), undefined],
     ["what is gone, or the plain one", `${AGGREGATED.replace("v=v2", "v=v2beta1")},application/json`, "APIGroupList"],
-    ["what is gone, or this", `${AGGREGATED.replace("v=v2", "v=v2beta1")},${AGGREGATED},application/json`, "APIGroupDiscoveryList"],
-    ["the plain one rather, to no avail: who speaks of it at all gets it", `${AGGREGATED};q=0.5,application/json`, "APIGroupDiscoveryList"],
+    [
+      "what is gone, or this",
+      `${AGGREGATED.replace("v=v2", "v=v2beta1")},${AGGREGATED},application/json`,
+      "APIGroupDiscoveryList",
+    ],
+    [
+      "the plain one rather, to no avail: who speaks of it at all gets it",
+      `${AGGREGATED};q=0.5,application/json`,
+      "APIGroupDiscoveryList",
+    ],
     ["this rather", `application/json;q=0.5,${AGGREGATED}`, "APIGroupDiscoveryList"],
     ["something unknown before this", `text/html,${AGGREGATED}`, "APIGroupDiscoveryList"],
   ])("asked for %s", async (_, accept, kind) => {
@@ -132,7 +165,8 @@ describe("the aggregated document", () => {
 });
 
 describe("discovery has no Tables", () => {
-  const only = "only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf";
+  const only =
+    "only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf";
   const table = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io", raw: true };
   const refusal = { ...failure(406, "NotAcceptable", only), code: 406 };
   refusals(server, [

@@ -25,7 +25,11 @@ describe("compressed answers", () => {
     const ask = await large();
     const whole = await ask(url, headers);
     const packed = await ask(url, { ...headers, "accept-encoding": "deflate, gzip" });
-    expect([packed.statusCode, packed.headers["content-encoding"], packed.headers.vary]).toEqual([200, "gzip", "Accept-Encoding"]);
+    expect([packed.statusCode, packed.headers["content-encoding"], packed.headers.vary]).toEqual([
+      200,
+      "gzip",
+      "Accept-Encoding",
+    ]);
     expect(packed.headers["content-type"]).toBe(whole.headers["content-type"]);
     expect(packed.rawPayload.length).toBeLessThan(whole.rawPayload.length / 10);
     expect(gunzipSync(packed.rawPayload).equals(whole.rawPayload)).toBe(true);
@@ -38,7 +42,11 @@ describe("compressed answers", () => {
     ["gzip with a weight, which upstream does not know", MAPS, "gzip;q=1.0"],
   ])("not %s", async (_what, url, encoding) => {
     const answer = await (await large())(url, encoding ? { "accept-encoding": encoding } : {});
-    expect([answer.statusCode, answer.headers["content-encoding"], answer.headers.vary]).toEqual([200, undefined, undefined]);
+    expect([answer.statusCode, answer.headers["content-encoding"], answer.headers.vary]).toEqual([
+      200,
+      undefined,
+      undefined,
+    ]);
   });
 });
 

@@ -30,7 +30,12 @@ const patch = { body: { data: { a: "b" } }, type: MERGE };
 describe("faults: errors in the words of kube-apiserver", () => {
   it.each([
     [401, "get", failure(401, "Unauthorized", "Unauthorized"), undefined],
-    [404, "get", failure(404, "NotFound", 'configmaps "seen" not found', { name: "seen", kind: "configmaps" }), undefined],
+    [
+      404,
+      "get",
+      failure(404, "NotFound", 'configmaps "seen" not found', { name: "seen", kind: "configmaps" }),
+      undefined,
+    ],
     [
       409,
       "patch",
@@ -44,7 +49,17 @@ describe("faults: errors in the words of kube-apiserver", () => {
     ],
     [500, "get", failure(500, undefined, "etcdserver: request timed out"), undefined],
     [503, "get", failure(503, "ServiceUnavailable", "apiserver is shutting down"), "1"],
-    [504, "get", failure(504, "Timeout", "Timeout: request did not complete within requested timeout - context deadline exceeded", {}), undefined],
+    [
+      504,
+      "get",
+      failure(
+        504,
+        "Timeout",
+        "Timeout: request did not complete within requested timeout - context deadline exceeded",
+        {},
+      ),
+      undefined,
+    ],
   ] as const)("%i", async (error, method, status, retryAfter) => {
     fault({ resource: "configmaps", name: "seen", error });
     const { code, body, headers } = await ask(method, `${HOME}/configmaps/seen`, method === "patch" ? patch : {});
@@ -65,7 +80,10 @@ describe("faults: errors in the words of kube-apiserver", () => {
   it("words of one's own", async () => {
     fault({ resource: "configmaps", error: 403, message: "not today", retryAfter: 2 });
     const { body, headers } = await ask("get", `${HOME}/configmaps/x`);
-    expect([body, headers["retry-after"]]).toEqual([failure(403, "Forbidden", "not today", { retryAfterSeconds: 2 }), "2"]);
+    expect([body, headers["retry-after"]]).toEqual([
+      failure(403, "Forbidden", "not today", { retryAfterSeconds: 2 }),
+      "2",
+    ]);
   });
 });
 
@@ -98,14 +116,22 @@ describe("faults: which requests they hit", () => {
 
   it("the user counts for whom somebody speaks", async () => {
     fault({ user: "system:serviceaccount:shop:*", error: 500 });
-    const as = (user: string): More => ({ headers: { "impersonate-user": user, "impersonate-group": "system:masters" } });
-    expect([await code("get", `${HOME}/pods`, as("system:serviceaccount:shop:web")), await code("get", `${HOME}/pods`, as("jane"))]).toEqual([500, 200]);
+    const as = (user: string): More => ({
+      headers: { "impersonate-user": user, "impersonate-group": "system:masters" },
+    });
+    expect([
+      await code("get", `${HOME}/pods`, as("system:serviceaccount:shop:web")),
+      await code("get", `${HOME}/pods`, as("jane")),
+    ]).toEqual([500, 200]);
   });
 
   it("who creates an object names it in the body", async () => {
     fault({ verb: "create", name: "chosen", error: 409 });
     const create = (name: string) => ask("post", `${HOME}/configmaps`, { body: config(name) });
-    expect([(await create("chosen")).body.message, (await create("another")).code]).toEqual(['configmaps "chosen" already exists', 201]);
+    expect([(await create("chosen")).body.message, (await create("another")).code]).toEqual([
+      'configmaps "chosen" already exists',
+      201,
+    ]);
     expect(events.map(({ objectRef }) => objectRef?.name)).toEqual(["chosen", "another"]);
   });
 
@@ -127,7 +153,9 @@ describe("faults: which requests they hit", () => {
   it("the audit log says so", async () => {
     fault({ resource: "pods", error: 500 });
     await code("get", `${HOME}/pods`);
-    expect(events.map(({ annotations }) => annotations?.["mockube.dev/fault"])).toEqual([expect.stringMatching(/^fault-\d+: error 500$/)]);
+    expect(events.map(({ annotations }) => annotations?.["mockube.dev/fault"])).toEqual([
+      expect.stringMatching(/^fault-\d+: error 500$/),
+    ]);
   });
 });
 
@@ -180,7 +208,9 @@ describe("faults: clients that do not wait", () => {
     for (const one of added.splice(0)) await one.end();
     server.api.close();
     expect((await waiting).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
-    expect([await code("get", `${HOME}/configmaps/lost`), await code("get", `${HOME}/configmaps/kept`)]).toEqual([404, 200]);
+    expect([await code("get", `${HOME}/configmaps/lost`), await code("get", `${HOME}/configmaps/kept`)]).toEqual([
+      404, 200,
+    ]);
   });
 });
 
@@ -193,7 +223,9 @@ describe("faults: old state", () => {
     const stale = await get200(`${HOME}/configmaps`);
     expect(stale.metadata.resourceVersion).toBe(before);
     expect(stale.items.map((item: { metadata: { name: string } }) => item.metadata.name)).not.toContain("new");
-    expect([await code("get", `${HOME}/configmaps/new`), await code("get", `${HOME}/configmaps/old`)]).toEqual([404, 200]);
+    expect([await code("get", `${HOME}/configmaps/new`), await code("get", `${HOME}/configmaps/old`)]).toEqual([
+      404, 200,
+    ]);
     await one.end();
     expect(await code("get", `${HOME}/configmaps/new`)).toBe(200);
   });
@@ -219,13 +251,20 @@ describe("faults: old state", () => {
   it("reaches only those who are content with a cache, unless told otherwise", async () => {
     fault({ resource: "configmaps", stale: "cached" });
     await make(`${HOME}/configmaps`, config("fresh"));
-    expect([await code("get", `${HOME}/configmaps/fresh`), await code("get", `${HOME}/configmaps/fresh?resourceVersion=0`)]).toEqual([200, 404]);
+    expect([
+      await code("get", `${HOME}/configmaps/fresh`),
+      await code("get", `${HOME}/configmaps/fresh?resourceVersion=0`),
+    ]).toEqual([200, 404]);
   });
 });
 
 describe("faults: watches", () => {
-  const named = (name: string) => (all: readonly { object: { metadata?: { name?: string } } }[]) => all.some(({ object }) => object.metadata?.name === name);
-  const watching = (path = `${HOME}/configmaps?watch=1`, enough: Parameters<typeof server.api.watch>[1] = () => false) => server.api.watch(path, enough);
+  const named = (name: string) => (all: readonly { object: { metadata?: { name?: string } } }[]) =>
+    all.some(({ object }) => object.metadata?.name === name);
+  const watching = (
+    path = `${HOME}/configmaps?watch=1`,
+    enough: Parameters<typeof server.api.watch>[1] = () => false,
+  ) => server.api.watch(path, enough);
   /** Resolves when the server has the watch. */
   const begun = (count: number) =>
     until(
@@ -265,12 +304,16 @@ describe("faults: watches", () => {
     const one = fault({ watch: "silent" });
     await make(`${HOME}/configmaps`, config("quiet"));
     const { metadata } = await get200(`${HOME}/configmaps`);
-    const later = watching(`${HOME}/configmaps?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`, named("loud"));
+    const later = watching(
+      `${HOME}/configmaps?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`,
+      named("loud"),
+    );
     await begun(2);
     await make(`${HOME}/configmaps`, config("loud"));
     expect(await Promise.race([open, later, get200(`${HOME}/configmaps/loud`).then(() => "silence")])).toBe("silence");
     await one.end();
-    for (const seen of [await open, await later]) expect(seen.slice(-2).map(({ object }) => object.metadata.name)).toEqual(["quiet", "loud"]);
+    for (const seen of [await open, await later])
+      expect(seen.slice(-2).map(({ object }) => object.metadata.name)).toEqual(["quiet", "loud"]);
   });
 });
 
@@ -305,15 +348,24 @@ describe("faults: what is not possible is said", () => {
     [{}, "a fault needs one of error, reset, delay, watch, stale, dns, claim or node"],
     [{ error: 500, reset: true }, "error and reset do not go together"],
     [{ error: 200 }, "error must be a whole number, from 400 to 599"],
-    [{ error: 500, time: 3 }, /^there is no option time, only verb, resource, .* claim or node\. Did you mean "times"\?$/],
+    [
+      { error: 500, time: 3 },
+      /^there is no option time, only verb, resource, .* claim or node\. Did you mean "times"\?$/,
+    ],
     [{ error: 500, times: 0 }, "times must be a whole number, 1 or more"],
     [{ error: 500, chance: 2 }, "chance must be a number from 0 to 1"],
-    [{ error: 500, verb: "read" }, "there is no verb read, only get, list, watch, create, update, patch, delete or deletecollection"],
+    [
+      { error: 500, verb: "read" },
+      "there is no verb read, only get, list, watch, create, update, patch, delete or deletecollection",
+    ],
     [{ error: 500, name: 3 }, "name must be a text, or a list of texts"],
     [{ delay: "soon" }, "delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most"],
     [{ watch: "slow" }, "watch must be cut, gone or silent"],
     [{ watch: "cut", verb: "get" }, "this fault can hit watch, and not get"],
-    [{ error: 504, committed: true, verb: "get" }, "this fault can hit create, update, patch, delete or deletecollection, and not get"],
+    [
+      { error: 504, committed: true, verb: "get" },
+      "this fault can hit create, update, patch, delete or deletecollection, and not get",
+    ],
     [{ reset: true, message: "x" }, "message goes with error only"],
   ])("%j", (options, why) => {
     const refused = (() => {

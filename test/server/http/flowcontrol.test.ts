@@ -83,7 +83,15 @@ describe("flow control: how many may wait", () => {
   beforeAll(async () => {
     hook = await webhook((body, _request, response) => {
       const { uid } = (body as Doc).request;
-      held.push(() => response.end(JSON.stringify({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response: { uid, allowed: true } })));
+      held.push(() =>
+        response.end(
+          JSON.stringify({
+            apiVersion: "admission.k8s.io/v1",
+            kind: "AdmissionReview",
+            response: { uid, allowed: true },
+          }),
+        ),
+      );
     });
     const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"] }];
     const clientConfig = { url: `https://127.0.0.1:${hook.port}/`, caBundle: hook.caBundle };
@@ -99,10 +107,18 @@ describe("flow control: how many may wait", () => {
   /** Carl's requests have three seats, or none. */
   async function tighten(limitResponse: object, nominalConcurrencyShares = 1): Promise<void> {
     const limited = { nominalConcurrencyShares, borrowingLimitPercent: 0, limitResponse };
-    await make(`${FLOW}/prioritylevelconfigurations`, { metadata: { name: "tight" }, spec: { type: "Limited", limited } });
+    await make(`${FLOW}/prioritylevelconfigurations`, {
+      metadata: { name: "tight" },
+      spec: { type: "Limited", limited },
+    });
     const rule = { verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"] };
     const rules = [{ subjects: [{ kind: "User", user: { name: "carl" } }], resourceRules: [rule] }];
-    const spec = { priorityLevelConfiguration: { name: "tight" }, matchingPrecedence: 5, distinguisherMethod: { type: "ByUser" }, rules };
+    const spec = {
+      priorityLevelConfiguration: { name: "tight" },
+      matchingPrecedence: 5,
+      distinguisherMethod: { type: "ByUser" },
+      rules,
+    };
     await make(`${FLOW}/flowschemas`, { metadata: { name: "tight" }, spec });
   }
 
@@ -147,7 +163,9 @@ describe("flow control: how many may wait", () => {
     await reached(() => codes.length, 1);
     expect([codes, held.length]).toEqual([[429], 3]);
     const dump = async (what: string): Promise<string[]> =>
-      (await ask("get", `/debug/api_priority_and_fairness/dump_${what}`)).text.split("\n").filter((line) => /^(tight|Prio)/.test(line));
+      (await ask("get", `/debug/api_priority_and_fairness/dump_${what}`)).text
+        .split("\n")
+        .filter((line) => /^(tight|Prio)/.test(line));
     expect(await dump("priority_levels")).toEqual([
       "PriorityLevelName, ActiveQueues, IsIdle, IsQuiescing, WaitingRequests, ExecutingRequests, DispatchedRequests, RejectedRequests, TimedoutRequests, CancelledRequests",
       "tight,             1,            false,  false,       2,               3,                 5,                  1,                0,                0",

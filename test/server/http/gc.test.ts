@@ -11,7 +11,11 @@ const gone = (path: string) =>
     ({ code }) => code === 404,
   );
 const owned = (name: string, uid: string, more: object = {}, metadata: object = {}) =>
-  config(name, {}, { ...metadata, ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid, ...more }] });
+  config(
+    name,
+    {},
+    { ...metadata, ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid, ...more }] },
+  );
 
 describe("wire: owners and what becomes of the owned", () => {
   it("Background: the owner goes at once, the owned after it", async () => {

@@ -23,13 +23,19 @@ describe("health checks", () => {
   it("leaves out what is excluded, and warns of what there is not", async () => {
     const { body } = await get("/readyz?verbose&exclude=etcd&exclude=nope&exclude=a");
     expect(body).toContain("[+]etcd excluded: ok\n[+]etcd-readiness ok\n");
-    expect(body).toContain('warn: some health checks cannot be excluded: no matches for "a","nope"\nreadyz check passed\n');
+    expect(body).toContain(
+      'warn: some health checks cannot be excluded: no matches for "a","nope"\nreadyz check passed\n',
+    );
   });
 
   it("answers for each check alone, at exactly its path", async () => {
     const codes = async (...urls: string[]) => Promise.all(urls.map(async (url) => (await get(url)).statusCode));
-    expect(await codes("/livez/ping", "/readyz/poststarthook/rbac/bootstrap-roles", "/readyz/shutdown")).toEqual([200, 200, 200]);
-    expect(await codes("/livez/", "/livez/ping/", "/livez/shutdown", "/readyz/poststarthook", "/healthz/informer-sync")).toEqual([404, 404, 404, 404, 404]);
+    expect(await codes("/livez/ping", "/readyz/poststarthook/rbac/bootstrap-roles", "/readyz/shutdown")).toEqual([
+      200, 200, 200,
+    ]);
+    expect(
+      await codes("/livez/", "/livez/ping/", "/livez/shutdown", "/readyz/poststarthook", "/healthz/informer-sync"),
+    ).toEqual([404, 404, 404, 404, 404]);
   });
 
   it("fails with every line until the cluster has started", async () => {
@@ -46,7 +52,9 @@ describe("health checks", () => {
       ],
     ]);
     expect((await get("/readyz?exclude=poststarthook/rbac/bootstrap-roles")).statusCode).toBe(500);
-    expect((await get("/readyz/poststarthook/bootstrap-controller")).body).toBe("internal server error: not finished\n");
+    expect((await get("/readyz/poststarthook/bootstrap-controller")).body).toBe(
+      "internal server error: not finished\n",
+    );
     ready = true;
   });
 
@@ -92,10 +100,17 @@ describe("/statusz and /flagz", () => {
   it("are objects where their kind is asked for, and nothing else", async () => {
     const statusz = await get("/statusz", "application/json;g=config.k8s.io;v=v1beta1;as=Statusz");
     expect(statusz.headers["content-type"]).toBe("application/json;g=config.k8s.io;v=v1beta1;as=Statusz");
-    expect(statusz.json()).toMatchObject({ kind: "Statusz", apiVersion: "config.k8s.io/v1beta1", metadata: { name: "apiserver" }, binaryVersion: "1.36.3" });
+    expect(statusz.json()).toMatchObject({
+      kind: "Statusz",
+      apiVersion: "config.k8s.io/v1beta1",
+      metadata: { name: "apiserver" },
+      binaryVersion: "1.36.3",
+    });
     expect(Date.parse(statusz.json().startTime)).toBe(START);
     const old = await get("/flagz", "application/json;g=config.k8s.io;v=v1alpha1;as=Flagz");
-    expect(old.headers.warning).toBe('299 - "This version of the flagz endpoint is deprecated. Please use a newer version."');
+    expect(old.headers.warning).toBe(
+      '299 - "This version of the flagz endpoint is deprecated. Please use a newer version."',
+    );
     expect(old.json().flags).toMatchObject({ "secure-port": "21000", "event-ttl": "1h0m0s" });
     const refused = await get("/statusz", "application/json");
     expect([refused.statusCode, refused.json().message]).toEqual([

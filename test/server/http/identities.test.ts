@@ -16,13 +16,20 @@ describe("who comes with which token", () => {
   });
   /** What `kubectl auth whoami` shows, or the refusal. */
   const whoAmI = async (token: string): Promise<object> => {
-    const { code, body } = await ask("post", `${REVIEWS}/selfsubjectreviews`, { body: {}, headers: { authorization: `Bearer ${token}` } });
+    const { code, body } = await ask("post", `${REVIEWS}/selfsubjectreviews`, {
+      body: {},
+      headers: { authorization: `Bearer ${token}` },
+    });
     return code === 201 ? body.status.userInfo : { code, message: body.message };
   };
   const UNAUTHORIZED = { code: 401, message: "Unauthorized" };
 
   it("one of a file is its user, with uid and groups", async () => {
-    expect(await whoAmI("abc")).toEqual({ username: "till", uid: "7", groups: ["developers", "testers", "system:authenticated"] });
+    expect(await whoAmI("abc")).toEqual({
+      username: "till",
+      uid: "7",
+      groups: ["developers", "testers", "system:authenticated"],
+    });
     expect(await whoAmI("abcd")).toEqual(UNAUTHORIZED);
   });
 
@@ -36,13 +43,17 @@ describe("who comes with which token", () => {
       username: "system:bootstrap:aaaaaa",
       groups: ["system:bootstrappers", "system:bootstrappers:kubeadm", "system:authenticated"],
     });
-    for (const token of ["aaaaaa.0123456789abcdee", "bbbbbb.0123456789abcdef", "cccccc.0123456789abcdef"]) expect(await whoAmI(token)).toEqual(UNAUTHORIZED);
+    for (const token of ["aaaaaa.0123456789abcdee", "bbbbbb.0123456789abcdef", "cccccc.0123456789abcdef"])
+      expect(await whoAmI(token)).toEqual(UNAUTHORIZED);
   });
 
   it("one in a Secret is the account, as long as the Secret is there", async () => {
     const { metadata } = await make(`${HOME}/serviceaccounts`, { metadata: { name: "robot" } });
     const annotations = { "kubernetes.io/service-account.name": "robot" };
-    await make(`${HOME}/secrets`, { ...secret("robot", {}, { annotations }), type: "kubernetes.io/service-account-token" });
+    await make(`${HOME}/secrets`, {
+      ...secret("robot", {}, { annotations }),
+      type: "kubernetes.io/service-account-token",
+    });
     const { data } = await until(
       () => get200(`${HOME}/secrets/robot`),
       (one) => one.data?.token,
@@ -51,10 +62,16 @@ describe("who comes with which token", () => {
     const groups = ["system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated"];
     expect(await whoAmI(token)).toEqual({ username: ACCOUNT, uid: metadata.uid, groups });
     const review = { kind: "TokenReview", apiVersion: "authentication.k8s.io/v1", spec: { token } };
-    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toMatchObject({ authenticated: true, user: { username: ACCOUNT } });
+    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toMatchObject({
+      authenticated: true,
+      user: { username: ACCOUNT },
+    });
     await ask("delete", `${HOME}/secrets/robot`);
     expect(await whoAmI(token)).toEqual(UNAUTHORIZED);
-    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toEqual({ user: {}, error: "[invalid bearer token, Token has been invalidated]" });
+    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toEqual({
+      user: {},
+      error: "[invalid bearer token, Token has been invalidated]",
+    });
   });
 
   it("one of a TokenRequest says which it is", async () => {

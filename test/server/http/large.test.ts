@@ -22,7 +22,11 @@ describe("wire: objects as large as etcd takes them", () => {
       "a message of more than 2 MiB",
       "post",
       ROLES,
-      failure(500, undefined, "rpc error: code = ResourceExhausted desc = trying to send message larger than max (2200219 vs. 2097152)"),
+      failure(
+        500,
+        undefined,
+        "rpc error: code = ResourceExhausted desc = trying to send message larger than max (2200219 vs. 2097152)",
+      ),
       { body: role("r", 2_200_000) },
     ],
   ]);
@@ -47,13 +51,20 @@ describe("wire: definitions as large as etcd takes them", () => {
       group: "toys.example.com",
       scope: "Cluster",
       names: { plural, kind: plural },
-      versions: ["v1", "v2"].map((name) => ({ name, served: true, storage: name === "v1", schema: { openAPIV3Schema: { type: "object", description } } })),
+      versions: ["v1", "v2"].map((name) => ({
+        name,
+        served: true,
+        storage: name === "v1",
+        schema: { openAPIV3Schema: { type: "object", description } },
+      })),
     },
   });
 
   it("what all versions say alike counts once", async () => {
     const create = async (plural: string, bytes: number) =>
-      ask("post", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", { body: definition(plural, "x".repeat(bytes)) });
+      ask("post", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+        body: definition(plural, "x".repeat(bytes)),
+      });
     expect((await create("balls", 1_000_000)).code).toBe(201);
     expect((await create("bells", 1_572_000)).body).toEqual(TOO_LARGE);
   });

@@ -55,7 +55,12 @@ describe("wire: selectors", () => {
       `${maps}?labelSelector=wood%20in%20(hard`,
       failure(400, "BadRequest", "unable to parse requirement: found '', expected: ',' or ')'"),
     ],
-    ["more than fits a word", "get", `${maps}?labelSelector=wood%3Dhard%20soft`, failure(400, "BadRequest", "found 'soft', expected: ',' or 'end of string'")],
+    [
+      "more than fits a word",
+      "get",
+      `${maps}?labelSelector=wood%3Dhard%20soft`,
+      failure(400, "BadRequest", "found 'soft', expected: ',' or 'end of string'"),
+    ],
     [
       "a field nobody selects by",
       "get",
@@ -68,7 +73,12 @@ describe("wire: selectors", () => {
       `${HOME}/pods?fieldSelector=spec.hostname%3Dx`,
       failure(400, "BadRequest", "field label not supported: spec.hostname"),
     ],
-    ["a field selector that is none", "get", `${maps}?fieldSelector=name`, failure(400, "BadRequest", "invalid selector: 'name'; can't understand 'name'")],
+    [
+      "a field selector that is none",
+      "get",
+      `${maps}?fieldSelector=name`,
+      failure(400, "BadRequest", "invalid selector: 'name'; can't understand 'name'"),
+    ],
   ]);
 });
 
@@ -80,7 +90,11 @@ describe("wire: pages", () => {
     expect([names(first), first.metadata.remainingItemCount]).toEqual([["ash", "birch"], undefined]);
     await make(maps, config("catalpa", {}, { labels: { wood: "soft" } }));
     const second = await get200(`${maps}?${query}&continue=${first.metadata.continue}`);
-    expect([names(second), second.metadata.continue, second.metadata.resourceVersion]).toEqual([["cedar", "date"], undefined, first.metadata.resourceVersion]);
+    expect([names(second), second.metadata.continue, second.metadata.resourceVersion]).toEqual([
+      ["cedar", "date"],
+      undefined,
+      first.metadata.resourceVersion,
+    ]);
     await ask("delete", `${maps}/catalpa`);
     // without a selector the rest is counted
     const counted = await get200(`${maps}?limit=1`);
@@ -104,13 +118,21 @@ describe("wire: pages", () => {
     ]);
     const rest = await get200(`${maps}?continue=${old.body.metadata.continue}`);
     expect(names(rest)).toEqual(names(await get200(maps)).slice(1));
-    const exact = await ask("get", `${maps}?resourceVersion=${first.metadata.resourceVersion}&resourceVersionMatch=Exact`);
+    const exact = await ask(
+      "get",
+      `${maps}?resourceVersion=${first.metadata.resourceVersion}&resourceVersionMatch=Exact`,
+    );
     expect([exact.code, exact.body.reason]).toEqual([410, "Expired"]);
     for (const name of ["later", "latest"]) await ask("delete", `${maps}/${name}`);
   });
 
   refusals(server, [
-    ["a limit that is no number", "get", `${maps}?limit=some`, failure(400, "BadRequest", 'strconv.ParseInt: parsing "some": invalid syntax')],
+    [
+      "a limit that is no number",
+      "get",
+      `${maps}?limit=some`,
+      failure(400, "BadRequest", 'strconv.ParseInt: parsing "some": invalid syntax'),
+    ],
     [
       "a token and a version",
       "get",
@@ -121,7 +143,11 @@ describe("wire: pages", () => {
       "a token of another time",
       "get",
       `${maps}?limit=1&continue=eyJ2IjoibWV0YS5rOHMuaW8vdjkiLCJydiI6NSwic3RhcnQiOiJ4In0`,
-      failure(400, "BadRequest", "invalid continue token: continue key is not valid: server does not recognize this encoded version meta.k8s.io/v9"),
+      failure(
+        400,
+        "BadRequest",
+        "invalid continue token: continue key is not valid: server does not recognize this encoded version meta.k8s.io/v9",
+      ),
     ],
   ]);
 });
@@ -132,7 +158,9 @@ describe("wire: resourceVersion of reads", () => {
     const before = await get200(maps);
     const { resourceVersion } = before.metadata;
     await make(maps, config("elm"));
-    expect(names(await get200(`${maps}?resourceVersion=${resourceVersion}&resourceVersionMatch=Exact`))).toEqual(names(before));
+    expect(names(await get200(`${maps}?resourceVersion=${resourceVersion}&resourceVersionMatch=Exact`))).toEqual(
+      names(before),
+    );
     for (const query of [
       `resourceVersion=${resourceVersion}&resourceVersionMatch=NotOlderThan`,
       `resourceVersion=${resourceVersion}`,
@@ -185,13 +213,21 @@ describe("wire: resourceVersion of reads", () => {
       "a version that is none, of a list",
       "get",
       `${maps}?resourceVersion=new`,
-      failure(400, "BadRequest", 'invalid resource version: resourceVersion: Invalid value: "new": strconv.ParseUint: parsing "new": invalid syntax'),
+      failure(
+        400,
+        "BadRequest",
+        'invalid resource version: resourceVersion: Invalid value: "new": strconv.ParseUint: parsing "new": invalid syntax',
+      ),
     ],
     [
       "a version that is none, of an object",
       "get",
       `${maps}/ash?resourceVersion=new`,
-      failure(500, undefined, 'resourceVersion: Invalid value: "new": strconv.ParseUint: parsing "new": invalid syntax'),
+      failure(
+        500,
+        undefined,
+        'resourceVersion: Invalid value: "new": strconv.ParseUint: parsing "new": invalid syntax',
+      ),
     ],
   ]);
 });
@@ -201,16 +237,19 @@ describe("wire: lists, tables and metadata alone", () => {
     await shelf();
     const list = await get200(`${maps}?labelSelector=wood`);
     expect(Object.keys(list)).toEqual(["kind", "apiVersion", "metadata", "items"]);
-    expect([list.kind, list.apiVersion, list.items[0].kind, Object.keys(list.metadata)]).toEqual(["ConfigMapList", "v1", undefined, ["resourceVersion"]]);
+    expect([list.kind, list.apiVersion, list.items[0].kind, Object.keys(list.metadata)]).toEqual([
+      "ConfigMapList",
+      "v1",
+      undefined,
+      ["resourceVersion"],
+    ]);
     await make("/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "default-b" } });
     await make("/api/v1/namespaces/default-b/configmaps", config("aaa", {}, { labels: { wood: "none" } }));
-    expect((await get200("/api/v1/configmaps?labelSelector=wood")).items.map((i: Doc) => `${i.metadata.namespace}/${i.metadata.name}`)).toEqual([
-      "default-b/aaa",
-      "default/ash",
-      "default/birch",
-      "default/cedar",
-      "default/date",
-    ]);
+    expect(
+      (await get200("/api/v1/configmaps?labelSelector=wood")).items.map(
+        (i: Doc) => `${i.metadata.namespace}/${i.metadata.name}`,
+      ),
+    ).toEqual(["default-b/aaa", "default/ash", "default/birch", "default/cedar", "default/date"]);
     expect((await get200("/api/v1/namespaces/nowhere/configmaps")).items).toEqual([]);
   });
 
@@ -249,7 +288,9 @@ describe("wire: lists, tables and metadata alone", () => {
       { wood: "hard", size: "3" },
       ["kind", "apiVersion", "metadata"],
     ]);
-    const many = await get200(`${maps}?labelSelector=wood`, { accept: "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io" });
+    const many = await get200(`${maps}?labelSelector=wood`, {
+      accept: "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io",
+    });
     expect([many.kind, many.items.length, many.items[0].data]).toEqual(["PartialObjectMetadataList", 4, undefined]);
   });
 

@@ -26,8 +26,17 @@ const run = async (name: string, cpu: string, labels: object = {}): Promise<void
 
 describe("metrics.k8s.io", () => {
   it("is there as metrics-server has it", async () => {
-    const resource = (name: string, kind: string, namespaced: boolean) => ({ name, singularName: "", namespaced, kind, verbs: ["get", "list"] });
-    expect((await get200(METRICS)).resources).toEqual([resource("nodes", "NodeMetrics", false), resource("pods", "PodMetrics", true)]);
+    const resource = (name: string, kind: string, namespaced: boolean) => ({
+      name,
+      singularName: "",
+      namespaced,
+      kind,
+      verbs: ["get", "list"],
+    });
+    expect((await get200(METRICS)).resources).toEqual([
+      resource("nodes", "NodeMetrics", false),
+      resource("pods", "PodMetrics", true),
+    ]);
     const { status, spec } = await get200(SERVICE);
     expect([status.conditions[0].status, spec.groupPriorityMinimum]).toEqual(["True", 100]);
     expect((await get200("/apis")).groups.at(-1).name).toBe("metrics.k8s.io");
@@ -41,7 +50,10 @@ describe("metrics.k8s.io", () => {
       { name: "side", usage: { cpu: "1m", memory: "8Mi" } },
     ]);
     expect((await get200(`${METRICS}/nodes`)).items[0].usage).toEqual({ cpu: "652m", memory: "544Mi" });
-    await ask("patch", `${HOME}/pods/a`, { type: MERGE, body: { metadata: { annotations: { "simulate.mockube.dev/cpu.main": "450m" } } } });
+    await ask("patch", `${HOME}/pods/a`, {
+      type: MERGE,
+      body: { metadata: { annotations: { "simulate.mockube.dev/cpu.main": "450m" } } },
+    });
     expect((await get200(`${METRICS}/namespaces/default/pods/a`)).containers[0].usage.cpu).toBe("450m");
   });
 
@@ -65,7 +77,10 @@ describe("metrics.k8s.io", () => {
   });
 
   it("knows a pod that is not there from one that has no metrics yet", async () => {
-    const never = { metadata: { name: "never" }, spec: { nodeSelector: { disk: "none" }, containers: [{ name: "c", image: "nginx" }] } };
+    const never = {
+      metadata: { name: "never" },
+      spec: { nodeSelector: { disk: "none" }, containers: [{ name: "c", image: "nginx" }] },
+    };
     await ask("post", `${HOME}/pods`, { body: never });
     const { body: gone } = await ask("get", `${METRICS}/namespaces/default/pods/gone`);
     expect(gone).toEqual(failure(404, "NotFound", 'pods "gone" not found', { name: "gone", kind: "pods" }));
@@ -79,7 +94,11 @@ describe("metrics.k8s.io", () => {
     const see = async () => (await ask("get", `${METRICS}/namespaces/default/pods`, { headers })).code;
     expect(await see()).toBe(403);
     const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" };
-    const body = { metadata: { name: "eve" }, roleRef, subjects: [{ apiGroup: roleRef.apiGroup, kind: "User", name: "eve" }] };
+    const body = {
+      metadata: { name: "eve" },
+      roleRef,
+      subjects: [{ apiGroup: roleRef.apiGroup, kind: "User", name: "eve" }],
+    };
     await ask("post", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", { body });
     await until(see, (code) => code === 200);
   });
@@ -90,10 +109,19 @@ describe("metrics.k8s.io", () => {
     await ask("patch", SERVICE, { type: MERGE, body: { spec: { service, insecureSkipTLSVerify: true } } });
     await until(code, (now) => now === 503);
     const ports = [{ name: "https", port: 443, targetPort: 10250 }];
-    await ask("post", `${HOME}/services`, { body: { metadata: { name: "metrics-server" }, spec: { selector: { app: "a" }, ports } } });
+    await ask("post", `${HOME}/services`, {
+      body: { metadata: { name: "metrics-server" }, spec: { selector: { app: "a" }, ports } },
+    });
     await until(code, (now) => now === 200);
-    expect((await get200(SERVICE)).status.conditions[0]).toMatchObject({ status: "True", reason: "Passed", message: "all checks passed" });
-    await ask("patch", `${HOME}/services/metrics-server`, { type: STRATEGIC, body: { spec: { selector: { app: "none" } } } });
+    expect((await get200(SERVICE)).status.conditions[0]).toMatchObject({
+      status: "True",
+      reason: "Passed",
+      message: "all checks passed",
+    });
+    await ask("patch", `${HOME}/services/metrics-server`, {
+      type: STRATEGIC,
+      body: { spec: { selector: { app: "none" } } },
+    });
     await until(code, (now) => now === 503);
     await ask("delete", SERVICE);
     await until(code, (now) => now === 404);

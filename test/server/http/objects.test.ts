@@ -8,13 +8,25 @@ const { ask, get200, make } = server;
 
 describe("wire: create and get", () => {
   it("answers 201 with the object as it is stored, and gives the same bytes again", async () => {
-    const { code, text, body, headers } = await ask("post", `${HOME}/configmaps`, { body: config("plain", { colour: "green" }) });
-    expect([code, headers["content-type"], headers["cache-control"]]).toEqual([201, "application/json", "no-cache, private"]);
+    const { code, text, body, headers } = await ask("post", `${HOME}/configmaps`, {
+      body: config("plain", { colour: "green" }),
+    });
+    expect([code, headers["content-type"], headers["cache-control"]]).toEqual([
+      201,
+      "application/json",
+      "no-cache, private",
+    ]);
     expect(headers["audit-id"]).toMatch(/^[0-9a-f-]{36}$/);
     expect(stable(body)).toEqual({
       kind: "ConfigMap",
       apiVersion: "v1",
-      metadata: { name: "plain", namespace: "default", uid: "UID", resourceVersion: "RESOURCEVERSION", creationTimestamp: "CREATIONTIMESTAMP" },
+      metadata: {
+        name: "plain",
+        namespace: "default",
+        uid: "UID",
+        resourceVersion: "RESOURCEVERSION",
+        creationTimestamp: "CREATIONTIMESTAMP",
+      },
       data: { colour: "green" },
     });
     expect(Object.keys(body)).toEqual(["kind", "apiVersion", "metadata", "data"]);
@@ -34,7 +46,9 @@ describe("wire: create and get", () => {
   it("escapes what Go's encoder escapes, in objects, lists and tables alike", async () => {
     const { text } = await ask("post", `${HOME}/configmaps`, { body: config("escapes", { a: "<b> & \u2028" }) });
     expect(text).toContain('"a":"\\u003cb\\u003e \\u0026 \\u2028"');
-    expect((await ask("get", `${HOME}/configmaps?fieldSelector=metadata.name=escapes`)).text).toContain("\\u003cb\\u003e");
+    expect((await ask("get", `${HOME}/configmaps?fieldSelector=metadata.name=escapes`)).text).toContain(
+      "\\u003cb\\u003e",
+    );
   });
 
   it("defaults what is left out and drops what a client may not say", async () => {
@@ -54,22 +68,39 @@ describe("wire: create and get", () => {
       schedulerName: "default-scheduler",
     });
     const own = await make(`${HOME}/secrets`, secret("words", { user: "ann" }));
-    expect([own.type, own.data, own.stringData]).toEqual(["Opaque", { user: Buffer.from("ann").toString("base64") }, undefined]);
+    expect([own.type, own.data, own.stringData]).toEqual([
+      "Opaque",
+      { user: Buffer.from("ann").toString("base64") },
+      undefined,
+    ]);
   });
 
   it("generates names of five letters that nobody mistakes", async () => {
-    const made = await make(`${HOME}/configmaps`, { apiVersion: "v1", kind: "ConfigMap", metadata: { generateName: "batch-" } });
+    const made = await make(`${HOME}/configmaps`, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { generateName: "batch-" },
+    });
     expect(made.metadata.name).toMatch(/^batch-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
     expect(made.metadata.generateName).toBe("batch-");
   });
 
   refusals(server, [
-    ["missing", "get", `${HOME}/secrets/nobody`, failure(404, "NotFound", 'secrets "nobody" not found', { name: "nobody", kind: "secrets" })],
+    [
+      "missing",
+      "get",
+      `${HOME}/secrets/nobody`,
+      failure(404, "NotFound", 'secrets "nobody" not found', { name: "nobody", kind: "secrets" }),
+    ],
     [
       "missing in a group",
       "get",
       `${LEASES}/nobody`,
-      failure(404, "NotFound", 'leases.coordination.k8s.io "nobody" not found', { name: "nobody", group: "coordination.k8s.io", kind: "leases" }),
+      failure(404, "NotFound", 'leases.coordination.k8s.io "nobody" not found', {
+        name: "nobody",
+        group: "coordination.k8s.io",
+        kind: "leases",
+      }),
     ],
     [
       "in a namespace that is not there",
@@ -96,7 +127,11 @@ describe("wire: create and get", () => {
       "of another namespace",
       "post",
       `${HOME}/configmaps`,
-      failure(400, "BadRequest", "the namespace of the provided object does not match the namespace sent on the request"),
+      failure(
+        400,
+        "BadRequest",
+        "the namespace of the provided object does not match the namespace sent on the request",
+      ),
       { body: config("x", {}, { namespace: "kube-system" }) },
     ],
     [
@@ -110,15 +145,34 @@ describe("wire: create and get", () => {
       "with a dotted name where none may be",
       "post",
       "/api/v1/namespaces",
-      invalid("Namespace", "team.one", "metadata.name", "FieldValueInvalid", 'Invalid value: "team.one": must not contain dots'),
+      invalid(
+        "Namespace",
+        "team.one",
+        "metadata.name",
+        "FieldValueInvalid",
+        'Invalid value: "team.one": must not contain dots',
+      ),
       { body: { apiVersion: "v1", kind: "Namespace", metadata: { name: "team.one" } } },
     ],
     [
       "a port out of range",
       "post",
       `${HOME}/services`,
-      invalid("Service", "far", "spec.ports[0].port", "FieldValueInvalid", "Invalid value: 70000: must be between 1 and 65535, inclusive"),
-      { body: { apiVersion: "v1", kind: "Service", metadata: { name: "far" }, spec: { ports: [{ port: 70000, targetPort: 80 }] } } },
+      invalid(
+        "Service",
+        "far",
+        "spec.ports[0].port",
+        "FieldValueInvalid",
+        "Invalid value: 70000: must be between 1 and 65535, inclusive",
+      ),
+      {
+        body: {
+          apiVersion: "v1",
+          kind: "Service",
+          metadata: { name: "far" },
+          spec: { ports: [{ port: 70000, targetPort: 80 }] },
+        },
+      },
     ],
   ]);
 });
@@ -128,12 +182,21 @@ describe("wire: update", () => {
     const first = await make(`${HOME}/configmaps`, config("put", { n: "1" }));
     const at = `${HOME}/configmaps/put`;
     const second = await ask("put", at, {
-      body: config("put", { n: "2" }, { resourceVersion: first.metadata.resourceVersion, creationTimestamp: "2001-01-01T00:00:00Z" }),
+      body: config(
+        "put",
+        { n: "2" },
+        { resourceVersion: first.metadata.resourceVersion, creationTimestamp: "2001-01-01T00:00:00Z" },
+      ),
     });
     expect(second.code).toBe(200);
-    expect([second.body.metadata.uid, second.body.metadata.creationTimestamp]).toEqual([first.metadata.uid, first.metadata.creationTimestamp]);
+    expect([second.body.metadata.uid, second.body.metadata.creationTimestamp]).toEqual([
+      first.metadata.uid,
+      first.metadata.creationTimestamp,
+    ]);
     expect(Number(second.body.metadata.resourceVersion)).toBeGreaterThan(Number(first.metadata.resourceVersion));
-    const stale = await ask("put", at, { body: config("put", { n: "3" }, { resourceVersion: first.metadata.resourceVersion }) });
+    const stale = await ask("put", at, {
+      body: config("put", { n: "3" }, { resourceVersion: first.metadata.resourceVersion }),
+    });
     expect([stale.code, stale.body]).toEqual([
       409,
       failure(
@@ -155,7 +218,8 @@ describe("wire: update", () => {
   it("raises the generation with the spec and not with labels or status", async () => {
     await make(`${APPS}/deployments`, deployment("gen"));
     const at = `${APPS}/deployments/gen`;
-    const patch = async (path: string, body: object) => (await ask("patch", path, { type: MERGE, body })).body.metadata.generation;
+    const patch = async (path: string, body: object) =>
+      (await ask("patch", path, { type: MERGE, body })).body.metadata.generation;
     expect(await patch(at, { metadata: { labels: { a: "b" } } })).toBe(1);
     expect(await patch(at, { spec: { paused: true } })).toBe(2);
     expect(await patch(`${at}/status`, { status: { replicas: 3 } })).toBe(2);
@@ -204,7 +268,11 @@ describe("wire: update", () => {
       "another kind",
       "put",
       `${HOME}/configmaps/put`,
-      failure(400, "BadRequest", 'Secret in version "v1" cannot be handled as a ConfigMap: converting (v1.Secret) to (core.ConfigMap): unknown conversion'),
+      failure(
+        400,
+        "BadRequest",
+        'Secret in version "v1" cannot be handled as a ConfigMap: converting (v1.Secret) to (core.ConfigMap): unknown conversion',
+      ),
       { body: secret("put") },
     ],
   ]);
@@ -215,10 +283,22 @@ describe("wire: status and scale", () => {
     await make(`${APPS}/deployments`, deployment("two-sides"));
     const at = `${APPS}/deployments/two-sides`;
     const first = await get200(at);
-    const viaStatus = await ask("put", `${at}/status`, { body: { ...first, spec: { ...first.spec, replicas: 9 }, status: { replicas: 1, readyReplicas: 1 } } });
-    expect([viaStatus.code, viaStatus.body.spec.replicas, viaStatus.body.status]).toEqual([200, 1, { replicas: 1, readyReplicas: 1 }]);
-    const viaObject = await ask("put", at, { body: { ...viaStatus.body, spec: { ...first.spec, replicas: 4 }, status: {} } });
-    expect([viaObject.code, viaObject.body.spec.replicas, viaObject.body.status]).toEqual([200, 4, { replicas: 1, readyReplicas: 1 }]);
+    const viaStatus = await ask("put", `${at}/status`, {
+      body: { ...first, spec: { ...first.spec, replicas: 9 }, status: { replicas: 1, readyReplicas: 1 } },
+    });
+    expect([viaStatus.code, viaStatus.body.spec.replicas, viaStatus.body.status]).toEqual([
+      200,
+      1,
+      { replicas: 1, readyReplicas: 1 },
+    ]);
+    const viaObject = await ask("put", at, {
+      body: { ...viaStatus.body, spec: { ...first.spec, replicas: 4 }, status: {} },
+    });
+    expect([viaObject.code, viaObject.body.spec.replicas, viaObject.body.status]).toEqual([
+      200,
+      4,
+      { replicas: 1, readyReplicas: 1 },
+    ]);
   });
 
   it("scale reads and writes the replicas", async () => {
@@ -238,7 +318,12 @@ describe("wire: status and scale", () => {
       status: { replicas: 0, selector: "app=scaled" },
     });
     const { code, body } = await ask("put", at, {
-      body: { apiVersion: "autoscaling/v1", kind: "Scale", metadata: { name: "scaled", namespace: "default" }, spec: { replicas: 5 } },
+      body: {
+        apiVersion: "autoscaling/v1",
+        kind: "Scale",
+        metadata: { name: "scaled", namespace: "default" },
+        spec: { replicas: 5 },
+      },
     });
     expect([code, body.spec.replicas]).toEqual([200, 5]);
     expect((await ask("patch", at, { type: MERGE, body: { spec: { replicas: 6 } } })).body.spec.replicas).toBe(6);
@@ -271,19 +356,40 @@ describe("wire: delete", () => {
     await make(`${HOME}/configmaps`, config("held", {}, { finalizers: ["example.org/one", "example.org/two"] }));
     const at = `${HOME}/configmaps/held`;
     const deleted = await ask("delete", at);
-    expect([deleted.code, deleted.body.kind, deleted.body.metadata.deletionGracePeriodSeconds]).toEqual([200, "ConfigMap", 0]);
+    expect([deleted.code, deleted.body.kind, deleted.body.metadata.deletionGracePeriodSeconds]).toEqual([
+      200,
+      "ConfigMap",
+      0,
+    ]);
     expect(deleted.body.metadata.deletionTimestamp).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/);
     expect((await ask("post", `${HOME}/configmaps`, { body: config("held") })).body).toEqual(
-      failure(409, "AlreadyExists", 'object is being deleted: configmaps "held" already exists', { name: "held", kind: "configmaps" }),
+      failure(409, "AlreadyExists", 'object is being deleted: configmaps "held" already exists', {
+        name: "held",
+        kind: "configmaps",
+      }),
     );
-    const more = await ask("patch", at, { type: MERGE, body: { metadata: { finalizers: ["example.org/one", "example.org/two", "example.org/three"] } } });
-    const cause = 'Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{"example.org/three"}';
+    const more = await ask("patch", at, {
+      type: MERGE,
+      body: { metadata: { finalizers: ["example.org/one", "example.org/two", "example.org/three"] } },
+    });
+    const cause =
+      'Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{"example.org/three"}';
     // found by two of the server's checks: said once, listed twice
-    const causes = Array.from({ length: 2 }, () => ({ reason: "FieldValueForbidden", message: cause, field: "metadata.finalizers" }));
+    const causes = Array.from({ length: 2 }, () => ({
+      reason: "FieldValueForbidden",
+      message: cause,
+      field: "metadata.finalizers",
+    }));
     expect(more.body).toEqual(
-      failure(422, "Invalid", `ConfigMap "held" is invalid: metadata.finalizers: ${cause}`, { name: "held", kind: "ConfigMap", causes }),
+      failure(422, "Invalid", `ConfigMap "held" is invalid: metadata.finalizers: ${cause}`, {
+        name: "held",
+        kind: "ConfigMap",
+        causes,
+      }),
     );
-    expect((await ask("patch", at, { type: MERGE, body: { metadata: { finalizers: ["example.org/two"] } } })).code).toBe(200);
+    expect(
+      (await ask("patch", at, { type: MERGE, body: { metadata: { finalizers: ["example.org/two"] } } })).code,
+    ).toBe(200);
     expect((await get200(at)).metadata.finalizers).toEqual(["example.org/two"]);
     expect((await ask("patch", at, { type: MERGE, body: { metadata: { finalizers: null } } })).code).toBe(200);
     expect((await ask("get", at)).code).toBe(404);
@@ -292,7 +398,8 @@ describe("wire: delete", () => {
   it("keeps to preconditions, and to dryRun", async () => {
     const { metadata } = await make(`${HOME}/configmaps`, config("guarded"));
     const at = `${HOME}/configmaps/guarded`;
-    const when = (preconditions: object) => ask("delete", at, { body: { kind: "DeleteOptions", apiVersion: "v1", preconditions } });
+    const when = (preconditions: object) =>
+      ask("delete", at, { body: { kind: "DeleteOptions", apiVersion: "v1", preconditions } });
     expect((await when({ uid: "someone-else" })).body).toEqual(
       failure(
         409,
@@ -318,7 +425,9 @@ describe("wire: delete", () => {
     ])
       await make(`${HOME}/secrets`, secret(`set-${name}`, {}, { labels: { team } }));
     const names = async (): Promise<string[]> =>
-      (await get200(`${HOME}/secrets?labelSelector=team`)).items.map((s: { metadata: { name: string } }) => s.metadata.name);
+      (await get200(`${HOME}/secrets?labelSelector=team`)).items.map(
+        (s: { metadata: { name: string } }) => s.metadata.name,
+      );
     const dry = await ask("delete", `${HOME}/secrets?labelSelector=team%3Dred&dryRun=All`);
     expect([dry.code, dry.body.kind, dry.body.items.length]).toEqual([200, "SecretList", 2]);
     expect(await names()).toEqual(["set-a", "set-b", "set-c"]);
@@ -329,7 +438,12 @@ describe("wire: delete", () => {
   });
 
   refusals(server, [
-    ["missing", "delete", `${HOME}/configmaps/nobody`, failure(404, "NotFound", 'configmaps "nobody" not found', { name: "nobody", kind: "configmaps" })],
+    [
+      "missing",
+      "delete",
+      `${HOME}/configmaps/nobody`,
+      failure(404, "NotFound", 'configmaps "nobody" not found', { name: "nobody", kind: "configmaps" }),
+    ],
     [
       "a grace that is no number",
       "delete",
@@ -353,7 +467,11 @@ describe("wire: delete", () => {
       "options of another kind",
       "delete",
       `${HOME}/services/kubernetes`,
-      failure(400, "BadRequest", 'no kind "Secret" is registered for version "v1" in scheme "pkg/runtime/scheme.go:111"'),
+      failure(
+        400,
+        "BadRequest",
+        'no kind "Secret" is registered for version "v1" in scheme "pkg/runtime/scheme.go:111"',
+      ),
       { body: { kind: "Secret", apiVersion: "v1" } },
     ],
   ]);
@@ -362,7 +480,11 @@ describe("wire: delete", () => {
 describe("wire: dryRun", () => {
   it("answers as if, and leaves everything as it was", async () => {
     const tried = await ask("post", `${HOME}/configmaps?dryRun=All`, { body: config("ghost", { a: "1" }) });
-    expect([tried.code, tried.body.metadata.uid.length, tried.body.metadata.resourceVersion]).toEqual([201, 36, undefined]);
+    expect([tried.code, tried.body.metadata.uid.length, tried.body.metadata.resourceVersion]).toEqual([
+      201,
+      36,
+      undefined,
+    ]);
     expect((await ask("get", `${HOME}/configmaps/ghost`)).code).toBe(404);
     const real = await make(`${HOME}/configmaps`, config("real", { a: "1" }));
     const dry = await ask("put", `${HOME}/configmaps/real?dryRun=All`, { body: config("real", { a: "2" }) });
@@ -375,7 +497,14 @@ describe("wire: dryRun", () => {
       "knows All and nothing else",
       "post",
       `${HOME}/configmaps?dryRun=maybe`,
-      invalid("CreateOptions", "", "dryRun", "FieldValueNotSupported", 'Unsupported value: ["maybe"]: supported values: "All"', "meta.k8s.io"),
+      invalid(
+        "CreateOptions",
+        "",
+        "dryRun",
+        "FieldValueNotSupported",
+        'Unsupported value: ["maybe"]: supported values: "All"',
+        "meta.k8s.io",
+      ),
       { body: config("x") },
     ],
   ]);

@@ -8,7 +8,12 @@ const { ask, make } = server;
 describe("what Go's clients send", () => {
   it("a client that offers HTTP/2 gets HTTP/1.1", async () => {
     const { url, ca } = server.cluster;
-    const socket = tls.connect({ host: "127.0.0.1", port: Number(new URL(url).port), ca, ALPNProtocols: ["h2", "http/1.1"] });
+    const socket = tls.connect({
+      host: "127.0.0.1",
+      port: Number(new URL(url).port),
+      ca,
+      ALPNProtocols: ["h2", "http/1.1"],
+    });
     await new Promise((resolve) => socket.once("secureConnect", resolve));
     expect(socket.alpnProtocol).toBe("http/1.1");
     socket.destroy();
@@ -17,8 +22,14 @@ describe("what Go's clients send", () => {
   it("a URL may be as long as a head may be", async () => {
     await make(`${HOME}/configmaps`, config("picked", {}, { labels: { x: "v7" } }));
     const values = Array.from({ length: 100_000 }, (_, i) => `v${i}`).join(",");
-    const { code, body } = await ask("get", `${HOME}/configmaps?labelSelector=${encodeURIComponent("x in (")}${values})`);
-    expect([code, body.items.map((item: { metadata: { name: string } }) => item.metadata.name)]).toEqual([200, ["picked"]]);
+    const { code, body } = await ask(
+      "get",
+      `${HOME}/configmaps?labelSelector=${encodeURIComponent("x in (")}${values})`,
+    );
+    expect([code, body.items.map((item: { metadata: { name: string } }) => item.metadata.name)]).toEqual([
+      200,
+      ["picked"],
+    ]);
     expect((await ask("get", `${HOME}/configmaps?labelSelector=x%3D${"v".repeat(1_060_000)}`)).code).toBe(431);
   });
 

@@ -1,5 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { APPLY, APPS, config, deployment, failure, HOME, invalid, JSON_PATCH, MERGE, refusals, STRATEGIC, wired } from "./support.js";
+import {
+  APPLY,
+  APPS,
+  config,
+  deployment,
+  failure,
+  HOME,
+  invalid,
+  JSON_PATCH,
+  MERGE,
+  refusals,
+  STRATEGIC,
+  wired,
+} from "./support.js";
 
 const server = wired();
 const { ask, get200, make } = server;
@@ -10,7 +23,9 @@ describe("wire: patches", () => {
     await make(`${HOME}/configmaps`, config("map", { a: "1", b: "2" }));
     const { code, body } = await ask("patch", at, { type: MERGE, body: { data: { a: "9", b: null, c: "3" } } });
     expect([code, body.data]).toEqual([200, { a: "9", c: "3" }]);
-    expect((await ask("patch", at, { type: `${MERGE}; charset=utf-8`, body: { data: null } })).body.data).toBeUndefined();
+    expect(
+      (await ask("patch", at, { type: `${MERGE}; charset=utf-8`, body: { data: null } })).body.data,
+    ).toBeUndefined();
   });
 
   it("JSON: six operations, all or none", async () => {
@@ -44,15 +59,29 @@ describe("wire: patches", () => {
     await make(`${APPS}/deployments`, deployment("strategic"));
     const path = `${APPS}/deployments/strategic`;
     const containers = async (patch: object) => {
-      const { code, body, text } = await ask("patch", path, { type: STRATEGIC, body: { spec: { template: { spec: patch } } } });
+      const { code, body, text } = await ask("patch", path, {
+        type: STRATEGIC,
+        body: { spec: { template: { spec: patch } } },
+      });
       expect([code, code === 200 ? "" : text]).toEqual([200, ""]);
       return body.spec.template.spec.containers.map((c: { name: string; image: string }) => `${c.name} ${c.image}`);
     };
-    expect(await containers({ containers: [{ name: "side", image: "shop/log:1" }] })).toEqual(["side shop/log:1", "main shop/api:3"]);
-    expect(await containers({ containers: [{ name: "main", image: "shop/api:4" }] })).toEqual(["side shop/log:1", "main shop/api:4"]);
-    expect(await containers({ "$setElementOrder/containers": [{ name: "main" }, { name: "side" }] })).toEqual(["main shop/api:4", "side shop/log:1"]);
+    expect(await containers({ containers: [{ name: "side", image: "shop/log:1" }] })).toEqual([
+      "side shop/log:1",
+      "main shop/api:3",
+    ]);
+    expect(await containers({ containers: [{ name: "main", image: "shop/api:4" }] })).toEqual([
+      "side shop/log:1",
+      "main shop/api:4",
+    ]);
+    expect(await containers({ "$setElementOrder/containers": [{ name: "main" }, { name: "side" }] })).toEqual([
+      "main shop/api:4",
+      "side shop/log:1",
+    ]);
     expect(await containers({ containers: [{ name: "side", $patch: "delete" }] })).toEqual(["main shop/api:4"]);
-    expect(await containers({ containers: [{ $patch: "replace" }, { name: "only", image: "shop/all:1" }] })).toEqual(["only shop/all:1"]);
+    expect(await containers({ containers: [{ $patch: "replace" }, { name: "only", image: "shop/all:1" }] })).toEqual([
+      "only shop/all:1",
+    ]);
   });
 
   it("apply: creates, owns, is refused what others own, takes it by force, drops what it no longer says", async () => {
@@ -79,7 +108,11 @@ describe("wire: patches", () => {
     expect((await apply("ann", { c: "1" })).body.data).toEqual({ a: "2", c: "1" });
     const { metadata } = await get200(path);
     // they stand in the order of their times, which may be one second or two
-    const managers = metadata.managedFields.map((m: { manager: string; operation: string; fieldsV1: object }) => [m.manager, m.operation, m.fieldsV1]);
+    const managers = metadata.managedFields.map((m: { manager: string; operation: string; fieldsV1: object }) => [
+      m.manager,
+      m.operation,
+      m.fieldsV1,
+    ]);
     expect(managers.sort()).toEqual([
       ["ann", "Apply", { "f:data": { "f:c": {} } }],
       ["bob", "Apply", { "f:data": { "f:a": {} } }],
@@ -93,7 +126,9 @@ describe("wire: patches", () => {
       [STRATEGIC, { data: { a: "1" } }],
       [JSON_PATCH, [{ op: "replace", path: "/data/a", value: "1" }]],
     ] as const)
-      expect((await ask("patch", `${HOME}/configmaps/same`, { type, body })).body.metadata.resourceVersion).toBe(before.metadata.resourceVersion);
+      expect((await ask("patch", `${HOME}/configmaps/same`, { type, body })).body.metadata.resourceVersion).toBe(
+        before.metadata.resourceVersion,
+      );
   });
 
   const rejected = failure(422, "Invalid", "the server rejected our request due to an error in our request", {});
@@ -106,28 +141,58 @@ describe("wire: patches", () => {
       failure(404, "NotFound", 'secrets "nobody" not found', { name: "nobody", kind: "secrets" }),
       { type: MERGE, body: {} },
     ],
-    ["a test that fails", "patch", service, rejected, { type: JSON_PATCH, body: [{ op: "test", path: "/spec/type", value: "NodePort" }] }],
-    ["a path that is not there", "patch", service, rejected, { type: JSON_PATCH, body: [{ op: "remove", path: "/spec/nothing" }] }],
-    ["an operation nobody knows", "patch", service, rejected, { type: JSON_PATCH, body: [{ op: "swap", path: "/spec" }] }],
+    [
+      "a test that fails",
+      "patch",
+      service,
+      rejected,
+      { type: JSON_PATCH, body: [{ op: "test", path: "/spec/type", value: "NodePort" }] },
+    ],
+    [
+      "a path that is not there",
+      "patch",
+      service,
+      rejected,
+      { type: JSON_PATCH, body: [{ op: "remove", path: "/spec/nothing" }] },
+    ],
+    [
+      "an operation nobody knows",
+      "patch",
+      service,
+      rejected,
+      { type: JSON_PATCH, body: [{ op: "swap", path: "/spec" }] },
+    ],
     [
       "a JSON patch that is no list",
       "patch",
       service,
-      failure(400, "BadRequest", "error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp"),
+      failure(
+        400,
+        "BadRequest",
+        "error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp",
+      ),
       { type: JSON_PATCH, body: {} },
     ],
     [
       "a merge patch that is a list",
       "patch",
       service,
-      failure(400, "BadRequest", "error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}"),
+      failure(
+        400,
+        "BadRequest",
+        "error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}",
+      ),
       { type: MERGE, body: [] },
     ],
     [
       "a merge patch that is no JSON",
       "patch",
       service,
-      failure(400, "BadRequest", "error decoding patch: invalid character 'x' looking for beginning of object key string"),
+      failure(
+        400,
+        "BadRequest",
+        "error decoding patch: invalid character 'x' looking for beginning of object key string",
+      ),
       { type: MERGE, body: "{x" },
     ],
     [
@@ -153,7 +218,14 @@ describe("wire: patches", () => {
       "apply without a manager",
       "patch",
       service,
-      invalid("PatchOptions", "", "fieldManager", "FieldValueRequired", "Required value: is required for apply patch", "meta.k8s.io"),
+      invalid(
+        "PatchOptions",
+        "",
+        "fieldManager",
+        "FieldValueRequired",
+        "Required value: is required for apply patch",
+        "meta.k8s.io",
+      ),
       { type: APPLY, body: {} },
     ],
     [
@@ -167,7 +239,14 @@ describe("wire: patches", () => {
       "force where there is nothing to force",
       "patch",
       `${service}?force=true`,
-      invalid("PatchOptions", "", "force", "FieldValueForbidden", "Forbidden: may not be specified for non-apply patch", "meta.k8s.io"),
+      invalid(
+        "PatchOptions",
+        "",
+        "force",
+        "FieldValueForbidden",
+        "Forbidden: may not be specified for non-apply patch",
+        "meta.k8s.io",
+      ),
       { type: MERGE, body: {} },
     ],
   ]);

@@ -50,7 +50,12 @@ describe("/debug/pprof", () => {
       [[2], [1, 5_000_000]],
     ]);
     const strings = (fields(bytes).get(6) as Buffer[]).map(String);
-    expect(messages(bytes, 5).map((fn) => strings[fn.get(2)![0] as number])).toEqual(["(root)", "outer", "inner", "(idle)"]);
+    expect(messages(bytes, 5).map((fn) => strings[fn.get(2)![0] as number])).toEqual([
+      "(root)",
+      "outer",
+      "inner",
+      "(idle)",
+    ]);
   });
 
   it("serves one profile at a time, and says of others that it does not know them", async () => {
@@ -59,7 +64,10 @@ describe("/debug/pprof", () => {
     // inject sends nothing before somebody waits for it
     const first = app.inject("/debug/pprof/profile?seconds=5").then((response) => response);
     const second = await app.inject("/debug/pprof/profile");
-    expect([second.statusCode, second.body]).toEqual([500, "Could not enable CPU profiling: cpu profiling already in use\n"]);
+    expect([second.statusCode, second.body]).toEqual([
+      500,
+      "Could not enable CPU profiling: cpu profiling already in use\n",
+    ]);
     finish(PROFILE);
     const { headers, rawPayload } = await first;
     expect(headers["content-disposition"]).toBe('attachment; filename="profile"');

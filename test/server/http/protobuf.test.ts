@@ -5,9 +5,9 @@ import { KINDS } from "../../../api/kinds/registry.js";
 import { structFact } from "../../../api/kinds/schema/index.js";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
 import { decodeValue } from "../../../server/codec/decode.js";
-import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { unwrap, wrap } from "../../../server/codec/protobuf/envelope.js";
+import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
 import type { Doc } from "../../support/http.js";
 import { HOME, wired } from "./support.js";
 
@@ -24,13 +24,24 @@ interface Reply {
 }
 
 /** A request whose answer is bytes; `stop` sees the bytes so far and ends a stream. */
-const ask = (method: string, path: string, body?: Buffer, stop?: (bytes: Buffer) => boolean, accept = CLIENT_GO): Promise<Reply> =>
+const ask = (
+  method: string,
+  path: string,
+  body?: Buffer,
+  stop?: (bytes: Buffer) => boolean,
+  accept = CLIENT_GO,
+): Promise<Reply> =>
   new Promise((resolve, reject) => {
     const { cluster } = server;
-    const headers = { authorization: `Bearer ${cluster.token}`, accept, ...(body ? { "content-type": PROTOBUF, "content-length": body.length } : {}) };
+    const headers = {
+      authorization: `Bearer ${cluster.token}`,
+      accept,
+      ...(body ? { "content-type": PROTOBUF, "content-length": body.length } : {}),
+    };
     const request = https.request(cluster.url + path, { method, ca: cluster.ca, headers }, (response) => {
       let bytes = Buffer.alloc(0);
-      const done = (): void => resolve({ code: response.statusCode ?? 0, type: response.headers["content-type"] ?? "", bytes });
+      const done = (): void =>
+        resolve({ code: response.statusCode ?? 0, type: response.headers["content-type"] ?? "", bytes });
       response.on("data", (chunk: Buffer) => {
         bytes = Buffer.concat([bytes, chunk]);
         if (!stop?.(bytes)) return;
@@ -86,14 +97,20 @@ const SAMPLES: readonly Sample[] = [
   {
     resource: "deployments",
     group: "apps",
-    object: { spec: { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: pod } } },
+    object: {
+      spec: { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: pod } },
+    },
   },
   {
     resource: "endpointslices",
     group: "discovery.k8s.io",
     object: { addressType: "IPv4", endpoints: [{ addresses: ["10.0.0.1"], conditions: { ready: false } }] },
   },
-  { resource: "leases", group: "coordination.k8s.io", object: { spec: { holderIdentity: "h", renewTime: "2026-01-02T03:04:05.000006Z" } } },
+  {
+    resource: "leases",
+    group: "coordination.k8s.io",
+    object: { spec: { holderIdentity: "h", renewTime: "2026-01-02T03:04:05.000006Z" } },
+  },
   {
     resource: "resourceslices",
     group: "resource.k8s.io",
@@ -112,7 +129,12 @@ const samples = SAMPLES.map((s) => {
   return [
     kind.kind,
     kind,
-    { kind: kind.kind, apiVersion: kind.group ? `${kind.group}/${kind.version}` : kind.version, metadata: { name: "sample" }, ...s.object },
+    {
+      kind: kind.kind,
+      apiVersion: kind.group ? `${kind.group}/${kind.version}` : kind.version,
+      metadata: { name: "sample" },
+      ...s.object,
+    },
   ] as const;
 });
 
@@ -130,14 +152,23 @@ describe("protobuf: what client-go asks for by default", () => {
     const listed = opened((await ask("GET", `${path}?${query}`)).bytes, schemaOfList(kind));
     expect({ ...listed, metadata: {} }).toEqual({ ...list, metadata: {} });
 
-    const watched = await ask("GET", `${path}?watch=1&${query}&resourceVersion=0`, undefined, (bytes) => frames(bytes).length > 0);
+    const watched = await ask(
+      "GET",
+      `${path}?watch=1&${query}&resourceVersion=0`,
+      undefined,
+      (bytes) => frames(bytes).length > 0,
+    );
     expect([watched.code, watched.type]).toEqual([200, `${PROTOBUF};stream=watch`]);
     const [first] = frames(watched.bytes).map(event);
     expect([first?.type, opened(first?.object as Buffer, kind.schema.name)]).toEqual(["ADDED", json]);
 
     const gone = await ask("DELETE", `${path}/sample?gracePeriodSeconds=0`);
     expect([gone.code, gone.type]).toEqual([200, PROTOBUF]);
-    expect(status(await ask("GET", `${path}/sample`))).toMatchObject({ code: 404, reason: "NotFound", message: expect.stringContaining('"sample" not found') });
+    expect(status(await ask("GET", `${path}/sample`))).toMatchObject({
+      code: 404,
+      reason: "NotFound",
+      message: expect.stringContaining('"sample" not found'),
+    });
   });
 
   it("lists every kind of the registry", async () => {
@@ -149,42 +180,66 @@ describe("protobuf: what client-go asks for by default", () => {
       const list = opened(bytes, schemaOfList(kind));
       const json = await server.get200(pathOf(kind));
       expect([list.kind, list.apiVersion]).toEqual([json.kind, json.apiVersion]);
-      expect((list.items ?? []).map((item: Doc) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name))).toEqual(
-        json.items.map((item: Doc) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name)),
-      );
+      expect(
+        (list.items ?? []).map((item: Doc) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name)),
+      ).toEqual(json.items.map((item: Doc) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name)));
     }
   });
 
   it("gets Tables in JSON, and metadata alone in protobuf", async () => {
     const table = "as=Table;v=v1;g=meta.k8s.io";
-    const rows = await ask("GET", "/api/v1/namespaces", undefined, undefined, `${PROTOBUF};${table},application/json;${table},application/json`);
+    const rows = await ask(
+      "GET",
+      "/api/v1/namespaces",
+      undefined,
+      undefined,
+      `${PROTOBUF};${table},application/json;${table},application/json`,
+    );
     expect([rows.code, rows.type]).toEqual([200, "application/json"]);
     expect(JSON.parse(rows.bytes.toString()).kind).toBe("Table");
     const refused = await ask("GET", "/api/v1/namespaces", undefined, undefined, `${PROTOBUF};${table}`);
     expect(refused.code).toBe(406);
     const partial = "as=PartialObjectMetadata;v=v1;g=meta.k8s.io";
-    const one = await ask("GET", "/api/v1/namespaces/default", undefined, undefined, `${PROTOBUF};${partial},application/json;${partial},application/json`);
+    const one = await ask(
+      "GET",
+      "/api/v1/namespaces/default",
+      undefined,
+      undefined,
+      `${PROTOBUF};${partial},application/json;${partial},application/json`,
+    );
     expect(one.type).toBe(PROTOBUF);
-    expect(opened(one.bytes, `${META}.PartialObjectMetadata`)).toMatchObject({ kind: "PartialObjectMetadata", metadata: { name: "default" } });
+    expect(opened(one.bytes, `${META}.PartialObjectMetadata`)).toMatchObject({
+      kind: "PartialObjectMetadata",
+      metadata: { name: "default" },
+    });
   });
 
   it("scales and evicts: subresources of another kind", async () => {
     const [, kind, object] = samples.find(([name]) => name === "Deployment") as (typeof samples)[number];
     await ask("POST", pathOf(kind), encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
-    const scale = { kind: "Scale", apiVersion: "autoscaling/v1", metadata: { name: "sample", namespace: "default" }, spec: { replicas: 3 } };
+    const scale = {
+      kind: "Scale",
+      apiVersion: "autoscaling/v1",
+      metadata: { name: "sample", namespace: "default" },
+      spec: { replicas: 3 },
+    };
     const scaled = await ask("PUT", `${pathOf(kind)}/sample/scale`, encodeProtobuf(scale) as Buffer);
     expect([scaled.code, opened(scaled.bytes, "io.k8s.api.autoscaling.v1.Scale").spec]).toEqual([200, { replicas: 3 }]);
     const eviction = { kind: "Eviction", apiVersion: "policy/v1", metadata: { name: "nobody", namespace: "default" } };
-    expect(status(await ask("POST", `${HOME}/pods/nobody/eviction`, encodeProtobuf(eviction) as Buffer))).toMatchObject({
-      code: 404,
-      details: { name: "nobody" },
-    });
+    expect(status(await ask("POST", `${HOME}/pods/nobody/eviction`, encodeProtobuf(eviction) as Buffer))).toMatchObject(
+      {
+        code: 404,
+        details: { name: "nobody" },
+      },
+    );
     await ask("DELETE", `${pathOf(kind)}/sample`);
   });
 });
 
 describe("protobuf: bodies that are none", () => {
-  const good = encodeProtobuf({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "cut" }, data: { k: "v" } } as { kind: string }) as Buffer;
+  const good = encodeProtobuf({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "cut" }, data: { k: "v" } } as {
+    kind: string;
+  }) as Buffer;
   const { raw } = unwrap(good);
   const unrecognized = "the object provided is unrecognized (must be of type ConfigMap): ";
   const unhandled = 'ConfigMap in version "v1" cannot be handled as a ConfigMap: ';
@@ -194,8 +249,16 @@ describe("protobuf: bodies that are none", () => {
     ["the magic number alone", good.subarray(0, 4), `${unrecognized}empty body (6b387300)`],
     ["half an envelope", good.subarray(0, 7), `${unrecognized}unexpected EOF (6b3873000a0f0a)`],
     ["a cut message", wrap("v1", "ConfigMap", raw.subarray(0, raw.length - 1)), `${unhandled}unexpected EOF`],
-    ["a number where a message stands", wrap("v1", "ConfigMap", Buffer.from([0x08, 0x01])), `${unhandled}proto: wrong wireType = 0 for field ObjectMeta`],
-    ["a tag without a number", wrap("v1", "ConfigMap", Buffer.from([0x02, 0x00])), `${unhandled}proto: ConfigMap: illegal tag 0 (wire type 2)`],
+    [
+      "a number where a message stands",
+      wrap("v1", "ConfigMap", Buffer.from([0x08, 0x01])),
+      `${unhandled}proto: wrong wireType = 0 for field ObjectMeta`,
+    ],
+    [
+      "a tag without a number",
+      wrap("v1", "ConfigMap", Buffer.from([0x02, 0x00])),
+      `${unhandled}proto: ConfigMap: illegal tag 0 (wire type 2)`,
+    ],
   ])("%s is a 400 that says why", async (_, body, message) => {
     const reply = await ask("POST", `${HOME}/configmaps`, body);
     expect([reply.code, status(reply)]).toEqual([

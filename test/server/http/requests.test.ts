@@ -5,7 +5,12 @@ import { APPS, config, deployment, failure, HOME, refusals, wired } from "./supp
 const server = wired();
 const { ask, get200 } = server;
 const NOT_THERE = failure(404, "NotFound", "the server could not find the requested resource", {});
-const NOT_ALLOWED = failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
+const NOT_ALLOWED = failure(
+  405,
+  "MethodNotAllowed",
+  "the server does not allow this method on the requested resource",
+  {},
+);
 const MEDIA = "application/json, application/yaml, application/vnd.kubernetes.protobuf";
 
 describe("wire: paths", () => {
@@ -17,10 +22,21 @@ describe("wire: paths", () => {
     ["cluster-wide in a namespace", "get", `${HOME}/storageclasses`, NOT_THERE],
     ["namespaced without one", "get", "/api/v1/secrets/x", NOT_THERE],
     ["a subresource the kind lacks", "get", `${HOME}/secrets/x/scale`, NOT_THERE],
-    ["an empty namespace", "get", "/api/v1/namespaces//secrets/x", failure(400, "BadRequest", "Namespace parameter required.")],
+    [
+      "an empty namespace",
+      "get",
+      "/api/v1/namespaces//secrets/x",
+      failure(400, "BadRequest", "Namespace parameter required."),
+    ],
   ]);
 
-  it.each(["/nothing", "/apis/shop.example.org", "/apis/shop.example.org/v1/carts", "//api/v1/nodes", "/healthz/teapot"])("%s is plain text", async (path) => {
+  it.each([
+    "/nothing",
+    "/apis/shop.example.org",
+    "/apis/shop.example.org/v1/carts",
+    "//api/v1/nodes",
+    "/healthz/teapot",
+  ])("%s is plain text", async (path) => {
     const { code, text, headers } = await ask("get", path);
     expect([code, headers["content-type"], headers["x-content-type-options"], text]).toEqual([
       404,
@@ -80,7 +96,11 @@ describe("wire: methods and media types", () => {
       "a body of another type",
       "post",
       `${HOME}/secrets`,
-      failure(415, "UnsupportedMediaType", `the body of the request was in an unknown format - accepted media types include: ${MEDIA}`),
+      failure(
+        415,
+        "UnsupportedMediaType",
+        `the body of the request was in an unknown format - accepted media types include: ${MEDIA}`,
+      ),
       { body: "name=x", type: "application/x-www-form-urlencoded" },
     ],
     [
@@ -105,7 +125,9 @@ describe("wire: methods and media types", () => {
     expect([made.code, made.body.data]).toEqual([201, { when: "on" }]);
     const { headers, text } = await ask("get", `${HOME}/configmaps/yaml`, { accept: "application/yaml" });
     expect(headers["content-type"]).toBe("application/yaml");
-    expect(text).toMatch(/^apiVersion: v1\ndata:\n {2}when: "on"\nkind: ConfigMap\nmetadata:\n {2}creationTimestamp: "/);
+    expect(text).toMatch(
+      /^apiVersion: v1\ndata:\n {2}when: "on"\nkind: ConfigMap\nmetadata:\n {2}creationTimestamp: "/,
+    );
   });
 });
 
@@ -118,18 +140,28 @@ describe("wire: who asks", () => {
       "nobody, a list",
       "get",
       `${HOME}/secrets`,
-      failure(403, "Forbidden", 'secrets is forbidden: User "system:anonymous" cannot list resource "secrets" in API group "" in the namespace "default"', {
-        kind: "secrets",
-      }),
+      failure(
+        403,
+        "Forbidden",
+        'secrets is forbidden: User "system:anonymous" cannot list resource "secrets" in API group "" in the namespace "default"',
+        {
+          kind: "secrets",
+        },
+      ),
       { headers: { authorization: "" } },
     ],
     [
       "nobody, a watch",
       "get",
       "/api/v1/nodes?watch=1",
-      failure(403, "Forbidden", 'nodes is forbidden: User "system:anonymous" cannot watch resource "nodes" in API group "" at the cluster scope', {
-        kind: "nodes",
-      }),
+      failure(
+        403,
+        "Forbidden",
+        'nodes is forbidden: User "system:anonymous" cannot watch resource "nodes" in API group "" at the cluster scope',
+        {
+          kind: "nodes",
+        },
+      ),
       { headers: { authorization: "" } },
     ],
     [
@@ -148,9 +180,14 @@ describe("wire: who asks", () => {
       "a resource that is not there: 403 comes first",
       "get",
       `${HOME}/gadgets`,
-      failure(403, "Forbidden", 'gadgets is forbidden: User "system:anonymous" cannot list resource "gadgets" in API group "" in the namespace "default"', {
-        kind: "gadgets",
-      }),
+      failure(
+        403,
+        "Forbidden",
+        'gadgets is forbidden: User "system:anonymous" cannot list resource "gadgets" in API group "" in the namespace "default"',
+        {
+          kind: "gadgets",
+        },
+      ),
       { headers: { authorization: "" } },
     ],
     [
@@ -169,11 +206,21 @@ describe("wire: who asks", () => {
 
 describe("wire: bodies", () => {
   const odd = (what: string) =>
-    failure(400, "BadRequest", `the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: ${what}`);
+    failure(
+      400,
+      "BadRequest",
+      `the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: ${what}`,
+    );
   const at = `${HOME}/configmaps`;
   refusals(server, [
     ["none", "post", at, odd("unexpected end of JSON input (<empty>)")],
-    ["not JSON", "post", at, odd("invalid character 'o' looking for beginning of object key string ({oops)"), { body: "{oops" }],
+    [
+      "not JSON",
+      "post",
+      at,
+      odd("invalid character 'o' looking for beginning of object key string ({oops)"),
+      { body: "{oops" },
+    ],
     [
       "a list",
       "post",
@@ -187,7 +234,11 @@ describe("wire: bodies", () => {
       "another version",
       "post",
       `${APPS}/deployments`,
-      failure(400, "BadRequest", "the API version in the data (apps/v1beta2) does not match the expected API version (apps/v1)"),
+      failure(
+        400,
+        "BadRequest",
+        "the API version in the data (apps/v1beta2) does not match the expected API version (apps/v1)",
+      ),
       { body: { ...deployment("x"), apiVersion: "apps/v1beta2" } },
     ],
     [
@@ -217,12 +268,20 @@ describe("wire: bodies", () => {
   it("ends at three megabytes", async () => {
     const at = 3 * 1024 * 1024;
     const { code, body } = await ask("post", `${HOME}/configmaps`, { body: config("big", { v: "x".repeat(at) }) });
-    expect([code, body]).toEqual([413, failure(413, "RequestEntityTooLarge", `Request entity too large: limit is ${at}`)]);
+    expect([code, body]).toEqual([
+      413,
+      failure(413, "RequestEntityTooLarge", `Request entity too large: limit is ${at}`),
+    ]);
   });
 
   it("a ConfigMap ends at one", async () => {
-    const { code, body } = await ask("post", `${HOME}/configmaps`, { body: config("big", { v: "x".repeat(1024 * 1024 + 1) }) });
-    expect([code, body.message]).toEqual([422, 'ConfigMap "big" is invalid: []: Too long: may not be more than 1048576 bytes']);
+    const { code, body } = await ask("post", `${HOME}/configmaps`, {
+      body: config("big", { v: "x".repeat(1024 * 1024 + 1) }),
+    });
+    expect([code, body.message]).toEqual([
+      422,
+      'ConfigMap "big" is invalid: []: Too long: may not be more than 1048576 bytes',
+    ]);
   });
 
   it("no path or body makes it fall over", async () => {
@@ -246,7 +305,11 @@ describe("wire: bodies", () => {
 describe("wire: fieldValidation", () => {
   const typo = {
     ...deployment("typo"),
-    spec: { ...deployment("typo").spec, replicsa: 3, template: { ...deployment("typo").spec.template, metadata: { labels: { app: "typo" }, lables: {} } } },
+    spec: {
+      ...deployment("typo").spec,
+      replicsa: 3,
+      template: { ...deployment("typo").spec.template, metadata: { labels: { app: "typo" }, lables: {} } },
+    },
   };
   // in the order of the document
   const found = ['unknown field "spec.template.metadata.lables"', 'unknown field "spec.replicsa"'];
@@ -256,14 +319,22 @@ describe("wire: fieldValidation", () => {
       "Strict refuses",
       "post",
       `${APPS}/deployments?fieldValidation=Strict`,
-      failure(400, "BadRequest", `Deployment in version "v1" cannot be handled as a Deployment: strict decoding error: ${found.join(", ")}`),
+      failure(
+        400,
+        "BadRequest",
+        `Deployment in version "v1" cannot be handled as a Deployment: strict decoding error: ${found.join(", ")}`,
+      ),
       { body: typo },
     ],
     [
       "Strict refuses what is there twice",
       "post",
       `${HOME}/configmaps?fieldValidation=Strict`,
-      failure(400, "BadRequest", 'ConfigMap in version "v1" cannot be handled as a ConfigMap: strict decoding error: duplicate field "data.k"'),
+      failure(
+        400,
+        "BadRequest",
+        'ConfigMap in version "v1" cannot be handled as a ConfigMap: strict decoding error: duplicate field "data.k"',
+      ),
       { body: '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"twice"},"data":{"k":"1","k":"2"}}' },
     ],
     [
@@ -295,7 +366,9 @@ describe("wire: fieldValidation", () => {
       const { code, body, headers } = await ask("post", `${APPS}/deployments${mode}`, { body: typo });
       expect([code, body.spec.replicsa]).toEqual([201, undefined]);
       const said = headers.warning as string | undefined;
-      expect(said).toBe(mode.endsWith("Ignore") ? undefined : found.map((f) => `299 - "${f.replaceAll('"', '\\"')}"`).join(", "));
+      expect(said).toBe(
+        mode.endsWith("Ignore") ? undefined : found.map((f) => `299 - "${f.replaceAll('"', '\\"')}"`).join(", "),
+      );
       await ask("delete", `${APPS}/deployments/typo`);
     }
   });
@@ -306,7 +379,9 @@ describe("wire: discovery, version, health", () => {
     expect(await get200("/api")).toEqual({
       kind: "APIVersions",
       versions: ["v1"],
-      serverAddressByClientCIDRs: [{ clientCIDR: "0.0.0.0/0", serverAddress: expect.stringMatching(/^127\.0\.0\.1:\d+$/) }],
+      serverAddressByClientCIDRs: [
+        { clientCIDR: "0.0.0.0/0", serverAddress: expect.stringMatching(/^127\.0\.0\.1:\d+$/) },
+      ],
     });
     const groups = await get200("/apis");
     expect([groups.kind, groups.apiVersion]).toEqual(["APIGroupList", "v1"]);
@@ -364,7 +439,12 @@ describe("wire: discovery, version, health", () => {
   });
 
   it("says which version it is, and how it is", async () => {
-    expect(await get200("/version")).toMatchObject({ major: "1", minor: "36", gitVersion: "v1.36.3", platform: "linux/amd64" });
+    expect(await get200("/version")).toMatchObject({
+      major: "1",
+      minor: "36",
+      gitVersion: "v1.36.3",
+      platform: "linux/amd64",
+    });
     for (const path of ["/healthz", "/livez", "/readyz", "/healthz/ping", "/livez?exclude=etcd"]) {
       const { code, text, headers } = await ask("get", path);
       expect([code, text, headers["content-type"]]).toEqual([200, "ok", "text/plain; charset=utf-8"]);

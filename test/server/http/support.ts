@@ -13,10 +13,26 @@ export const APPLY = "application/apply-patch+yaml";
 
 /** A Failure as it goes over the wire, in the server's order of fields. `reason` and `details` undefined: not there. */
 export function failure(code: number, reason: string | undefined, message: string, details?: object): Doc {
-  return { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, ...(reason && { reason }), ...(details && { details }), code };
+  return {
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status: "Failure",
+    message,
+    ...(reason && { reason }),
+    ...(details && { details }),
+    code,
+  };
 }
 
-export const invalid = (kind: string, name: string, field: string, cause: string, message: string, group?: string): Doc =>
+export const invalid = (
+  kind: string,
+  name: string,
+  field: string,
+  cause: string,
+  message: string,
+  group?: string,
+): Doc =>
   failure(422, "Invalid", `${group ? `${kind}.${group}` : kind} "${name}" is invalid: ${field}: ${message}`, {
     ...(name && { name }),
     ...(group && { group }),
@@ -43,11 +59,16 @@ export function wired(options: ClusterOptions = { controllers: false }) {
     now = await wire(options);
   });
   afterAll(() => now?.stop());
-  const ask = async (method: Method, path: string, { body, type = "application/json", accept, headers = {} }: More = {}) => {
+  const ask = async (
+    method: Method,
+    path: string,
+    { body, type = "application/json", accept, headers = {} }: More = {},
+  ) => {
     const request = now.request(method, path);
     for (const [name, value] of Object.entries(headers)) request.set(name, value);
     if (accept) request.set("accept", accept);
-    if (body !== undefined) request.set("content-type", type).send(typeof body === "string" ? body : JSON.stringify(body));
+    if (body !== undefined)
+      request.set("content-type", type).send(typeof body === "string" ? body : JSON.stringify(body));
     const { status, body: document, text, headers: said } = await request;
     return { code: status, body: document as Doc, text, headers: said };
   };
@@ -87,7 +108,8 @@ export function refusals(server: { ask: ReturnType<typeof wired>["ask"] }, rows:
 }
 
 /** What a service account's token says. */
-export const claimsOf = (token: string): Doc => JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
+export const claimsOf = (token: string): Doc =>
+  JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
 
 export const lease = (name: string, spec: object = {}, metadata: object = {}): Doc => ({
   apiVersion: "coordination.k8s.io/v1",

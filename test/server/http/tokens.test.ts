@@ -10,15 +10,28 @@ const TOKEN = `${HOME}/serviceaccounts/robot/token`;
 const GROUP = "authentication.k8s.io";
 const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
 
-const request = (spec: object = {}, metadata: object = {}) => ({ apiVersion: `${GROUP}/v1`, kind: "TokenRequest", metadata, spec });
+const request = (spec: object = {}, metadata: object = {}) => ({
+  apiVersion: `${GROUP}/v1`,
+  kind: "TokenRequest",
+  metadata,
+  spec,
+});
 const tokenFor = async (spec: object = {}): Promise<string> => (await make(TOKEN, request(spec))).status.token;
-const bindTo = (kind: string, name: string, more: object = {}) => ({ boundObjectRef: { apiVersion: "v1", kind, name, ...more } });
-const review = async (token: string, audiences?: string[]) => (await make(`${WHO}/tokenreviews`, { spec: { token, audiences } })).status;
+const bindTo = (kind: string, name: string, more: object = {}) => ({
+  boundObjectRef: { apiVersion: "v1", kind, name, ...more },
+});
+const review = async (token: string, audiences?: string[]) =>
+  (await make(`${WHO}/tokenreviews`, { spec: { token, audiences } })).status;
 
 const robot = make.bind(undefined, `${HOME}/serviceaccounts`, { metadata: { name: "robot" } });
 const pod = (name: string, serviceAccountName = "robot") => ({
   metadata: { name },
-  spec: { serviceAccountName, automountServiceAccountToken: false, nodeName: "lost", containers: [{ name: "c", image: "nginx" }] },
+  spec: {
+    serviceAccountName,
+    automountServiceAccountToken: false,
+    nodeName: "lost",
+    containers: [{ name: "c", image: "nginx" }],
+  },
 });
 
 describe("TokenRequest", () => {
@@ -32,7 +45,9 @@ describe("TokenRequest", () => {
         kind: "TokenRequest",
         metadata: { name: "robot", namespace: "default", uid: metadata.uid, managedFields: [{ subresource: "token" }] },
         spec: { audiences: [ISSUER, "https://before.example"], expirationSeconds: 900, boundObjectRef: null },
-        status: { expirationTimestamp: new Date(Date.parse(creationTimestamp) + 900_000).toISOString().replace(".000", "") },
+        status: {
+          expirationTimestamp: new Date(Date.parse(creationTimestamp) + 900_000).toISOString().replace(".000", ""),
+        },
       },
     ]);
     const at = Date.parse(creationTimestamp) / 1000;
@@ -55,7 +70,12 @@ describe("TokenRequest", () => {
       ),
     );
     expect(usual?.["kubernetes.io"]).toMatchObject({ pod: { name: "web", uid: metadata.uid }, node: { name: "lost" } });
-    expect([usual, injected, abroad].map((claims) => [claims.exp - claims.iat, claims["kubernetes.io"].warnafter - claims.iat])).toEqual([
+    expect(
+      [usual, injected, abroad].map((claims) => [
+        claims.exp - claims.iat,
+        claims["kubernetes.io"].warnafter - claims.iat,
+      ]),
+    ).toEqual([
       [3600, Number.NaN],
       [365 * 24 * 3600, 3607],
       [3607, Number.NaN],
@@ -63,14 +83,26 @@ describe("TokenRequest", () => {
   });
   const short = "may not specify a duration less than 10 minutes";
   const conflict = (kind: string, name: string, why: string, group?: string) =>
-    failure(409, "Conflict", `Operation cannot be fulfilled on ${group ? `${kind}.${group}` : kind} "${name}": ${why}`, {
-      name,
-      ...(group && { group }),
-      kind,
-    });
-  const missing = (kind: string, name: string) => failure(404, "NotFound", `${kind} "${name}" not found`, { name, kind });
+    failure(
+      409,
+      "Conflict",
+      `Operation cannot be fulfilled on ${group ? `${kind}.${group}` : kind} "${name}": ${why}`,
+      {
+        name,
+        ...(group && { group }),
+        kind,
+      },
+    );
+  const missing = (kind: string, name: string) =>
+    failure(404, "NotFound", `${kind} "${name}" not found`, { name, kind });
   refusals(server, [
-    ["no such account", "post", `${HOME}/serviceaccounts/nobody/token`, missing("serviceaccounts", "nobody"), { body: request() }],
+    [
+      "no such account",
+      "post",
+      `${HOME}/serviceaccounts/nobody/token`,
+      missing("serviceaccounts", "nobody"),
+      { body: request() },
+    ],
     [
       "too short",
       "post",
@@ -82,11 +114,24 @@ describe("TokenRequest", () => {
       "another name",
       "post",
       TOKEN,
-      invalid("TokenRequest", "robot", "metadata.name", "FieldValueInvalid", 'Invalid value: "x": must match the service account name if specified', GROUP),
+      invalid(
+        "TokenRequest",
+        "robot",
+        "metadata.name",
+        "FieldValueInvalid",
+        'Invalid value: "x": must match the service account name if specified',
+        GROUP,
+      ),
       { body: request({}, { name: "x" }) },
     ],
     ["no such pod", "post", TOKEN, missing("pods", "x"), { body: request(bindTo("Pod", "x")) }],
-    ["no name", "post", TOKEN, failure(400, "BadRequest", "Name parameter required."), { body: request(bindTo("Node", "")) }],
+    [
+      "no name",
+      "post",
+      TOKEN,
+      failure(400, "BadRequest", "Name parameter required."),
+      { body: request(bindTo("Node", "")) },
+    ],
     [
       "bound to what lends no life",
       "post",
@@ -105,7 +150,12 @@ describe("TokenRequest", () => {
       ),
       { body: request(bindTo("Pod", "web", { uid: "old" })) },
     ],
-    ["to read it", "get", TOKEN, failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {})],
+    [
+      "to read it",
+      "get",
+      TOKEN,
+      failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
+    ],
     [
       "without the right",
       "post",
@@ -174,7 +224,9 @@ describe("who comes with a token", () => {
     await ask("delete", `${HOME}/serviceaccounts/robot`);
     expect(await code(free)).toBe(401);
     await robot();
-    expect((await review(free)).error).toMatch(/^\[invalid bearer token, service account UID \(.+\) does not match claim \(.+\)\]$/);
+    expect((await review(free)).error).toMatch(
+      /^\[invalid bearer token, service account UID \(.+\) does not match claim \(.+\)\]$/,
+    );
   });
 });
 
@@ -206,6 +258,11 @@ describe("what others check tokens with", () => {
       failure(406, "NotAcceptable", "406: Not Acceptable\n\nAvailable representations: application/jwk-set+json", {}),
       { accept: "application/json" },
     ],
-    ["posted", "post", "/openid/v1/jwks", failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {})],
+    [
+      "posted",
+      "post",
+      "/openid/v1/jwks",
+      failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
+    ],
   ]);
 });

@@ -43,14 +43,20 @@ function whoAmI(shown: Partial<KeyAndCert>, token?: string, agent: https.Agent |
   const headers = { "content-type": "application/json", ...(token ? { authorization: `Bearer ${token}` } : {}) };
   const url = `${server.cluster.url}/apis/authentication.k8s.io/v1/selfsubjectreviews`;
   return new Promise((resolve, reject) => {
-    const request = https.request(url, { method: "POST", ...shown, ca: server.cluster.ca, headers, agent }, (response) => {
-      const resumed = (response.socket as TLSSocket).isSessionReused();
-      let text = "";
-      response.on("data", (piece) => {
-        text += piece;
-      });
-      response.on("end", () => resolve({ code: response.statusCode ?? 0, user: JSON.parse(text).status.userInfo, resumed }));
-    });
+    const request = https.request(
+      url,
+      { method: "POST", ...shown, ca: server.cluster.ca, headers, agent },
+      (response) => {
+        const resumed = (response.socket as TLSSocket).isSessionReused();
+        let text = "";
+        response.on("data", (piece) => {
+          text += piece;
+        });
+        response.on("end", () =>
+          resolve({ code: response.statusCode ?? 0, user: JSON.parse(text).status.userInfo, resumed }),
+        );
+      },
+    );
     request.on("error", reject);
     request.end("{}");
   });
@@ -67,18 +73,34 @@ describe("client certificates", () => {
 
   it.each<[string, KeyAndCert, Doc]>([
     ["name and groups", jane, { username: "jane", groups: ["dev", "ops", "system:authenticated"] }],
-    ["of the file's other authority", issue("CN=till", terms(), second), { username: "till", groups: ["system:authenticated"] }],
+    [
+      "of the file's other authority",
+      issue("CN=till", terms(), second),
+      { username: "till", groups: ["system:authenticated"] },
+    ],
     ["a uid", issue("CN=eve UID=7", terms(), root), { username: "eve", uid: "7", groups: ["system:authenticated"] }],
     [
       "the last of several names, and odd ones",
       issue('CN=a O=a"b,c O= CN=<x>_&', terms(), root),
       { username: "<x> &", groups: ['a"b,c', "", "system:authenticated"] },
     ],
-    ["an authority in between", both(issue("CN=far", terms(), between), between), { username: "far", groups: ["system:authenticated"] }],
-    ["a group of those who are nobody", issue("CN=x O=system:unauthenticated", terms(), root), { username: "x", groups: ["system:unauthenticated"] }],
+    [
+      "an authority in between",
+      both(issue("CN=far", terms(), between), between),
+      { username: "far", groups: ["system:authenticated"] },
+    ],
+    [
+      "a group of those who are nobody",
+      issue("CN=x O=system:unauthenticated", terms(), root),
+      { username: "x", groups: ["system:unauthenticated"] },
+    ],
   ])("%s", async (_, certificate, user) => {
-    const credential = { "authentication.kubernetes.io/credential-id": [expect.stringMatching(/^X509SHA256=[0-9a-f]{64}$/)] };
-    const expected = user.groups.includes("system:unauthenticated") ? [403, undefined] : [201, { ...user, extra: credential }];
+    const credential = {
+      "authentication.kubernetes.io/credential-id": [expect.stringMatching(/^X509SHA256=[0-9a-f]{64}$/)],
+    };
+    const expected = user.groups.includes("system:unauthenticated")
+      ? [403, undefined]
+      : [201, { ...user, extra: credential }];
     const { code, user: found } = await whoAmI(certificate);
     expect([code, found]).toEqual(expected);
   });
@@ -142,7 +164,13 @@ describe("client certificates", () => {
 });
 
 describe("certificates that the cluster signs", () => {
-  const signed = async (name: string, subject: string, signer: string, usages: string[], seconds?: number): Promise<KeyAndCert> => {
+  const signed = async (
+    name: string,
+    subject: string,
+    signer: string,
+    usages: string[],
+    seconds?: number,
+  ): Promise<KeyAndCert> => {
     const { key, request } = requestFor(subject);
     const spec = { request, signerName: `kubernetes.io/${signer}`, usages, expirationSeconds: seconds };
     const made = (await server.request("post", REQUESTS).send({ metadata: { name }, spec })).body;
@@ -157,33 +185,58 @@ describe("certificates that the cluster signs", () => {
 
   it("a request that is approved makes a user, whom roles give rights", async () => {
     const certificate = await signed("rose", "CN=rose O=gardeners", "kube-apiserver-client", ["client auth"], 3600);
-    expect(await whoAmI(certificate)).toMatchObject({ code: 201, user: { username: "rose", groups: ["gardeners", "system:authenticated"] } });
+    expect(await whoAmI(certificate)).toMatchObject({
+      code: 201,
+      user: { username: "rose", groups: ["gardeners", "system:authenticated"] },
+    });
     clock.advance(2 * HOUR);
     expect((await whoAmI(certificate)).code).toBe(401);
   });
   it("a node", async () => {
-    const certificate = await signed("n1", "O=system:nodes CN=system:node:n1", "kube-apiserver-client-kubelet", ["client auth", "digital signature"]);
-    expect(await whoAmI(certificate)).toMatchObject({ code: 201, user: { username: "system:node:n1", groups: ["system:nodes", "system:authenticated"] } });
+    const certificate = await signed("n1", "O=system:nodes CN=system:node:n1", "kube-apiserver-client-kubelet", [
+      "client auth",
+      "digital signature",
+    ]);
+    expect(await whoAmI(certificate)).toMatchObject({
+      code: 201,
+      user: { username: "system:node:n1", groups: ["system:nodes", "system:authenticated"] },
+    });
   });
   it("the library makes users in one call", async () => {
-    const { kubeconfig, expires, ...jane } = server.cluster.user({ name: "jane", groups: ["b", "a", "b"], seconds: 7200 });
-    expect(await whoAmI(jane)).toMatchObject({ code: 201, user: { username: "jane", groups: ["a", "b", "system:authenticated"] } });
+    const { kubeconfig, expires, ...jane } = server.cluster.user({
+      name: "jane",
+      groups: ["b", "a", "b"],
+      seconds: 7200,
+    });
+    expect(await whoAmI(jane)).toMatchObject({
+      code: 201,
+      user: { username: "jane", groups: ["a", "b", "system:authenticated"] },
+    });
     expect(Date.parse(expires) - clock.now()).toBeGreaterThan(7_199_000 - 1000);
     const { users, contexts, "current-context": current } = parse(kubeconfig);
-    expect([current, contexts]).toEqual(["jane@mockube", [{ name: "jane@mockube", context: { cluster: "mockube", user: "jane" } }]]);
+    expect([current, contexts]).toEqual([
+      "jane@mockube",
+      [{ name: "jane@mockube", context: { cluster: "mockube", user: "jane" } }],
+    ]);
     expect(Buffer.from(users[0].user["client-certificate-data"], "base64").toString()).toBe(jane.cert);
   });
   it("other API servers are told whose certificates are good", async () => {
-    const { data, metadata } = (await server.request("get", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")).body;
+    const { data, metadata } = (
+      await server.request("get", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")
+    ).body;
     expect(data).toMatchObject({
       "requestheader-client-ca-file": server.cluster.ca,
       "client-ca-file": `${server.cluster.ca}${root.cert}${second.cert}`,
     });
-    expect(metadata.managedFields).toMatchObject([{ manager: "kube-apiserver", fieldsV1: { "f:data": { ".": {}, "f:client-ca-file": {} } } }]);
+    expect(metadata.managedFields).toMatchObject([
+      { manager: "kube-apiserver", fieldsV1: { "f:data": { ".": {}, "f:client-ca-file": {} } } },
+    ]);
   });
   it("nobody but an administrator makes users", async () => {
     const make = (query: string) => server.request("post", `/mockube/users?${query}`);
-    expect((await make("name=x").set("impersonate-user", "jane")).body.message).toBe('forbidden: User "jane" cannot post path "/mockube/users"');
+    expect((await make("name=x").set("impersonate-user", "jane")).body.message).toBe(
+      'forbidden: User "jane" cannot post path "/mockube/users"',
+    );
     expect((await make("group=x")).body.message).toBe("parameter name is required");
     expect((await make("name=x&for=0s")).body.message).toBe("a certificate must count for some time");
     expect((await make("name=x&for=1h&group=a&group=b")).body).toMatchObject({ name: "x", groups: ["a", "b"] });

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import type { WatchItem } from "../../../server/pipeline/watch.js";
 import { WatchQueue } from "../../../server/http/watch-queue.js";
+import type { WatchItem } from "../../../server/pipeline/watch.js";
 
 const KB = 1024;
 
@@ -47,8 +47,13 @@ function queueFor(client: ReturnType<typeof reader>, size: number) {
   return { queue, encoded };
 }
 
-const item = (key: string, bytes = 1): WatchItem => ({ type: "ADDED", entry: { key, bytes: Buffer.alloc(bytes) } as never, encoded: undefined });
-const items = (count: number, bytes?: number): WatchItem[] => Array.from({ length: count }, (_, i) => item(`k${i}`, bytes));
+const item = (key: string, bytes = 1): WatchItem => ({
+  type: "ADDED",
+  entry: { key, bytes: Buffer.alloc(bytes) } as never,
+  encoded: undefined,
+});
+const items = (count: number, bytes?: number): WatchItem[] =>
+  Array.from({ length: count }, (_, i) => item(`k${i}`, bytes));
 
 describe("the events of a watch", () => {
   it("go out at once where the client reads, in one piece for each turn", () => {

@@ -55,9 +55,15 @@ describe("wire: watch", () => {
     await set("door", "4", { inside: "no" });
     await set("door", "5");
     await set("door", "6", { inside: "yes" });
-    const events = await server.api.watch(`${maps}?watch=1&labelSelector=inside%3Dyes&resourceVersion=${from}`, count(4));
+    const events = await server.api.watch(
+      `${maps}?watch=1&labelSelector=inside%3Dyes&resourceVersion=${from}`,
+      count(4),
+    );
     expect(brief(events)).toEqual(["ADDED door 2", "MODIFIED door 3", "DELETED door 3", "ADDED door 6"]);
-    const one = await server.api.watch(`/api/v1/watch/namespaces/default/configmaps/door?resourceVersion=${from}`, count(6));
+    const one = await server.api.watch(
+      `/api/v1/watch/namespaces/default/configmaps/door?resourceVersion=${from}`,
+      count(6),
+    );
     expect(brief(one)).toHaveLength(6);
     await ask("delete", `${maps}/door`);
   });
@@ -65,7 +71,10 @@ describe("wire: watch", () => {
   it("without a version it begins with what is there", async () => {
     for (const name of ["i", "h"]) await make(maps, config(name, { v: "1" }, { labels: { here: "1" } }));
     for (const query of ["watch=1", "watch=1&resourceVersion=0", "watch=perhaps"])
-      expect(brief(await server.api.watch(`${maps}?${query}&labelSelector=here`, count(2)))).toEqual(["ADDED h 1", "ADDED i 1"]);
+      expect(brief(await server.api.watch(`${maps}?${query}&labelSelector=here`, count(2)))).toEqual([
+        "ADDED h 1",
+        "ADDED i 1",
+      ]);
   });
 
   it("sendInitialEvents ends them with a bookmark that says so", async () => {
@@ -78,8 +87,17 @@ describe("wire: watch", () => {
       metadata: { resourceVersion: await now(), annotations: { "k8s.io/initial-events-end": "true" } },
     });
     // as a Table: one row an event, columns only the first time
-    const rows = await server.api.watch(`${maps}?${query}&labelSelector=here`, count(3), 10_000, { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" });
-    expect(rows.map(({ type, object }: Doc) => [type, object.kind, object.rows[0].cells[0], object.columnDefinitions === null])).toEqual([
+    const rows = await server.api.watch(`${maps}?${query}&labelSelector=here`, count(3), 10_000, {
+      accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
+    });
+    expect(
+      rows.map(({ type, object }: Doc) => [
+        type,
+        object.kind,
+        object.rows[0].cells[0],
+        object.columnDefinitions === null,
+      ]),
+    ).toEqual([
       ["ADDED", "Table", "h", false],
       ["ADDED", "Table", "i", true],
       ["BOOKMARK", "Table", "", true],
@@ -89,13 +107,20 @@ describe("wire: watch", () => {
   it("from before the history: one ERROR event, 410 Expired, and the end", async () => {
     for (const accept of ["application/json", "application/json;as=Table;v=v1;g=meta.k8s.io"]) {
       const events = await server.api.watch(`${maps}?watch=1&resourceVersion=1`, () => false, 10_000, { accept });
-      expect(events).toEqual([{ type: "ERROR", object: failure(410, "Expired", expect.stringMatching(/^too old resource version: 1 \(\d+\)$/)) }]);
+      expect(events).toEqual([
+        {
+          type: "ERROR",
+          object: failure(410, "Expired", expect.stringMatching(/^too old resource version: 1 \(\d+\)$/)),
+        },
+      ]);
     }
   });
 
   it("every watcher sees the same order as the list's versions", async () => {
     const from = await now();
-    const watchers = Array.from({ length: 5 }, () => server.api.watch(`${maps}?watch=1&resourceVersion=${from}`, count(40)));
+    const watchers = Array.from({ length: 5 }, () =>
+      server.api.watch(`${maps}?watch=1&resourceVersion=${from}`, count(40)),
+    );
     await Promise.all(Array.from({ length: 40 }, (_, i) => make(maps, config(`many-${i}`, { v: String(i) }))));
     const [first, ...others] = (await Promise.all(watchers)).map((events) =>
       events.map((e) => [e.type, e.object.metadata?.name, e.object.metadata?.resourceVersion]),
@@ -139,9 +164,18 @@ describe("wire: watch", () => {
       "a version that is none",
       "get",
       `${maps}?watch=1&resourceVersion=new`,
-      failure(500, undefined, 'resourceVersion: Invalid value: "new": strconv.ParseUint: parsing "new": invalid syntax'),
+      failure(
+        500,
+        undefined,
+        'resourceVersion: Invalid value: "new": strconv.ParseUint: parsing "new": invalid syntax',
+      ),
     ],
-    ["a time that is none", "get", `${maps}?watch=1&timeoutSeconds=soon`, failure(400, "BadRequest", 'strconv.ParseInt: parsing "soon": invalid syntax')],
+    [
+      "a time that is none",
+      "get",
+      `${maps}?watch=1&timeoutSeconds=soon`,
+      failure(400, "BadRequest", 'strconv.ParseInt: parsing "soon": invalid syntax'),
+    ],
     [
       "a selector that is none",
       "get",

@@ -15,9 +15,18 @@ interface Opened {
 const bearer = (): Record<string, string> => ({ authorization: `Bearer ${server.cluster.token}` });
 
 /** Opens a watch; rejects with the code of what is no switch of protocols. */
-function open(path: string, protocols: string[] = [], headers: Record<string, string> = bearer(), origin = ORIGIN): Promise<Opened> {
+function open(
+  path: string,
+  protocols: string[] = [],
+  headers: Record<string, string> = bearer(),
+  origin = ORIGIN,
+): Promise<Opened> {
   return new Promise((resolve, reject) => {
-    const socket = new WebSocket(server.cluster.url.replace("https", "wss") + path, protocols, { ca: server.cluster.ca, headers, origin: origin || undefined });
+    const socket = new WebSocket(server.cluster.url.replace("https", "wss") + path, protocols, {
+      ca: server.cluster.ca,
+      headers,
+      origin: origin || undefined,
+    });
     const messages: Opened["messages"] = [];
     socket.on("message", (data: Buffer, binary) => messages.push({ text: data.toString(), binary }));
     socket.on("open", () => resolve({ socket, messages }));
@@ -26,7 +35,8 @@ function open(path: string, protocols: string[] = [], headers: Record<string, st
   });
 }
 
-const seen = ({ messages }: Opened): string[] => messages.map(({ text }) => JSON.parse(text)).map(({ type, object }) => `${type} ${object.metadata?.name}`);
+const seen = ({ messages }: Opened): string[] =>
+  messages.map(({ text }) => JSON.parse(text)).map(({ type, object }) => `${type} ${object.metadata?.name}`);
 
 describe("wire: watches over WebSocket", () => {
   it("sends each event in a text message", async () => {
@@ -65,7 +75,10 @@ describe("wire: watches over WebSocket", () => {
   });
 
   it("sends protobuf as bytes", async () => {
-    const watch = await open("/api/v1/namespaces?watch=1", [], { ...bearer(), accept: "application/vnd.kubernetes.protobuf" });
+    const watch = await open("/api/v1/namespaces?watch=1", [], {
+      ...bearer(),
+      accept: "application/vnd.kubernetes.protobuf",
+    });
     await until(
       () => watch.messages.length,
       (count) => count > 0,

@@ -10,20 +10,31 @@ const workload = (kind: string, name: string, annotations?: object) => ({
   apiVersion: "apps/v1",
   kind,
   metadata: { name, ...(annotations ? { annotations } : {}) },
-  spec: { selector: { matchLabels: { app: "d" } }, template: { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image: "i" }] } } },
+  spec: {
+    selector: { matchLabels: { app: "d" } },
+    template: { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image: "i" }] } },
+  },
 });
 
 describe("wire: annotations that are fields upstream", () => {
   it("are the writer's, and show in the object but not where there is only metadata", async () => {
     const made = await make(`${APPS}/daemonsets`, workload("DaemonSet", "ds", { own: "1" }));
     expect(made.metadata.annotations).toEqual({ own: "1", [KEY]: "1" });
-    expect(made.metadata.managedFields[0].fieldsV1["f:metadata"]).toEqual({ "f:annotations": { ".": {}, "f:own": {}, [`f:${KEY}`]: {} } });
-    const as = async (accept: string, query = "") => (await ask("get", `${APPS}/daemonsets/ds${query}`, { accept })).body;
+    expect(made.metadata.managedFields[0].fieldsV1["f:metadata"]).toEqual({
+      "f:annotations": { ".": {}, "f:own": {}, [`f:${KEY}`]: {} },
+    });
+    const as = async (accept: string, query = "") =>
+      (await ask("get", `${APPS}/daemonsets/ds${query}`, { accept })).body;
     expect((await as(PARTIAL)).metadata.annotations).toEqual({ own: "1" });
     expect((await as(TABLE)).rows[0].object.metadata.annotations).toEqual({ own: "1" });
-    expect((await as(TABLE, "?includeObject=Object")).rows[0].object.metadata.annotations).toEqual({ own: "1", [KEY]: "1" });
+    expect((await as(TABLE, "?includeObject=Object")).rows[0].object.metadata.annotations).toEqual({
+      own: "1",
+      [KEY]: "1",
+    });
     await make(`${APPS}/daemonsets`, workload("DaemonSet", "bare"));
-    expect((await ask("get", `${APPS}/daemonsets/bare`, { accept: PARTIAL })).body.metadata.annotations).toBeUndefined();
+    expect(
+      (await ask("get", `${APPS}/daemonsets/bare`, { accept: PARTIAL })).body.metadata.annotations,
+    ).toBeUndefined();
   });
 
   it.each<[string, string, string, string]>([
@@ -37,14 +48,20 @@ describe("wire: annotations that are fields upstream", () => {
       'failed to parse annotation[deprecated.deployment.rollback.to]=1.0 as int64: strconv.ParseInt: parsing "1.0": invalid syntax',
     ],
   ])("%s: %s=%j cannot be read", async (kind, key, value, why) => {
-    const { code, body } = await ask("post", `${APPS}/${kind.toLowerCase()}s`, { body: workload(kind, "odd", { [key]: value }) });
-    expect([code, body]).toEqual([400, failure(400, "BadRequest", `${kind} in version "v1" cannot be handled as a ${kind}: ${why}`)]);
+    const { code, body } = await ask("post", `${APPS}/${kind.toLowerCase()}s`, {
+      body: workload(kind, "odd", { [key]: value }),
+    });
+    expect([code, body]).toEqual([
+      400,
+      failure(400, "BadRequest", `${kind} in version "v1" cannot be handled as a ${kind}: ${why}`),
+    ]);
   });
 });
 
 describe("wire: annotations that cannot be read, in patches", () => {
   const why = 'strconv.ParseInt: parsing "x": invalid syntax';
-  const patch = (type: string, body: unknown, path = "patched") => ask("patch", `${APPS}/daemonsets/${path}?fieldManager=m`, { type, body });
+  const patch = (type: string, body: unknown, path = "patched") =>
+    ask("patch", `${APPS}/daemonsets/${path}?fieldManager=m`, { type, body });
   const annotated = { metadata: { annotations: { [KEY]: "x" } } };
 
   it("each kind of patch has its own answer", async () => {
@@ -72,9 +89,22 @@ describe("wire: annotations that cannot be read, in patches", () => {
 
 describe("wire: an empty list that Go always writes", () => {
   it("is its sender's, though storage has none", async () => {
-    const made = await make(`${HOME}/limitranges`, { apiVersion: "v1", kind: "LimitRange", metadata: { name: "empty" }, spec: { limits: [] } });
-    expect([made.spec, made.metadata.managedFields[0].fieldsV1]).toEqual([{ limits: null }, { "f:spec": { "f:limits": {} } }]);
-    const bare = await make(`${HOME}/limitranges`, { apiVersion: "v1", kind: "LimitRange", metadata: { name: "bare" }, spec: {} });
+    const made = await make(`${HOME}/limitranges`, {
+      apiVersion: "v1",
+      kind: "LimitRange",
+      metadata: { name: "empty" },
+      spec: { limits: [] },
+    });
+    expect([made.spec, made.metadata.managedFields[0].fieldsV1]).toEqual([
+      { limits: null },
+      { "f:spec": { "f:limits": {} } },
+    ]);
+    const bare = await make(`${HOME}/limitranges`, {
+      apiVersion: "v1",
+      kind: "LimitRange",
+      metadata: { name: "bare" },
+      spec: {},
+    });
     expect([bare.spec, bare.metadata.managedFields]).toEqual([{ limits: null }, undefined]);
   });
 });

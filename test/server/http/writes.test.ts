@@ -14,7 +14,12 @@ async function furnished() {
   const { app } = appOf(made);
   return async (method: Method, url: string, body?: unknown, type = "application/json") => {
     const payload = body === undefined ? undefined : typeof body === "string" ? body : JSON.stringify(body);
-    const answer = await app.inject({ method, url, payload, headers: payload === undefined ? {} : { "content-type": type } });
+    const answer = await app.inject({
+      method,
+      url,
+      payload,
+      headers: payload === undefined ? {} : { "content-type": type },
+    });
     const json = answer.json();
     return {
       code: answer.statusCode,
@@ -31,17 +36,24 @@ const ownFields = (json: { metadata: { managedFields?: { fieldsV1: object }[] } 
   JSON.stringify(json.metadata.managedFields?.map((m) => m.fieldsV1));
 
 describe("what the server keeps of the metadata a client sends", () => {
-  const sent = { name: "b", uid: "u", deletionTimestamp: LONG_AGO, deletionGracePeriodSeconds: 5, selfLink: "/x", creationTimestamp: LONG_AGO };
+  const sent = {
+    name: "b",
+    uid: "u",
+    deletionTimestamp: LONG_AGO,
+    deletionGracePeriodSeconds: 5,
+    selfLink: "/x",
+    creationTimestamp: LONG_AGO,
+  };
 
   it("POST: nothing of the system's fields, and nobody owns them", async () => {
     const ask = await furnished();
     const { code, json } = await ask("POST", MAPS, { metadata: sent, data: { a: "1" } });
-    expect([code, json.metadata.deletionTimestamp, json.metadata.deletionGracePeriodSeconds, json.metadata.selfLink]).toEqual([
-      201,
-      undefined,
-      undefined,
-      undefined,
-    ]);
+    expect([
+      code,
+      json.metadata.deletionTimestamp,
+      json.metadata.deletionGracePeriodSeconds,
+      json.metadata.selfLink,
+    ]).toEqual([201, undefined, undefined, undefined]);
     expect(json.metadata.uid).not.toBe("u");
     expect(ownFields(json)).toBe('[{"f:data":{".":{},"f:a":{}}}]');
   });
@@ -51,25 +63,46 @@ describe("what the server keeps of the metadata a client sends", () => {
     const { uid: _, ...metadata } = sent;
     const put = await ask("PUT", `${LEASES}/b`, { metadata, spec: {} });
     expect([put.code, put.json.metadata.deletionTimestamp]).toEqual([201, LONG_AGO]);
-    const applied = await ask("PATCH", `${MAPS}/b?fieldManager=m`, { apiVersion: "v1", kind: "ConfigMap", metadata }, APPLY);
+    const applied = await ask(
+      "PATCH",
+      `${MAPS}/b?fieldManager=m`,
+      { apiVersion: "v1", kind: "ConfigMap", metadata },
+      APPLY,
+    );
     expect([applied.code, applied.json.metadata.deletionTimestamp]).toEqual([201, LONG_AGO]);
   });
 
   it("a PUT that would create asks for the uid it names", async () => {
-    const { code, message } = await (await furnished())("PUT", `${LEASES}/b`, { metadata: { name: "b", uid: "u" }, spec: {} });
-    expect([code, message]).toEqual([409, expect.stringContaining("Precondition failed: UID in precondition: u, UID in object meta: ")]);
+    const { code, message } = await (await furnished())("PUT", `${LEASES}/b`, {
+      metadata: { name: "b", uid: "u" },
+      spec: {},
+    });
+    expect([code, message]).toEqual([
+      409,
+      expect.stringContaining("Precondition failed: UID in precondition: u, UID in object meta: "),
+    ]);
   });
 
   it.each([
     ["POST, a version", "POST", MAPS, "5", 500, "resourceVersion should not be set on objects to be created"],
     ["POST in a dry run, a version", "POST", `${MAPS}?dryRun=All`, "5", 201, undefined],
     ["POST, no version", "POST", MAPS, "abc", 201, undefined],
-    ["apply, no version", "PATCH", `${MAPS}/b?fieldManager=m`, "abc", 500, 'strconv.ParseUint: parsing "abc": invalid syntax'],
-  ] as const)("the resourceVersion of what is created: %s", async (_what, method, url, resourceVersion, code, message) => {
-    const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b", resourceVersion } };
-    const answer = await (await furnished())(method, url, body, method === "PATCH" ? APPLY : "application/json");
-    expect([answer.code, answer.message]).toEqual([code, message]);
-  });
+    [
+      "apply, no version",
+      "PATCH",
+      `${MAPS}/b?fieldManager=m`,
+      "abc",
+      500,
+      'strconv.ParseUint: parsing "abc": invalid syntax',
+    ],
+  ] as const)(
+    "the resourceVersion of what is created: %s",
+    async (_what, method, url, resourceVersion, code, message) => {
+      const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b", resourceVersion } };
+      const answer = await (await furnished())(method, url, body, method === "PATCH" ? APPLY : "application/json");
+      expect([answer.code, answer.message]).toEqual([code, message]);
+    },
+  );
 
   it("a name that is taken, beside a prefix", async () => {
     const answer = await (await furnished())("POST", MAPS, { metadata: { name: "a", generateName: "x" } });
@@ -86,9 +119,14 @@ describe("what the server keeps of the metadata a client sends", () => {
     ["its own stays", "v1", ["x"]],
   ])("managedFields from the client: %s", async (_what, apiVersion, managers) => {
     const ask = await furnished();
-    const managedFields = [{ manager: "x", operation: "Update", apiVersion, fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:k": {} } } }];
+    const managedFields = [
+      { manager: "x", operation: "Update", apiVersion, fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:k": {} } } },
+    ];
     const { code, json } = await ask("PATCH", `${MAPS}/a`, { metadata: { managedFields } }, MERGE);
-    expect([code, (json.metadata.managedFields ?? []).map((m: { manager: string }) => m.manager)]).toEqual([200, managers]);
+    expect([code, (json.metadata.managedFields ?? []).map((m: { manager: string }) => m.manager)]).toEqual([
+      200,
+      managers,
+    ]);
   });
 
   it("managedFields from the client: a version that is no longer served stays", async () => {
@@ -96,11 +134,22 @@ describe("what the server keeps of the metadata a client sends", () => {
     const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
     await made.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
     const managedFields = [
-      { manager: "x", operation: "Update", apiVersion: "apps/v1beta1", fieldsType: "FieldsV1", fieldsV1: { "f:spec": { "f:replicas": {} } } },
+      {
+        manager: "x",
+        operation: "Update",
+        apiVersion: "apps/v1beta1",
+        fieldsType: "FieldsV1",
+        fieldsV1: { "f:spec": { "f:replicas": {} } },
+      },
     ];
     const { app } = appOf(made);
     const payload = JSON.stringify({ metadata: { managedFields } });
-    const answer = await app.inject({ method: "PATCH", url: "/apis/apps/v1/namespaces/default/deployments/d", payload, headers: { "content-type": MERGE } });
+    const answer = await app.inject({
+      method: "PATCH",
+      url: "/apis/apps/v1/namespaces/default/deployments/d",
+      payload,
+      headers: { "content-type": MERGE },
+    });
     expect(answer.json().metadata.managedFields).toEqual(managedFields);
   });
 });
@@ -116,30 +165,56 @@ describe("what is applied is YAML", () => {
     ["a: b\nc: d: e", "yaml: line 2: mapping values are not allowed in this context"],
     [`%YAML 1.2\n---\n${text("")}`, "yaml: found incompatible YAML document"],
     [text("data: {null: b}"), 'unsupported map key of type: %!s(<nil>), key: <nil>, value: "b"'],
-    [text("data: {null: [1, null]}"), "unsupported map key of type: %!s(<nil>), key: <nil>, value: []interface {}{1, interface {}(nil)}"],
+    [
+      text("data: {null: [1, null]}"),
+      "unsupported map key of type: %!s(<nil>), key: <nil>, value: []interface {}{1, interface {}(nil)}",
+    ],
   ])("%j is not", async (body, message) => {
     const answer = await (await furnished())("PATCH", `${MAPS}/b?fieldManager=m`, body, APPLY);
-    expect([answer.code, answer.message]).toEqual([400, `error decoding YAML: error converting YAML to JSON: ${message}`]);
+    expect([answer.code, answer.message]).toEqual([
+      400,
+      `error decoding YAML: error converting YAML to JSON: ${message}`,
+    ]);
   });
 
   it.each([
-    ["Strict", 400, undefined, 'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 4: key "a" already set in map'],
+    [
+      "Strict",
+      400,
+      undefined,
+      'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 4: key "a" already set in map',
+    ],
     ["Warn", 201, '299 - "line 4: key \\"a\\" already set in map"', undefined],
     ["Ignore", 201, undefined, undefined],
   ])("a key given twice: %s", async (how, code, warning, message) => {
-    const answer = await (await furnished())("PATCH", `${MAPS}/b?fieldManager=m&fieldValidation=${how}`, text("data: {a: b, a: c}"), APPLY);
+    const answer = await (await furnished())(
+      "PATCH",
+      `${MAPS}/b?fieldManager=m&fieldValidation=${how}`,
+      text("data: {a: b, a: c}"),
+      APPLY,
+    );
     expect([answer.code, answer.warning, answer.message]).toEqual([code, warning, message]);
   });
 
   it("a name that is no text is none", async () => {
-    const answer = await (await furnished())("PATCH", `${MAPS}/b?fieldManager=m`, { apiVersion: "v1", kind: "ConfigMap", metadata: { name: 5 } }, APPLY);
-    expect(answer.message).toMatch(/^failed to create typed patch object \(\/; \/v1, Kind=ConfigMap\): \.metadata\.name: expected string/);
+    const answer = await (await furnished())(
+      "PATCH",
+      `${MAPS}/b?fieldManager=m`,
+      { apiVersion: "v1", kind: "ConfigMap", metadata: { name: 5 } },
+      APPLY,
+    );
+    expect(answer.message).toMatch(
+      /^failed to create typed patch object \(\/; \/v1, Kind=ConfigMap\): \.metadata\.name: expected string/,
+    );
   });
 });
 
 describe("options of a DELETE", () => {
   it.each([
-    ["uid=x", /^Operation cannot be fulfilled on ConfigMap "a": the UID in the precondition \(x\) does not match the UID in record/],
+    [
+      "uid=x",
+      /^Operation cannot be fulfilled on ConfigMap "a": the UID in the precondition \(x\) does not match the UID in record/,
+    ],
     ["resourceVersion=1", /the ResourceVersion in the precondition \(1\) does not match the ResourceVersion in record/],
   ])("?%s is a precondition, where there is no body", async (query, message) => {
     const ask = await furnished();
@@ -159,7 +234,10 @@ describe("options of a DELETE", () => {
 
   it.each([
     [{ kind: "Pod" }, 'no kind "Pod" is registered for version "meta.k8s.io/v1" in scheme "pkg/runtime/scheme.go:111"'],
-    [{ kind: "Pod", apiVersion: "v1" }, 'no kind "Pod" is registered for version "v1" in scheme "pkg/runtime/scheme.go:111"'],
+    [
+      { kind: "Pod", apiVersion: "v1" },
+      'no kind "Pod" is registered for version "v1" in scheme "pkg/runtime/scheme.go:111"',
+    ],
   ])("%j", async (body, message) => {
     const answer = await (await furnished())("DELETE", `${MAPS}/a`, body);
     expect([answer.code, answer.message]).toEqual([400, message]);
@@ -171,21 +249,61 @@ describe("numbers in patches are as they are spelled", () => {
   const add = (number: string): string => `[{"op":"add","path":"/metadata/generation","value":${number}}]`;
 
   it.each<[string, string, number, string]>([
-    [MERGE, generation("1e5"), 422, "json: cannot unmarshal number 1e5 into Go struct field ObjectMeta.metadata.generation of type int64"],
-    [MERGE, generation("1.0"), 422, "json: cannot unmarshal number 1.0 into Go struct field ObjectMeta.metadata.generation of type int64"],
-    [MERGE, generation("9223372036854775808"), 422, "json: cannot unmarshal number 9223372036854775808 into Go struct field"],
-    [MERGE, generation("1e400"), 400, "error decoding patch: json: cannot unmarshal number 1e400 into Go value of type float64"],
+    [
+      MERGE,
+      generation("1e5"),
+      422,
+      "json: cannot unmarshal number 1e5 into Go struct field ObjectMeta.metadata.generation of type int64",
+    ],
+    [
+      MERGE,
+      generation("1.0"),
+      422,
+      "json: cannot unmarshal number 1.0 into Go struct field ObjectMeta.metadata.generation of type int64",
+    ],
+    [
+      MERGE,
+      generation("9223372036854775808"),
+      422,
+      "json: cannot unmarshal number 9223372036854775808 into Go struct field",
+    ],
+    [
+      MERGE,
+      generation("1e400"),
+      400,
+      "error decoding patch: json: cannot unmarshal number 1e400 into Go value of type float64",
+    ],
     [MERGE, '{"metadata":{"finalizers":[1e5]}}', 422, '\\"finalizers\\":[1e5]'],
     [JSON_PATCH, add("1e5"), 422, "json: cannot unmarshal number 1e5 into Go struct field"],
-    [JSON_PATCH, add("1e400"), 400, "error decoding patch: json: cannot unmarshal number 1e400 into Go struct field jsonPatchOp.value of type float64"],
+    [
+      JSON_PATCH,
+      add("1e400"),
+      400,
+      "error decoding patch: json: cannot unmarshal number 1e400 into Go struct field jsonPatchOp.value of type float64",
+    ],
     [STRATEGIC, generation("1.5"), 422, '"map[metadata:map[generation:1.5]]": cannot convert float64 to int64'],
     [STRATEGIC, generation("1e400"), 400, "json: cannot unmarshal number 1e400 into Go value of type float64"],
     [STRATEGIC, '{"data":{"k":1E6}}', 422, '"map[data:map[k:1e+06]]": unrecognized type: string'],
     [STRATEGIC, '{"data":{"k":1000000}}', 422, '"map[data:map[k:1000000]]": cannot convert int64 to string'],
     [STRATEGIC, '{"data":{"k":0.00001}}', 422, '"map[data:map[k:1e-05]]"'],
-    [STRATEGIC, '{"data":18446744073709551616}', 422, '"map[data:1.8446744073709552e+19]": cannot restore map from float64'],
-    [APPLY, '{"apiVersion":"v1","kind":"ConfigMap","data":{"k":1e6}}', 500, ".data.k: expected string, got &value.valueUnstructured{Value:1000000}"],
-    [APPLY, '{"apiVersion":"v1","kind":"ConfigMap","data":{"k":1e20}}', 500, ".data.k: expected string, got &value.valueUnstructured{Value:1e+20}"],
+    [
+      STRATEGIC,
+      '{"data":18446744073709551616}',
+      422,
+      '"map[data:1.8446744073709552e+19]": cannot restore map from float64',
+    ],
+    [
+      APPLY,
+      '{"apiVersion":"v1","kind":"ConfigMap","data":{"k":1e6}}',
+      500,
+      ".data.k: expected string, got &value.valueUnstructured{Value:1000000}",
+    ],
+    [
+      APPLY,
+      '{"apiVersion":"v1","kind":"ConfigMap","data":{"k":1e20}}',
+      500,
+      ".data.k: expected string, got &value.valueUnstructured{Value:1e+20}",
+    ],
     [
       APPLY,
       '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"finalizers":[9007199254740993]}}',
@@ -204,13 +322,18 @@ describe("numbers in patches are as they are spelled", () => {
 
   it("a test of a JSON patch looks at the spelling", async () => {
     const ask = await furnished();
-    const test = (value: string): string => `[{"op":"add","path":"/x","value":1.0},{"op":"test","path":"/x","value":${value}},{"op":"remove","path":"/x"}]`;
+    const test = (value: string): string =>
+      `[{"op":"add","path":"/x","value":1.0},{"op":"test","path":"/x","value":${value}},{"op":"remove","path":"/x"}]`;
     expect((await ask("PATCH", `${MAPS}/a`, test("1.0"), JSON_PATCH)).code).toBe(200);
     expect((await ask("PATCH", `${MAPS}/a`, test("1"), JSON_PATCH)).code).toBe(422);
   });
 
   it("new objects may carry numbers beyond a double's", async () => {
-    const { code, body } = await (await furnished())("POST", MAPS, '{"metadata":{"name":"b","generation":9007199254740993}}');
+    const { code, body } = await (await furnished())(
+      "POST",
+      MAPS,
+      '{"metadata":{"name":"b","generation":9007199254740993}}',
+    );
     expect([code, body]).toEqual([201, expect.stringContaining('"generation":9007199254740993')]);
   });
 });
@@ -232,11 +355,22 @@ describe("a Scale that is put", () => {
       409,
       'on deployments.apps "d": StorageError: invalid object, Code: 4, Key: /registry/deployments/default/d, ',
     ],
-    ["another uid, patched in", "PATCH", { uid: "x" }, 409, 'on deployments/scale.apps "d": Precondition failed: UID in precondition: x, '],
+    [
+      "another uid, patched in",
+      "PATCH",
+      { uid: "x" },
+      409,
+      'on deployments/scale.apps "d": Precondition failed: UID in precondition: x, ',
+    ],
   ])("with %s", async (_what, method, metadata, code, message) => {
     const ask = await furnished();
     expect((await ask("POST", "/apis/apps/v1/namespaces/default/deployments", deployment)).code).toBe(201);
-    const answer = await ask(method, SCALE, { metadata, spec: { replicas: 1 } }, method === "PATCH" ? MERGE : "application/json");
+    const answer = await ask(
+      method,
+      SCALE,
+      { metadata, spec: { replicas: 1 } },
+      method === "PATCH" ? MERGE : "application/json",
+    );
     expect([answer.code, answer.message]).toEqual([code, expect.stringContaining(message)]);
   });
 
@@ -249,7 +383,8 @@ describe("a Scale that is put", () => {
 
   it("a Service without a name has no address", async () => {
     const ask = await furnished();
-    const service = (name: string, spec: object) => ask("POST", "/api/v1/namespaces/default/services", { metadata: { name }, spec });
+    const service = (name: string, spec: object) =>
+      ask("POST", "/api/v1/namespaces/default/services", { metadata: { name }, spec });
     const { code, message } = await service("", { ports: [{ port: 80 }] });
     expect([code, message]).toEqual([
       422,

@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { isKubeletReachable, computeNodeMetrics, computePodMetrics, type UsageSource } from "../../../server/resource-metrics/usage.js";
+import {
+  computeNodeMetrics,
+  computePodMetrics,
+  isKubeletReachable,
+  type UsageSource,
+} from "../../../server/resource-metrics/usage.js";
 
 const NOON = Date.parse("2030-01-01T12:00:00Z");
 const at = (seconds: number): string => new Date(NOON + seconds * 1000).toISOString();
@@ -9,16 +14,26 @@ const MIB = 1024 * 1024;
 /** Each container that runs uses the same. */
 const source = (every: number): UsageSource => ({
   every,
-  containers: ({ status }) => new Map(status.containerStatuses.map(({ name }: { name: string }) => [name, { cpu: 123_456_789, memory: 20 * MIB }])),
+  containers: ({ status }) =>
+    new Map(
+      status.containerStatuses.map(({ name }: { name: string }) => [name, { cpu: 123_456_789, memory: 20 * MIB }]),
+    ),
   node: (_, { cpu, memory }) => ({ cpu: cpu + 1, memory: memory + 1 }),
 });
 const pod = (starts: Record<string, number>): KubeObject => ({
   metadata: { name: "p", namespace: "n", labels: { a: "b" } },
-  status: { containerStatuses: Object.entries(starts).map(([name, start]) => ({ name, state: { running: { startedAt: at(start) } } })) },
+  status: {
+    containerStatuses: Object.entries(starts).map(([name, start]) => ({
+      name,
+      state: { running: { startedAt: at(start) } },
+    })),
+  },
 });
 
 describe("metrics of pods, as metrics-server would have them that looks every 15 s", () => {
-  it.each<[string, Record<string, number>, number, [timestamp: number, window: string, ...containers: string[]] | undefined]>([
+  it.each<
+    [string, Record<string, number>, number, [timestamp: number, window: string, ...containers: string[]] | undefined]
+  >([
     ["nothing before it has looked", { a: 1 }, 14, undefined],
     ["a container of 10 s can be told at the first look", { a: 5 }, 16, [15, "10s", "a"]],
     ["a younger one needs a second look", { a: 6 }, 29, undefined],

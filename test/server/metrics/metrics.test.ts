@@ -56,7 +56,9 @@ describe("/metrics", () => {
       expect(counts).toEqual([1, 1, 1, 1, 1, 1, 2, 1, 1, 1, 4]);
     });
     const lines = await metrics();
-    expect(readingOf(lines, `apiserver_response_sizes_sum{component="apiserver",group="",${about("GET", "resource")}}`)).toBeGreaterThan(100);
+    expect(
+      readingOf(lines, `apiserver_response_sizes_sum{component="apiserver",group="",${about("GET", "resource")}}`),
+    ).toBeGreaterThan(100);
     for (const name of [
       "apiserver_current_inflight_requests",
       "apiserver_admission_controller_admission_duration_seconds_bucket",
@@ -76,7 +78,9 @@ describe("/metrics", () => {
       ).toBe(true);
     // 600 seats, and 5 of 245 shares
     for (const [bound, seats] of Object.entries({ nominal: 13, lower: 13, upper: 613 }))
-      expect(readingOf(lines, `apiserver_flowcontrol_${bound}_limit_seats{priority_level="catch-all"}`), bound).toBe(seats);
+      expect(readingOf(lines, `apiserver_flowcontrol_${bound}_limit_seats{priority_level="catch-all"}`), bound).toBe(
+        seats,
+      );
     // each family has its help once
     const names = lines.filter((line) => line.startsWith("# HELP")).map((line) => line.split(" ")[2]);
     expect(names).toEqual([...new Set(names)]);
@@ -88,17 +92,27 @@ describe("/metrics", () => {
     await waitFor(async () => expect(readingOf(await metrics(), open)).toBe(1));
     await api.ask("POST", "/api/v1/namespaces/default/secrets", { body: { metadata: { name: "a" } } });
     await ended;
-    expect(readingOf(await metrics(), 'apiserver_watch_events_total{group="",resource="secrets",version="v1"}')).toBe(1);
+    expect(readingOf(await metrics(), 'apiserver_watch_events_total{group="",resource="secrets",version="v1"}')).toBe(
+      1,
+    );
     await waitFor(async () => expect(readingOf(await metrics(), open)).toBe(0));
   });
 
   it("clients make no series of their own", async () => {
     const before = (await metrics()).length;
-    for (const path of ["/api/v1/none", "/apis/none.example/v1/things", `${MAPS}/a/none`, `${MAPS}?dryRun=none`, "/none"]) {
+    for (const path of [
+      "/api/v1/none",
+      "/apis/none.example/v1/things",
+      `${MAPS}/a/none`,
+      `${MAPS}?dryRun=none`,
+      "/none",
+    ]) {
       await api.ask("GET", path);
       await api.ask("GET", path.replace("none", "other"));
     }
-    const names = (await metrics()).filter((line) => /none|other"/.test(line) && !line.startsWith("authenticated_user"));
+    const names = (await metrics()).filter(
+      (line) => /none|other"/.test(line) && !line.startsWith("authenticated_user"),
+    );
     expect(names).toEqual([]);
     // one request with an invalid dry run, and its histograms
     expect((await metrics()).length).toBeLessThan(before + 100);

@@ -3,14 +3,23 @@ import { readConfiguration } from "../../../server/pipeline/admission/configurat
 import type { AdmissionPluginFlags } from "../../../server/pipeline/admission/plugin-flags.js";
 
 const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n";
-const OWN = { apiVersion: "pod-security.admission.config.k8s.io/v1", kind: "PodSecurityConfiguration", defaults: { enforce: "baseline" } };
+const OWN = {
+  apiVersion: "pod-security.admission.config.k8s.io/v1",
+  kind: "PodSecurityConfiguration",
+  defaults: { enforce: "baseline" },
+};
 /** A file with these settings of one plugin. */
 const file = (plugin: object): string => `${HEAD}plugins: ${JSON.stringify([plugin])}\n`;
-const read = (text: string, switches: AdmissionPluginFlags = {}) => readConfiguration(text, switches, async () => JSON.stringify(OWN));
+const read = (text: string, switches: AdmissionPluginFlags = {}) =>
+  readConfiguration(text, switches, async () => JSON.stringify(OWN));
 
 describe("--admission-control-config-file", () => {
   it.each<[what: string, text: string, podSecurity: object | undefined]>([
-    ["in the file", file({ name: "PodSecurity", configuration: { ...OWN, exemptions: { usernames: ["zoe"] } } }), { exemptions: { usernames: ["zoe"] } }],
+    [
+      "in the file",
+      file({ name: "PodSecurity", configuration: { ...OWN, exemptions: { usernames: ["zoe"] } } }),
+      { exemptions: { usernames: ["zoe"] } },
+    ],
     ["in a file that it names", file({ name: "PodSecurity", path: "own.yaml" }), { exemptions: {} }],
     ["of a plugin that has none", file({ name: "LimitRanger", configuration: { a: "b" } }), undefined],
     ["of a plugin that is off", file({ name: "EventRateLimit", configuration: { a: "b" } }), undefined],
@@ -24,7 +33,10 @@ describe("--admission-control-config-file", () => {
 
   it.each<[text: string, why: string, switches?: AdmissionPluginFlags]>([
     ["", "failed to apply admission: failed to read plugin config: Object 'Kind' is missing in ''"],
-    [`${HEAD}plugin: []`, 'failed to apply admission: failed to read plugin config: strict decoding error: unknown field "plugin"'],
+    [
+      `${HEAD}plugin: []`,
+      'failed to apply admission: failed to read plugin config: strict decoding error: unknown field "plugin"',
+    ],
     [
       "apiVersion: v1\nkind: Pod\n",
       'failed to apply admission: failed to read plugin config: no kind "Pod" is registered for version "v1" in scheme "pkg/runtime/scheme.go:111"',
@@ -33,7 +45,10 @@ describe("--admission-control-config-file", () => {
       file({ name: "PodSecurity", configuration: { ...OWN, defaults: { enforce: 5 } } }),
       'failed to apply admission: couldn\'t init admission plugin "PodSecurity": json: cannot unmarshal number into Go struct field PodSecurityDefaults.defaults.enforce of type string',
     ],
-    [file({ name: "ResourceQuota", configuration: { a: "b" } }), "mockube does not support a configuration of the admission plugin ResourceQuota"],
+    [
+      file({ name: "ResourceQuota", configuration: { a: "b" } }),
+      "mockube does not support a configuration of the admission plugin ResourceQuota",
+    ],
     [
       file({ name: "EventRateLimit", path: "a" }),
       "mockube does not support a configuration of the admission plugin EventRateLimit",

@@ -7,21 +7,45 @@ beforeEach(async () => {
   w = await world();
 });
 
-const jane: UserInfo = { name: "jane", uid: "7", groups: ["dev", "system:authenticated"], extra: { k: ["v", "w"], a: ["b"] } };
+const jane: UserInfo = {
+  name: "jane",
+  uid: "7",
+  groups: ["dev", "system:authenticated"],
+  extra: { k: ["v", "w"], a: ["b"] },
+};
 const JANE = "&{jane 7 [dev system:authenticated] map[a:[b] k:[v w]]}";
 const CM = { apiVersion: "v1", kind: "ConfigMap" };
 const FOO = { apiVersion: "x.io/v1", kind: "Foo" };
-const matchConstraints = { resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pods"], operations: ["CREATE"] }] };
+const matchConstraints = {
+  resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pods"], operations: ["CREATE"] }],
+};
 
 const policy = (name: string, paramKind: object | undefined, changes = {}, expression = "true") =>
-  w.create(`validatingadmissionpolicies/${name}`, { spec: { paramKind, matchConstraints, validations: [{ expression }] } }, changes);
+  w.create(
+    `validatingadmissionpolicies/${name}`,
+    { spec: { paramKind, matchConstraints, validations: [{ expression }] } },
+    changes,
+  );
 const mutating = (name: string, paramKind: object, changes = {}) => {
   const mutations = [{ patchType: "JSONPatch", jsonPatch: { expression: '[JSONPatch{op: "remove", path: "/x"}]' } }];
-  return w.create(`mutatingadmissionpolicies/${name}`, { spec: { paramKind, matchConstraints, reinvocationPolicy: "Never", mutations } }, changes);
+  return w.create(
+    `mutatingadmissionpolicies/${name}`,
+    { spec: { paramKind, matchConstraints, reinvocationPolicy: "Never", mutations } },
+    changes,
+  );
 };
 const ref = (fields: object) => ({ parameterNotFoundAction: "Deny", ...fields });
-const binding = (kind: "validating" | "mutating", policyName: string, paramRef: object | undefined, changes: object = { user: jane }) =>
-  w.create(`${kind}admissionpolicybindings/b`, { spec: { policyName, paramRef, ...(kind === "validating" ? { validationActions: ["Deny"] } : {}) } }, changes);
+const binding = (
+  kind: "validating" | "mutating",
+  policyName: string,
+  paramRef: object | undefined,
+  changes: object = { user: jane },
+) =>
+  w.create(
+    `${kind}admissionpolicybindings/b`,
+    { spec: { policyName, paramRef, ...(kind === "validating" ? { validationActions: ["Deny"] } : {}) } },
+    changes,
+  );
 const grant = async (rules: object[], namespace?: string) => {
   await w.create("clusterroles/r", { rules });
   const rest = {
@@ -57,15 +81,23 @@ describe("who may have an admission policy read parameters", () => {
   it("is asked when the kind changes, and when nothing else is wrong", async () => {
     const old = await policy("p", CM);
     const change = (paramKind: object, labels = {}) =>
-      w.put("validatingadmissionpolicies/p", { ...old, metadata: { ...old.metadata, labels }, spec: { ...old.spec, paramKind } }, { user: jane });
+      w.put(
+        "validatingadmissionpolicies/p",
+        { ...old, metadata: { ...old.metadata, labels }, spec: { ...old.spec, paramKind } },
+        { user: jane },
+      );
     expect(await said(change(FOO))).toEqual([MUST(FOO)]);
     await change(CM, { a: "b" });
-    expect((await said(policy("q", CM, { user: jane }, "1"))).map((text) => text.split(":")[0])).toEqual(["spec.validations[0].expression"]);
+    expect((await said(policy("q", CM, { user: jane }, "1"))).map((text) => text.split(":")[0])).toEqual([
+      "spec.validations[0].expression",
+    ]);
   });
 });
 
 describe("who may bind an admission policy to parameters", () => {
-  const refused = (verb: string) => [`spec.paramRef: Forbidden: user ${JANE} does not have "${verb}" permission on the object referenced by paramRef`];
+  const refused = (verb: string) => [
+    `spec.paramRef: Forbidden: user ${JANE} does not have "${verb}" permission on the object referenced by paramRef`,
+  ];
   const unable = (what: string, verb: string) => [
     `spec.paramRef: Forbidden: unable to ${what} to determine minimum required permissions and user ${JANE} does not have "${verb}" permission for all groups, versions and resources`,
   ];
@@ -85,8 +117,12 @@ describe("who may bind an admission policy to parameters", () => {
   it("must be able to read everything where the policy does not say what", async () => {
     await policy("foo", FOO);
     await policy("none", undefined);
-    expect(await said(binding("validating", "missing", ref({ name: "a" })))).toEqual(unable("get policy missing", "get"));
-    expect(await said(binding("validating", "foo", ref({ selector: {} })))).toEqual(unable("resolve paramKind &{x.io/v1 Foo}", "list"));
+    expect(await said(binding("validating", "missing", ref({ name: "a" })))).toEqual(
+      unable("get policy missing", "get"),
+    );
+    expect(await said(binding("validating", "foo", ref({ selector: {} })))).toEqual(
+      unable("resolve paramKind &{x.io/v1 Foo}", "list"),
+    );
     await grant(READ);
     expect(await said(binding("validating", "none", ref({ name: "a" })))).toEqual(refused("get"));
     await binding("validating", "missing", ref({ name: "a" }), {});

@@ -11,10 +11,15 @@ describe("pipeline: admission of pods", () => {
     const [volume] = spec.volumes;
     expect(volume.name).toMatch(/^kube-api-access-[a-z0-9]{5}$/);
     expect(volume.projected.sources[0]).toEqual({ serviceAccountToken: { expirationSeconds: 3607, path: "token" } });
-    expect(spec.containers[0].volumeMounts).toEqual([{ name: volume.name, readOnly: true, mountPath: "/var/run/secrets/kubernetes.io/serviceaccount" }]);
+    expect(spec.containers[0].volumeMounts).toEqual([
+      { name: volume.name, readOnly: true, mountPath: "/var/run/secrets/kubernetes.io/serviceaccount" },
+    ]);
     expect([spec.serviceAccountName, spec.serviceAccount]).toEqual(["default", "default"]);
     expect((await made.create("pods/b", pod({ automountServiceAccountToken: false }))).spec.volumes).toBeUndefined();
-    await made.create("serviceaccounts/quiet", { automountServiceAccountToken: false, imagePullSecrets: [{ name: "pull" }] });
+    await made.create("serviceaccounts/quiet", {
+      automountServiceAccountToken: false,
+      imagePullSecrets: [{ name: "pull" }],
+    });
     const quiet = (await made.create("pods/c", pod({ serviceAccountName: "quiet" }))).spec;
     expect([quiet.volumes, quiet.imagePullSecrets]).toEqual([undefined, [{ name: "pull" }]]);
     expect((await refusal(made.create("pods/d", pod({ serviceAccountName: "nobody" })))).message).toBe(
@@ -25,20 +30,30 @@ describe("pipeline: admission of pods", () => {
   it("lets a pod be resized to what its node has, and can do", async () => {
     const made = await world();
     const features = ["InPlacePodLevelResourcesVerticalScaling"];
-    const status = { allocatable: { cpu: "4", memory: "8Gi" }, capacity: { cpu: "4", memory: "8Gi" }, declaredFeatures: features };
+    const status = {
+      allocatable: { cpu: "4", memory: "8Gi" },
+      capacity: { cpu: "4", memory: "8Gi" },
+      declaredFeatures: features,
+    };
     await made.create("nodes/linux", {});
     await made.patch("nodes/linux/status", { status });
     await made.create("nodes/windows", { metadata: { labels: { "kubernetes.io/os": "windows" } } });
     const resources = (cpu: string, memory = "1Gi") => ({ requests: { cpu, memory } });
-    const asking = (cpu: string, memory?: string) => ({ containers: [{ ...podSpec.containers[0], resources: resources(cpu, memory) }] });
+    const asking = (cpu: string, memory?: string) => ({
+      containers: [{ ...podSpec.containers[0], resources: resources(cpu, memory) }],
+    });
     for (const [name, nodeName] of [
       ["a", "linux"],
       ["b", "windows"],
       ["c", "gone"],
       ["free", undefined],
     ])
-      await made.create(`pods/${name}`, pod({ nodeName, ...asking("1"), initContainers: [{ name: "i", image: "nginx", resources: resources("1") }] }));
-    const resize = (name: string, spec: object) => made.patch(`pods/${name}/resize`, { spec }, "application/strategic-merge-patch+json");
+      await made.create(
+        `pods/${name}`,
+        pod({ nodeName, ...asking("1"), initContainers: [{ name: "i", image: "nginx", resources: resources("1") }] }),
+      );
+    const resize = (name: string, spec: object) =>
+      made.patch(`pods/${name}/resize`, { spec }, "application/strategic-merge-patch+json");
 
     expect((await resize("a", asking("4"))).spec.containers[0].resources.requests.cpu).toBe("4");
     expect(await refusal(resize("a", asking("4500m", "9Gi")))).toMatchObject({
@@ -61,17 +76,23 @@ describe("pipeline: admission of pods", () => {
 
   it("adds the tolerations that are missing", async () => {
     const made = await world();
-    const keys = async (name: string, spec?: object) => (await made.create(`pods/${name}`, pod(spec))).spec.tolerations?.map((t: { key?: string }) => t.key);
+    const keys = async (name: string, spec?: object) =>
+      (await made.create(`pods/${name}`, pod(spec))).spec.tolerations?.map((t: { key?: string }) => t.key);
     expect(await keys("a")).toEqual(["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"]);
     expect(await keys("b", { tolerations: [{ operator: "Exists" }] })).toEqual([undefined]);
     const own = { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" };
-    expect(await keys("c", { tolerations: [own] })).toEqual(["node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"]);
+    expect(await keys("c", { tolerations: [own] })).toEqual([
+      "node.kubernetes.io/unreachable",
+      "node.kubernetes.io/not-ready",
+    ]);
   });
 
   it("gives a pod that names its node the node's zone", async () => {
     const made = await world();
     await made.create("nodes/n", { metadata: { labels: { "topology.kubernetes.io/zone": "z1", other: "x" } } });
-    expect((await made.create("pods/a", pod({ nodeName: "n" }))).metadata.labels).toEqual({ "topology.kubernetes.io/zone": "z1" });
+    expect((await made.create("pods/a", pod({ nodeName: "n" }))).metadata.labels).toEqual({
+      "topology.kubernetes.io/zone": "z1",
+    });
   });
 
   it("leaves the fields of managers shared when it binds a pod", async () => {
@@ -81,7 +102,9 @@ describe("pipeline: admission of pods", () => {
     await made.create("nodes/n", {});
     for (const name of ["a", "b"]) await made.create(`pods/${name}`, pod());
     const body = { metadata: { name: "a" }, target: { kind: "Node", name: "n" } };
-    await made.services.resources.get("/pods")?.connect?.binding?.(body, made.target("pods/a/binding"), made.ctx(), made.services);
+    await made.services.resources
+      .get("/pods")
+      ?.connect?.binding?.(body, made.target("pods/a/binding"), made.ctx(), made.services);
     const [bound, other] = ["a", "b"].map((name) => made.get(`pods/${name}`).metadata.managedFields?.[0]?.fieldsV1);
     expect(made.get("pods/a").spec.nodeName).toBe("n");
     expect(bound).toBe(other);
@@ -117,14 +140,18 @@ describe("pipeline: admission of pods", () => {
 describe("pipeline: admission of nodes and volumes", () => {
   it("taints a new node", async () => {
     const made = await world();
-    expect((await made.create("nodes/n", {})).spec.taints).toEqual([{ key: "node.kubernetes.io/not-ready", effect: "NoSchedule" }]);
+    expect((await made.create("nodes/n", {})).spec.taints).toEqual([
+      { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" },
+    ]);
   });
 
   it("protects volumes and claims, and gives a claim the newest default class", async () => {
     const made = await world();
     const isDefault = { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
     const claim = (name: string, spec: object = {}) =>
-      made.create(`persistentvolumeclaims/${name}`, { spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...spec } });
+      made.create(`persistentvolumeclaims/${name}`, {
+        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...spec },
+      });
     expect((await claim("none")).spec.storageClassName).toBeUndefined();
     await made.create("storageclasses/old", { metadata: isDefault, provisioner: "x.io/p" });
     made.clock.advance(1000);
@@ -140,9 +167,16 @@ describe("pipeline: admission of nodes and volumes", () => {
     await made.create("storageclasses/grows", { provisioner: "x.io/p", allowVolumeExpansion: true });
     await made.create("storageclasses/fixed", { provisioner: "x.io/p" });
     const grow = async (name: string, phase: string) => {
-      const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, storageClassName: name, volumeName: "v" };
+      const spec = {
+        accessModes: ["ReadWriteOnce"],
+        resources: { requests: { storage: "1Gi" } },
+        storageClassName: name,
+        volumeName: "v",
+      };
       await made.create(`persistentvolumeclaims/${name}`, { spec });
-      await made.patch(`persistentvolumeclaims/${name}/status`, { status: { phase, capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"] } });
+      await made.patch(`persistentvolumeclaims/${name}/status`, {
+        status: { phase, capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"] },
+      });
       return made.patch(`persistentvolumeclaims/${name}`, { spec: { resources: { requests: { storage: "2Gi" } } } });
     };
     expect((await grow("grows", "Bound")).spec.resources.requests.storage).toBe("2Gi");
@@ -161,7 +195,10 @@ describe("pipeline: Services", () => {
     const ips = new Set<string>();
     for (let i = 0; i < 14; i++) ips.add((await made.create(`services/s${i}`, service())).spec.clusterIP);
     expect(ips.size).toBe(14);
-    expect(await refusal(made.create("services/full", service()))).toMatchObject({ code: 500, message: expect.stringContaining("range is full") });
+    expect(await refusal(made.create("services/full", service()))).toMatchObject({
+      code: 500,
+      message: expect.stringContaining("range is full"),
+    });
     const freed = made.get("services/s3").spec.clusterIP;
     await made.remove("services/s3");
     expect((await made.create("services/again", service())).spec.clusterIP).toBe(freed);
@@ -174,7 +211,9 @@ describe("pipeline: Services", () => {
     expect((await refusal(ask("b", "10.96.0.77"))).message).toBe(
       'Service "b" is invalid: spec.clusterIPs: Invalid value: ["10.96.0.77"]: failed to allocate IP 10.96.0.77: provided IP is already allocated',
     );
-    expect((await refusal(ask("c", "192.168.0.1"))).message).toContain("the provided network does not match the current range");
+    expect((await refusal(ask("c", "192.168.0.1"))).message).toContain(
+      "the provided network does not match the current range",
+    );
     expect((await ask("d", "None")).spec.clusterIPs).toEqual(["None"]);
   });
 
@@ -189,7 +228,8 @@ describe("pipeline: Services", () => {
     expect(tcp.nodePort).toBe(udp.nodePort);
     const kept = await made.put("services/dns", { metadata: { name: "dns" }, spec: { type: "NodePort", ports } });
     expect([kept.spec.ports[0].nodePort, kept.spec.clusterIP]).toEqual([tcp.nodePort, made1.spec.clusterIP]);
-    const ask = (name: string, nodePort: number) => made.create(`services/${name}`, service({ type: "NodePort", ports: [{ port: 80, nodePort }] }));
+    const ask = (name: string, nodePort: number) =>
+      made.create(`services/${name}`, service({ type: "NodePort", ports: [{ port: 80, nodePort }] }));
     expect((await refusal(ask("taken", tcp.nodePort))).message).toContain("provided port is already allocated");
     expect((await refusal(ask("far", 40000))).message).toContain("The range of valid ports is 30000-30003");
   });
@@ -198,13 +238,19 @@ describe("pipeline: Services", () => {
     const made: World = await world();
     const external = await made.create("services/a", { spec: { type: "ExternalName", externalName: "x.io" } });
     expect(external.spec.clusterIP).toBeUndefined();
-    const inner = await made.put("services/a", { metadata: { name: "a" }, spec: { type: "ClusterIP", ports: [{ port: 80 }] } });
+    const inner = await made.put("services/a", {
+      metadata: { name: "a" },
+      spec: { type: "ClusterIP", ports: [{ port: 80 }] },
+    });
     expect(inner.spec.clusterIP).toMatch(/^10\.96\./);
   });
 });
 
 describe("the default class of Ingresses", () => {
-  const at = { metadata: { annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } }, spec: { controller: "a.b/c" } };
+  const at = {
+    metadata: { annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } },
+    spec: { controller: "a.b/c" },
+  };
   const spec = { defaultBackend: { service: { name: "s", port: { number: 80 } } } };
 
   it("is the newest that says so, and only for those that name none", async () => {
@@ -217,7 +263,11 @@ describe("the default class of Ingresses", () => {
     w.clock.advance(2000);
     await w.create("ingressclasses/z", at);
     expect((await w.create("ingresses/newest", { spec })).spec.ingressClassName).toBe("z");
-    expect((await w.create("ingresses/own", { spec: { ...spec, ingressClassName: "" } }).catch((e) => e.status.code)) as unknown).toBe(422);
+    expect(
+      (await w
+        .create("ingresses/own", { spec: { ...spec, ingressClassName: "" } })
+        .catch((e) => e.status.code)) as unknown,
+    ).toBe(422);
     const annotated = { metadata: { annotations: { "kubernetes.io/ingress.class": "old" } }, spec };
     expect((await w.create("ingresses/annotated", annotated)).spec.ingressClassName).toBeUndefined();
   });

@@ -35,7 +35,9 @@ describe("who decides on certificate requests, and who signs them", () => {
   it.each(["example.com/x", "example.com/*"])("lets those approve who may for %s", async (signer) => {
     const decided = { ...(await ask()), status: { conditions: [{ type: "Approved", status: "True" }] } };
     const approve = () => w.put(`${CSR}/c/approval`, decided, { user: jane });
-    expect(await message(approve())).toBe(`${FORBIDDEN}user not permitted to approve requests with signerName "example.com/x"`);
+    expect(await message(approve())).toBe(
+      `${FORBIDDEN}user not permitted to approve requests with signerName "example.com/x"`,
+    );
     await grant("s", "sign", signer);
     expect((await refusal(approve())).code).toBe(403);
     await grant("a", "approve", signer);
@@ -44,23 +46,41 @@ describe("who decides on certificate requests, and who signs them", () => {
 
   it("lets those sign who may, and everybody write a status that says nothing new", async () => {
     const asked = await ask();
-    const sign = () => w.put(`${CSR}/c/status`, { ...asked, status: { certificate: pem(CERTIFICATE, "CERTIFICATE") } }, { user: jane });
-    expect(await message(sign())).toBe(`${FORBIDDEN}user not permitted to sign requests with signerName "example.com/x"`);
+    const sign = () =>
+      w.put(`${CSR}/c/status`, { ...asked, status: { certificate: pem(CERTIFICATE, "CERTIFICATE") } }, { user: jane });
+    expect(await message(sign())).toBe(
+      `${FORBIDDEN}user not permitted to sign requests with signerName "example.com/x"`,
+    );
     await w.put(`${CSR}/c/status`, { ...asked, metadata: { ...asked.metadata, labels: { a: "b" } } }, { user: jane });
     await grant("s", "sign", "example.com/x");
     expect(await message(sign())).toMatch(/the object has been modified/);
-    const patched = await w.patch(`${CSR}/c/status`, { status: { certificate: pem(CERTIFICATE, "CERTIFICATE") } }, undefined, { user: jane });
+    const patched = await w.patch(
+      `${CSR}/c/status`,
+      { status: { certificate: pem(CERTIFICATE, "CERTIFICATE") } },
+      undefined,
+      { user: jane },
+    );
     expect(patched.status.certificate).toBe(pem(CERTIFICATE, "CERTIFICATE"));
   });
 
-  it.each(["BMPString", "TeletexString", "IA5String"] as const)("makes no administrators, written as %s either", async (type) => {
-    const request = requestFor([[attribute("2.5.4.3", stringValue("UTF8String", "me"))], [attribute("2.5.4.10", stringValue(type, "system:masters"))]]);
-    expect(await message(ask("kubernetes.io/kube-apiserver-client", request))).toMatch(/with system:masters group is not allowed$/);
-  });
+  it.each(["BMPString", "TeletexString", "IA5String"] as const)(
+    "makes no administrators, written as %s either",
+    async (type) => {
+      const request = requestFor([
+        [attribute("2.5.4.3", stringValue("UTF8String", "me"))],
+        [attribute("2.5.4.10", stringValue(type, "system:masters"))],
+      ]);
+      expect(await message(ask("kubernetes.io/kube-apiserver-client", request))).toMatch(
+        /with system:masters group is not allowed$/,
+      );
+    },
+  );
 
   it("makes no administrators", async () => {
     const signer = "kubernetes.io/kube-apiserver-client";
-    expect(await message(ask(signer, pem(MASTERS)))).toBe(`${FORBIDDEN}use of ${signer} signer with system:masters group is not allowed`);
+    expect(await message(ask(signer, pem(MASTERS)))).toBe(
+      `${FORBIDDEN}use of ${signer} signer with system:masters group is not allowed`,
+    );
     await ask(signer);
     await w.remove(`${CSR}/c`);
     await ask("example.com/x", pem(MASTERS));

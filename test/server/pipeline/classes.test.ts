@@ -49,8 +49,11 @@ describe("pipeline: runtime classes", () => {
       { disk: "ssd", runtime: "kata" },
       ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "kata"],
     ]);
-    expect((await made.create("pods/b", pod({ runtimeClassName: "kata", overhead: { cpu: "0.25" } }))).spec.overhead).toEqual({ cpu: "250m" });
-    const why = async (changes: object): Promise<string | undefined> => (await refusal(made.create("pods/c", pod(changes)))).message;
+    expect(
+      (await made.create("pods/b", pod({ runtimeClassName: "kata", overhead: { cpu: "0.25" } }))).spec.overhead,
+    ).toEqual({ cpu: "250m" });
+    const why = async (changes: object): Promise<string | undefined> =>
+      (await refusal(made.create("pods/c", pod(changes)))).message;
     expect(await why({ runtimeClassName: "kata", overhead: { cpu: "1" } })).toBe(
       "pods \"c\" is forbidden: pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead",
     );
@@ -60,7 +63,9 @@ describe("pipeline: runtime classes", () => {
     expect(await why({ runtimeClassName: "kata", nodeSelector: { runtime: "runc" } })).toBe(
       'pods "c" is forbidden: conflict: runtimeClass.scheduling.nodeSelector[runtime] = kata; pod.spec.nodeSelector[runtime] = runc',
     );
-    expect(await why({ runtimeClassName: "none" })).toBe('pods "c" is forbidden: pod rejected: RuntimeClass "none" not found');
+    expect(await why({ runtimeClassName: "none" })).toBe(
+      'pods "c" is forbidden: pod rejected: RuntimeClass "none" not found',
+    );
   });
 
   it("merge tolerations, the wider of two stays", () => {
@@ -71,7 +76,9 @@ describe("pipeline: runtime classes", () => {
     expect(mergeTolerations([value], [key])).toEqual([key]);
     expect(mergeTolerations([key, key], [key])).toEqual([key]);
     expect(mergeTolerations([key, value], [exists])).toEqual([exists]);
-    expect(mergeTolerations([brief], [{ ...brief, tolerationSeconds: 9 }])).toEqual([{ ...brief, tolerationSeconds: 9 }]);
+    expect(mergeTolerations([brief], [{ ...brief, tolerationSeconds: 9 }])).toEqual([
+      { ...brief, tolerationSeconds: 9 },
+    ]);
     expect(mergeTolerations([value], [{ ...value, key: "j" }])).toHaveLength(2);
   });
 });

@@ -1,19 +1,22 @@
 import { describe, expect, it } from "vitest";
-import { createClient, createInformers } from "../../../client/index.js";
-import { servedResources } from "../../../cluster/components/controllers.js";
-import { createGarbageCollector } from "../../../controllers/gc/index.js";
-import { createNamespaceController } from "../../../controllers/namespace/index.js";
-import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import { kindOf } from "../../../api/kinds/apiextensions/kind.js";
 import { structuralOf } from "../../../api/kinds/apiextensions/structural.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { column, NAME_COLUMN, printer } from "../../../api/kinds/printing.js";
-import { encodeAt, decodeEntry } from "../../../server/pipeline/objects.js";
+import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import { createClient, createInformers } from "../../../client/index.js";
+import { servedResources } from "../../../cluster/components/controllers.js";
+import { createGarbageCollector } from "../../../controllers/gc/index.js";
+import { createNamespaceController } from "../../../controllers/namespace/index.js";
+import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
+import { decodeEntry, encodeAt } from "../../../server/pipeline/objects.js";
 import { appOf, world } from "./world.js";
 
-const wheels = { type: "array", items: { type: "object", properties: { at: { type: "string" }, size: { type: "integer" } } } };
+const wheels = {
+  type: "array",
+  items: { type: "object", properties: { at: { type: "string" }, size: { type: "integer" } } },
+};
 
 /** A made-up kind, as a definition would bring it. */
 const bus: Kind = {
@@ -31,25 +34,45 @@ const bus: Kind = {
     structural: structuralOf({
       type: "object",
       properties: {
-        spec: { type: "object", properties: { wheels: { ...wheels, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["at"] } } },
+        spec: {
+          type: "object",
+          properties: { wheels: { ...wheels, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["at"] } },
+        },
         status: { type: "object" },
       },
     }),
   },
   generation: "spec",
   status: true,
-  printer: printer([NAME_COLUMN, column("Wheels", "integer", "")], (o) => [o.metadata.name ?? "", o.spec?.wheels?.length ?? 0]),
+  printer: printer([NAME_COLUMN, column("Wheels", "integer", "")], (o) => [
+    o.metadata.name ?? "",
+    o.spec?.wheels?.length ?? 0,
+  ]),
 };
 const ROOT = "/apis/traffic.example.com/v1";
 const BUSES = `${ROOT}/namespaces/default/buses`;
-const one = (name: string, rest: object = {}) => ({ apiVersion: "traffic.example.com/v1", kind: "Bus", metadata: { name }, ...rest });
+const one = (name: string, rest: object = {}) => ({
+  apiVersion: "traffic.example.com/v1",
+  kind: "Bus",
+  metadata: { name },
+  ...rest,
+});
 
 describe("a custom object that is parsed anew", () => {
   it("is stored in the order of maps, and has its metadata in that of the struct", () => {
-    const { bytes } = encodeAt({ ...one("a", { spec: {} }), metadata: { annotations: { b: "c" }, generation: 1, name: "a" } }, 5, bus.schema);
+    const { bytes } = encodeAt(
+      { ...one("a", { spec: {} }), metadata: { annotations: { b: "c" }, generation: 1, name: "a" } },
+      5,
+      bus.schema,
+    );
     expect(bytes.toString()).toMatch(/^{"apiVersion":"[^"]*","kind":"Bus","metadata":{"annotations":/);
-    const parsed = decodeEntry({ key: "", revision: 5, created: 5, bytes: Buffer.from(bytes as Buffer), memo: undefined }, { ...bus, storedAs: undefined });
-    expect(JSON.stringify(parsed.metadata)).toBe('{"name":"a","resourceVersion":"5","generation":1,"annotations":{"b":"c"}}');
+    const parsed = decodeEntry(
+      { key: "", revision: 5, created: 5, bytes: Buffer.from(bytes as Buffer), memo: undefined },
+      { ...bus, storedAs: undefined },
+    );
+    expect(JSON.stringify(parsed.metadata)).toBe(
+      '{"name":"a","resourceVersion":"5","generation":1,"annotations":{"b":"c"}}',
+    );
   });
 });
 
@@ -58,10 +81,25 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     const made = await world();
     await made.server.start();
     const { app, internal } = appOf(made);
-    const ask = async (method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE", url: string, payload?: object, headers: Record<string, string> = {}) => {
-      const response = await app.inject({ method, url, payload, headers: { ...(payload ? { "content-type": "application/json" } : {}), ...headers } });
+    const ask = async (
+      method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE",
+      url: string,
+      payload?: object,
+      headers: Record<string, string> = {},
+    ) => {
+      const response = await app.inject({
+        method,
+        url,
+        payload,
+        headers: { ...(payload ? { "content-type": "application/json" } : {}), ...headers },
+      });
       expect(internal).toEqual([]);
-      return { code: response.statusCode, body: response.headers["content-type"]?.toString().startsWith("application/json") ? response.json() : response.body };
+      return {
+        code: response.statusCode,
+        body: response.headers["content-type"]?.toString().startsWith("application/json")
+          ? response.json()
+          : response.body,
+      };
     };
     return { made, kinds: made.services.kinds, ask };
   };
@@ -70,7 +108,11 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     const { kinds, ask } = await begin();
     expect(await ask("GET", BUSES)).toEqual({ code: 404, body: "404 page not found\n" });
     kinds.change({ added: [bus] });
-    const made = await ask("POST", `${BUSES}?fieldManager=maker`, one("red", { spec: { wheels: [{ at: "front", size: 2 }] } }));
+    const made = await ask(
+      "POST",
+      `${BUSES}?fieldManager=maker`,
+      one("red", { spec: { wheels: [{ at: "front", size: 2 }] } }),
+    );
     expect([made.code, made.body]).toMatchObject([
       201,
       { kind: "Bus", metadata: { name: "red", generation: 1 }, spec: { wheels: [{ at: "front", size: 2 }] } },
@@ -81,20 +123,34 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
       });
     // items are merged by the key that the schema names
     expect((await applied("ann", "back")).body.spec.wheels.map((w: { at: string }) => w.at)).toEqual(["front", "back"]);
-    expect((await applied("ann", "front")).body.message).toContain('conflict with "maker" using traffic.example.com/v1: .spec.wheels[at="front"].size');
-    const merged = await ask("PATCH", `${BUSES}/red`, { metadata: { labels: { a: "b" } } }, { "content-type": "application/merge-patch+json" });
+    expect((await applied("ann", "front")).body.message).toContain(
+      'conflict with "maker" using traffic.example.com/v1: .spec.wheels[at="front"].size',
+    );
+    const merged = await ask(
+      "PATCH",
+      `${BUSES}/red`,
+      { metadata: { labels: { a: "b" } } },
+      { "content-type": "application/merge-patch+json" },
+    );
     expect([merged.code, merged.body.metadata.generation]).toEqual([200, 2]);
-    expect(await ask("PATCH", `${BUSES}/red`, {}, { "content-type": "application/strategic-merge-patch+json" })).toMatchObject({
+    expect(
+      await ask("PATCH", `${BUSES}/red`, {}, { "content-type": "application/strategic-merge-patch+json" }),
+    ).toMatchObject({
       code: 415,
       body: {
         message:
           "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml",
       },
     });
-    const table = await ask("GET", `${ROOT}/buses`, undefined, { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" });
+    const table = await ask("GET", `${ROOT}/buses`, undefined, {
+      accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
+    });
     expect([table.body.kind, table.body.rows[0].cells]).toEqual(["Table", ["red", 2]]);
     expect((await ask("GET", BUSES, undefined, { accept: "application/vnd.kubernetes.protobuf" })).code).toBe(406);
-    const strict = await ask("POST", `${BUSES}?fieldValidation=Strict`, { ...one("odd"), metadata: { name: "odd", size: 1 } });
+    const strict = await ask("POST", `${BUSES}?fieldValidation=Strict`, {
+      ...one("odd"),
+      metadata: { name: "odd", size: 1 },
+    });
     expect([strict.code, strict.body.message]).toEqual([
       400,
       'Bus in version "v1" cannot be handled as a Bus: strict decoding error: unknown field "metadata.size"',
@@ -142,7 +198,9 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     const { made, kinds, ask } = await begin();
     const seen = async () => {
       const groups = (await ask("GET", "/apis")).body.groups.map((g: { name: string }) => g.name);
-      const aggregated = await ask("GET", "/apis", undefined, { accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList" });
+      const aggregated = await ask("GET", "/apis", undefined, {
+        accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
+      });
       const items = aggregated.body.items.map((g: { metadata: { name: string } }) => g.metadata.name);
       const documents = Object.keys(JSON.parse((await ask("GET", "/openapi/v3")).body).paths);
       return [groups.at(-1), items.at(-1), documents.includes(ROOT.slice(1)), (await ask("GET", ROOT)).code];
@@ -174,9 +232,11 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     const informers = createInformers(services);
     const context = createControllerContext({ client, informers, clock, log: silentLog, random: services.random });
     const served = servedResources(kinds);
-    const running = [createResourceQuotaController(served), createGarbageCollector(served), createNamespaceController(served, { delayMs: 0 })].map((c) =>
-      c.start(context),
-    );
+    const running = [
+      createResourceQuotaController(served),
+      createGarbageCollector(served),
+      createNamespaceController(served, { delayMs: 0 }),
+    ].map((c) => c.start(context));
     const settled = async (): Promise<void> => {
       for (let i = 0; i < 20; i++) {
         await context.activity.idle();
@@ -190,13 +250,24 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     kinds.change({ added: [bus] });
     await settled();
     const garage = made.get("configmaps/garage").metadata.uid as string;
-    await made.create("buses/red", one("red", { metadata: { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "garage", uid: garage }] } }));
+    await made.create(
+      "buses/red",
+      one("red", {
+        metadata: { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "garage", uid: garage }] },
+      }),
+    );
     await made.create("buses/blue", one("blue"));
-    await expect(made.create("buses/green", one("green"))).rejects.toThrow("exceeded quota: few, requested: count/buses.traffic.example.com=1, used: ");
+    await expect(made.create("buses/green", one("green"))).rejects.toThrow(
+      "exceeded quota: few, requested: count/buses.traffic.example.com=1, used: ",
+    );
     await made.remove("configmaps/garage");
     await settled();
     const used = (): unknown => (made.get("resourcequotas/few") as KubeObject).status.used;
-    expect([made.has("buses/red"), made.has("buses/blue"), used()]).toEqual([false, true, { "count/buses.traffic.example.com": "1" }]);
+    expect([made.has("buses/red"), made.has("buses/blue"), used()]).toEqual([
+      false,
+      true,
+      { "count/buses.traffic.example.com": "1" },
+    ]);
     await made.create("namespaces/away", {});
     await made.create("away:buses/one", one("one"));
     await made.remove("namespaces/away");
@@ -219,7 +290,11 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
 
   it("as its definition has it now: objects lose fields and gain defaults that they were not written with", async () => {
     const { made, kinds, ask } = await begin();
-    const version = (spec: object): Kind => kindOf({ spec: { ...definition, versions: [{ ...v1, schema: { openAPIV3Schema: root(spec) } }] } } as never, "v1");
+    const version = (spec: object): Kind =>
+      kindOf(
+        { spec: { ...definition, versions: [{ ...v1, schema: { openAPIV3Schema: root(spec) } }] } } as never,
+        "v1",
+      );
     const definition = { group: "traffic.example.com", scope: "Namespaced", names: { plural: "trams", kind: "Tram" } };
     const v1 = { name: "v1", served: true, storage: true };
     const root = (spec: object) => ({ type: "object", properties: { spec: { type: "object", properties: spec } } });
@@ -229,7 +304,12 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     ];
     const url = `${ROOT}/namespaces/default/trams`;
     kinds.change({ added: [first] });
-    await ask("POST", url, { apiVersion: "traffic.example.com/v1", kind: "Tram", metadata: { name: "t" }, spec: { old: "a", kept: "b" } });
+    await ask("POST", url, {
+      apiVersion: "traffic.example.com/v1",
+      kind: "Tram",
+      metadata: { name: "t" },
+      spec: { old: "a", kept: "b" },
+    });
     expect((await ask("GET", `${url}/t`)).body.spec).toEqual({ old: "a", kept: "b" });
     kinds.change({ removed: [first], added: [second] });
     const spec = { kept: "b", doors: 4 };
@@ -237,7 +317,15 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     expect((await ask("GET", url)).body.items[0].spec).toEqual(spec);
     expect(createInformers(made.services).informer(second).get("default", "t")?.spec).toEqual(spec);
     // it is stored so with the next write
-    const { body } = await ask("PATCH", `${url}/t`, { metadata: { labels: { a: "b" } } }, { "content-type": "application/merge-patch+json" });
-    expect([body.spec, JSON.parse(made.store.get("/registry/traffic.example.com/trams/default/t")?.bytes.toString() as string).spec]).toEqual([spec, spec]);
+    const { body } = await ask(
+      "PATCH",
+      `${url}/t`,
+      { metadata: { labels: { a: "b" } } },
+      { "content-type": "application/merge-patch+json" },
+    );
+    expect([
+      body.spec,
+      JSON.parse(made.store.get("/registry/traffic.example.com/trams/default/t")?.bytes.toString() as string).spec,
+    ]).toEqual([spec, spec]);
   });
 });

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { cloneJson } from "../../../api/machinery/exact.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { cloneJson } from "../../../api/machinery/exact.js";
 import { badRequest } from "../../../server/errors.js";
-import { createAdmissionChain, allOrderedPlugins } from "../../../server/pipeline/admission/chain.js";
+import { allOrderedPlugins, createAdmissionChain } from "../../../server/pipeline/admission/chain.js";
 import type { AdmissionPlugin } from "../../../server/pipeline/admission/types.js";
 import { create } from "../../../server/pipeline/create.js";
 import { PendingDecision } from "../../../server/pipeline/deciding.js";
@@ -34,7 +34,8 @@ describe("a write sees what the writes before it in the same turn did", () => {
     const removed = made.remove("namespaces/short");
     expect(await refusal(made.create("short:configmaps/late", {}))).toMatchObject({
       code: 403,
-      message: 'configmaps "late" is forbidden: unable to create new content in namespace short because it is being terminated',
+      message:
+        'configmaps "late" is forbidden: unable to create new content in namespace short because it is being terminated',
     });
     expect((await removed).status.phase).toBe("Terminating");
     expect(made.has("short:configmaps/late")).toBe(false);
@@ -43,10 +44,15 @@ describe("a write sees what the writes before it in the same turn did", () => {
   it("rights count as soon as they are given, and no longer than that", async () => {
     const user = { name: "ann", groups: ["system:authenticated"] };
     const apply = (name: string) =>
-      made.patch(`configmaps/${name}`, { apiVersion: "v1", kind: "ConfigMap", metadata: { name } }, "application/apply-patch+yaml", {
-        user,
-        fieldManager: "test",
-      });
+      made.patch(
+        `configmaps/${name}`,
+        { apiVersion: "v1", kind: "ConfigMap", metadata: { name } },
+        "application/apply-patch+yaml",
+        {
+          user,
+          fieldManager: "test",
+        },
+      );
     await made.create("roles/maker", { rules: [{ verbs: ["create"], apiGroups: [""], resources: ["configmaps"] }] });
     expect(await refusal(apply("early"))).toMatchObject({ code: 403 });
     const bound = made.create("rolebindings/ann", {
@@ -61,7 +67,10 @@ describe("a write sees what the writes before it in the same turn did", () => {
   });
 });
 
-/** A plugin that asks somebody outside about every ConfigMap and Service; `answer` gets the object as it was asked about. */
+/**
+ * A plugin that asks somebody outside about every ConfigMap and Service; `answer` gets the object as it was asked
+ * about.
+ */
 function asking(answer: (object: KubeObject) => Promise<string>) {
   const asked: KubeObject[] = [];
   const question = (object: KubeObject) => ({
@@ -71,7 +80,8 @@ function asking(answer: (object: KubeObject) => Promise<string>) {
       return answer(object);
     },
   });
-  const concerns = (object: KubeObject | undefined): object is KubeObject => ["ConfigMap", "Service"].includes(object?.kind ?? "");
+  const concerns = (object: KubeObject | undefined): object is KubeObject =>
+    ["ConfigMap", "Service"].includes(object?.kind ?? "");
   const plugin: AdmissionPlugin = {
     name: "Asking",
     validate({ object }, _ctx, services: DecisionServices) {
@@ -82,7 +92,12 @@ function asking(answer: (object: KubeObject) => Promise<string>) {
   };
   const services: Services = { ...made.services, admission: createAdmissionChain(allOrderedPlugins([plugin])) };
   const make = async (path: string, object: Record<string, unknown>) =>
-    (await create(services, made.ctx(), { ...made.target(path), name: "" }, { metadata: { name: made.target(path).name }, ...object } as KubeObject)).object;
+    (
+      await create(services, made.ctx(), { ...made.target(path), name: "" }, {
+        metadata: { name: made.target(path).name },
+        ...object,
+      } as KubeObject)
+    ).object;
   return { asked, make };
 }
 
@@ -94,7 +109,11 @@ function frozen<T>(value: T): T {
 
 describe("a write leaves its request as it is", () => {
   const template = { metadata: { labels: { app: "a" } }, spec: podSpec };
-  const deployment = { apiVersion: "apps/v1", kind: "Deployment", spec: { replicas: 2, selector: { matchLabels: { app: "a" } }, template } };
+  const deployment = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    spec: { replicas: 2, selector: { matchLabels: { app: "a" } }, template },
+  };
   const service = { apiVersion: "v1", kind: "Service", spec: { type: "NodePort", ports: [{ port: 80 }] } };
   const owner = { apiVersion: "v1", kind: "Node", name: "n", uid: "u" };
 
@@ -114,15 +133,27 @@ describe("a write leaves its request as it is", () => {
     expect((await put(services, made.ctx(), target, next)).object.metadata.labels).toMatchObject({ a: "b" });
     const merge = frozen({ metadata: { labels: { a: "c" } } });
     for (const type of ["application/merge-patch+json", "application/strategic-merge-patch+json"] as const)
-      expect((await patch(services, made.ctx(), target, { type, body: merge })).object.metadata.labels).toMatchObject({ a: "c" });
+      expect((await patch(services, made.ctx(), target, { type, body: merge })).object.metadata.labels).toMatchObject({
+        a: "c",
+      });
     const applied = frozen({ ...object, metadata: { name, labels: { b: "d" } } });
-    const answer = await patch(services, made.ctx(), target, { type: "application/apply-patch+yaml", body: applied, manager: "test", force: true });
+    const answer = await patch(services, made.ctx(), target, {
+      type: "application/apply-patch+yaml",
+      body: applied,
+      manager: "test",
+      force: true,
+    });
     expect(answer.object.metadata.labels).toMatchObject({ a: "c", b: "d" });
   });
 
   it("PUT on a scale", async () => {
     await made.create("deployments/a", deployment);
-    const scale = frozen({ apiVersion: "autoscaling/v1", kind: "Scale", metadata: { name: "a" }, spec: { replicas: 5 } });
+    const scale = frozen({
+      apiVersion: "autoscaling/v1",
+      kind: "Scale",
+      metadata: { name: "a" },
+      spec: { replicas: 5 },
+    });
     await putScale(made.services, made.ctx(), made.target("deployments/a/scale"), scale);
     expect(made.get("deployments/a").spec.replicas).toBe(5);
   });
@@ -176,7 +207,8 @@ describe("a decision can wait for somebody outside", () => {
 
   it("others write in the meantime, and it is decided again on what they wrote", async () => {
     const { asked, make } = asking(async (object) => {
-      if (asked.length === 1) await made.create("services/other", { spec: { clusterIP: object.spec.clusterIP, ports: [{ port: 80 }] } });
+      if (asked.length === 1)
+        await made.create("services/other", { spec: { clusterIP: object.spec.clusterIP, ports: [{ port: 80 }] } });
       return "yes";
     });
     const service = await make("services/web", { spec: { ports: [{ port: 80 }] } });
@@ -191,8 +223,14 @@ describe("a decision can wait for somebody outside", () => {
       await made.remove("namespaces/short");
       return "yes";
     });
-    expect(await refusal(late.make("short:configmaps/a", {}))).toMatchObject({ code: 403, message: expect.stringContaining("is being terminated") });
-    expect(await refusal(asking(async () => "no").make("configmaps/a", {}))).toMatchObject({ code: 400, message: "not admitted: no" });
+    expect(await refusal(late.make("short:configmaps/a", {}))).toMatchObject({
+      code: 403,
+      message: expect.stringContaining("is being terminated"),
+    });
+    expect(await refusal(asking(async () => "no").make("configmaps/a", {}))).toMatchObject({
+      code: 400,
+      message: "not admitted: no",
+    });
     const broken = asking(() => Promise.reject(badRequest("nobody is there")));
     expect(await refusal(broken.make("configmaps/a", {}))).toMatchObject({ message: "nobody is there" });
     expect([made.has("configmaps/a"), made.has("short:configmaps/a")]).toEqual([false, false]);
@@ -215,8 +253,15 @@ describe("a decision can wait for somebody outside", () => {
     const kind: Kind = { ...stored, storedAs: { kind: stored, toStored: convert("to"), fromStored: convert("from") } };
     const target = { ...made.target("configmaps/a"), kind };
     const answer = await create(made.services, made.ctx(), target, { metadata: { name: "a" }, data: { text: "abc" } });
-    expect([answer.object.data, made.get("configmaps/a").data, calls]).toEqual([{ text: "abc" }, { text: "cba" }, ["to", "from"]]);
-    const next = await modify(made.services, made.ctx(), target, (current) => ({ ...current, data: { text: `${current.data.text}d` } }));
+    expect([answer.object.data, made.get("configmaps/a").data, calls]).toEqual([
+      { text: "abc" },
+      { text: "cba" },
+      ["to", "from"],
+    ]);
+    const next = await modify(made.services, made.ctx(), target, (current) => ({
+      ...current,
+      data: { text: `${current.data.text}d` },
+    }));
     expect([next.object.data, made.get("configmaps/a").data]).toEqual([{ text: "abcd" }, { text: "dcba" }]);
   });
 
@@ -224,9 +269,12 @@ describe("a decision can wait for somebody outside", () => {
     let n = 0;
     const restless: AdmissionPlugin = {
       name: "Restless",
-      validate: (_attributes, _ctx, services) => void services.callExternal([{ text: String(n++), run: async () => "yes" }]),
+      validate: (_attributes, _ctx, services) =>
+        void services.callExternal([{ text: String(n++), run: async () => "yes" }]),
     };
     const services: Services = { ...made.services, admission: createAdmissionChain([restless]) };
-    expect(await refusal(create(services, made.ctx(), made.target("configmaps"), { metadata: { name: "a" } }))).toMatchObject({ code: 504, reason: "Timeout" });
+    expect(
+      await refusal(create(services, made.ctx(), made.target("configmaps"), { metadata: { name: "a" } })),
+    ).toMatchObject({ code: 504, reason: "Timeout" });
   });
 });

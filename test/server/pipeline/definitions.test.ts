@@ -7,7 +7,10 @@ const schema = (longest: number) => ({
   properties: {
     spec: {
       type: "object",
-      properties: { stops: { type: "array", maxItems: 50, items: { type: "string", maxLength: 20 } }, colour: { type: "string", default: "red" } },
+      properties: {
+        stops: { type: "array", maxItems: 50, items: { type: "string", maxLength: 20 } },
+        colour: { type: "string", default: "red" },
+      },
       "x-kubernetes-validations": [
         { rule: `!has(self.stops) || size(self.stops) <= ${longest}`, message: "too many stops" },
         { rule: "self.colour == oldSelf.colour", message: "a line keeps its colour" },
@@ -69,7 +72,8 @@ describe("a definition brings its kind", () => {
     await made.remove(PATH);
     expect(await refusal(made.create("lines/u2", {}))).toMatchObject({
       code: 403,
-      message: 'lines.traffic.example.com "u2" is forbidden: create not allowed while custom resource definition is terminating',
+      message:
+        'lines.traffic.example.com "u2" is forbidden: create not allowed while custom resource definition is terminating',
     });
     expect((await made.patch("lines/u1", { metadata: { labels: { a: "b" } } })).metadata.labels).toEqual({ a: "b" });
   });

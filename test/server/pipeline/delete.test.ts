@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { removeCollection } from "../../../server/pipeline/deletecollection.js";
 import { remove } from "../../../server/pipeline/delete.js";
+import { removeCollection } from "../../../server/pipeline/deletecollection.js";
 import { DEFAULT_LIST_PARAMETERS } from "../../../server/pipeline/list.js";
 import { EVERYTHING, parseSelection } from "../../../server/pipeline/selection.js";
 import { podSpec, refusal, type World, world } from "./world.js";
@@ -26,24 +26,36 @@ describe("pipeline: delete", () => {
       details: { name: "a", kind: "configmaps", uid: map.metadata.uid },
     });
     expect((await made.remove("serviceaccounts/a")).metadata.uid).toBe(account.metadata.uid);
-    expect(await refusal(made.remove("configmaps/a"))).toMatchObject({ code: 404, message: 'configmaps "a" not found' });
+    expect(await refusal(made.remove("configmaps/a"))).toMatchObject({
+      code: 404,
+      message: 'configmaps "a" not found',
+    });
   });
 
   it("marks a pod with its grace, shortens it on request, and removes it at nought", async () => {
     const made = await world();
     await running(made, "pods/a", bound);
     const marked = await made.remove("pods/a");
-    expect([marked.metadata.deletionTimestamp, marked.metadata.deletionGracePeriodSeconds]).toEqual(["2026-01-02T03:04:35Z", 30]);
+    expect([marked.metadata.deletionTimestamp, marked.metadata.deletionGracePeriodSeconds]).toEqual([
+      "2026-01-02T03:04:35Z",
+      30,
+    ]);
     const before = made.store.revision;
     await made.remove("pods/a");
     await made.remove("pods/a", { gracePeriodSeconds: 40 });
     expect(made.store.revision).toBe(before);
     made.clock.advance(2000);
     const shorter = await made.remove("pods/a", { gracePeriodSeconds: 5 });
-    expect([shorter.metadata.deletionTimestamp, shorter.metadata.deletionGracePeriodSeconds]).toEqual(["2026-01-02T03:04:10Z", 5]);
+    expect([shorter.metadata.deletionTimestamp, shorter.metadata.deletionGracePeriodSeconds]).toEqual([
+      "2026-01-02T03:04:10Z",
+      5,
+    ]);
     made.clock.advance(20_000);
     const overdue = await made.remove("pods/a", { gracePeriodSeconds: 3 });
-    expect([overdue.metadata.deletionTimestamp, overdue.metadata.deletionGracePeriodSeconds]).toEqual(["2026-01-02T03:04:27Z", 1]);
+    expect([overdue.metadata.deletionTimestamp, overdue.metadata.deletionGracePeriodSeconds]).toEqual([
+      "2026-01-02T03:04:27Z",
+      1,
+    ]);
     const last = await made.remove("pods/a", { gracePeriodSeconds: 0 });
     expect(last.metadata.deletionGracePeriodSeconds).toBe(0);
     expect(made.has("pods/a")).toBe(false);
@@ -53,12 +65,19 @@ describe("pipeline: delete", () => {
     const made = await world();
     await made.create("configmaps/a", { metadata: { finalizers: ["x.io/a"] } });
     const marked = await made.remove("configmaps/a");
-    expect(marked.metadata).toMatchObject({ deletionGracePeriodSeconds: 0, deletionTimestamp: "2026-01-02T03:04:05Z", finalizers: ["x.io/a"] });
+    expect(marked.metadata).toMatchObject({
+      deletionGracePeriodSeconds: 0,
+      deletionTimestamp: "2026-01-02T03:04:05Z",
+      finalizers: ["x.io/a"],
+    });
     const before = made.store.revision;
     made.clock.advance(60_000);
     await made.remove("configmaps/a");
     expect(made.store.revision).toBe(before);
-    expect(await refusal(made.create("configmaps/a", {}))).toMatchObject({ code: 409, message: 'object is being deleted: configmaps "a" already exists' });
+    expect(await refusal(made.create("configmaps/a", {}))).toMatchObject({
+      code: 409,
+      message: 'object is being deleted: configmaps "a" already exists',
+    });
     const gone = await made.patch("configmaps/a", { metadata: { finalizers: null } });
     expect(gone.metadata.finalizers).toBeUndefined();
     expect(made.has("configmaps/a")).toBe(false);
@@ -76,7 +95,10 @@ describe("pipeline: delete", () => {
 
   it("raises the generation of what it marks, where there is one", async () => {
     const made = await world();
-    const spec = { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: podSpec } };
+    const spec = {
+      selector: { matchLabels: { a: "b" } },
+      template: { metadata: { labels: { a: "b" } }, spec: podSpec },
+    };
     await made.create("replicasets/a", { metadata: { finalizers: ["x.io/a"] }, spec });
     expect((await made.remove("replicasets/a")).metadata.generation).toBe(2);
     expect((await made.remove("replicasets/a")).metadata.generation).toBe(2);
@@ -93,7 +115,9 @@ describe("pipeline: delete", () => {
     expect((await refusal(made.remove("configmaps/a", { preconditions: { resourceVersion: "1" } }))).message).toContain(
       "the ResourceVersion in the precondition (1)",
     );
-    await made.remove("configmaps/a", { preconditions: { uid: metadata.uid, resourceVersion: metadata.resourceVersion } });
+    await made.remove("configmaps/a", {
+      preconditions: { uid: metadata.uid, resourceVersion: metadata.resourceVersion },
+    });
   });
 
   it("asks preconditions before admission, of a namespace in its own words", async () => {
@@ -124,10 +148,18 @@ describe("pipeline: delete", () => {
   it("says 202 to orphanDependents=false while the object is still there", async () => {
     const made = await world();
     await running(made, "pods/a", bound);
-    const ask = async () => (await remove(made.services, made.ctx(), made.target("pods/a"), { orphanDependents: false, gracePeriodSeconds: 30 })).code;
+    const ask = async () =>
+      (
+        await remove(made.services, made.ctx(), made.target("pods/a"), {
+          orphanDependents: false,
+          gracePeriodSeconds: 30,
+        })
+      ).code;
     expect([await ask(), await ask()]).toEqual([202, 202]);
     await made.create("configmaps/a", {});
-    expect((await remove(made.services, made.ctx(), made.target("configmaps/a"), { orphanDependents: false })).code).toBe(200);
+    expect(
+      (await remove(made.services, made.ctx(), made.target("configmaps/a"), { orphanDependents: false })).code,
+    ).toBe(200);
   });
 
   it("takes a Service's Endpoints along, but not on a dry run", async () => {
@@ -144,7 +176,11 @@ describe("pipeline: delete", () => {
     const made = await world();
     await made.create("namespaces/n", {});
     const marked = await made.remove("namespaces/n");
-    expect([marked.status.phase, marked.spec.finalizers, marked.metadata.deletionGracePeriodSeconds]).toEqual(["Terminating", ["kubernetes"], undefined]);
+    expect([marked.status.phase, marked.spec.finalizers, marked.metadata.deletionGracePeriodSeconds]).toEqual([
+      "Terminating",
+      ["kubernetes"],
+      undefined,
+    ]);
     const before = made.store.revision;
     await made.remove("namespaces/n");
     expect(made.store.revision).toBe(before);
@@ -158,7 +194,8 @@ describe("pipeline: delete", () => {
 
   it("deletes a collection by selector and no more than the limit", async () => {
     const made = await world();
-    for (const name of ["a", "b", "c"]) await made.create(`configmaps/${name}`, { metadata: { labels: { pick: name === "b" ? "no" : "yes" } } });
+    for (const name of ["a", "b", "c"])
+      await made.create(`configmaps/${name}`, { metadata: { labels: { pick: name === "b" ? "no" : "yes" } } });
     const { kind } = made.target("configmaps");
     const picked = await removeCollection(
       made.services,
@@ -170,7 +207,13 @@ describe("pipeline: delete", () => {
     expect(picked.entries.map((e) => e.key.split("/").at(-1))).toEqual(["a", "c"]);
     expect(made.has("configmaps/b")).toBe(true);
     for (const name of ["a", "c"]) await made.create(`configmaps/${name}`, {});
-    await removeCollection(made.services, made.ctx(), { kind, namespace: "default", selection: EVERYTHING }, {}, { ...DEFAULT_LIST_PARAMETERS, limit: 2 });
+    await removeCollection(
+      made.services,
+      made.ctx(),
+      { kind, namespace: "default", selection: EVERYTHING },
+      {},
+      { ...DEFAULT_LIST_PARAMETERS, limit: 2 },
+    );
     expect(["a", "b", "c"].filter((name) => made.has(`configmaps/${name}`))).toEqual(["c"]);
   });
 });
@@ -179,7 +222,12 @@ describe("pipeline: eviction", () => {
   const evict = (made: World, body: object, dryRun = false) =>
     made.services.resources
       .get("/pods")
-      ?.connect?.eviction?.({ metadata: { name: "a" }, ...body }, made.target("pods/a/eviction"), made.ctx({ dryRun }), made.services);
+      ?.connect?.eviction?.(
+        { metadata: { name: "a" }, ...body },
+        made.target("pods/a/eviction"),
+        made.ctx({ dryRun }),
+        made.services,
+      );
 
   it("deletes the pod, unless either place asks for a dry run", async () => {
     const made = await world();

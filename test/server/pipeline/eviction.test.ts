@@ -3,21 +3,35 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { evict } from "../../../server/pipeline/resources/eviction.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
-const CONDITION = { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", message: "Eviction API: evicting" };
+const CONDITION = {
+  type: "DisruptionTarget",
+  status: "True",
+  reason: "EvictionByEvictionAPI",
+  message: "Eviction API: evicting",
+};
 const eviction = (made: World, pod = "a", options?: object, dryRun = false): Promise<unknown> => {
-  const body: KubeObject = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: pod }, ...(options ? { deleteOptions: options } : {}) };
+  const body: KubeObject = {
+    apiVersion: "policy/v1",
+    kind: "Eviction",
+    metadata: { name: pod },
+    ...(options ? { deleteOptions: options } : {}),
+  };
   return evict(body, made.target(`pods/${pod}/eviction`), made.ctx({ dryRun }), made.services);
 };
 
 async function withPod(status: object = {}, name = "a"): Promise<World> {
   const made = await world();
   await made.create(`pods/${name}`, { metadata: { labels: { app: "x" } }, spec: { ...podSpec, nodeName: "node-0" } });
-  await made.patch(`pods/${name}/status`, { status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }], ...status } });
+  await made.patch(`pods/${name}/status`, {
+    status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }], ...status },
+  });
   return made;
 }
 async function withBudget(status: object, spec: object = {}, pod: object = {}): Promise<World> {
   const made = await withPod(pod);
-  await made.create("poddisruptionbudgets/b", { spec: { selector: { matchLabels: { app: "x" } }, minAvailable: 1, ...spec } });
+  await made.create("poddisruptionbudgets/b", {
+    spec: { selector: { matchLabels: { app: "x" } }, minAvailable: 1, ...spec },
+  });
   await made.patch("poddisruptionbudgets/b/status", { status: { observedGeneration: 1, ...status } });
   return made;
 }
@@ -46,15 +60,35 @@ describe("eviction", () => {
       disruptedPods: { a: "2026-01-02T03:04:05Z" },
       conditions: [{ type: "DisruptionAllowed", status: "False", reason: "InsufficientPods", observedGeneration: 1 }],
     });
-    expect(metadata.managedFields?.map((m) => `${m.manager}/${m.subresource ?? ""}`)).toContain("kube-apiserver/status");
+    expect(metadata.managedFields?.map((m) => `${m.manager}/${m.subresource ?? ""}`)).toContain(
+      "kube-apiserver/status",
+    );
     expect(made.get("pods/a").metadata.deletionGracePeriodSeconds).toBe(3);
   });
   it.each<[string, object, unknown[]]>([
-    ["healthy ones are needed", { currentHealthy: 1, desiredHealthy: 1 }, [429, undefined, "The disruption budget b needs 1 healthy pods and has 1 currently"]],
-    ["not seen yet", { observedGeneration: 0, disruptionsAllowed: 1 }, [429, 10, "The disruption budget b is still being processed by the server."]],
+    [
+      "healthy ones are needed",
+      { currentHealthy: 1, desiredHealthy: 1 },
+      [429, undefined, "The disruption budget b needs 1 healthy pods and has 1 currently"],
+    ],
+    [
+      "not seen yet",
+      { observedGeneration: 0, disruptionsAllowed: 1 },
+      [429, 10, "The disruption budget b is still being processed by the server."],
+    ],
     [
       "not counted",
-      { conditions: [{ type: "DisruptionAllowed", status: "False", reason: "SyncFailed", message: "why", lastTransitionTime: "2026-01-01T00:00:00Z" }] },
+      {
+        conditions: [
+          {
+            type: "DisruptionAllowed",
+            status: "False",
+            reason: "SyncFailed",
+            message: "why",
+            lastTransitionTime: "2026-01-01T00:00:00Z",
+          },
+        ],
+      },
       [429, undefined, "The disruption budget b does not allow evicting pods currently because it failed sync: why"],
     ],
     [
@@ -62,11 +96,23 @@ describe("eviction", () => {
       {
         currentHealthy: 2,
         desiredHealthy: 1,
-        conditions: [{ type: "DisruptionAllowed", status: "False", reason: "Odd", message: "why", lastTransitionTime: "2026-01-01T00:00:00Z" }],
+        conditions: [
+          {
+            type: "DisruptionAllowed",
+            status: "False",
+            reason: "Odd",
+            message: "why",
+            lastTransitionTime: "2026-01-01T00:00:00Z",
+          },
+        ],
       },
       [429, undefined, "The disruption budget b does not allow evicting pods currently (Odd): why"],
     ],
-    ["without a reason", { currentHealthy: 2, desiredHealthy: 1 }, [429, undefined, "The disruption budget b does not allow evicting pods currently"]],
+    [
+      "without a reason",
+      { currentHealthy: 2, desiredHealthy: 1 },
+      [429, undefined, "The disruption budget b does not allow evicting pods currently"],
+    ],
   ])("refuses: %s", async (_, status, want) => {
     const made = await withBudget(status);
     expect(await refused(made)).toEqual(want);
@@ -76,7 +122,12 @@ describe("eviction", () => {
     ["an unready pod goes while the budget is kept", {}, { currentHealthy: 1, desiredHealthy: 1 }, true],
     ["not when it is broken", {}, { currentHealthy: 0, desiredHealthy: 1 }, false],
     ["not when nothing is wanted", {}, { currentHealthy: 0, desiredHealthy: 0 }, false],
-    ["always under AlwaysAllow", { unhealthyPodEvictionPolicy: "AlwaysAllow" }, { currentHealthy: 0, desiredHealthy: 1 }, true],
+    [
+      "always under AlwaysAllow",
+      { unhealthyPodEvictionPolicy: "AlwaysAllow" },
+      { currentHealthy: 0, desiredHealthy: 1 },
+      true,
+    ],
   ])("%s", async (_, spec, status, goes) => {
     const made = await withBudget(status, spec, UNREADY);
     if (goes) {
@@ -113,7 +164,9 @@ describe("eviction", () => {
   });
   it("refuses what does not fit together", async () => {
     const made = await withPod();
-    expect(await refusal(evict({ metadata: { name: "other" } }, made.target("pods/a/eviction"), made.ctx(), made.services))).toMatchObject({
+    expect(
+      await refusal(evict({ metadata: { name: "other" } }, made.target("pods/a/eviction"), made.ctx(), made.services)),
+    ).toMatchObject({
       code: 400,
       message: "name in URL does not match name in Eviction object",
     });
@@ -122,7 +175,9 @@ describe("eviction", () => {
       /^Operation cannot be fulfilled on Pod "a": the UID in the precondition \(x\) does not match the UID in record/,
     );
     expect((await refusal(eviction(made, "a", { preconditions: { resourceVersion: "1" } }))).code).toBe(409);
-    expect(await refusal(eviction(made, "a", { ignoreStoreReadErrorWithClusterBreakingPotential: true }))).toMatchObject({
+    expect(
+      await refusal(eviction(made, "a", { ignoreStoreReadErrorWithClusterBreakingPotential: true })),
+    ).toMatchObject({
       code: 422,
       message:
         'Eviction.policy "a" is invalid: deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential: Invalid value: true: can not be set for pod eviction, try after removing the option',
@@ -130,12 +185,16 @@ describe("eviction", () => {
     expect(made.get("pods/a").status.conditions).toHaveLength(1);
     // what is wrong with the deletion's own options is found when it comes to that, after all else
     const bad = await refusal(eviction(made, "a", { propagationPolicy: "Bad" }));
-    expect(bad.message).toMatch(/^DeleteOptions\.meta\.k8s\.io "" is invalid: propagationPolicy: Unsupported value: "Bad"/);
+    expect(bad.message).toMatch(
+      /^DeleteOptions\.meta\.k8s\.io "" is invalid: propagationPolicy: Unsupported value: "Bad"/,
+    );
     expect(made.get("pods/a").status.conditions).toHaveLength(2);
     expect((await refusal(eviction(made, "a", { dryRun: ["X"] }))).message).toBe(
       'DeleteOptions.meta.k8s.io "" is invalid: dryRun: Unsupported value: ["X"]: supported values: "All"',
     );
-    expect((await refusal(eviction(made, "a", { dryRun: ["X"] }, true))).message).toBe("Non-matching dry-run options in request and content: [All] and [X]");
+    expect((await refusal(eviction(made, "a", { dryRun: ["X"] }, true))).message).toBe(
+      "Non-matching dry-run options in request and content: [All] and [X]",
+    );
     const { resourceVersion = "" } = made.get("pods/a").metadata;
     await eviction(made, "a", { preconditions: { resourceVersion } });
     expect(made.get("pods/a").metadata.deletionTimestamp).toBeDefined();

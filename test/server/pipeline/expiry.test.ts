@@ -1,20 +1,31 @@
 import { describe, expect, it } from "vitest";
 import { startEventExpiry } from "../../../server/pipeline/expiry.js";
-import { watch } from "../../../server/pipeline/watch.js";
 import { EVERYTHING } from "../../../server/pipeline/selection.js";
-import { type World, world } from "./world.js";
+import { watch } from "../../../server/pipeline/watch.js";
 import { waitFor } from "../../support/wait-for.js";
+import { type World, world } from "./world.js";
 
 const MINUTE = 60_000;
-const event = { involvedObject: { kind: "Pod", name: "p", namespace: "default" }, reason: "R", message: "m", type: "Normal" };
+const event = {
+  involvedObject: { kind: "Pod", name: "p", namespace: "default" },
+  reason: "R",
+  message: "m",
+  type: "Normal",
+};
 
 function types(made: World): string[] {
   const seen: string[] = [];
   const sink = {
-    items: (items: Iterable<{ type: string } | undefined>) => void seen.push(...Array.from(items, (i) => i?.type ?? "")),
+    items: (items: Iterable<{ type: string } | undefined>) =>
+      void seen.push(...Array.from(items, (i) => i?.type ?? "")),
     initialEventsEnd: () => {},
   };
-  watch(made.services, { kind: made.target("events").kind, namespace: "", selection: EVERYTHING }, { resourceVersion: String(made.store.revision) }, sink);
+  watch(
+    made.services,
+    { kind: made.target("events").kind, namespace: "", selection: EVERYTHING },
+    { resourceVersion: String(made.store.revision) },
+    sink,
+  );
   return seen;
 }
 /** Every write accepted before is committed once this one is. */
@@ -54,13 +65,19 @@ describe("pipeline: Events expire", () => {
     const text = JSON.stringify({ metadata: { creationTimestamp: new Date(made.clock.now()).toISOString() } });
     // the order of their keys is not that of their writes
     const keys = Array.from({ length: 1300 }, (_, i) => `/registry/events/default/${(i * 7919) % 1300}`);
-    await Promise.all(keys.map((key) => made.store.write(key, () => ({ action: "put", encode: () => ({ bytes: text }) }))));
+    await Promise.all(
+      keys.map((key) => made.store.write(key, () => ({ action: "put", encode: () => ({ bytes: text }) }))),
+    );
     made.clock.advance(30 * MINUTE);
     const expiry = startEventExpiry(made.services, { clock: made.clock, sortedAtOnce: 1000 });
     await made.create("events/new", event);
     await waitFor(() => expect(made.clock.next()).toBeDefined());
     const commits: string[][] = [];
-    made.store.watch({ prefix: "/registry/events/", after: made.store.revision, onEvents: (events) => commits.push(events.map(({ key }) => key)) });
+    made.store.watch({
+      prefix: "/registry/events/",
+      after: made.store.revision,
+      onEvents: (events) => commits.push(events.map(({ key }) => key)),
+    });
     made.clock.advance(31 * MINUTE);
     await waitFor(() => expect(made.store.count("/registry/events/")).toBe(1));
     expect(commits.flat().join()).toBe(keys.join());

@@ -2,20 +2,24 @@ import { describe, expect, it } from "vitest";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
 import { deletionFinalizers } from "../../../server/pipeline/delete.js";
 import { dedupOwnerReferences } from "../../../server/pipeline/metadata.js";
-import { mergeScalars } from "../../../server/pipeline/patch/strategic-lists.js";
 import { applyStrategicMergePatch } from "../../../server/pipeline/patch/strategic.js";
+import { mergeScalars } from "../../../server/pipeline/patch/strategic-lists.js";
 import type { RequestContext } from "../../../server/pipeline/types.js";
 import { growthOf } from "../../support/reads.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
 const deployment = builtIn("io.k8s.api.apps.v1.Deployment");
-const withContainers = (containers: object[], more: object = {}) => ({ spec: { template: { spec: { containers, ...more } } } });
+const withContainers = (containers: object[], more: object = {}) => ({
+  spec: { template: { spec: { containers, ...more } } },
+});
 const container = (i: number) => ({ name: `c${i}`, image: "a" });
 
 describe("writes: what is twice as long takes twice as long", () => {
   it("owners of an object", () => {
     const ctx = { warn: () => {} } as unknown as RequestContext;
-    const make = (count: number) => ({ metadata: { ownerReferences: list(count, (i) => ({ apiVersion: "v1", kind: "Pod", name: "p", uid: `u${i}` })) } });
+    const make = (count: number) => ({
+      metadata: { ownerReferences: list(count, (i) => ({ apiVersion: "v1", kind: "Pod", name: "p", uid: `u${i}` })) },
+    });
     expect(growthOf(make, (object) => dedupOwnerReferences(object, ctx, false))).toBeLessThan(5);
   });
 
@@ -27,7 +31,11 @@ describe("writes: what is twice as long takes twice as long", () => {
   it.each([
     ["that are there", (n: number) => withContainers(list(n, container))],
     ["that are new", (n: number) => withContainers(list(n, (i) => container(-1 - i)))],
-    ["in an order", (n: number) => withContainers(list(n, container), { "$setElementOrder/containers": list(n, (i) => ({ name: `c${i}` })) })],
+    [
+      "in an order",
+      (n: number) =>
+        withContainers(list(n, container), { "$setElementOrder/containers": list(n, (i) => ({ name: `c${i}` })) }),
+    ],
     ["that go", (n: number) => withContainers(list(n, (i) => ({ name: `c${i}`, $patch: "delete" })))],
   ])("a strategic patch of items %s", (_name, patchOf) => {
     const make = (count: number) => [withContainers(list(count + 1, container)), patchOf(count)] as const;

@@ -26,9 +26,18 @@ describe("pipeline: maps with thousands of keys", () => {
   it("take a patch, and what another manager applies", async () => {
     const made = await world();
     await made.create("configmaps/a", { data: entries("v", KEYS.slice(5)) }, { fieldManager: "first" });
-    await made.patch("configmaps/a", { data: { ...entries("w", ODD), k10000: null } }, undefined, { fieldManager: "second" });
-    const applied = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: entries("v", KEYS.slice(ODD.length + 1)) };
-    const { data, metadata } = await made.patch("configmaps/a", applied, "application/apply-patch+yaml", { fieldManager: "third" });
+    await made.patch("configmaps/a", { data: { ...entries("w", ODD), k10000: null } }, undefined, {
+      fieldManager: "second",
+    });
+    const applied = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "a" },
+      data: entries("v", KEYS.slice(ODD.length + 1)),
+    };
+    const { data, metadata } = await made.patch("configmaps/a", applied, "application/apply-patch+yaml", {
+      fieldManager: "third",
+    });
     expect(Object.entries(data ?? {})).toEqual(Object.entries({ ...entries("w", ODD), ...applied.data }));
     expect(metadata.managedFields?.map(({ manager }) => manager)).toEqual(["third", "first", "second"]);
   });

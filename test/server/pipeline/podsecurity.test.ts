@@ -10,7 +10,8 @@ const labelled = (labels: Record<string, string | null>) => ({
   metadata: { labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [PREFIX + key, value])) },
 });
 const PRIVILEGED = { spec: { containers: [{ name: "c", image: "i", securityContext: { privileged: true } }] } };
-const REFUSED = 'violates PodSecurity "baseline:latest": privileged (container "c" must not set securityContext.privileged=true)';
+const REFUSED =
+  'violates PodSecurity "baseline:latest": privileged (container "c" must not set securityContext.privileged=true)';
 
 /** A world with a namespace `team` that has these labels. */
 async function worldWith(labels: Record<string, string>, podSecurity?: PodSecuritySettings): Promise<World> {
@@ -22,7 +23,9 @@ async function worldWith(labels: Record<string, string>, podSecurity?: PodSecuri
 }
 
 /** The audit annotations of one request, without their prefix. */
-async function notes(ask: (changes: { annotate(key: string, value: string): void }) => Promise<unknown>): Promise<Record<string, string>> {
+async function notes(
+  ask: (changes: { annotate(key: string, value: string): void }) => Promise<unknown>,
+): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
   await ask({
     annotate(key, value) {
@@ -46,13 +49,17 @@ describe("Pod Security: pods", () => {
     await made.create("team:pods/b", { spec: podSpec });
     const debug = { spec: { ephemeralContainers: [{ name: "d", image: "i", securityContext: { privileged: true } }] } };
     const strategic = "application/strategic-merge-patch+json";
-    expect((await refusal(made.patch("team:pods/b/ephemeralcontainers", debug, strategic))).message).toContain('privileged (container "d"');
+    expect((await refusal(made.patch("team:pods/b/ephemeralcontainers", debug, strategic))).message).toContain(
+      'privileged (container "d"',
+    );
 
     await made.create("pods/old", PRIVILEGED);
     await made.patch("namespaces/default", labelled({ enforce: "baseline" }));
     await made.patch("pods/old", { metadata: { labels: { a: "b" } } });
     const other = { spec: { containers: [{ name: "c", image: "j" }] } };
-    expect((await refusal(made.patch("pods/old", other, strategic))).message).toBe(`pods "old" is forbidden: ${REFUSED}`);
+    expect((await refusal(made.patch("pods/old", other, strategic))).message).toBe(
+      `pods "old" is forbidden: ${REFUSED}`,
+    );
   });
 
   it("are refused to controllers, too", async () => {
@@ -61,7 +68,12 @@ describe("Pod Security: pods", () => {
   });
 
   it("bring warnings and notes in the audit log", async () => {
-    const made = await worldWith({ enforce: "baseline", "enforce-version": "v1.30", warn: "restricted", audit: "restricted" });
+    const made = await worldWith({
+      enforce: "baseline",
+      "enforce-version": "v1.30",
+      warn: "restricted",
+      audit: "restricted",
+    });
     const found = await notes((changes) => made.create("team:pods/a", { spec: podSpec }, changes));
     expect(made.warnings).toEqual([
       'would violate PodSecurity "restricted:latest": allowPrivilegeEscalation != false (container "c" must set securityContext.allowPrivilegeEscalation=false), unrestricted capabilities (container "c" must set securityContext.capabilities.drop=["ALL"]), runAsNonRoot != true (pod or container "c" must set securityContext.runAsNonRoot=true), seccompProfile (pod or container "c" must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost")',
@@ -71,7 +83,9 @@ describe("Pod Security: pods", () => {
     const refused = await notes((changes) => made.create("team:pods/b", PRIVILEGED, changes));
     expect(refused["audit-violations"]).toMatch(/^would violate PodSecurity "restricted:latest": privileged \(/);
     expect(made.warnings).toHaveLength(1);
-    expect(await notes((changes) => made.create("pods/c", PRIVILEGED, changes))).toEqual({ "enforce-policy": "privileged:latest" });
+    expect(await notes((changes) => made.create("pods/c", PRIVILEGED, changes))).toEqual({
+      "enforce-policy": "privileged:latest",
+    });
   });
 });
 
@@ -101,7 +115,10 @@ describe("Pod Security: labels of namespaces", () => {
   it("have to say something, unless they were there before", async () => {
     const made = await world();
     const text = `metadata.labels[${PREFIX}enforce]: Invalid value: "x": must be one of privileged, baseline, restricted`;
-    expect(await refusal(made.create("namespaces/a", labelled({ enforce: "x" })))).toMatchObject({ code: 422, message: `Namespace "a" is invalid: ${text}` });
+    expect(await refusal(made.create("namespaces/a", labelled({ enforce: "x" })))).toMatchObject({
+      code: 422,
+      message: `Namespace "a" is invalid: ${text}`,
+    });
     expect((await refusal(made.patch("namespaces/default", labelled({ enforce: "x" })))).message).toContain(text);
 
     const unchecked = await world({ admission: { disable: ["PodSecurity"] } });
@@ -111,7 +128,9 @@ describe("Pod Security: labels of namespaces", () => {
 
   it("bring warnings of the pods that are there when they ask for more than before", async () => {
     const made = await worldWith({});
-    const owner = (uid: string) => ({ ownerReferences: [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: uid, uid, controller: true }] });
+    const owner = (uid: string) => ({
+      ownerReferences: [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: uid, uid, controller: true }],
+    });
     for (const [name, metadata] of [
       ["b", {}],
       ["a", owner("1")],
@@ -133,19 +152,39 @@ describe("Pod Security: labels of namespaces", () => {
     expect(await tell({ audit: "restricted" })).toEqual([]);
     expect(await tell({ "enforce-version": "v1.20" })).toEqual(found("baseline:v1.20"));
     expect(await tell({ enforce: "privileged" })).toEqual([]);
-    expect((await tell({ enforce: "restricted" }))[1]).toMatch(/^a \(and 2 other pods\): privileged, allowPrivilegeEscalation != false, /);
+    expect((await tell({ enforce: "restricted" }))[1]).toMatch(
+      /^a \(and 2 other pods\): privileged, allowPrivilegeEscalation != false, /,
+    );
     expect(await tell({ enforce: "baseline" })).toEqual([]);
   });
 
   it("are compared with so many pods, and for so long", async () => {
     const made = await worldWith({});
-    const pods = Array.from({ length: 3002 }, (_, i) => ({ key: "", revision: 1, created: 1, memo: { metadata: { name: `p-${i}` }, spec: podSpec } }));
-    const services = { kinds: made.services.kinds, store: { list: () => ({ entries: pods }) } } as unknown as DecisionServices;
+    const pods = Array.from({ length: 3002 }, (_, i) => ({
+      key: "",
+      revision: 1,
+      created: 1,
+      memo: { metadata: { name: `p-${i}` }, spec: podSpec },
+    }));
+    const services = {
+      kinds: made.services.kinds,
+      store: { list: () => ({ entries: pods }) },
+    } as unknown as DecisionServices;
     const warnings = (changes?: Partial<RequestContext>) =>
-      evaluatePodsInNamespace(compilePodSecurityRules({}), "team", { level: "baseline", version: "latest" }, made.ctx(changes), services);
-    expect(warnings()).toEqual(["new PodSecurity enforce level only checked against the first 3000 of 3002 existing pods"]);
+      evaluatePodsInNamespace(
+        compilePodSecurityRules({}),
+        "team",
+        { level: "baseline", version: "latest" },
+        made.ctx(changes),
+        services,
+      );
+    expect(warnings()).toEqual([
+      "new PodSecurity enforce level only checked against the first 3000 of 3002 existing pods",
+    ]);
     const patience = { until: performance.now(), over: () => new Error() };
-    expect(warnings({ deadline: patience })).toEqual(["new PodSecurity enforce level only checked against the first 1 of 3002 existing pods"]);
+    expect(warnings({ deadline: patience })).toEqual([
+      "new PodSecurity enforce level only checked against the first 1 of 3002 existing pods",
+    ]);
   });
 });
 
@@ -158,7 +197,9 @@ describe("Pod Security: exemptions", () => {
     await made.patch("namespaces/default", labelled({ enforce: "baseline" }));
     await made.create("runtimeclasses/vm", { handler: "vm" });
     expect(await notes((changes) => made.create("team:pods/a", PRIVILEGED, changes))).toEqual({ exempt: "namespace" });
-    expect(await notes((changes) => made.create("pods/b", PRIVILEGED, { ...changes, ...zoe }))).toEqual({ exempt: "user" });
+    expect(await notes((changes) => made.create("pods/b", PRIVILEGED, { ...changes, ...zoe }))).toEqual({
+      exempt: "user",
+    });
     const vm = { spec: { runtimeClassName: "vm", ...PRIVILEGED.spec } };
     expect(await notes((changes) => made.create("pods/c", vm, changes))).toEqual({ exempt: "runtimeClass" });
     expect(["team:pods/a", "pods/b", "pods/c"].every(made.has)).toBe(true);
@@ -169,8 +210,12 @@ describe("Pod Security: exemptions", () => {
     const made = await world({ admission: { podSecurity: { exemptions } } });
     await made.create("namespaces/team", labelled({ enforce: "baseline", "audit-version": "v1.20" }));
     await made.patch("namespaces/team", labelled({ enforce: "restricted", audit: "baseline" }));
-    const ignored = (policy: string) => `namespace "team" is exempt from Pod Security, and the policy (${policy}) will be ignored`;
-    expect(made.warnings).toEqual([ignored("enforce=baseline:latest"), ignored("enforce=restricted:latest, audit=baseline:v1.20")]);
+    const ignored = (policy: string) =>
+      `namespace "team" is exempt from Pod Security, and the policy (${policy}) will be ignored`;
+    expect(made.warnings).toEqual([
+      ignored("enforce=baseline:latest"),
+      ignored("enforce=restricted:latest, audit=baseline:v1.20"),
+    ]);
   });
 
   it("stand beside defaults for namespaces without labels", async () => {

@@ -4,7 +4,9 @@ import { refusal, type World, world } from "./world.js";
 
 type List = Record<string, string>;
 
-const pod = (requests: List = {}, spec: object = {}) => ({ spec: { containers: [{ name: "c", image: "i", resources: { requests } }], ...spec } });
+const pod = (requests: List = {}, spec: object = {}) => ({
+  spec: { containers: [{ name: "c", image: "i", resources: { requests } }], ...spec },
+});
 
 /** A world with a quota whose usage is known, as the controller leaves it. */
 async function withQuota(hard: List, used: List = {}, spec: object = {}, made?: World, name = "q"): Promise<World> {
@@ -22,7 +24,10 @@ describe("ResourceQuota: charging", () => {
     const w = await withQuota({ pods: "2", "requests.cpu": "1" });
     const made = await w.create("pods/a", pod({ cpu: "300m" }));
     const quota = w.get("resourcequotas/q");
-    expect(quota.status).toEqual({ hard: { pods: "2", "requests.cpu": "1" }, used: { pods: "1", "requests.cpu": "300m" } });
+    expect(quota.status).toEqual({
+      hard: { pods: "2", "requests.cpu": "1" },
+      used: { pods: "1", "requests.cpu": "300m" },
+    });
     expect(Number(quota.metadata.resourceVersion)).toBe(Number(made.metadata.resourceVersion) - 1);
     const manager = quota.metadata.managedFields?.find((m) => m.manager === "kube-apiserver");
     expect(manager).toMatchObject({
@@ -34,7 +39,11 @@ describe("ResourceQuota: charging", () => {
 
   it("refuses what does not fit, naming what is over and nothing else", async () => {
     const w = await withQuota({ pods: "2", "requests.cpu": "1", "limits.memory": "1Gi" }, { "requests.cpu": "600m" });
-    const limited = { spec: { containers: [{ name: "c", image: "i", resources: { requests: { cpu: "0.6" }, limits: { memory: "2048Mi" } } }] } };
+    const limited = {
+      spec: {
+        containers: [{ name: "c", image: "i", resources: { requests: { cpu: "0.6" }, limits: { memory: "2048Mi" } } }],
+      },
+    };
     expect(await refusal(w.create("pods/a", limited))).toMatchObject({
       code: 403,
       reason: "Forbidden",
@@ -47,14 +56,18 @@ describe("ResourceQuota: charging", () => {
 
   it("demands that pods say what is limited", async () => {
     const w = await withQuota({ "requests.cpu": "1" });
-    expect(await messageOf(w.create("pods/a", pod()))).toBe('pods "a" is forbidden: failed quota: q: must specify requests.cpu for: c');
+    expect(await messageOf(w.create("pods/a", pod()))).toBe(
+      'pods "a" is forbidden: failed quota: q: must specify requests.cpu for: c',
+    );
   });
 
   it("refuses while the usage is not known", async () => {
     const w = await withQuota({ pods: "1", secrets: "1" });
     const quota = w.get("resourcequotas/q");
     await w.put("resourcequotas/q/status", { ...quota, status: { hard: quota.status.hard, used: { secrets: "0" } } });
-    expect(await messageOf(w.create("pods/a", pod()))).toBe('pods "a" is forbidden: status unknown for quota: q, resources: pods');
+    expect(await messageOf(w.create("pods/a", pod()))).toBe(
+      'pods "a" is forbidden: status unknown for quota: q, resources: pods',
+    );
     await w.create("secrets/s", {});
   });
 
@@ -64,7 +77,9 @@ describe("ResourceQuota: charging", () => {
     await w.create("pods/best-effort", pod());
     await w.create("pods/b", pod({ cpu: "1" }));
     expect([used(w), used(w, "s")]).toEqual([{ pods: "2" }, { pods: "1" }]);
-    expect(await messageOf(w.create("pods/c", pod({ cpu: "1" })))).toContain("exceeded quota: s, requested: pods=1, used: pods=1, limited: pods=1");
+    expect(await messageOf(w.create("pods/c", pod({ cpu: "1" })))).toContain(
+      "exceeded quota: s, requested: pods=1, used: pods=1, limited: pods=1",
+    );
     expect([used(w), used(w, "s")]).toEqual([{ pods: "2" }, { pods: "1" }]);
   });
 
@@ -93,12 +108,21 @@ describe("ResourceQuota: charging", () => {
   it("counts every kind, and its own", async () => {
     const w = await withQuota({ "count/deployments.apps": "0", resourcequotas: "1", "count/configmaps": "1" });
     const template = { metadata: { labels: { a: "b" } }, ...pod() };
-    expect(await messageOf(w.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } }))).toBe(
+    expect(
+      await messageOf(w.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } })),
+    ).toBe(
       'deployments.apps "d" is forbidden: exceeded quota: q, requested: count/deployments.apps=1, used: count/deployments.apps=0, limited: count/deployments.apps=0',
     );
     await w.create("resourcequotas/more", {});
-    expect(await messageOf(w.create("resourcequotas/most", {}))).toContain("exceeded quota: q, requested: resourcequotas=1");
-    await w.patch("configmaps/c", { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" } }, "application/apply-patch+yaml", { fieldManager: "me" });
+    expect(await messageOf(w.create("resourcequotas/most", {}))).toContain(
+      "exceeded quota: q, requested: resourcequotas=1",
+    );
+    await w.patch(
+      "configmaps/c",
+      { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" } },
+      "application/apply-patch+yaml",
+      { fieldManager: "me" },
+    );
     expect(used(w)).toEqual({ "count/deployments.apps": "0", resourcequotas: "1", "count/configmaps": "1" });
   });
 
@@ -128,7 +152,9 @@ describe("ResourceQuota: updates", () => {
       }),
     );
     expect(used(w)).toEqual({ services: "1", "services.nodeports": "2" });
-    expect(await messageOf(w.put("services/s", changed(two, { ports: [...two.spec.ports, { name: "c", port: 82 }] })))).toBe(
+    expect(
+      await messageOf(w.put("services/s", changed(two, { ports: [...two.spec.ports, { name: "c", port: 82 }] }))),
+    ).toBe(
       'services "s" is forbidden: exceeded quota: q, requested: services.nodeports=1, used: services.nodeports=2, limited: services.nodeports=2',
     );
     await w.put("services/s", changed(two, { type: "ClusterIP", ports: [{ port: 80 }] }));
@@ -149,7 +175,10 @@ describe("ResourceQuota: updates", () => {
     const claim = { spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } } };
     const made = await w.create("persistentvolumeclaims/c", claim);
     expect(used(w)).toEqual({ "requests.storage": "2Gi" });
-    await w.put("persistentvolumeclaims/c/status", { ...made, status: { phase: "Bound", allocatedResources: { storage: "4Gi" } } });
+    await w.put("persistentvolumeclaims/c/status", {
+      ...made,
+      status: { phase: "Bound", allocatedResources: { storage: "4Gi" } },
+    });
     expect(used(w)).toEqual({ "requests.storage": "4Gi" });
   });
 });

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Kind } from "../../../api/kinds/kind.js";
 import { ApiError, type Status } from "../../../server/errors.js";
 import { get } from "../../../server/pipeline/get.js";
-import { list, DEFAULT_LIST_PARAMETERS } from "../../../server/pipeline/list.js";
-import { EVERYTHING, type Selection, parseSelection } from "../../../server/pipeline/selection.js";
+import { DEFAULT_LIST_PARAMETERS, list } from "../../../server/pipeline/list.js";
+import { EVERYTHING, parseSelection, type Selection } from "../../../server/pipeline/selection.js";
 import { type WatchParameters, watch } from "../../../server/pipeline/watch.js";
 import { podSpec, type World, world } from "./world.js";
 
@@ -20,19 +20,30 @@ function refused(run: () => unknown): Status {
 
 async function filled(names: readonly string[]): Promise<World> {
   const made = await world();
-  for (const name of names) await made.create(`configmaps/${name}`, { metadata: { labels: { odd: String(name.charCodeAt(0) % 2) } } });
+  for (const name of names)
+    await made.create(`configmaps/${name}`, { metadata: { labels: { odd: String(name.charCodeAt(0) % 2) } } });
   return made;
 }
 const page = (made: World, parameters: Partial<typeof DEFAULT_LIST_PARAMETERS>, selection: Selection = EVERYTHING) =>
-  list(made.services, made.target("configmaps").kind, "default", { ...DEFAULT_LIST_PARAMETERS, ...parameters }, selection);
-const names = (got: { entries: readonly { key: string }[] }) => got.entries.map((e) => e.key.split("/").at(-1)).join("");
+  list(
+    made.services,
+    made.target("configmaps").kind,
+    "default",
+    { ...DEFAULT_LIST_PARAMETERS, ...parameters },
+    selection,
+  );
+const names = (got: { entries: readonly { key: string }[] }) =>
+  got.entries.map((e) => e.key.split("/").at(-1)).join("");
 
 describe("pipeline: get and list", () => {
   it("reads versions as far as they exist", async () => {
     const made = await filled(["a"]);
     const at = made.target("configmaps/a");
     expect(get(made.services, at, "0").object.metadata.name).toBe("a");
-    expect(refused(() => get(made.services, at, "999"))).toMatchObject({ code: 504, details: { retryAfterSeconds: 1 } });
+    expect(refused(() => get(made.services, at, "999"))).toMatchObject({
+      code: 504,
+      details: { retryAfterSeconds: 1 },
+    });
     expect(refused(() => get(made.services, at, "x"))).toMatchObject({ code: 500 });
     expect(refused(() => page(made, { resourceVersion: "999" }))).toMatchObject({ code: 504 });
     expect(refused(() => page(made, { resourceVersion: "-1" }))).toMatchObject({ code: 400 });
@@ -46,7 +57,13 @@ describe("pipeline: get and list", () => {
     await made.remove("configmaps/c");
     const second = page(made, { limit: 1, continue: first.continue });
     const third = page(made, { limit: 1, continue: second.continue });
-    expect([names(second), second.remainingItemCount, names(third), third.continue, third.remainingItemCount]).toEqual(["b", 1, "c", "", undefined]);
+    expect([names(second), second.remainingItemCount, names(third), third.continue, third.remainingItemCount]).toEqual([
+      "b",
+      1,
+      "c",
+      "",
+      undefined,
+    ]);
     expect([second.resourceVersion, third.resourceVersion]).toEqual([first.resourceVersion, first.resourceVersion]);
   });
 
@@ -94,7 +111,9 @@ describe("pipeline: get and list", () => {
     [Buffer.from('{"v":"meta.k8s.io/v1","rv":1,"start":"../secrets/"}').toString("base64url"), "../secrets/"],
   ])("refuses the token %s", async (token, why) => {
     const made = await filled([]);
-    expect(refused(() => page(made, { continue: token })).message).toBe(`invalid continue token: continue key is not valid: ${why}`);
+    expect(refused(() => page(made, { continue: token })).message).toBe(
+      `invalid continue token: continue key is not valid: ${why}`,
+    );
   });
 });
 
@@ -129,7 +148,10 @@ function watching(made: World, parameters: Partial<WatchParameters>, selection: 
     {
       items: (items) => {
         for (const i of items)
-          if (i) seen.push(`${i.type} ${i.entry.key.split("/").at(-1)}@${JSON.parse(String(i.entry.bytes)).metadata.resourceVersion - i.entry.revision}`);
+          if (i)
+            seen.push(
+              `${i.type} ${i.entry.key.split("/").at(-1)}@${JSON.parse(String(i.entry.bytes)).metadata.resourceVersion - i.entry.revision}`,
+            );
       },
       initialEventsEnd: (revision) => seen.push(`END@${revision - made.store.revision}`),
     },
@@ -169,7 +191,9 @@ describe("pipeline: watch", () => {
       message: expect.stringMatching(/^too old resource version: 2 \(\d+\)$/),
     });
     expect(refused(() => watching(made, { resourceVersion: "x" }))).toMatchObject({ code: 500 });
-    expect(refused(() => watching(made, { resourceVersion: "999", sendInitialEvents: true }))).toMatchObject({ code: 504 });
+    expect(refused(() => watching(made, { resourceVersion: "999", sendInitialEvents: true }))).toMatchObject({
+      code: 504,
+    });
   });
 
   it("shows what enters a selection as added and what leaves it as deleted, in its last selected form", async () => {
@@ -205,7 +229,11 @@ describe("pipeline: pages", () => {
   it("begin their tokens with a slash, as the watch cache has its keys", async () => {
     const made = await filled(["a", "b"]);
     const { continue: next } = page(made, { limit: 1 });
-    expect(JSON.parse(Buffer.from(next, "base64url").toString())).toEqual({ v: "meta.k8s.io/v1", rv: made.store.revision, start: "/a\0" });
+    expect(JSON.parse(Buffer.from(next, "base64url").toString())).toEqual({
+      v: "meta.k8s.io/v1",
+      rv: made.store.revision,
+      start: "/a\0",
+    });
   });
 
   it.each([
@@ -216,7 +244,10 @@ describe("pipeline: pages", () => {
     [5, "json: cannot unmarshal number into Go struct field continueToken.start of type string"],
   ])("refuse a token that starts at %j", async (start, message) => {
     const made = await filled([]);
-    expect(refused(() => page(made, { continue: at(start) }))).toMatchObject({ code: 400, message: expect.stringContaining(message) });
+    expect(refused(() => page(made, { continue: at(start) }))).toMatchObject({
+      code: 400,
+      message: expect.stringContaining(message),
+    });
   });
 
   it("of Events come past the watch cache: a limit counts at version 0, keys have no slash, and what is too old is told otherwise", async () => {
@@ -224,14 +255,27 @@ describe("pipeline: pages", () => {
     for (const name of ["a", "b"]) await made.create(`events/${name}`, { involvedObject: { namespace: "default" } });
     for (const group of ["", "events.k8s.io"]) {
       const kind = made.services.kinds.find(group, "v1", "events") as Kind;
-      const first = list(made.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, resourceVersion: "0" });
+      const first = list(made.services, kind, "default", {
+        ...DEFAULT_LIST_PARAMETERS,
+        limit: 1,
+        resourceVersion: "0",
+      });
       expect([names(first), first.remainingItemCount]).toEqual(["a", 1]);
       expect(JSON.parse(Buffer.from(first.continue, "base64url").toString()).start).toBe("a\0");
-      expect(names(list(made.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, continue: first.continue }))).toBe("b");
+      expect(
+        names(list(made.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, continue: first.continue })),
+      ).toBe("b");
       await made.store.compact(made.store.revision);
       const sink = { items() {}, initialEventsEnd() {} };
       expect(
-        refused(() => watch(made.services, { kind, namespace: "default", selection: parseSelection(kind, "", "") }, { resourceVersion: "1" }, sink)),
+        refused(() =>
+          watch(
+            made.services,
+            { kind, namespace: "default", selection: parseSelection(kind, "", "") },
+            { resourceVersion: "1" },
+            sink,
+          ),
+        ),
       ).toMatchObject({
         code: 410,
         message: "The resourceVersion for the provided watch is too old.",
@@ -259,7 +303,13 @@ describe("pipeline: pages", () => {
     expect([names(one), one.continue, one.remainingItemCount]).toEqual(["b", "", undefined]);
     expect(names(page(made, { limit: 1 }, parseSelection(kind, "odd=1", "metadata.name=b")))).toBe("");
     // over all namespaces there is no such key
-    const everywhere = list(made.services, kind, "", { ...DEFAULT_LIST_PARAMETERS, limit: 1 }, parseSelection(kind, "", "metadata.name=b"));
+    const everywhere = list(
+      made.services,
+      kind,
+      "",
+      { ...DEFAULT_LIST_PARAMETERS, limit: 1 },
+      parseSelection(kind, "", "metadata.name=b"),
+    );
     expect([names(everywhere), everywhere.continue === ""]).toEqual(["b", false]);
   });
 });

@@ -13,10 +13,16 @@ describe("work that writes have in common", () => {
     const made = await maps.create("default", { metadata: { name: "a", annotations: data }, data });
     expect(made.metadata.resourceVersion).toBe(data.resourceVersion);
     const events: StoreEvent[] = [];
-    services.store.watch({ prefix: "/registry/configmaps/", after: services.store.revision, onEvents: (some) => void events.push(...some) });
+    services.store.watch({
+      prefix: "/registry/configmaps/",
+      after: services.store.revision,
+      onEvents: (some) => void events.push(...some),
+    });
     await maps.delete("default", "a");
     const { kind: _, apiVersion: __, ...stored } = made;
-    expect(events[0].entry.bytes.toString()).toBe(JSON.stringify({ ...stored, metadata: { ...stored.metadata, resourceVersion: String(events[0].revision) } }));
+    expect(events[0].entry.bytes.toString()).toBe(
+      JSON.stringify({ ...stored, metadata: { ...stored.metadata, resourceVersion: String(events[0].revision) } }),
+    );
   });
 
   it("gives similar objects the same managed fields after the same change, and others after another one", async () => {
@@ -28,6 +34,8 @@ describe("work that writes have in common", () => {
       const { metadata } = await maps.patch("default", name, "application/merge-patch+json", { data: { [key]: "2" } });
       owned.push(metadata.managedFields?.[0].fieldsV1);
     }
-    expect(owned).toEqual(["f:x", "f:x", "f:y"].map((field) => ({ "f:data": { ".": {}, "f:first": {}, [field]: {} } })));
+    expect(owned).toEqual(
+      ["f:x", "f:x", "f:y"].map((field) => ({ "f:data": { ".": {}, "f:first": {}, [field]: {} } })),
+    );
   });
 });

@@ -8,7 +8,9 @@ const DRIVER = "d.example.com";
 const asAdmin = { devices: { requests: [{ name: "r", exactly: { deviceClassName: "gpu", adminAccess: true } }] } };
 const plain = { devices: { requests: [{ name: "r", exactly: { deviceClassName: "gpu" } }] } };
 const result = { request: "r", driver: DRIVER, pool: "p", device: "d1" };
-const onNode = (name: string) => ({ nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [name] }] }] });
+const onNode = (name: string) => ({
+  nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [name] }] }],
+});
 
 let w: World;
 beforeEach(async () => {
@@ -18,7 +20,10 @@ beforeEach(async () => {
 const causes = (promise: Promise<unknown>): Promise<readonly string[]> =>
   promise.then(
     () => [],
-    (error) => error.status.details?.causes?.map((c: { field: string; message: string }) => `${c.field}: ${c.message}`) ?? [error.message],
+    (error) =>
+      error.status.details?.causes?.map((c: { field: string; message: string }) => `${c.field}: ${c.message}`) ?? [
+        error.message,
+      ],
   );
 const claim = (spec: object = plain) => w.create("resourceclaims", { metadata: { name: "c" }, spec });
 const FORBIDDEN = `Forbidden: admin access to devices requires the \`${LABEL}: true\` label on the containing namespace`;
@@ -26,9 +31,9 @@ const FORBIDDEN = `Forbidden: admin access to devices requires the \`${LABEL}: t
 describe("access to devices for administrators", () => {
   it("wants a label on the namespace", async () => {
     expect(await causes(claim(asAdmin))).toEqual([`spec.devices.requests[0].adminAccess: ${FORBIDDEN}`]);
-    expect(await causes(w.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } }))).toEqual([
-      `spec.devices.requests[0].adminAccess: ${FORBIDDEN}`,
-    ]);
+    expect(
+      await causes(w.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } })),
+    ).toEqual([`spec.devices.requests[0].adminAccess: ${FORBIDDEN}`]);
     await claim();
     const status = { allocation: { devices: { results: [{ ...result, adminAccess: true }] } } };
     expect(await causes(w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status }))).toEqual([
@@ -44,13 +49,20 @@ describe("access to devices for administrators", () => {
 
   it("is found before anything else that is wrong", async () => {
     const spec = { devices: { requests: [{ name: "R", exactly: { deviceClassName: "gpu", adminAccess: true } }] } };
-    expect((await causes(claim(spec))).map((c) => c.split(":")[0])).toEqual(["spec.devices.requests[0].adminAccess", "spec.devices.requests[0].name"]);
+    expect((await causes(claim(spec))).map((c) => c.split(":")[0])).toEqual([
+      "spec.devices.requests[0].adminAccess",
+      "spec.devices.requests[0].name",
+    ]);
   });
 });
 
 describe("who may write which part of a claim's status", () => {
   const NODE = { "authentication.kubernetes.io/node-name": ["n1"] };
-  const driver: UserInfo = { name: "system:serviceaccount:default:driver", groups: ["system:serviceaccounts"], extra: NODE };
+  const driver: UserInfo = {
+    name: "system:serviceaccount:default:driver",
+    groups: ["system:serviceaccounts"],
+    extra: NODE,
+  };
   const nobody: UserInfo = { name: "nobody", groups: [] };
   const grant = async (user: UserInfo, rules: object[]) => {
     await w.create("clusterroles", { metadata: { name: "r" }, rules });
@@ -64,7 +76,12 @@ describe("who may write which part of a claim's status", () => {
     });
   };
   const write = (user: UserInfo, status: object): Promise<readonly string[]> =>
-    causes(w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status } as KubeObject, { user, verb: "update" }));
+    causes(
+      w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status } as KubeObject, {
+        user,
+        verb: "update",
+      }),
+    );
   const allocate = async (node: string) => {
     await claim();
     await w.put("resourceclaims/c/status", {
@@ -100,7 +117,9 @@ describe("who may write which part of a claim's status", () => {
     expect(said).toContain(
       'status.devices: Forbidden: changing status.devices requires resource="resourceclaims/driver", verb="[arbitrary-node:update]" permission: ',
     );
-    expect(said).toContain('"d.example.com" is forbidden: User "nobody" cannot arbitrary-node:update resource "resourceclaims/driver"');
+    expect(said).toContain(
+      '"d.example.com" is forbidden: User "nobody" cannot arbitrary-node:update resource "resourceclaims/driver"',
+    );
     expect((await write(driver, status))[0]).toContain('verb="[associated-node:update arbitrary-node:update]"');
     await grant(driver, [resource("driver", ["associated-node:update"], [DRIVER])]);
     expect(await write(driver, status)).toEqual([]);
@@ -118,7 +137,11 @@ describe("who may write which part of a claim's status", () => {
   it("giving an allocation back is binding, and the process's own may do all", async () => {
     await allocate("n1");
     expect((await write(nobody, {})).length).toBe(1);
-    await w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status: {} }, { user: nobody, trusted: true });
+    await w.put(
+      "resourceclaims/c/status",
+      { ...w.get("resourceclaims/c"), status: {} },
+      { user: nobody, trusted: true },
+    );
     expect(w.get("resourceclaims/c").status).toEqual({});
   });
 });

@@ -2,7 +2,12 @@ import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { encodeAt } from "../../../server/pipeline/objects.js";
 
-const of = (rest: object): KubeObject => ({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a", uid: "1", labels: { b: "c" } }, ...rest });
+const of = (rest: object): KubeObject => ({
+  kind: "ConfigMap",
+  apiVersion: "v1",
+  metadata: { name: "a", uid: "1", labels: { b: "c" } },
+  ...rest,
+});
 
 describe("the stored bytes of an object", () => {
   it.each([

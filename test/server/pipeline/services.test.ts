@@ -4,12 +4,23 @@ import { PortOperation, staticBand } from "../../../server/pipeline/resources/no
 import { addressRanges, pickFreeAddress } from "../../../server/pipeline/resources/service-ips.js";
 import { refusal, type World, world } from "./world.js";
 
-const service = (spec: Record<string, unknown> = {}): Record<string, unknown> => ({ spec: { ports: [{ port: 80 }], ...spec } });
-const applied = (object: Record<string, unknown>): unknown => ({ apiVersion: "v1", kind: "Service", metadata: { name: "a" }, ...object });
+const service = (spec: Record<string, unknown> = {}): Record<string, unknown> => ({
+  spec: { ports: [{ port: 80 }], ...spec },
+});
+const applied = (object: Record<string, unknown>): unknown => ({
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name: "a" },
+  ...object,
+});
 const cidr = (...cidrs: string[]): Record<string, unknown> => ({ spec: { cidrs } });
 const setReady = (w: World, name: string, status: string): Promise<KubeObject> =>
   w.patch(`servicecidrs/${name}/status`, {
-    status: { conditions: [{ type: "Ready", status, reason: "Because", message: "", lastTransitionTime: "2026-01-02T03:04:05Z" }] },
+    status: {
+      conditions: [
+        { type: "Ready", status, reason: "Because", message: "", lastTransitionTime: "2026-01-02T03:04:05Z" },
+      ],
+    },
   });
 const NARROW = { clusterIPs: "10.0.0.0/30", nodePorts: [30000, 30003] } as const;
 const MISMATCH = "the provided network does not match the current range";
@@ -20,13 +31,23 @@ describe("IPAddresses of Services", () => {
     const { events, stop } = record(w);
     await w.create("services/a", service({ clusterIP: "10.96.0.7" }));
     expect(w.get("ipaddresses/10.96.0.7")).toMatchObject({
-      metadata: { labels: { "ipaddress.kubernetes.io/ip-family": "IPv4", "ipaddress.kubernetes.io/managed-by": "ipallocator.k8s.io" } },
+      metadata: {
+        labels: {
+          "ipaddress.kubernetes.io/ip-family": "IPv4",
+          "ipaddress.kubernetes.io/managed-by": "ipallocator.k8s.io",
+        },
+      },
       spec: { parentRef: { resource: "services", namespace: "default", name: "a" } },
     });
     // as a client would have made it
     const { metadata, spec } = w.get("ipaddresses/10.96.0.7");
-    const byHand = await w.create("ipaddresses/10.96.0.8", { metadata: { labels: metadata.labels }, spec }, { fieldManager: "kube-apiserver" });
-    const form = (o: KubeObject) => JSON.stringify({ ...o, metadata: { ...o.metadata, name: "", uid: "", resourceVersion: "" } });
+    const byHand = await w.create(
+      "ipaddresses/10.96.0.8",
+      { metadata: { labels: metadata.labels }, spec },
+      { fieldManager: "kube-apiserver" },
+    );
+    const form = (o: KubeObject) =>
+      JSON.stringify({ ...o, metadata: { ...o.metadata, name: "", uid: "", resourceVersion: "" } });
     expect(form(w.get("ipaddresses/10.96.0.7"))).toBe(form(byHand));
     await w.remove("services/a");
     stop();
@@ -61,8 +82,12 @@ describe("IPAddresses of Services", () => {
 
   it("hold an address against everybody, whoever wrote them", async () => {
     const w = await world();
-    await w.create("ipaddresses/10.96.0.9", { spec: { parentRef: { group: "example.com", resource: "things", name: "t" } } });
-    expect((await refusal(w.create("services/a", service({ clusterIP: "10.96.0.9" })))).message).toContain("provided IP is already allocated");
+    await w.create("ipaddresses/10.96.0.9", {
+      spec: { parentRef: { group: "example.com", resource: "things", name: "t" } },
+    });
+    expect((await refusal(w.create("services/a", service({ clusterIP: "10.96.0.9" })))).message).toContain(
+      "provided IP is already allocated",
+    );
     await w.remove("ipaddresses/10.96.0.9");
     expect((await w.create("services/a", service({ clusterIP: "10.96.0.9" }))).spec.clusterIP).toBe("10.96.0.9");
   });
@@ -77,7 +102,13 @@ describe("IPAddresses of Services", () => {
 
   it.each<[string, (w: World) => Promise<unknown>]>([
     ["PUT", (w) => w.put("services/a", { metadata: { name: "a" }, ...service({ clusterIP: "10.96.0.7" }) })],
-    ["server-side apply", (w) => w.patch("services/a", applied(service({ clusterIP: "10.96.0.7" })), "application/apply-patch+yaml", { fieldManager: "x" })],
+    [
+      "server-side apply",
+      (w) =>
+        w.patch("services/a", applied(service({ clusterIP: "10.96.0.7" })), "application/apply-patch+yaml", {
+          fieldManager: "x",
+        }),
+    ],
   ])("come with a Service that a %s makes, and go with its last finalizer", async (_, make) => {
     const w = await world();
     await make(w);
@@ -93,7 +124,9 @@ describe("IPAddresses of Services", () => {
     const w = await world({ ranges: NARROW });
     const made = await Promise.allSettled(["a", "b", "c"].map((name) => w.create(`services/${name}`, service())));
     expect(made.map((one) => one.status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
-    expect(new Set(made.slice(0, 2).map((one) => (one as PromiseFulfilledResult<KubeObject>).value.spec.clusterIP)).size).toBe(2);
+    expect(
+      new Set(made.slice(0, 2).map((one) => (one as PromiseFulfilledResult<KubeObject>).value.spec.clusterIP)).size,
+    ).toBe(2);
   });
 });
 
@@ -140,7 +173,9 @@ describe("ServiceCIDRs give addresses", () => {
       "failed to allocate IP 11.0.0.1: the provided IP (11.0.0.1) is not in the valid range. The range of valid IPs is 10.96.0.0/16",
     );
     await setReady(w, "kubernetes", "False");
-    expect((await refusal(w.create("services/c", service(), dry))).message).toContain("failed to allocate IP: allocator not ready");
+    expect((await refusal(w.create("services/c", service(), dry))).message).toContain(
+      "failed to allocate IP: allocator not ready",
+    );
   });
 
   it("leave the first addresses of a large network to those who choose", () => {
@@ -151,23 +186,36 @@ describe("ServiceCIDRs give addresses", () => {
         () => false,
         () => 0,
       );
-    expect([first("10.0.0.0/16"), first("10.0.0.0/24"), first("10.0.0.0/28"), first("10.0.0.0/32")]).toEqual(["10.0.1.1", "10.0.0.17", "10.0.0.1", undefined]);
+    expect([first("10.0.0.0/16"), first("10.0.0.0/24"), first("10.0.0.0/28"), first("10.0.0.0/32")]).toEqual([
+      "10.0.1.1",
+      "10.0.0.17",
+      "10.0.0.1",
+      undefined,
+    ]);
     const taken = (text: string): boolean => !["10.0.0.3"].includes(text);
     expect(pickFreeAddress([at("10.0.0.0/24") as never], taken, () => 0.99)).toBe("10.0.0.3");
   });
 
   it("of the IPv4 networks only, each once", () => {
     const going = { metadata: { deletionTimestamp: "t" }, ...cidr("10.0.0.0/24") };
-    expect(addressRanges([{ metadata: {}, ...cidr("10.0.0.0/24", "2001:db8::/64") }, going])).toMatchObject([{ cidr: "10.0.0.0/24", ready: true }]);
+    expect(addressRanges([{ metadata: {}, ...cidr("10.0.0.0/24", "2001:db8::/64") }, going])).toMatchObject([
+      { cidr: "10.0.0.0/24", ready: true },
+    ]);
     expect(addressRanges([going])).toMatchObject([{ ready: false }]);
   });
 });
 
 describe("node ports", () => {
-  const operation = (taken: number[] = [], dryRun = false, random = 0) => new PortOperation([30000, 32767], taken, () => random, dryRun);
+  const operation = (taken: number[] = [], dryRun = false, random = 0) =>
+    new PortOperation([30000, 32767], taken, () => random, dryRun);
 
   it("are drawn above the static band, then in it", () => {
-    expect([staticBand([30000, 32767]), staticBand([30000, 30015]), staticBand([30000, 30063]), staticBand([1, 65535])]).toEqual([86, 0, 16, 128]);
+    expect([
+      staticBand([30000, 32767]),
+      staticBand([30000, 30015]),
+      staticBand([30000, 30063]),
+      staticBand([1, 65535]),
+    ]).toEqual([86, 0, 16, 128]);
     expect(operation().next()).toBe(30086);
     const upper = Array.from({ length: 32767 - 30086 + 1 }, (_, i) => 30086 + i);
     expect(operation(upper).next()).toBe(30000);
@@ -188,9 +236,17 @@ describe("node ports", () => {
   it("serve one Service's port twice, not two of its ports", async () => {
     const w = await world();
     const ports = (...list: object[]) => service({ type: "NodePort", ports: list });
-    const twice = ports({ name: "t", port: 53, nodePort: 30053 }, { name: "u", port: 53, protocol: "UDP", nodePort: 30053 });
-    expect((await w.create("services/dns", twice)).spec.ports.map((p: { nodePort: number }) => p.nodePort)).toEqual([30053, 30053]);
-    const both = ports({ name: "a", port: 1, nodePort: 30001 }, { name: "b", port: 2, protocol: "UDP", nodePort: 30001 });
+    const twice = ports(
+      { name: "t", port: 53, nodePort: 30053 },
+      { name: "u", port: 53, protocol: "UDP", nodePort: 30053 },
+    );
+    expect((await w.create("services/dns", twice)).spec.ports.map((p: { nodePort: number }) => p.nodePort)).toEqual([
+      30053, 30053,
+    ]);
+    const both = ports(
+      { name: "a", port: 1, nodePort: 30001 },
+      { name: "b", port: 2, protocol: "UDP", nodePort: 30001 },
+    );
     expect((await refusal(w.create("services/b", both))).message).toBe(
       'Service "b" is invalid: spec.ports[1].nodePort: Invalid value: 30001: provided port is already allocated',
     );
@@ -201,18 +257,28 @@ describe("node ports", () => {
     const of = (...list: object[]) => ({ metadata: { name: "a" }, spec: { type: "NodePort", ports: list } });
     await w.create("services/a", of({ name: "a", port: 1, nodePort: 30001 }));
     await w.create("services/b", { spec: { type: "NodePort", ports: [{ port: 1, nodePort: 30002 }] } });
-    expect((await refusal(w.put("services/a", of({ name: "a", port: 1, nodePort: 30002 })))).message).toContain("provided port is already allocated");
-    expect(await refusal(w.put("services/a", of({ name: "a", port: 1, nodePort: 30001 }, { name: "b", port: 2, nodePort: 30001 })))).toMatchObject({
+    expect((await refusal(w.put("services/a", of({ name: "a", port: 1, nodePort: 30002 })))).message).toContain(
+      "provided port is already allocated",
+    );
+    expect(
+      await refusal(
+        w.put("services/a", of({ name: "a", port: 1, nodePort: 30001 }, { name: "b", port: 2, nodePort: 30001 })),
+      ),
+    ).toMatchObject({
       code: 500,
       message: "duplicate nodePort: {TCP 30001}",
     });
     expect((await w.put("services/a", of({ name: "a", port: 1, nodePort: 30003 }))).spec.ports[0].nodePort).toBe(30003);
-    expect((await w.create("services/c", { spec: { type: "NodePort", ports: [{ port: 1, nodePort: 30001 }] } })).spec.ports[0].nodePort).toBe(30001);
+    expect(
+      (await w.create("services/c", { spec: { type: "NodePort", ports: [{ port: 1, nodePort: 30001 }] } })).spec
+        .ports[0].nodePort,
+    ).toBe(30001);
   });
 
   it("go to different Services that are made in the same turn", async () => {
     const w = await world({ ranges: { clusterIPs: "10.96.0.0/24", nodePorts: [30000, 30001] } });
-    const of = (name: string, nodePort?: number) => w.create(`services/${name}`, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
+    const of = (name: string, nodePort?: number) =>
+      w.create(`services/${name}`, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
     const made = await Promise.allSettled([of("a"), of("b"), of("c"), of("d", 30000)]);
     expect(made.map((one) => one.status)).toEqual(["fulfilled", "fulfilled", "rejected", "rejected"]);
     const [a, b] = made.map((one) => (one as PromiseFulfilledResult<KubeObject>).value?.spec.ports[0].nodePort);
@@ -221,7 +287,8 @@ describe("node ports", () => {
 
   it("for health checks of local load balancers", async () => {
     const w = await world();
-    const local = (healthCheckNodePort?: number) => service({ type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort });
+    const local = (healthCheckNodePort?: number) =>
+      service({ type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort });
     const { healthCheckNodePort } = (await w.create("services/a", local())).spec;
     expect(healthCheckNodePort).toBeGreaterThan(30085);
     expect((await refusal(w.create("services/b", local(healthCheckNodePort)))).message).toBe(
@@ -229,7 +296,9 @@ describe("node ports", () => {
     );
     const cluster = await w.patch("services/a", { spec: { externalTrafficPolicy: "Cluster" } });
     expect(cluster.spec.healthCheckNodePort).toBeUndefined();
-    expect((await w.create("services/b", local(healthCheckNodePort))).spec.healthCheckNodePort).toBe(healthCheckNodePort);
+    expect((await w.create("services/b", local(healthCheckNodePort))).spec.healthCheckNodePort).toBe(
+      healthCheckNodePort,
+    );
   });
 });
 

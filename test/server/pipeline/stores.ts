@@ -1,5 +1,5 @@
 import { decideBatch } from "../../../storage/batch.js";
-import type { DecideWrite, WriteDecision, WriteOutcome, ReadSet, Store, StoreView } from "../../../storage/store.js";
+import type { DecideWrite, ReadSet, Store, StoreView, WriteDecision, WriteOutcome } from "../../../storage/store.js";
 
 /** A store that decides every write twice on the same state, and stores the second decision. */
 export function decidingTwice(store: Store): Store {
@@ -12,8 +12,8 @@ export function decidingTwice(store: Store): Store {
 }
 
 /**
- * A store as one on another machine would be: others write between a decision and its commit. It compares what was read, and has the write decided again if
- * that has changed. `decisions` counts.
+ * A store as one on another machine would be: others write between a decision and its commit. It compares what was
+ * read, and has the write decided again if that has changed. `decisions` counts.
  */
 export function committingLater(store: Store, decisions = { count: 0 }): Store {
   return writing(store, async (key, decide) => {
@@ -63,7 +63,11 @@ function decideOn(view: StoreView, revision: number, key: string, decide: Decide
       changes.push({ key: at, decision });
       return decision;
     };
-  const { outcomes: verdicts } = decideBatch([{ key, decide: noted(key, decide), resolve() {}, reject() {} }], view, revision);
+  const { outcomes: verdicts } = decideBatch(
+    [{ key, decide: noted(key, decide), resolve() {}, reject() {} }],
+    view,
+    revision,
+  );
   return { read, changes, verdict: verdicts[0] as { readonly outcome: WriteOutcome } | { readonly error: unknown } };
 }
 
@@ -73,6 +77,7 @@ function hasChanged({ keys, prefixes }: ReadSet, before: StoreView["list"], now:
       .entries.filter(({ key }) => !exact || key === prefix)
       .map(({ key, revision }) => `${key} ${revision}`)
       .join();
-  const differs = (prefix: string, exact: boolean): boolean => versions(before, prefix, exact) !== versions((p) => now.list(p), prefix, exact);
+  const differs = (prefix: string, exact: boolean): boolean =>
+    versions(before, prefix, exact) !== versions((p) => now.list(p), prefix, exact);
   return keys.some((key) => differs(key, true)) || prefixes.some((prefix) => differs(prefix, false));
 }

@@ -6,7 +6,12 @@ import { shareParts } from "../../../server/pipeline/structural-sharing.js";
 const pod = (i: number) => ({
   metadata: { name: `web-${i}`, labels: { app: "web" } },
   spec: {
-    volumes: [{ name: `token-${i}`, projected: { sources: [{ serviceAccountToken: { expirationSeconds: 3607, path: "token" } }] } }],
+    volumes: [
+      {
+        name: `token-${i}`,
+        projected: { sources: [{ serviceAccountToken: { expirationSeconds: 3607, path: "token" } }] },
+      },
+    ],
     tolerations: [{ key: "a", operator: "Exists" }],
   },
 });

@@ -1,9 +1,10 @@
 /** One cluster's pipeline over a store in memory: no wire, no controllers, time under control. */
-import { cloneJson } from "../../../api/machinery/exact.js";
-import { seededRandom, randomUuid } from "../../../cluster/random.js";
-import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { cloneJson } from "../../../api/machinery/exact.js";
+import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { randomUuid, seededRandom } from "../../../cluster/random.js";
 import { type ApiServer, createApiServer, type HttpOptions } from "../../../server/apiserver.js";
 import type { Authenticator } from "../../../server/auth/authenticator.js";
 import { ADMIN } from "../../../server/auth/tokens.js";
@@ -15,10 +16,10 @@ import { get } from "../../../server/pipeline/get.js";
 import { type PatchType, patch } from "../../../server/pipeline/patch.js";
 import { put } from "../../../server/pipeline/put.js";
 import { DEFAULT_RANGES, type ServiceRanges } from "../../../server/pipeline/resources/services.js";
-import type { RequestContext, Services, RequestTarget } from "../../../server/pipeline/types.js";
-import { decidingTwice } from "./stores.js";
+import type { RequestContext, RequestTarget, Services } from "../../../server/pipeline/types.js";
 import { openStore } from "../../../storage/index.js";
 import type { Store } from "../../../storage/store.js";
+import { decidingTwice } from "./stores.js";
 
 /** Where the clock of every world stands at first. */
 export const START = Date.parse("2026-01-02T03:04:05Z");
@@ -45,7 +46,10 @@ export interface World {
 export interface WorldOptions {
   readonly ranges?: ServiceRanges;
   readonly seed?: number;
-  /** Default: a store in memory. One that has been a world's before goes on where that ended; it needs another seed, or uids come twice. */
+  /**
+   * Default: a store in memory. One that has been a world's before goes on where that ended; it needs another seed, or
+   * uids come twice.
+   */
   readonly file?: string;
   readonly clock?: ManualClock;
   /** Who asks over HTTP; default: the administrator. */
@@ -55,7 +59,10 @@ export interface WorldOptions {
   store?(store: Store): Store;
 }
 
-const EVERYBODY_IS_ADMIN: Authenticator = { request: () => ADMIN, token: (_, audiences) => ({ user: ADMIN, audiences }) };
+const EVERYBODY_IS_ADMIN: Authenticator = {
+  request: () => ADMIN,
+  token: (_, audiences) => ({ user: ADMIN, audiences }),
+};
 
 /** A world with the namespaces `default` and `kube-system`, each with its account `default`. */
 export async function world(options: WorldOptions = {}): Promise<World> {
@@ -63,7 +70,15 @@ export async function world(options: WorldOptions = {}): Promise<World> {
   const store = (options.store ?? decidingTwice)(openStore({ file: options.file ?? ":memory:" }));
   const random = seededRandom(options.seed ?? 1);
   const { authenticator = EVERYBODY_IS_ADMIN } = options;
-  const server = createApiServer({ store, clock, random, uid: () => randomUuid(random), authenticator, ranges: options.ranges, admission: options.admission });
+  const server = createApiServer({
+    store,
+    clock,
+    random,
+    uid: () => randomUuid(random),
+    authenticator,
+    ranges: options.ranges,
+    admission: options.admission,
+  });
   const { services } = server;
   const warnings: string[] = [];
   const ctx = (changes: Partial<RequestContext> = {}): RequestContext => ({
@@ -78,7 +93,8 @@ export async function world(options: WorldOptions = {}): Promise<World> {
     ...changes,
   });
   const target = (path: string): RequestTarget => {
-    const [, namespace = "default", resource = "", name = "", subresource = ""] = /^(?:([^:/]*):)?([^/]+)\/?([^/]*)\/?(.*)$/.exec(path) ?? [];
+    const [, namespace = "default", resource = "", name = "", subresource = ""] =
+      /^(?:([^:/]*):)?([^/]+)\/?([^/]*)\/?(.*)$/.exec(path) ?? [];
     const kind = services.kinds.all.find((k) => k.resource === resource) as Kind;
     return { kind, namespace: kind.namespaced ? namespace : "", name, subresource };
   };
@@ -101,7 +117,8 @@ export async function world(options: WorldOptions = {}): Promise<World> {
       const given = type === "application/apply-patch+yaml" ? { force: false, manager: changes.fieldManager } : {};
       return (await patch(services, ctx(changes), target(path), { type, body, ...given })).object;
     },
-    remove: async (path, deletion = {}, changes = {}) => (await remove(services, ctx(changes), target(path), deletion)).object,
+    remove: async (path, deletion = {}, changes = {}) =>
+      (await remove(services, ctx(changes), target(path), deletion)).object,
     get: (path) => get(services, target(path)).object,
     has: (path) => {
       try {

@@ -1,16 +1,25 @@
-import { cloneJson } from "../../../api/machinery/exact.js";
-import { sameJson } from "../../../api/kinds/go-fmt.js";
 import { describe, expect, it } from "vitest";
+import { sameJson } from "../../../api/kinds/go-fmt.js";
+import { cloneJson } from "../../../api/machinery/exact.js";
 import { generateName } from "../../../server/pipeline/names.js";
 import { podSpec, refusal, world } from "./world.js";
 
-const workload = { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: podSpec } };
+const workload = {
+  selector: { matchLabels: { a: "b" } },
+  template: { metadata: { labels: { a: "b" } }, spec: podSpec },
+};
 
 describe("pipeline: create", () => {
   it("fills in what is the server's to say, and ignores what a client says of it", async () => {
     const made = await world();
     const { metadata } = await made.create("configmaps/a", {
-      metadata: { uid: "mine", creationTimestamp: "2000-01-01T00:00:00Z", deletionTimestamp: "2000-01-01T00:00:00Z", selfLink: "/x", generation: 7 },
+      metadata: {
+        uid: "mine",
+        creationTimestamp: "2000-01-01T00:00:00Z",
+        deletionTimestamp: "2000-01-01T00:00:00Z",
+        selfLink: "/x",
+        generation: 7,
+      },
     });
     expect(metadata).toMatchObject({
       name: "a",
@@ -27,7 +36,10 @@ describe("pipeline: create", () => {
     expect((await refusal(made.create("configmaps/a", { metadata: { namespace: "kube-system" } }))).message).toBe(
       "the namespace of the provided object does not match the namespace sent on the request",
     );
-    expect(await refusal(made.create("nowhere:configmaps/a", {}))).toMatchObject({ code: 404, message: 'namespaces "nowhere" not found' });
+    expect(await refusal(made.create("nowhere:configmaps/a", {}))).toMatchObject({
+      code: 404,
+      message: 'namespaces "nowhere" not found',
+    });
     expect((await made.create("nodes/n", { metadata: { namespace: "default" } })).metadata.namespace).toBeUndefined();
   });
 
@@ -39,7 +51,11 @@ describe("pipeline: create", () => {
     });
     await made.create("configmaps/a", { metadata: { resourceVersion: "abc" } });
     await made.create("configmaps/b", { metadata: { resourceVersion: "0" } });
-    expect(await refusal(made.create("configmaps/a", {}))).toMatchObject({ code: 409, reason: "AlreadyExists", message: 'configmaps "a" already exists' });
+    expect(await refusal(made.create("configmaps/a", {}))).toMatchObject({
+      code: 409,
+      reason: "AlreadyExists",
+      message: 'configmaps "a" already exists',
+    });
     expect(await refusal(made.create("configmaps/a", {}, { dryRun: true }))).toMatchObject({ code: 409 });
   });
 
@@ -62,7 +78,12 @@ describe("pipeline: create", () => {
     const made = await world();
     const before = made.store.revision;
     const { metadata } = await made.create("configmaps/a", {}, { dryRun: true });
-    expect([metadata.resourceVersion, metadata.uid !== undefined, made.store.revision, made.has("configmaps/a")]).toEqual([undefined, true, before, false]);
+    expect([
+      metadata.resourceVersion,
+      metadata.uid !== undefined,
+      made.store.revision,
+      made.has("configmaps/a"),
+    ]).toEqual([undefined, true, before, false]);
   });
 
   it("folds equal owners with a warning", async () => {
@@ -78,15 +99,20 @@ describe("pipeline: update", () => {
   it("compares versions, and needs one where the kind says so", async () => {
     const made = await world();
     const map = await made.create("configmaps/a", { data: { k: "1" } });
-    const put = (resourceVersion: string | undefined, k: string) => made.put("configmaps/a", { ...map, metadata: { name: "a", resourceVersion }, data: { k } });
+    const put = (resourceVersion: string | undefined, k: string) =>
+      made.put("configmaps/a", { ...map, metadata: { name: "a", resourceVersion }, data: { k } });
     await put(map.metadata.resourceVersion, "2");
     expect(await refusal(put(map.metadata.resourceVersion, "3"))).toMatchObject({
       code: 409,
-      message: 'Operation cannot be fulfilled on configmaps "a": the object has been modified; please apply your changes to the latest version and try again',
+      message:
+        'Operation cannot be fulfilled on configmaps "a": the object has been modified; please apply your changes to the latest version and try again',
     });
     await put(undefined, "4");
     await put("0", "5");
-    expect(await refusal(put("abc", "6"))).toMatchObject({ code: 500, message: 'strconv.ParseUint: parsing "abc": invalid syntax' });
+    expect(await refusal(put("abc", "6"))).toMatchObject({
+      code: 500,
+      message: 'strconv.ParseUint: parsing "abc": invalid syntax',
+    });
     await made.create("leases/l", { spec: {} });
     expect((await refusal(made.put("leases/l", { metadata: { name: "l" }, spec: {} }))).message).toBe(
       'leases.coordination.k8s.io "l" is invalid: metadata.resourceVersion: Invalid value: 0: must be specified for an update',
@@ -99,7 +125,9 @@ describe("pipeline: update", () => {
     made.clock.advance(60_000);
     const same = await made.put("configmaps/a", { ...map, metadata: { ...map.metadata } });
     expect(same.metadata).toEqual(map.metadata);
-    expect((await made.patch("configmaps/a", { data: { k: "1" } })).metadata.resourceVersion).toBe(map.metadata.resourceVersion);
+    expect((await made.patch("configmaps/a", { data: { k: "1" } })).metadata.resourceVersion).toBe(
+      map.metadata.resourceVersion,
+    );
   });
 
   it("sees a change under a name that objects inherit", async () => {
@@ -109,7 +137,9 @@ describe("pipeline: update", () => {
     expect(Object.keys(cloneJson(odd))).toEqual(["__proto__"]);
     const made = await world();
     await made.create("configmaps/a", { data: { k: "1" } });
-    expect((await made.put("configmaps/a", { metadata: { name: "a" }, data: { k: "1", constructor: "2" } })).data).toEqual({ constructor: "2", k: "1" });
+    expect(
+      (await made.put("configmaps/a", { metadata: { name: "a" }, data: { k: "1", constructor: "2" } })).data,
+    ).toEqual({ constructor: "2", k: "1" });
   });
 
   it("creates on PUT only where the kind allows it; another uid is a conflict", async () => {
@@ -125,9 +155,9 @@ describe("pipeline: update", () => {
   it("wants the name of the path in the body", async () => {
     const made = await world();
     await made.create("configmaps/a", {});
-    expect((await refusal(Promise.resolve().then(() => made.put("configmaps/a", { metadata: { name: "b" } })))).message).toBe(
-      "the name of the object (b) does not match the name on the URL (a)",
-    );
+    expect(
+      (await refusal(Promise.resolve().then(() => made.put("configmaps/a", { metadata: { name: "b" } })))).message,
+    ).toBe("the name of the object (b) does not match the name on the URL (a)");
     expect((await refusal(Promise.resolve().then(() => made.put("configmaps/a", { metadata: {} })))).message).toBe(
       "the name of the object (a based on URL) was undeterminable: name must be provided",
     );
@@ -136,7 +166,8 @@ describe("pipeline: update", () => {
   it("moves the generation with the spec and with nothing else", async () => {
     const made = await world();
     await made.create("replicasets/a", { spec: workload });
-    const generation = async (body: object, path = "replicasets/a") => (await made.patch(path, body)).metadata.generation;
+    const generation = async (body: object, path = "replicasets/a") =>
+      (await made.patch(path, body)).metadata.generation;
     expect(await generation({ metadata: { labels: { x: "y" } } })).toBe(1);
     expect(await generation({ spec: { replicas: 3 } })).toBe(2);
     expect(await generation({ status: { replicas: 3 } }, "replicasets/a/status")).toBe(2);

@@ -19,7 +19,9 @@ describe("proxy: other protocols", () => {
   it("joins both sides when the program agrees", async () => {
     inside.says("HTTP/1.1 101 Switching Protocols\r\nUpgrade: chat\r\nConnection: Upgrade\r\nx-odd: 1\r\n\r\nhello");
     const answer = await inside.ask(`GET ${WEB}/talk?a=1 HTTP/1.1\r\n${UPGRADE}`, /hello$/);
-    expect(answer).toBe("HTTP/1.1 101 Switching Protocols\r\nUpgrade: chat\r\nConnection: Upgrade\r\nx-odd: 1\r\n\r\nhello");
+    expect(answer).toBe(
+      "HTTP/1.1 101 Switching Protocols\r\nUpgrade: chat\r\nConnection: Upgrade\r\nx-odd: 1\r\n\r\nhello",
+    );
     // the query is lost there, as upstream
     expect(inside.asked.at(-1)).toBe(
       "GET /talk HTTP/1.1\r\nHost: a\r\nUser-Agent: Go-http-client/1.1\r\nConnection: keep-alive, Upgrade\r\nUpgrade: chat\r\nX-Forwarded-For: 127.0.0.1\r\n\r\n",
@@ -27,7 +29,11 @@ describe("proxy: other protocols", () => {
   });
 
   it.each([
-    ["hands on a refusal", "HTTP/1.1 418 Teapot\r\nContent-Length: 2\r\n\r\nno", /^HTTP\/1.1 418 Teapot\r\n[\s\S]*\r\n\r\nno$/],
+    [
+      "hands on a refusal",
+      "HTTP/1.1 418 Teapot\r\nContent-Length: 2\r\n\r\nno",
+      /^HTTP\/1.1 418 Teapot\r\n[\s\S]*\r\n\r\nno$/,
+    ],
     [
       "does not take an answer for an agreement",
       "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok",
@@ -40,7 +46,9 @@ describe("proxy: other protocols", () => {
 
   it("says in other words that nobody listens", async () => {
     const answer = await inside.ask(`GET ${POD}/web:1/proxy/ HTTP/1.1\r\n${UPGRADE}`);
-    expect(answer).toContain('"message":"error dialing backend: dial tcp 10.244.0.5:1: connect: connection refused","code":500');
+    expect(answer).toContain(
+      '"message":"error dialing backend: dial tcp 10.244.0.5:1: connect: connection refused","code":500',
+    );
   });
 });
 
@@ -50,7 +58,11 @@ describe("proxy: large bodies", () => {
   it("takes more than the API server's own limit", async () => {
     inside.says("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
     const body = "y".repeat(5 * 1024 * 1024);
-    expect(await inside.ask(`POST ${WEB}/ HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n${body}`)).toMatch(/ok$/);
+    expect(
+      await inside.ask(
+        `POST ${WEB}/ HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+      ),
+    ).toMatch(/ok$/);
     expect(inside.asked.at(-1)?.endsWith(body)).toBe(true);
   });
 

@@ -1,5 +1,5 @@
 /** A program behind the proxy: it keeps what it is sent, and answers what it is told to. */
-import { createServer, connect, type AddressInfo, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterAll, beforeAll } from "vitest";
 import type { served } from "../streams/served.js";
 
@@ -10,7 +10,9 @@ function isWhole(text: string): boolean {
   const [head = "", ...rest] = text.split("\r\n\r\n");
   if (rest.length === 0) return false;
   const body = rest.join("\r\n\r\n");
-  return /transfer-encoding: chunked/i.test(head) ? body.endsWith("0\r\n\r\n") : body.length >= Number(/content-length: (\d+)/i.exec(head)?.[1] ?? 0);
+  return /transfer-encoding: chunked/i.test(head)
+    ? body.endsWith("0\r\n\r\n")
+    : body.length >= Number(/content-length: (\d+)/i.exec(head)?.[1] ?? 0);
 }
 
 /** Stands behind port 8080 of every pod; nobody listens at the others. */

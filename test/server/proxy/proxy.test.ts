@@ -7,8 +7,10 @@ const server = served();
 const inside = program(server);
 const PODS = `${POD}/web:8080/proxy`;
 
-const HEAD = "Host: api.example\r\nAuthorization: Basic eA==\r\nzeta: 1\r\nAccept: */*\r\nX-FORWARDED-FOR: 1.2.3.4\r\nConnection: close\r\n";
-const REST = (uri: string) => `Accept: */*\r\nX-Forwarded-For: 1.2.3.4, 127.0.0.1\r\nX-Forwarded-Uri: ${uri}\r\nZeta: 1\r\n`;
+const HEAD =
+  "Host: api.example\r\nAuthorization: Basic eA==\r\nzeta: 1\r\nAccept: */*\r\nX-FORWARDED-FOR: 1.2.3.4\r\nConnection: close\r\n";
+const REST = (uri: string) =>
+  `Accept: */*\r\nX-Forwarded-For: 1.2.3.4, 127.0.0.1\r\nX-Forwarded-Uri: ${uri}\r\nZeta: 1\r\n`;
 const GZIP = "Accept-Encoding: gzip\r\n";
 
 beforeAll(async () => {
@@ -25,7 +27,12 @@ describe("proxy: what a program gets", () => {
       `GET /a%20b/c/e/f/;x=1,%28y%29%21?q=a%20b&c=%zz+`,
       `${REST(`${PODS}/a b/c/e/f/;x=1,(y)!/a%20b/c/e/f/;x=1,%28y%29%21`)}${GZIP}\r\n`,
     ],
-    [`GET ${PODS}/`, "Accept-Encoding: br\r\n", "GET /", `${REST(`${PODS}/`).replace("X-F", "Accept-Encoding: br\r\nX-F")}\r\n`],
+    [
+      `GET ${PODS}/`,
+      "Accept-Encoding: br\r\n",
+      "GET /",
+      `${REST(`${PODS}/`).replace("X-F", "Accept-Encoding: br\r\nX-F")}\r\n`,
+    ],
     [`HEAD ${PODS}/h`, "", "HEAD /h", `${REST(`${PODS}/h`)}\r\n`],
     [`DELETE ${PODS}/d`, "", "DELETE /d", `${REST(`${PODS}/d`)}${GZIP}\r\n`],
     [
@@ -34,8 +41,18 @@ describe("proxy: what a program gets", () => {
       "OPTIONS /o",
       `${REST(`${PODS}/o`)}${GZIP}\r\n`,
     ],
-    [`POST ${PODS}?a=1`, "Content-Length: 3\r\n\r\nabc", "POST /?a=1", `Content-Length: 3\r\n${REST(`${PODS}/`)}${GZIP}\r\nabc`],
-    [`POST ${PODS}`, "User-Agent: u\r\nContent-Length: 0\r\n", "POST /", `User-Agent: u\r\nContent-Length: 0\r\n${REST(`${PODS}/`)}${GZIP}\r\n`],
+    [
+      `POST ${PODS}?a=1`,
+      "Content-Length: 3\r\n\r\nabc",
+      "POST /?a=1",
+      `Content-Length: 3\r\n${REST(`${PODS}/`)}${GZIP}\r\nabc`,
+    ],
+    [
+      `POST ${PODS}`,
+      "User-Agent: u\r\nContent-Length: 0\r\n",
+      "POST /",
+      `User-Agent: u\r\nContent-Length: 0\r\n${REST(`${PODS}/`)}${GZIP}\r\n`,
+    ],
     [
       `PATCH ${PODS}/`,
       "Transfer-Encoding: chunked\r\nTE: trailers\r\nConnection: keep-alive, zeta\r\nKeep-Alive: 3\r\n\r\n3\r\nabc\r\n0\r\n\r\n",
@@ -99,13 +116,17 @@ describe("proxy: what the client gets", () => {
 
   it("rewrites the links of a page", async () => {
     const page = '<!-- <a href=/x> --><A HREF=/a>b</A><img src="b.png"><script>"<a href=/c>"</script>';
-    expect(await answered(`HTTP/1.1 200 OK\r\nContent-Type: text/html; charset=utf-8\r\nContent-Length: ${page.length}\r\n\r\n${page}`)).toContain(
-      `<!-- <a href=/x> --><a href="${PODS}/a">b</A><img src="b.png"><script>"<a href=/c>"</script>`,
-    );
+    expect(
+      await answered(
+        `HTTP/1.1 200 OK\r\nContent-Type: text/html; charset=utf-8\r\nContent-Length: ${page.length}\r\n\r\n${page}`,
+      ),
+    ).toContain(`<!-- <a href=/x> --><a href="${PODS}/a">b</A><img src="b.png"><script>"<a href=/c>"</script>`);
   });
 
   it("is sent into the folder where it asks for none", async () => {
-    expect(await answered("", `GET ${PODS}?a=1`)).toMatch(/^HTTP\/1.1 301 [\s\S]*location: \/api\/v1\/namespaces\/default\/pods\/web:8080\/proxy\/\?a=1\r\n/i);
+    expect(await answered("", `GET ${PODS}?a=1`)).toMatch(
+      /^HTTP\/1.1 301 [\s\S]*location: \/api\/v1\/namespaces\/default\/pods\/web:8080\/proxy\/\?a=1\r\n/i,
+    );
   });
 });
 
@@ -129,7 +150,10 @@ describe("proxy: what goes wrong", () => {
   it.each([
     ["", "EOF"],
     ["hello\r\n\r\n", 'net/http: HTTP/1.x transport connection broken: malformed HTTP response "hello"'],
-    ["-ERR unknown command\r\n", 'net/http: HTTP/1.x transport connection broken: malformed HTTP status code "unknown"'],
+    [
+      "-ERR unknown command\r\n",
+      'net/http: HTTP/1.x transport connection broken: malformed HTTP status code "unknown"',
+    ],
   ])("a program that says %j", async (text, why) => {
     expect(await answered(text)).toContain(JSON.stringify(unreachable(why)));
   });

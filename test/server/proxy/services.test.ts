@@ -24,7 +24,11 @@ beforeAll(async () => {
     { notReadyAddresses: [{ ip: "10.244.0.5", targetRef: target }], ports: http },
     { addresses: [{ ip: "10.244.0.8" }, { ip: "10.244.0.5", targetRef: target }], ports: http },
   ]);
-  await add("plain", [{ addresses: [{ ip: "10.244.0.5", targetRef: target }], ports: [{ port: 8080 }] }], [{ port: 80 }]);
+  await add(
+    "plain",
+    [{ addresses: [{ ip: "10.244.0.5", targetRef: target }], ports: [{ port: 8080 }] }],
+    [{ port: 80 }],
+  );
   await add("new", undefined);
   await add("empty", []);
   await add("other", [{ addresses: [{ ip: "10.0.0.1" }], ports: http }]);

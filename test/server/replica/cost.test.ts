@@ -1,16 +1,20 @@
 import { describe, expect, it } from "vitest";
-import { hasManyValues, isLarge, isExpensiveWrite } from "../../../server/replica/cost.js";
+import { hasManyValues, isExpensiveWrite, isLarge } from "../../../server/replica/cost.js";
 import { StoredEntry } from "../../../storage/entry.js";
 
 const entry = (text: string) => new StoredEntry("/registry/configmaps/default/a", 2, 2, { bytes: text });
-const isLongBody = (text: string | Buffer, method = "POST"): boolean => isExpensiveWrite({ method, body: Buffer.from(text as string) } as never, () => undefined);
-const many = (count: number, item: (i: number) => string, separator: string): string => Array.from({ length: count }, (_, i) => item(i)).join(separator);
+const isLongBody = (text: string | Buffer, method = "POST"): boolean =>
+  isExpensiveWrite({ method, body: Buffer.from(text as string) } as never, () => undefined);
+const many = (count: number, item: (i: number) => string, separator: string): string =>
+  Array.from({ length: count }, (_, i) => item(i)).join(separator);
 
 describe("requests that others would wait for", () => {
   it("have thousands of values, however they are written", () => {
     expect(isLongBody(`[${many(5000, () => "{}", ",")}]`)).toBe(true);
     expect(isLongBody(many(5000, (i) => `k${i}: v`, "\n"))).toBe(true);
-    expect(isLongBody(Buffer.concat([Buffer.from("k8s\0"), Buffer.from(many(5000, () => '\n\x03"ab', ""))]))).toBe(true);
+    expect(isLongBody(Buffer.concat([Buffer.from("k8s\0"), Buffer.from(many(5000, () => '\n\x03"ab', ""))]))).toBe(
+      true,
+    );
     expect(isLongBody(`[${many(3000, () => "{}", ",")}]`)).toBe(false);
   });
 
@@ -30,6 +34,10 @@ describe("requests that others would wait for", () => {
 
   it("are known before there is a text, too", () => {
     const deep = { a: [{ b: Array.from({ length: 5000 }, () => "") }] };
-    expect([hasManyValues(deep), hasManyValues({ a: "x".repeat(9000) }), hasManyValues(null)]).toEqual([true, false, false]);
+    expect([hasManyValues(deep), hasManyValues({ a: "x".repeat(9000) }), hasManyValues(null)]).toEqual([
+      true,
+      false,
+      false,
+    ]);
   });
 });

@@ -1,5 +1,10 @@
 import { ServerMetrics } from "../../../server/metrics/index.js";
-import { deserializeError, serializeError, type WatchMessage, type ReplicaOrigin } from "../../../server/replica/messages.js";
+import {
+  deserializeError,
+  type ReplicaOrigin,
+  serializeError,
+  type WatchMessage,
+} from "../../../server/replica/messages.js";
 import { createOrigin, type OriginOptions } from "../../../server/replica/origin.js";
 import { createReplicaServer, type ReplicaServer } from "../../../server/replica/server.js";
 import type { World } from "../pipeline/world.js";
@@ -20,13 +25,22 @@ function crossing<T>(run: () => T): T {
   }
 }
 
-/** The API server of a thread over a world's store, in this thread: all that crosses is copied as it would be on its way. */
-export function replicaOf({ server, services, store }: World, { before, webhooks, tokens }: Surroundings = {}): ReplicaServer {
+/**
+ * The API server of a thread over a world's store, in this thread: all that crosses is copied as it would be on its
+ * way.
+ */
+export function replicaOf(
+  { server, services, store }: World,
+  { before, webhooks, tokens }: Surroundings = {},
+): ReplicaServer {
   const refused = { post: () => Promise.reject(new Error("there are no webhooks")), close() {} };
   const counts = new ServerMetrics(services.kinds, store);
   let replica: ReplicaServer | undefined;
   const hear = (heard: WatchMessage): void => replica?.store.hear(structuredClone(heard));
-  const origin = createOrigin({ services: server.services, webhooks: webhooks ?? refused, tokens, admission: counts.admission }, hear);
+  const origin = createOrigin(
+    { services: server.services, webhooks: webhooks ?? refused, tokens, admission: counts.admission },
+    hear,
+  );
   // biome-ignore lint/suspicious/noExplicitAny: the line has typed both sides
   const perform = (name: Name, given: readonly unknown[]): any => (origin[name] as any)(...structuredClone(given));
   replica = createReplicaServer(

@@ -10,13 +10,34 @@ const PODS = "/api/v1/namespaces/default/pods";
 const MERGE = "application/merge-patch+json";
 const APPLY = "application/apply-patch+yaml";
 
-type Request = readonly [method: ReplicaRequest["method"], url: string, body?: unknown, headers?: Record<string, string>];
+type Request = readonly [
+  method: ReplicaRequest["method"],
+  url: string,
+  body?: unknown,
+  headers?: Record<string, string>,
+];
 
-const bytesOf = (body: unknown): Buffer | undefined => (body === undefined ? undefined : Buffer.from(typeof body === "string" ? body : JSON.stringify(body)));
-const headersOf = (given: Record<string, string> = {}) => ({ "content-type": "application/json", "user-agent": "kubectl/v1.36", ...given });
+const bytesOf = (body: unknown): Buffer | undefined =>
+  body === undefined ? undefined : Buffer.from(typeof body === "string" ? body : JSON.stringify(body));
+const headersOf = (given: Record<string, string> = {}) => ({
+  "content-type": "application/json",
+  "user-agent": "kubectl/v1.36",
+  ...given,
+});
 
-async function asking(replica: ReturnType<typeof replicaOf>, [method, url, body, headers]: Request, more: Partial<ReplicaRequest> = {}) {
-  const answer = await replica.answer({ method, url, headers: headersOf(headers), body: bytesOf(body), user: ADMIN, ...more });
+async function asking(
+  replica: ReturnType<typeof replicaOf>,
+  [method, url, body, headers]: Request,
+  more: Partial<ReplicaRequest> = {},
+) {
+  const answer = await replica.answer({
+    method,
+    url,
+    headers: headersOf(headers),
+    body: bytesOf(body),
+    user: ADMIN,
+    ...more,
+  });
   return { ...answer, text: Buffer.from(answer.body).toString() };
 }
 
@@ -30,7 +51,16 @@ describe("an API server over the store of another", () => {
       ],
     ],
     ["draws names", [["POST", PODS, { metadata: { generateName: "web-" }, spec: podSpec }]]],
-    ["allocates", [["POST", "/api/v1/namespaces/default/services", { metadata: { name: "web" }, spec: { type: "NodePort", ports: [{ port: 80 }] } }]]],
+    [
+      "allocates",
+      [
+        [
+          "POST",
+          "/api/v1/namespaces/default/services",
+          { metadata: { name: "web" }, spec: { type: "NodePort", ports: [{ port: 80 }] } },
+        ],
+      ],
+    ],
     [
       "refuses what is wrong",
       [
@@ -42,16 +72,36 @@ describe("an API server over the store of another", () => {
     ["warns", [["POST", MAPS, { metadata: { name: "a" }, x: 1, y: 2 }]]],
     [
       "reads YAML, and answers as asked",
-      [["POST", MAPS, "metadata:\n  name: a\ndata:\n  a: b\n", { "content-type": "application/yaml", accept: "application/yaml" }]],
+      [
+        [
+          "POST",
+          MAPS,
+          "metadata:\n  name: a\ndata:\n  a: b\n",
+          { "content-type": "application/yaml", accept: "application/yaml" },
+        ],
+      ],
     ],
-    ["shows tables", [["POST", MAPS, { metadata: { name: "a" } }, { accept: "application/json;as=Table;g=meta.k8s.io;v=v1" }]]],
+    [
+      "shows tables",
+      [["POST", MAPS, { metadata: { name: "a" } }, { accept: "application/json;as=Table;g=meta.k8s.io;v=v1" }]],
+    ],
     [
       "changes, and deletes",
       [
         ["POST", MAPS, { metadata: { name: "a", finalizers: ["a.com/b"] }, data: { a: "1", b: "2" } }],
         ["PATCH", `${MAPS}/a`, { data: { a: null, c: "3" } }, { "content-type": MERGE }],
-        ["PATCH", `${MAPS}/a?fieldManager=m`, { apiVersion: "v1", kind: "ConfigMap", data: { b: "9" } }, { "content-type": APPLY }],
-        ["PATCH", `${MAPS}/a?fieldManager=m&force=true`, { apiVersion: "v1", kind: "ConfigMap", data: { b: "9" } }, { "content-type": APPLY }],
+        [
+          "PATCH",
+          `${MAPS}/a?fieldManager=m`,
+          { apiVersion: "v1", kind: "ConfigMap", data: { b: "9" } },
+          { "content-type": APPLY },
+        ],
+        [
+          "PATCH",
+          `${MAPS}/a?fieldManager=m&force=true`,
+          { apiVersion: "v1", kind: "ConfigMap", data: { b: "9" } },
+          { "content-type": APPLY },
+        ],
         ["PUT", `${MAPS}/a`, { metadata: { name: "a", resourceVersion: "1" } }],
         ["DELETE", `${MAPS}/a`],
         ["PATCH", `${MAPS}/a`, { metadata: { finalizers: null } }, { "content-type": MERGE }],
@@ -77,7 +127,12 @@ describe("an API server over the store of another", () => {
     const { app } = appOf(here);
     const replica = replicaOf(there);
     for (const [method, url, body, headers] of requests) {
-      const expected = await app.inject({ method: method as "POST", url, payload: bytesOf(body), headers: headersOf(headers) });
+      const expected = await app.inject({
+        method: method as "POST",
+        url,
+        payload: bytesOf(body),
+        headers: headersOf(headers),
+      });
       const given = await asking(replica, [method, url, body, headers]);
       const { "content-type": type, warning } = given.headers;
       expect([given.code, type, warning, given.text]).toEqual([
@@ -87,7 +142,8 @@ describe("an API server over the store of another", () => {
         expected.payload,
       ]);
     }
-    const stored = ({ store }: World) => store.list("/registry/").entries.map(({ key, created, bytes }) => [key, created, bytes.toString()]);
+    const stored = ({ store }: World) =>
+      store.list("/registry/").entries.map(({ key, created, bytes }) => [key, created, bytes.toString()]);
     expect(stored(there)).toEqual(stored(here));
     await app.close();
   });
@@ -99,7 +155,12 @@ describe("an API server over the store of another", () => {
     const before = async (name: string): Promise<void> => {
       if (name === "commit" && times++ === 0) await made.patch("configmaps/a", { data: { b: "2" } });
     };
-    const { code } = await asking(replicaOf(made, { before }), ["PATCH", `${MAPS}/a`, { data: { c: "3" } }, { "content-type": MERGE }]);
+    const { code } = await asking(replicaOf(made, { before }), [
+      "PATCH",
+      `${MAPS}/a`,
+      { data: { c: "3" } },
+      { "content-type": MERGE },
+    ]);
     expect([code, times, made.get("configmaps/a").data]).toEqual([200, 2, { a: "1", b: "2", c: "3" }]);
   });
 
@@ -122,7 +183,10 @@ describe("an API server over the store of another", () => {
     const replica = replicaOf(made);
     const codes = [];
     for (const name of ["a", "b"]) codes.push((await asking(replica, ["POST", MAPS, { metadata: { name } }])).code);
-    expect([codes, made.get("resourcequotas/one").status]).toEqual([[201, 403], { hard: { configmaps: "1" }, used: { configmaps: "1" } }]);
+    expect([codes, made.get("resourcequotas/one").status]).toEqual([
+      [201, 403],
+      { hard: { configmaps: "1" }, used: { configmaps: "1" } },
+    ]);
   });
 
   it("hears of custom kinds as they come", async () => {
@@ -134,9 +198,19 @@ describe("an API server over the store of another", () => {
     const names = { plural: "boxes", kind: "Box" };
     const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
     const versions = [{ name: "v1", served: true, storage: true, schema }];
-    await made.create("customresourcedefinitions/boxes.a.com", { spec: { group: "a.com", scope: "Namespaced", names, versions } });
-    const accepted = { type: "NamesAccepted", status: "True", lastTransitionTime: "2026-01-01T00:00:00Z", reason: "Test", message: "" };
-    await made.patch("customresourcedefinitions/boxes.a.com/status", { status: { acceptedNames: names, conditions: [accepted] } });
+    await made.create("customresourcedefinitions/boxes.a.com", {
+      spec: { group: "a.com", scope: "Namespaced", names, versions },
+    });
+    const accepted = {
+      type: "NamesAccepted",
+      status: "True",
+      lastTransitionTime: "2026-01-01T00:00:00Z",
+      reason: "Test",
+      message: "",
+    };
+    await made.patch("customresourcedefinitions/boxes.a.com/status", {
+      status: { acceptedNames: names, conditions: [accepted] },
+    });
     expect((await asking(replica, ["POST", url, box])).code).toBe(201);
     expect(made.store.list("/registry/a.com/").entries[0]?.bytes.toString()).toContain('"size":1,"z":{"a":2,"b":1}');
     expect(made.get("boxes/a")).toMatchObject(box);
@@ -144,21 +218,36 @@ describe("an API server over the store of another", () => {
 
   it("asks webhooks where the other server reaches them", async () => {
     const made = await world();
-    const webhook = { name: "a.b.c", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { service: { name: "a", namespace: "default" } } };
+    const webhook = {
+      name: "a.b.c",
+      sideEffects: "None",
+      admissionReviewVersions: ["v1"],
+      clientConfig: { service: { name: "a", namespace: "default" } },
+    };
     const rules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["configmaps"] }];
-    await made.create("validatingwebhookconfigurations/a", { webhooks: [{ ...webhook, rules, failurePolicy: "Ignore" }] });
+    await made.create("validatingwebhookconfigurations/a", {
+      webhooks: [{ ...webhook, rules, failurePolicy: "Ignore" }],
+    });
     const answers = [
       (uid: string) =>
-        JSON.stringify({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response: { uid, allowed: false, status: { message: "no" } } }),
+        JSON.stringify({
+          apiVersion: "admission.k8s.io/v1",
+          kind: "AdmissionReview",
+          response: { uid, allowed: false, status: { message: "no" } },
+        }),
       () => {
         throw new SimulatedServiceError("nobody is there", "the webhook was not asked");
       },
     ];
-    const post = async (_: unknown, body: string): Promise<string> => (answers.shift() as (uid: string) => string)(JSON.parse(body).request.uid);
+    const post = async (_: unknown, body: string): Promise<string> =>
+      (answers.shift() as (uid: string) => string)(JSON.parse(body).request.uid);
     const replica = replicaOf(made, { webhooks: { post, close() {} } });
     const create = (name: string) => asking(replica, ["POST", MAPS, { metadata: { name } }]);
     const [refused, simulated] = [await create("a"), await create("b")];
-    expect([refused.code, JSON.parse(refused.text).message]).toEqual([400, 'admission webhook "a.b.c" denied the request: no']);
+    expect([refused.code, JSON.parse(refused.text).message]).toEqual([
+      400,
+      'admission webhook "a.b.c" denied the request: no',
+    ]);
     expect([simulated.code, simulated.headers.warning]).toEqual([201, '299 - "the webhook was not asked"']);
   });
 

@@ -9,7 +9,9 @@ import { Api } from "../../support/http.js";
 let cluster: Cluster;
 let api: Api;
 beforeAll(async () => {
-  const { startCluster }: typeof import("../../../cluster/index.js") = await import(pathToFileURL(path.resolve(buildPackage().library)).href);
+  const { startCluster }: typeof import("../../../cluster/index.js") = await import(
+    pathToFileURL(path.resolve(buildPackage().library)).href
+  );
   cluster = await startCluster({ dnsPort: false, pace: "instant" });
   api = new Api(cluster.url, cluster);
 }, 180_000);
@@ -27,12 +29,17 @@ describe("a long request", () => {
   it("holds nobody up", async () => {
     const data = Object.fromEntries(many(60_000, (i) => [`k${i}`, "v"]));
     const answered: string[] = [];
-    const long = api.ask("POST", MAPS, { body: { metadata: { name: "long" }, data } }).then(({ code }) => answered.push(`long ${code}`));
-    for (let i = 0; i < 5; i++) await api.get("/api/v1/namespaces/default").then(({ code }) => answered.push(`short ${code}`));
+    const long = api
+      .ask("POST", MAPS, { body: { metadata: { name: "long" }, data } })
+      .then(({ code }) => answered.push(`long ${code}`));
+    for (let i = 0; i < 5; i++)
+      await api.get("/api/v1/namespaces/default").then(({ code }) => answered.push(`short ${code}`));
     await long;
     expect(answered).toEqual([...many(5, () => "short 200"), "long 201"]);
     expect(
-      cluster.requests({ resource: "configmaps", verb: "create" }).map(({ objectRef, responseStatus }) => [objectRef?.name, responseStatus?.code]),
+      cluster
+        .requests({ resource: "configmaps", verb: "create" })
+        .map(({ objectRef, responseStatus }) => [objectRef?.name, responseStatus?.code]),
     ).toContainEqual(["long", 201]);
     // what changes a large object is as long
     const type = "application/merge-patch+json";
@@ -47,13 +54,18 @@ describe("a long request", () => {
     const { code, body } = await api.ask("POST", `${MAPS}?timeout=1ms`, { body: { metadata: { name: "late" }, data } });
     expect([code, body.message]).toEqual([504, "Timeout: request did not complete within the allotted timeout"]);
     expect((await api.get(`${MAPS}/late`)).code).toBe(404);
-    const next = await api.ask("POST", MAPS, { body: { metadata: { name: "next" }, data: Object.fromEntries(many(5000, (i) => [`k${i}`, "v"])) } });
+    const next = await api.ask("POST", MAPS, {
+      body: { metadata: { name: "next" }, data: Object.fromEntries(many(5000, (i) => [`k${i}`, "v"])) },
+    });
     expect(next.code).toBe(201);
   });
 
   it("of a controller is one, too: large pods come up, are changed and go", async () => {
     const env = many(5000, (i) => ({ name: `E${i}`, value: "v" }));
-    const template = { metadata: { labels: { app: "web" } }, spec: { terminationGracePeriodSeconds: 0, containers: [{ name: "web", image: "nginx", env }] } };
+    const template = {
+      metadata: { labels: { app: "web" } },
+      spec: { terminationGracePeriodSeconds: 0, containers: [{ name: "web", image: "nginx", env }] },
+    };
     await cluster.apply({
       apiVersion: "apps/v1",
       kind: "StatefulSet",
@@ -62,7 +74,9 @@ describe("a long request", () => {
     });
     const pod = await cluster.wait("pod/web-0", "ready", PATIENTLY);
     expect(pod.spec?.containers[0]?.env).toHaveLength(5000);
-    const managers = pod.metadata.managedFields?.map(({ manager, subresource = "" }) => `${manager} ${subresource}`.trim());
+    const managers = pod.metadata.managedFields?.map(({ manager, subresource = "" }) =>
+      `${manager} ${subresource}`.trim(),
+    );
     expect(managers).toEqual(["kube-controller-manager", "kubelet status"]);
     await cluster.get("statefulset/web");
     expect((await api.ask("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/web")).code).toBe(200);

@@ -10,21 +10,28 @@ const run = (pod: string, command: readonly string[], more = "stdout=true&stderr
   `${POD}/${pod}/exec?${command.map((word) => `command=${encodeURIComponent(word)}`).join("&")}&${more}`;
 
 /** Messages as `channel:text`, without those that are empty. */
-const read = (messages: readonly Buffer[]): string[] => messages.filter(({ length }) => length > 1).map((message) => `${message[0]}:${message.subarray(1)}`);
+const read = (messages: readonly Buffer[]): string[] =>
+  messages.filter(({ length }) => length > 1).map((message) => `${message[0]}:${message.subarray(1)}`);
 
 const success = '3:{"metadata":{},"status":"Success"}';
 const failed = (why: string, code: number): string =>
   `3:{"metadata":{},"status":"Failure","message":"command terminated with non-zero exit code: ${why}","reason":"NonZeroExitCode","details":{"causes":[{"reason":"ExitCode","message":"${code}"}]}}`;
 const broken = (why: string): string =>
   `3:${JSON.stringify({ metadata: {}, status: "Failure", message: `Internal error occurred: ${why}`, reason: "InternalError", details: { causes: [{ message: why }] }, code: 500 })}`;
-const NO_PROGRAM = 'error executing command in container: failed to exec in container: exec: "nothing": executable file not found in $PATH';
+const NO_PROGRAM =
+  'error executing command in container: failed to exec in container: exec: "nothing": executable file not found in $PATH';
 
 describe("exec: over WebSocket", () => {
   it.each([
     ["what it writes", V5, ["both"], ["1:out", "2:err", success]],
     ["its exit code", V5, ["exit", "3"], [failed("command terminated with exit code 3", 3)]],
     ["its exit code in v4", V4, ["exit", "3"], [failed("error executing command [exit 3], exit code 3", 3)]],
-    ["its exit code in v1", "channel.k8s.io", ["exit", "3"], ["3:command terminated with non-zero exit code: error executing command [exit 3], exit code 3"]],
+    [
+      "its exit code in v1",
+      "channel.k8s.io",
+      ["exit", "3"],
+      ["3:command terminated with non-zero exit code: error executing command [exit 3], exit code 3"],
+    ],
     ["no success in v1", "channel.k8s.io", ["echo", "a b"], ["1:a b\n"]],
     ["what could not be started", V5, ["nothing"], [broken(`Internal error occurred: ${NO_PROGRAM}`)]],
     ["the same in v4", V4, ["nothing"], [broken(NO_PROGRAM)]],
@@ -39,7 +46,11 @@ describe("exec: over WebSocket", () => {
     expect((await heard(server.socket(run("web", ["echo"]), [V4, V5]))).protocol).toBe(V5);
     const socket = server.socket(run("web", ["size"], "stdin=1&stdout=1&tty=1"), ["v4.base64.channel.k8s.io"]);
     socket.on("open", () => socket.send(`4${Buffer.from('{"Width":120,"Height":40}').toString("base64")}`));
-    expect((await heard(socket)).messages.map(String)).toEqual(["1", `1${btoa("120x40")}`, `3${btoa(success.slice(2))}`]);
+    expect((await heard(socket)).messages.map(String)).toEqual([
+      "1",
+      `1${btoa("120x40")}`,
+      `3${btoa(success.slice(2))}`,
+    ]);
   });
 
   it("gives a command a terminal of the client's size from its start on", async () => {
@@ -47,7 +58,10 @@ describe("exec: over WebSocket", () => {
     socket.on("open", () => socket.send(Buffer.from('\x04{"Width":120,"Height":40}')));
     expect(read((await heard(socket)).messages)).toEqual(["1:120x40", success]);
     // one that says none is not waited for long
-    expect(read((await heard(server.socket(run("web", ["first size"], "stdout=1&tty=1"), [V5]))).messages)).toEqual(["1:80x24", success]);
+    expect(read((await heard(server.socket(run("web", ["first size"], "stdout=1&tty=1"), [V5]))).messages)).toEqual([
+      "1:80x24",
+      success,
+    ]);
   });
 
   it("hands on what is typed until the client says that this is all", async () => {
@@ -85,7 +99,9 @@ describe("exec: over WebSocket", () => {
   it("sends much without keeping it", async () => {
     const socket = server.socket(run("web", ["flood", "20"]), [V5]);
     const { messages } = await heard(socket);
-    expect(messages.reduce((sum, { length }) => sum + Math.max(0, length - 1), 0)).toBe(20 * 1024 * 1024 + success.length - 2);
+    expect(messages.reduce((sum, { length }) => sum + Math.max(0, length - 1), 0)).toBe(
+      20 * 1024 * 1024 + success.length - 2,
+    );
   });
 });
 
@@ -114,10 +130,22 @@ describe("exec and attach: refusals", () => {
 
   it.each([
     ["no streams", "web/exec?command=ls", [V5], 400, "you must specify at least 1 of stdin, stdout, stderr"],
-    ["nothing but stderr, with a terminal", "web/exec?command=ls&stderr=1&tty=1", [V5], 400, "you must specify at least 1 of stdin, stdout, stderr"],
+    [
+      "nothing but stderr, with a terminal",
+      "web/exec?command=ls&stderr=1&tty=1",
+      [V5],
+      400,
+      "you must specify at least 1 of stdin, stdout, stderr",
+    ],
     ["a container that does not run", "new/exec?command=ls&stdout=1", [V5], 500, 'container not found ("main")'],
     ["the same for attach", "new/attach?stdout=1", [V4], 500, "container main not found in pod new_default"],
-    ["a terminal's stderr", "typed/attach?stdout=1&stderr=1", [V4], 500, "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true"],
+    [
+      "a terminal's stderr",
+      "typed/attach?stdout=1&stderr=1",
+      [V4],
+      500,
+      "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true",
+    ],
     ["another protocol", "web/exec?command=ls&stdout=1", ["v6.channel.k8s.io"], 403, ""],
   ])("%s, where a connection was to be upgraded", async (_what, path, protocols, code, text) => {
     expect((await heard(server.socket(`${POD}/${path}`, protocols))).refusal).toEqual({ code, text });
@@ -126,9 +154,14 @@ describe("exec and attach: refusals", () => {
 
 describe("exec: who may", () => {
   const grant = async (name: string, ...verbs: string[]): Promise<void> => {
-    await server.world.create(`roles/${name}`, { rules: [{ apiGroups: [""], resources: ["pods/exec", "pods/log"], verbs }] });
+    await server.world.create(`roles/${name}`, {
+      rules: [{ apiGroups: [""], resources: ["pods/exec", "pods/log"], verbs }],
+    });
     const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name };
-    await server.world.create(`rolebindings/${name}`, { roleRef, subjects: [{ kind: "User", apiGroup: "rbac.authorization.k8s.io", name }] });
+    await server.world.create(`rolebindings/${name}`, {
+      roleRef,
+      subjects: [{ kind: "User", apiGroup: "rbac.authorization.k8s.io", name }],
+    });
   };
 
   it("needs the right to create, also for a GET", async () => {
@@ -138,7 +171,9 @@ describe("exec: who may", () => {
     expect((await ask("maker")).protocol).toBe(V5);
     const { refusal } = await ask("reader");
     expect([refusal?.code, JSON.parse(refusal?.text ?? "{}").message]).toEqual([403, 'pods "web" is forbidden: ']);
-    expect(JSON.parse((await ask("stranger")).refusal?.text ?? "{}").message).toContain('User "stranger" cannot get resource "pods/exec"');
+    expect(JSON.parse((await ask("stranger")).refusal?.text ?? "{}").message).toContain(
+      'User "stranger" cannot get resource "pods/exec"',
+    );
     expect((await server.get(`${POD}/web/log`, { authorization: "Bearer reader" })).text).toBe("one\ntwo\n");
   });
 });

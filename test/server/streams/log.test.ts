@@ -11,15 +11,40 @@ describe("log: over HTTP", () => {
   it.each([
     ["no pod", "none/log", 404, 'pods "none" not found'],
     ["a container that is not there", "web/log?container=x", 400, "container x is not valid for pod web"],
-    ["several to choose from", "several/log", 400, "a container name must be specified for pod several, choose one of: [first a b]"],
+    [
+      "several to choose from",
+      "several/log",
+      400,
+      "a container name must be specified for pod several, choose one of: [first a b]",
+    ],
     ["a container without status", "several/log?container=a", 400, 'container "a" in pod "several" is not available'],
-    ["one that has not started", "new/log", 400, 'container "main" in pod "new" is waiting to start: ContainerCreating'],
+    [
+      "one that has not started",
+      "new/log",
+      400,
+      'container "main" in pod "new" is waiting to start: ContainerCreating',
+    ],
     ["no earlier one", "web/log?previous=true", 400, 'previous terminated container "main" in pod "web" not found'],
     ["a node that is not there", "lost/log", 404, 'nodes "node-9" not found'],
     ["text for a number", "web/log?tailLines=x", 400, 'strconv.ParseInt: parsing "x": invalid syntax'],
-    ["text for a time", "web/log?sinceTime=x", 400, 'parsing time "x" as "2006-01-02T15:04:05Z07:00": cannot parse "x" as "2006"'],
-    ["a negative tail", "web/log?tailLines=-1", 422, invalid("tailLines: Invalid value: -1: must be greater than or equal to 0")],
-    ["a limit of nothing", "web/log?limitBytes=0", 422, invalid("limitBytes: Invalid value: 0: must be greater than 0")],
+    [
+      "text for a time",
+      "web/log?sinceTime=x",
+      400,
+      'parsing time "x" as "2006-01-02T15:04:05Z07:00": cannot parse "x" as "2006"',
+    ],
+    [
+      "a negative tail",
+      "web/log?tailLines=-1",
+      422,
+      invalid("tailLines: Invalid value: -1: must be greater than or equal to 0"),
+    ],
+    [
+      "a limit of nothing",
+      "web/log?limitBytes=0",
+      422,
+      invalid("limitBytes: Invalid value: 0: must be greater than 0"),
+    ],
     ["since no time", "web/log?sinceSeconds=0", 422, invalid("sinceSeconds: Invalid value: 0: must be greater than 0")],
     [
       "two beginnings",
@@ -28,7 +53,12 @@ describe("log: over HTTP", () => {
       invalid(": Forbidden: at most one of `sinceTime` or `sinceSeconds` may be specified"),
     ],
     ["one stream alone", "web/log?stream=Stdout", 422, invalid("stream: Forbidden: may not be specified")],
-    ["what the kubelet does not find", "web/log?tailLines=404", 404, "the server could not find the requested resource ( pods/log web)"],
+    [
+      "what the kubelet does not find",
+      "web/log?tailLines=404",
+      404,
+      "the server could not find the requested resource ( pods/log web)",
+    ],
     ["what the kubelet cannot do", "web/log?tailLines=500", 500, "Internal error occurred: the log is gone"],
   ])("refuses %s", async (_what, path, code, message) => {
     const { body } = await server.get(`${POD}/${path}`);
@@ -36,7 +66,9 @@ describe("log: over HTTP", () => {
   });
 
   it("sends the text, and nothing of a pod without a node", async () => {
-    const answer = await server.get(`${POD}/web/log?tailLines=5&timestamps=1&follow=false&sinceTime=2026-01-01T01:00:00%2B01:00`);
+    const answer = await server.get(
+      `${POD}/web/log?tailLines=5&timestamps=1&follow=false&sinceTime=2026-01-01T01:00:00%2B01:00`,
+    );
     expect([answer.code, answer.type, answer.text]).toEqual([200, "text/plain", "one\ntwo\n"]);
     expect(server.pods.asked.at(-1)).toMatchObject([
       "main",
@@ -86,7 +118,11 @@ describe("log: containers without one", () => {
   const ended = { exitCode: 0, containerID: "containerd://1" };
   it.each([
     [{ state: { waiting: { reason: "ErrImagePull" } } }, false, "is waiting to start: image can't be pulled"],
-    [{ state: { waiting: { reason: "ImagePullBackOff" } } }, false, "is waiting to start: trying and failing to pull image"],
+    [
+      { state: { waiting: { reason: "ImagePullBackOff" } } },
+      false,
+      "is waiting to start: trying and failing to pull image",
+    ],
     [{ state: { waiting: { reason: "PodInitializing" } } }, false, "is waiting to start: PodInitializing"],
     [{ state: {} }, false, "is waiting to start - no logs yet"],
     [{ state: { terminated: { exitCode: 1 } } }, false, "is terminated"],
@@ -95,7 +131,11 @@ describe("log: containers without one", () => {
     [{ state: { running: {} }, lastState: { terminated: ended } }, true, undefined],
   ])("%j, previous: %s", (status, previous, text) => {
     const full = { name: "main", ready: false, restartCount: 0, image: "", imageID: "", ...status };
-    const why = validateContainerLogStatus({ metadata: { name: "web" }, spec: { containers: [] }, status: { containerStatuses: [full] } }, "main", previous);
+    const why = validateContainerLogStatus(
+      { metadata: { name: "web" }, spec: { containers: [] }, status: { containerStatuses: [full] } },
+      "main",
+      previous,
+    );
     expect(why).toBe(text && `container "main" in pod "web" ${text}`);
   });
 });

@@ -2,7 +2,14 @@
 import { Duplex, PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
-import type { LogStream, StreamingRuntime, ContainerSession, TerminalSize, CommandStreams, ContainerReference } from "../../../server/streams/pods.js";
+import type {
+  CommandStreams,
+  ContainerReference,
+  ContainerSession,
+  LogStream,
+  StreamingRuntime,
+  TerminalSize,
+} from "../../../server/streams/pods.js";
 
 interface Running extends CommandStreams {
   readonly args: readonly string[];
@@ -24,7 +31,8 @@ const COMMANDS: Readonly<Record<string, (running: Running) => number | Promise<n
     return 0;
   },
   async cat({ stdin, stdout }) {
-    for await (const bytes of stdin ?? []) if (stdout?.write(bytes) === false) await new Promise((resolve) => stdout.once("drain", resolve));
+    for await (const bytes of stdin ?? [])
+      if (stdout?.write(bytes) === false) await new Promise((resolve) => stdout.once("drain", resolve));
     return 0;
   },
   "first size"({ first, stdout }) {
@@ -38,7 +46,8 @@ const COMMANDS: Readonly<Record<string, (running: Running) => number | Promise<n
   },
   async flood({ args, stdout }) {
     const block = Buffer.alloc(1024 * 1024, "x");
-    for (let left = Number(args[0]); left > 0; left--) if (stdout?.write(block) === false) await new Promise((resolve) => stdout.once("drain", resolve));
+    for (let left = Number(args[0]); left > 0; left--)
+      if (stdout?.write(block) === false) await new Promise((resolve) => stdout.once("drain", resolve));
     return 0;
   },
   wait: () => new Promise(() => {}),
@@ -60,8 +69,18 @@ export class FakePods implements StreamingRuntime {
     return Object.assign(log, { end: () => void log.destroy() });
   }
 
-  async exec(target: ContainerReference, command: readonly string[], streams: CommandStreams, terminal: TerminalSize | undefined): Promise<ContainerSession> {
-    this.asked.push([target, command, Object.keys(streams).filter((name) => streams[name as keyof CommandStreams]), terminal]);
+  async exec(
+    target: ContainerReference,
+    command: readonly string[],
+    streams: CommandStreams,
+    terminal: TerminalSize | undefined,
+  ): Promise<ContainerSession> {
+    this.asked.push([
+      target,
+      command,
+      Object.keys(streams).filter((name) => streams[name as keyof CommandStreams]),
+      terminal,
+    ]);
     const [name = "", ...args] = command;
     const program = COMMANDS[name];
     if (!program) throw new Error(`failed to exec in container: exec: "${name}": executable file not found in $PATH`);
@@ -88,12 +107,19 @@ export class FakePods implements StreamingRuntime {
     return this.forward({ namespace: "default", pod: "web", uid: "1" }, port);
   }
 
-  private session(name: string, start: (size: () => Promise<TerminalSize>) => number | Promise<number>): ContainerSession {
+  private session(
+    name: string,
+    start: (size: () => Promise<TerminalSize>) => number | Promise<number>,
+  ): ContainerSession {
     let resize: (size: TerminalSize) => void = () => {};
     const size = new Promise<TerminalSize>((resolve) => {
       resize = resolve;
     });
-    return { exited: Promise.resolve(start(() => size)), resize: (now) => resize(now), end: () => void this.left.push(name) };
+    return {
+      exited: Promise.resolve(start(() => size)),
+      resize: (now) => resize(now),
+      end: () => void this.left.push(name),
+    };
   }
 }
 

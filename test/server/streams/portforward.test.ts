@@ -16,7 +16,9 @@ async function direct(): Promise<SpdyClient> {
 
 async function tunnelled(): Promise<SpdyClient> {
   // the library takes no name with a slash, neither asked for nor answered
-  const socket = new WebSocket(`${server.url.replace("http", "ws")}${PATH}`, { headers: { "sec-websocket-protocol": TUNNEL } });
+  const socket = new WebSocket(`${server.url.replace("http", "ws")}${PATH}`, {
+    headers: { "sec-websocket-protocol": TUNNEL },
+  });
   let protocol: string | undefined;
   socket.on("upgrade", ({ headers }) => {
     protocol = headers["sec-websocket-protocol"];
@@ -45,7 +47,9 @@ describe.each([
       () => all.filter(({ data, error }) => client.ended.has(data) && client.ended.has(error)).length,
       (count) => count === all.length,
     );
-    expect(all.map(({ data, error }) => client.text(data) + client.text(error))).toEqual(all.map((_, i) => `message ${i}`));
+    expect(all.map(({ data, error }) => client.text(data) + client.text(error))).toEqual(
+      all.map((_, i) => `message ${i}`),
+    );
     client.socket.destroy();
   });
 
@@ -112,7 +116,8 @@ describe("port-forward: in channels of a WebSocket", () => {
     const socket = server.socket(`${PATH}?ports=80&ports=9`, ["v4.channel.k8s.io"]);
     socket.on("open", () => socket.send(Buffer.from("\0hello")));
     const { messages } = await heard(socket);
-    const of = (channel: number): Buffer => Buffer.concat(messages.filter(([first]) => first === channel).map((message) => message.subarray(1)));
+    const of = (channel: number): Buffer =>
+      Buffer.concat(messages.filter(([first]) => first === channel).map((message) => message.subarray(1)));
     expect([of(0), of(1), of(2), of(3)].map((bytes) => [bytes.readUInt16LE(0), bytes.toString("utf8", 2)])).toEqual([
       [80, "got hello"],
       [80, ""],
@@ -130,7 +135,9 @@ describe("port-forward: in channels of a WebSocket", () => {
   });
 
   it("refuses a port that is none, and a request that does not upgrade", async () => {
-    expect((await server.get(`${PATH}?ports=x`)).body.message).toBe('cannot convert to []int32: strconv.ParseUint: parsing "x": invalid syntax');
+    expect((await server.get(`${PATH}?ports=x`)).body.message).toBe(
+      'cannot convert to []int32: strconv.ParseUint: parsing "x": invalid syntax',
+    );
     expect((await server.get(PATH)).body.message).toBe("Upgrade request required");
   });
 });

@@ -4,8 +4,8 @@ import WebSocket from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
 import { type Authenticator, createAuthenticator } from "../../../server/auth/authenticator.js";
 import { ADMIN, ANONYMOUS } from "../../../server/auth/tokens.js";
-import { appOf, type World, world } from "../pipeline/world.js";
 import type { Doc } from "../../support/http.js";
+import { appOf, type World, world } from "../pipeline/world.js";
 import { FakePods } from "./pods.js";
 
 export const POD = "/api/v1/namespaces/default/pods";
@@ -39,19 +39,30 @@ async function fill(made: World): Promise<void> {
   await pod(
     "new",
     {},
-    { phase: "Pending", containerStatuses: [{ ...running("main"), containerID: undefined, state: { waiting: { reason: "ContainerCreating" } } }] },
+    {
+      phase: "Pending",
+      containerStatuses: [
+        { ...running("main"), containerID: undefined, state: { waiting: { reason: "ContainerCreating" } } },
+      ],
+    },
   );
   await pod("nowhere", { nodeName: undefined });
   await pod("lost", { nodeName: "node-9" });
 }
 
-/** An API server that listens, over pods that run as FakePods has them. The bearer token is the name of the user; without one it is the admin. */
+/**
+ * An API server that listens, over pods that run as FakePods has them. The bearer token is the name of the user;
+ * without one it is the admin.
+ */
 export function served() {
   const pods = new FakePods();
   let made: World;
   let app: ReturnType<typeof appOf>["app"];
   const internal: unknown[] = [];
-  const byName = createAuthenticator({ audiences: ["api"], tokens: [(name, audiences) => ({ user: { name, groups: [] }, audiences })] });
+  const byName = createAuthenticator({
+    audiences: ["api"],
+    tokens: [(name, audiences) => ({ user: { name, groups: [] }, audiences })],
+  });
   const request: Authenticator["request"] = (asking) => {
     const user = byName.request(asking);
     return user === ANONYMOUS ? ADMIN : user;
@@ -80,10 +91,18 @@ export function served() {
     get url() {
       return `http://127.0.0.1:${port()}`;
     },
-    async get(path: string, headers: Record<string, string> = {}): Promise<{ code: number; type: string | null; text: string; body: Doc }> {
+    async get(
+      path: string,
+      headers: Record<string, string> = {},
+    ): Promise<{ code: number; type: string | null; text: string; body: Doc }> {
       const answer = await fetch(`http://127.0.0.1:${port()}${path}`, { headers });
       const text = await answer.text();
-      return { code: answer.status, type: answer.headers.get("content-type"), text, body: text.startsWith("{") ? JSON.parse(text) : undefined };
+      return {
+        code: answer.status,
+        type: answer.headers.get("content-type"),
+        text,
+        body: text.startsWith("{") ? JSON.parse(text) : undefined,
+      };
     },
     socket: (path: string, protocols: readonly string[], headers: Record<string, string> = {}) =>
       new WebSocket(`ws://127.0.0.1:${port()}${path}`, [...protocols], { headers }),
@@ -91,7 +110,9 @@ export function served() {
 }
 
 /** What a WebSocket brings until it is closed; of one that is refused, the answer. */
-export function heard(socket: WebSocket): Promise<{ messages: Buffer[]; protocol: string; refusal?: { code: number; text: string } }> {
+export function heard(
+  socket: WebSocket,
+): Promise<{ messages: Buffer[]; protocol: string; refusal?: { code: number; text: string } }> {
   const messages: Buffer[] = [];
   return new Promise((resolve, reject) => {
     socket.on("message", (message: Buffer) => messages.push(message));
@@ -100,7 +121,13 @@ export function heard(socket: WebSocket): Promise<{ messages: Buffer[]; protocol
     socket.on("unexpected-response", (_request, answer) => {
       const chunks: Buffer[] = [];
       answer.on("data", (chunk: Buffer) => chunks.push(chunk));
-      answer.on("end", () => resolve({ messages, protocol: "", refusal: { code: answer.statusCode ?? 0, text: Buffer.concat(chunks).toString() } }));
+      answer.on("end", () =>
+        resolve({
+          messages,
+          protocol: "",
+          refusal: { code: answer.statusCode ?? 0, text: Buffer.concat(chunks).toString() },
+        }),
+      );
     });
   });
 }

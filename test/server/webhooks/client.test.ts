@@ -1,16 +1,16 @@
-import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
+import { createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { generateCertificates } from "../../../server/auth/ca.js";
 import { parseServiceOverrides } from "../../../cluster/network/service-overrides.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
+import { createWebhookClient, SimulatedServiceError, type WebhookAddress } from "../../../server/webhooks/client.js";
 import { goError } from "../../../server/webhooks/go-errors.js";
 import { verifyHostname } from "../../../server/webhooks/hostname.js";
-import { createWebhookClient, SimulatedServiceError, type WebhookAddress } from "../../../server/webhooks/client.js";
 import { SERVED_AT } from "../../../server/webhooks/programs.js";
 import { createServiceResolver, type ServiceRouting } from "../../../server/webhooks/services.js";
-import { world } from "../pipeline/world.js";
 import { httpProxy } from "../../support/proxy.js";
 import { type Hook, type Webhook, webhook } from "../../support/webhook.js";
+import { world } from "../pipeline/world.js";
 
 const BROKEN = "net/http: HTTP/1.x transport connection broken: ";
 
@@ -31,7 +31,9 @@ describe("webhooks are asked as upstream asks them", () => {
   });
 
   const ask = (to: Partial<WebhookAddress> = {}, seconds = 30): Promise<string> =>
-    client.post({ url: `https://127.0.0.1:${hook.port}/x`, caBundle: hook.caBundle, ...to }, '{"a":1}', seconds).catch((error: Error) => error.message);
+    client
+      .post({ url: `https://127.0.0.1:${hook.port}/x`, caBundle: hook.caBundle, ...to }, '{"a":1}', seconds)
+      .catch((error: Error) => error.message);
   const plain = (text: string): string => text.replaceAll(String(hook.port), "PORT");
 
   it("with its headers and time limit, on one connection", async () => {
@@ -40,10 +42,26 @@ describe("webhooks are asked as upstream asks them", () => {
       seen.push([method, url, headers.accept, headers["content-type"], headers["user-agent"], body, socket.remotePort]);
       return "yes";
     };
-    expect([await ask(), await ask({ url: `https://localhost:${hook.port}` }, 7), await ask()]).toEqual(["yes", "yes", "yes"]);
-    const asked = (path: string, port: unknown) => ["POST", path, "application/json, */*", "application/json", "kube-apiserver-admission", { a: 1 }, port];
+    expect([await ask(), await ask({ url: `https://localhost:${hook.port}` }, 7), await ask()]).toEqual([
+      "yes",
+      "yes",
+      "yes",
+    ]);
+    const asked = (path: string, port: unknown) => [
+      "POST",
+      path,
+      "application/json, */*",
+      "application/json",
+      "kube-apiserver-admission",
+      { a: 1 },
+      port,
+    ];
     const ports = seen.map((one) => (one as unknown[]).at(-1));
-    expect(seen).toEqual([asked("/x?timeout=30s", ports[0]), asked("/?timeout=7s", ports[1]), asked("/x?timeout=30s", ports[0])]);
+    expect(seen).toEqual([
+      asked("/x?timeout=30s", ports[0]),
+      asked("/?timeout=7s", ports[1]),
+      asked("/x?timeout=30s", ports[0]),
+    ]);
   });
 
   it.each<[string, Partial<WebhookAddress>, string]>([
@@ -58,7 +76,11 @@ describe("webhooks are asked as upstream asks them", () => {
       { service: { namespace: "a", name: "none", port: 8443 } },
       'Post "https://none.a.svc:8443/?timeout=30s": service "none" not found',
     ],
-    ["nobody", { service: { namespace: "a", name: "b" } }, 'Post "https://b.a.svc:443/?timeout=30s": dial tcp 127.0.0.1:1: connect: connection refused'],
+    [
+      "nobody",
+      { service: { namespace: "a", name: "b" } },
+      'Post "https://b.a.svc:443/?timeout=30s": dial tcp 127.0.0.1:1: connect: connection refused',
+    ],
     [
       "an unknown authority",
       { caBundle: undefined },
@@ -72,19 +94,33 @@ describe("webhooks are asked as upstream asks them", () => {
   const status = (code: number, body = "", headers: Record<string, string> = {}): Hook => {
     return (_, __, response) => void response.writeHead(code, headers).end(body);
   };
-  const failed = (message: string): string => JSON.stringify({ kind: "Status", apiVersion: "v1", status: "Failure", message });
+  const failed = (message: string): string =>
+    JSON.stringify({ kind: "Status", apiVersion: "v1", status: "Failure", message });
   it.each<[string, Hook, string]>([
-    ["500", status(500, "went wrong\n"), 'an error on the server ("went wrong") has prevented the request from succeeding'],
-    ["500 and JSON", status(500, "{}", { "content-type": "application/json" }), 'an error on the server ("unknown") has prevented the request from succeeding'],
+    [
+      "500",
+      status(500, "went wrong\n"),
+      'an error on the server ("went wrong") has prevented the request from succeeding',
+    ],
+    [
+      "500 and JSON",
+      status(500, "{}", { "content-type": "application/json" }),
+      'an error on the server ("unknown") has prevented the request from succeeding',
+    ],
     ["404", status(404, "x"), "the server could not find the requested resource"],
     ["403", status(403, "not you"), "not you"],
     ["418", status(418), "the server responded with the status code 418 but did not return more information"],
     ["a Status", status(409, failed("taken"), { "content-type": "application/json" }), "taken"],
     ["nothing", status(200), "0-length response with status code: 200 and content type: application/json"],
-    ["the end of the connection", (_, { socket }) => void socket.destroy(), 'Post "https://127.0.0.1:PORT/x?timeout=30s": EOF'],
+    [
+      "the end of the connection",
+      (_, { socket }) => void socket.destroy(),
+      'Post "https://127.0.0.1:PORT/x?timeout=30s": EOF',
+    ],
     [
       "half an answer",
-      (_, { socket }, response) => void response.writeHead(200, { "content-length": 9 }).write("{", () => socket.destroy()),
+      (_, { socket }, response) =>
+        void response.writeHead(200, { "content-length": 9 }).write("{", () => socket.destroy()),
       "unexpected error when reading response body. Please retry. Original error: unexpected EOF",
     ],
   ])("says so when it gets %s", async (_, how, expected) => {
@@ -106,14 +142,21 @@ describe("webhooks are asked as upstream asks them", () => {
     answer = () => undefined;
     expect(plain(await ask({}, 0.05))).toBe('Post "https://127.0.0.1:PORT/x?timeout=1s": context deadline exceeded');
     answer = (_, __, response) => void response.writeHead(200).write("{");
-    expect(await ask({}, 0.2)).toBe("unexpected error when reading response body. Please retry. Original error: context deadline exceeded");
+    expect(await ask({}, 0.2)).toBe(
+      "unexpected error when reading response body. Please retry. Original error: context deadline exceeded",
+    );
   });
 
   it("asks again when it is asked to, and follows to where it is sent", async () => {
     const ways: unknown[] = [];
     answer = (body, { url = "", method }, response) => {
       ways.push([method, url, body]);
-      const [code, headers] = ways.length === 1 ? [503, { "retry-after": "0" }] : ways.length === 2 ? [307, { location: "/b" }] : [302, { location: "/c" }];
+      const [code, headers] =
+        ways.length === 1
+          ? [503, { "retry-after": "0" }]
+          : ways.length === 2
+            ? [307, { location: "/b" }]
+            : [302, { location: "/c" }];
       return url === "/c" ? "there" : void response.writeHead(code as number, headers as Record<string, string>).end();
     };
     expect(await ask()).toBe("there");
@@ -126,7 +169,9 @@ describe("webhooks are asked as upstream asks them", () => {
   });
 
   it("knows HTTP where HTTPS should be", async () => {
-    const server = createServer((socket) => socket.on("error", () => {}).on("data", () => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n")));
+    const server = createServer((socket) =>
+      socket.on("error", () => {}).on("data", () => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n")),
+    );
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const { port } = server.address() as AddressInfo;
     expect(await ask({ url: `https://127.0.0.1:${port}/` })).toBe(
@@ -136,13 +181,28 @@ describe("webhooks are asked as upstream asks them", () => {
   });
 
   it.each([
-    [{ code: "ECONNREFUSED", syscall: "connect", address: "::1", port: 9 }, "dial tcp [::1]:9: connect: connection refused"],
-    [{ errors: [{ code: "EHOSTUNREACH", syscall: "connect", address: "10.0.0.1", port: 9 }] }, "dial tcp 10.0.0.1:9: connect: no route to host"],
+    [
+      { code: "ECONNREFUSED", syscall: "connect", address: "::1", port: 9 },
+      "dial tcp [::1]:9: connect: connection refused",
+    ],
+    [
+      { errors: [{ code: "EHOSTUNREACH", syscall: "connect", address: "10.0.0.1", port: 9 }] },
+      "dial tcp 10.0.0.1:9: connect: no route to host",
+    ],
     [{ code: "ENOTFOUND", syscall: "getaddrinfo" }, "dial tcp: lookup hook: no such host"],
     [{ code: "ECONNRESET", syscall: "read" }, "read tcp 10.0.0.1:5->10.0.0.2:9: read: connection reset by peer"],
-    [{ code: "HPE_INVALID_CONSTANT", rawPacket: Buffer.from("SSH-2.0\r\n") }, `${BROKEN}malformed HTTP response "SSH-2.0"`],
-    [{ code: "HPE_INVALID_CONSTANT", rawPacket: Buffer.from("220 mail ready\r\n") }, `${BROKEN}malformed HTTP status code "mail"`],
-    [{ code: "HPE_INVALID_VERSION", rawPacket: Buffer.from("HTTP/3.x 200 OK\r\n\r\n") }, `${BROKEN}malformed HTTP version "HTTP/3.x"`],
+    [
+      { code: "HPE_INVALID_CONSTANT", rawPacket: Buffer.from("SSH-2.0\r\n") },
+      `${BROKEN}malformed HTTP response "SSH-2.0"`,
+    ],
+    [
+      { code: "HPE_INVALID_CONSTANT", rawPacket: Buffer.from("220 mail ready\r\n") },
+      `${BROKEN}malformed HTTP status code "mail"`,
+    ],
+    [
+      { code: "HPE_INVALID_VERSION", rawPacket: Buffer.from("HTTP/3.x 200 OK\r\n\r\n") },
+      `${BROKEN}malformed HTTP version "HTTP/3.x"`,
+    ],
     [
       { code: "HPE_INVALID_HEADER_TOKEN", rawPacket: Buffer.from("HTTP/1.1 200 OK\r\nno colon\r\n\r\n") },
       `${BROKEN}malformed MIME header: missing colon: "no colon"`,
@@ -217,9 +277,14 @@ describe("services with simulated pods", () => {
   });
 
   it("lead nowhere outside where the cluster is closed", async () => {
-    const { create, said } = await finder({ isClosed: true, programs: parseServiceOverrides({ "known.default": "127.0.0.1:9443" }) });
+    const { create, said } = await finder({
+      isClosed: true,
+      programs: parseServiceOverrides({ "known.default": "127.0.0.1:9443" }),
+    });
     const spec = { ports: [{ port: 443 }] };
-    const { clusterIP } = (await create("services/near", { metadata: { annotations: { [SERVED_AT]: "127.0.0.1:1" } }, spec })).spec;
+    const { clusterIP } = (
+      await create("services/near", { metadata: { annotations: { [SERVED_AT]: "127.0.0.1:1" } }, spec })
+    ).spec;
     await create("services/away", { spec: { type: "ExternalName", externalName: "hook.example.com" } });
     await create("services/known", { spec });
     expect([said("near"), said("away"), said("known")]).toEqual([
@@ -255,8 +320,20 @@ describe("services with simulated pods", () => {
 
   it.each([
     ["hook", "127.0.0.1:1", '"hook" is no Service: write NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports'],
-    ["hook.default.svc", "127.0.0.1:1", '"hook.default.svc" is no Service: write NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports'],
-    ...["9443", "127.0.0.1", "127.0.0.1:0", "127.0.0.1:65536", "::1:9443", "https://127.0.0.1:9443", "[127.0.0.1]:1"].map((address) => [
+    [
+      "hook.default.svc",
+      "127.0.0.1:1",
+      '"hook.default.svc" is no Service: write NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports',
+    ],
+    ...[
+      "9443",
+      "127.0.0.1",
+      "127.0.0.1:0",
+      "127.0.0.1:65536",
+      "::1:9443",
+      "https://127.0.0.1:9443",
+      "[127.0.0.1]:1",
+    ].map((address) => [
       "hook.default",
       address,
       `"${address}" is no address of a program: write HOST:PORT, such as 127.0.0.1:9443`,
@@ -270,7 +347,10 @@ describe("webhooks behind a proxy", () => {
   it("are asked through it where a URL says where they are, not where a service does", async () => {
     const certificates = await generateCertificates(["hook.example", "hook.own.svc"], ["127.0.0.1"], Date.now());
     const hook = await webhook(() => "yes", 0, certificates);
-    const [plain, secure] = [await httpProxy(() => hook.port), await httpProxy(() => hook.port, { tls: certificates.server })];
+    const [plain, secure] = [
+      await httpProxy(() => hook.port),
+      await httpProxy(() => hook.port, { tls: certificates.server }),
+    ];
     const refusing = await httpProxy(() => hook.port, { refusal: "HTTP/1.1 407 Proxy Authentication Required" });
     const through: Readonly<Record<number, string>> = {
       443: `http://jane:secret@127.0.0.1:${plain.port}`,
@@ -283,7 +363,8 @@ describe("webhooks behind a proxy", () => {
       false,
       ({ port }) => new URL(through[port] ?? ""),
     );
-    const ask = (to: WebhookAddress): Promise<string> => client.post({ caBundle: hook.caBundle, ...to }, "{}", 30).catch((error: Error) => error.message);
+    const ask = (to: WebhookAddress): Promise<string> =>
+      client.post({ caBundle: hook.caBundle, ...to }, "{}", 30).catch((error: Error) => error.message);
     try {
       expect(await ask({ url: "https://hook.example/x" })).toBe("yes");
       expect(await ask({ url: "https://hook.example:444/x" })).toBe("yes");
@@ -292,7 +373,9 @@ describe("webhooks behind a proxy", () => {
         [`CONNECT hook.example:443 Basic ${Buffer.from("jane:secret").toString("base64")}`],
         ["CONNECT hook.example:444"],
       ]);
-      expect(await ask({ url: "https://hook.example:445" })).toBe('Post "https://hook.example:445/?timeout=30s": Proxy Authentication Required');
+      expect(await ask({ url: "https://hook.example:445" })).toBe(
+        'Post "https://hook.example:445/?timeout=30s": Proxy Authentication Required',
+      );
       expect(await ask({ url: "https://hook.example:446" })).toBe(
         'Post "https://hook.example:446/?timeout=30s": proxyconnect tcp: dial tcp 127.0.0.1:1: connect: connection refused',
       );

@@ -5,19 +5,25 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ALTERNATIVE_NAMES, writeNames } from "../../../api/kinds/certificates/names.js";
-import { type Certificates, type KeyAndCert, generateCertificates } from "../../../server/auth/ca.js";
+import { type Certificates, generateCertificates, type KeyAndCert } from "../../../server/auth/ca.js";
 import { createWebhookClient, WebhookConfigError } from "../../../server/webhooks/client.js";
 import { authority, issue } from "../../support/pki.js";
 
 const YEAR = 365 * 24 * 3600_000;
 const base64 = (...pems: string[]): string => Buffer.from(pems.join("\n")).toString("base64");
-const broken = (why: string): string => `unexpected error when reading response body. Please retry. Original error: ${why}`;
+const broken = (why: string): string =>
+  `unexpected error when reading response body. Please retry. Original error: ${why}`;
 const untrusted = (why: string): string => `Post "URL": tls: failed to verify certificate: x509: ${why}`;
 
 /** A certificate without an authority, for the address or for nobody. */
 function selfSigned(name: string, isNamed: boolean): KeyAndCert {
   const names = writeNames({ dns: [], email: [], uri: [], ip: isNamed ? [Buffer.from([127, 0, 0, 1])] : [] });
-  return issue(name, { from: Date.now() - YEAR, until: Date.now() + YEAR, purposes: [], extensions: names ? [{ type: ALTERNATIVE_NAMES, value: names }] : [] });
+  return issue(name, {
+    from: Date.now() - YEAR,
+    until: Date.now() + YEAR,
+    purposes: [],
+    extensions: names ? [{ type: ALTERNATIVE_NAMES, value: names }] : [],
+  });
 }
 
 describe("webhooks that misbehave get the errors of kube-apiserver", () => {
@@ -37,11 +43,14 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     much: (response) => pour(response.writeHead(200), Buffer.from(`{"a":"${"x".repeat(1024 * 1024)}"}`)),
     words: (response) => pour(response, Buffer.alloc(1024 * 1024, "x")),
     blank: (response) => pour(response, Buffer.alloc(1024 * 1024, " "), "yes"),
-    refusal: (response) => pour(response.writeHead(500, { "content-type": "text/plain" }), Buffer.alloc(1024 * 1024, "no ")),
+    refusal: (response) =>
+      pour(response.writeHead(500, { "content-type": "text/plain" }), Buffer.alloc(1024 * 1024, "no ")),
     packed: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync("unpacked")),
-    bomb: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync(`{"a":"${"x".repeat(50 * 1024 * 1024)}"}`)),
+    bomb: (response) =>
+      response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync(`{"a":"${"x".repeat(50 * 1024 * 1024)}"}`)),
     unpacked: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end("plain text"),
-    cut: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync("unpacked").subarray(0, 20)),
+    cut: (response) =>
+      response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync("unpacked").subarray(0, 20)),
     nothing: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(),
     head: (response) => response.writeHead(200, { "x-much": "x".repeat(1024 * 1024) }).end("yes"),
     marked: (response) => response.end("\ufeffyes"),
@@ -70,7 +79,8 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
         else response.end("yes");
       }),
     );
-  const raw = (answer: (socket: Socket) => unknown): Promise<number> => listen(createServer((socket) => void answer(socket.on("error", () => {}))));
+  const raw = (answer: (socket: Socket) => unknown): Promise<number> =>
+    listen(createServer((socket) => void answer(socket.on("error", () => {}))));
 
   const ask = async (path: string, to = port, caBundle = base64(good.ca.cert)): Promise<string> => {
     const url = `https://127.0.0.1:${to}/${path}`;
@@ -96,13 +106,19 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     ["much", broken("more than 4718592 bytes")],
     ["words", "x".repeat(16 * 1024)],
     ["blank", "yes"],
-    ["refusal", `an error on the server ("${"no ".repeat(683).slice(0, 2048).trim()}") has prevented the request from succeeding`],
+    [
+      "refusal",
+      `an error on the server ("${"no ".repeat(683).slice(0, 2048).trim()}") has prevented the request from succeeding`,
+    ],
     ["packed", "unpacked"],
     ["bomb", broken("more than 4718592 bytes")],
     ["unpacked", broken("gzip: invalid header")],
     ["cut", broken("unexpected EOF")],
     ["nothing", "0-length response with status code: 200 and content type: application/json"],
-    ["head", 'Post "URL": net/http: HTTP/1.x transport connection broken: net/http: server response headers exceeded 1048576 bytes; aborted'],
+    [
+      "head",
+      'Post "URL": net/http: HTTP/1.x transport connection broken: net/http: server response headers exceeded 1048576 bytes; aborted',
+    ],
     ["marked", "yes"],
   ])("%s", async (path, expected) => {
     asked.length = 0;
@@ -143,7 +159,10 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
       untrusted(`certificate signed by unknown authority (possibly because of ${made})`),
     ]);
     // a bundle may hold the certificate itself, and others
-    expect([await ask("", aloneAt, base64(alone.cert)), await ask("", port, base64(good.server.cert))]).toEqual(["yes", "yes"]);
+    expect([await ask("", aloneAt, base64(alone.cert)), await ask("", port, base64(good.server.cert))]).toEqual([
+      "yes",
+      "yes",
+    ]);
     expect(await ask("", port, base64("some words", other.ca.cert, good.ca.cert))).toBe("yes");
   });
 
@@ -151,14 +170,18 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     const [ca, stranger] = [authority("CN=hook"), authority("CN=hook")];
     // subjectAltName with the address 127.0.0.1
     const extensions = [{ type: "2.5.29.17", value: Buffer.from("300687047f000001", "hex") }];
-    const [server, ofClient] = await Promise.all(["server", "client"].map((purpose) => safely(issue("CN=hook", { purposes: [purpose], extensions }, ca))));
+    const [server, ofClient] = await Promise.all(
+      ["server", "client"].map((purpose) => safely(issue("CN=hook", { purposes: [purpose], extensions }, ca))),
+    );
     expect(await ask("", server, base64(ca.cert))).toBe("yes");
     expect(await ask("", server, base64(stranger.cert))).toContain("certificate signed by unknown authority");
     expect(await ask("", ofClient, base64(ca.cert))).toContain("incompatible key usage");
   });
 
   it("a bundle without certificates leaves nobody to ask", async () => {
-    const failure = await client.post({ url: "https://127.0.0.1:1", caBundle: base64("no PEM") }, "{}", 1).catch((error: unknown) => error);
+    const failure = await client
+      .post({ url: "https://127.0.0.1:1", caBundle: base64("no PEM") }, "{}", 1)
+      .catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(WebhookConfigError);
     expect((failure as Error).message).toBe("unable to load root certificates: unable to parse bytes as PEM block");
   });
@@ -168,7 +191,10 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     expect([
       await ask("", await raw((socket) => socket.resume().end())),
       await ask("", await raw((socket) => socket.on("data", () => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n")))),
-      (await ask("", await raw((socket) => socket.on("data", () => socket.resetAndDestroy())))).replace(/:\d+/g, ":PORT"),
+      (await ask("", await raw((socket) => socket.on("data", () => socket.resetAndDestroy())))).replace(
+        /:\d+/g,
+        ":PORT",
+      ),
       await ask("", await safely(good.server, wantsMore)),
     ]).toEqual([
       'Post "URL": EOF',
@@ -186,7 +212,8 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     });
     const at = await listen(modern.on("sessionError", () => {}));
     const service = { namespace: "default", name: "hook", port: at };
-    const post = (to: object, seconds: number) => client.post({ caBundle: base64(cert), ...to }, "{}", seconds).catch((error: Error) => error.message);
+    const post = (to: object, seconds: number) =>
+      client.post({ caBundle: base64(cert), ...to }, "{}", seconds).catch((error: Error) => error.message);
     expect([
       await post({ url: `https://127.0.0.1:${at}/a` }, 20),
       await post({ url: `https://127.0.0.1:${at}/hang` }, 0.3),

@@ -5,7 +5,8 @@ import { writeBolt } from "../../../storage/etcd/bolt/write.js";
 const pairs = (count: number, size: (i: number) => number): [Buffer, Buffer][] =>
   Array.from({ length: count }, (_, i) => [Buffer.from(`key-${String(i).padStart(6, "0")}`), Buffer.alloc(size(i), i)]);
 const asText = (all: [Buffer, Buffer][]): string[] => all.map(([key, value]) => `${key} ${value.toString("latin1")}`);
-const read = (file: Buffer, bucket: string): string[] => asText([...readBolt(file, bucket)].map(({ key, value }) => [key, value]));
+const read = (file: Buffer, bucket: string): string[] =>
+  asText([...readBolt(file, bucket)].map(({ key, value }) => [key, value]));
 
 describe("files of bbolt", () => {
   it.each([

@@ -7,7 +7,8 @@ import { LogStore } from "../../../storage/log-store.js";
 import { MemoryLog } from "../../../storage/memory/log.js";
 import { contents, put, record, scratch } from "../helpers.js";
 
-const open = (limit: number) => new LogStore(new MemoryLog({ limit }), { name: "m", ring: { events: 10, bytes: 10_000 }, onWatcherError() {} });
+const open = (limit: number) =>
+  new LogStore(new MemoryLog({ limit }), { name: "m", ring: { events: 10, bytes: 10_000 }, onWatcherError() {} });
 
 describe("storage: a store in memory", () => {
   it("needs no SQLite", async () => {
@@ -19,10 +20,20 @@ describe("storage: a store in memory", () => {
       console.log(store.fork().revision);
       try { openStore({ file: "a.db" }); } catch (error) { console.log(error.code); }`;
     const resolveDir = fileURLToPath(new URL("../../../storage", import.meta.url));
-    const { outputFiles } = await build({ stdin: { contents, resolveDir }, bundle: true, platform: "node", format: "esm", write: false });
+    const { outputFiles } = await build({
+      stdin: { contents, resolveDir },
+      bundle: true,
+      platform: "node",
+      format: "esm",
+      write: false,
+    });
     const folder = scratch();
     // from a folder without packages
-    const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module"], { cwd: folder.path("."), input: outputFiles[0].text, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module"], {
+      cwd: folder.path("."),
+      input: outputFiles[0].text,
+      encoding: "utf8",
+    });
     folder.remove();
     expect([stdout, stderr]).toEqual(["2\nno-sqlite\n", ""]);
   });
@@ -56,7 +67,11 @@ describe("storage: a store in memory", () => {
     await Promise.all([put(store, "/0", "here"), put(fork, "/0", "there")]);
     const [here, there] = [store, fork].map((one) => record(one, "/", 1).lines());
     expect(here.slice(0, -1)).toEqual(there.slice(0, -1));
-    expect([here.length, here.at(-1), there.at(-1)]).toEqual([201, "202 put /0 here@202<v@200", "202 put /0 there@202<v@200"]);
+    expect([here.length, here.at(-1), there.at(-1)]).toEqual([
+      201,
+      "202 put /0 here@202<v@200",
+      "202 put /0 there@202<v@200",
+    ]);
     await store.compact(150);
     expect([store.compacted, fork.compacted, record(fork, "/", 1).lines().length]).toEqual([150, 0, 201]);
     await Promise.all([store.close(), fork.close()]);

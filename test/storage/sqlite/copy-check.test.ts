@@ -2,10 +2,10 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFi
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
-import { type Database, type SqliteDriver, driver } from "../../../storage/sqlite/driver.js";
-import { openFolding } from "./folding.js";
-import { contents, put, scratch } from "../helpers.js";
+import { type Database, driver, type SqliteDriver } from "../../../storage/sqlite/driver.js";
 import { waitFor } from "../../support/wait-for.js";
+import { contents, put, scratch } from "../helpers.js";
+import { openFolding } from "./folding.js";
 
 /** More than a WAL keeps, on a disk that is full, before it goes back into the file. */
 const LARGE = "x".repeat(300_000);
@@ -21,7 +21,10 @@ afterEach(async () => {
   folder.remove();
 });
 
-function open(file: string, sqlite?: SqliteDriver): { readonly store: OpenedStore; readonly notices: readonly string[] } {
+function open(
+  file: string,
+  sqlite?: SqliteDriver,
+): { readonly store: OpenedStore; readonly notices: readonly string[] } {
   const notices: string[] = [];
   const store = openFolding(file, { sqlite, onNotice: (notice) => notices.push(notice) });
   stores.push(store);
@@ -57,7 +60,9 @@ describe("storage: a copy is put in the place of a file whose process was killed
     copyFileSync(copy, left);
     const { store: back, notices } = open(left);
     expect(stateOf(back)).toEqual(["/a=v@2"]);
-    expect(notices).toEqual([`${left} was put in the place of another file: what store.db-wal had for that one is in ${left}-wal-old now`]);
+    expect(notices).toEqual([
+      `${left} was put in the place of another file: what store.db-wal had for that one is in ${left}-wal-old now`,
+    ]);
     await put(back, "/b");
     await back.close();
     expect(readdirSync(path.dirname(left)).sort()).toEqual(["store.db", "store.db-wal-old"]);
@@ -100,7 +105,11 @@ describe("storage: a file that was copied alone while it was in use", () => {
     await put(store, "/b");
     const { store: copy, notices } = open(alone("copy.db"));
     expect(stateOf(copy)).toEqual(["/a=v@2"]);
-    expect(notices).toEqual([expect.stringMatching(/copy\.db was copied while mockube ran, without copy\.db-wal: what was written after 20.*Z is missing\. /)]);
+    expect(notices).toEqual([
+      expect.stringMatching(
+        /copy\.db was copied while mockube ran, without copy\.db-wal: what was written after 20.*Z is missing\. /,
+      ),
+    ]);
     await put(copy, "/c");
     await copy.close();
     expect(open(folder.path("copy.db")).notices).toEqual([]);
@@ -121,7 +130,8 @@ describe("storage: a file that was copied alone while it was in use", () => {
 
   it("is refused where the copy was made of two states", async () => {
     const { store } = open(folder.path("a.db"));
-    const write = (content: string) => Promise.all(Array.from({ length: 500 }, (_, i) => put(store, `/${i}/${"k".repeat(200)}`, content)));
+    const write = (content: string) =>
+      Promise.all(Array.from({ length: 500 }, (_, i) => put(store, `/${i}/${"k".repeat(200)}`, content)));
     await write("1");
     await put(store, "/large", LARGE);
     const early = readFileSync(folder.path("a.db"));
@@ -135,51 +145,54 @@ describe("storage: a file that was copied alone while it was in use", () => {
 });
 
 describe("storage: a process that is killed between any two steps", () => {
-  it.each(["a file that was there", "a new file"])("leaves files that go together, with all that was answered: %s", async (kind) => {
-    const file = folder.path("a.db");
-    const before = kind === "a new file" ? undefined : await closedCopy(file, "/a");
-    const moments: { readonly left: string; readonly answered: number }[] = [];
-    let answered = 0;
-    const moment = (): void => void moments.push({ left: killed(file, String(moments.length)), answered });
-    /** Stops after each thing that SQLite is asked to do. */
-    const watched = (db: Database): Database => {
-      const { exec, pragma, prepare } = db;
-      const then =
-        <A extends unknown[], T>(work: (...args: A) => T, self: unknown) =>
-        (...args: A): T => {
-          const result = work.apply(self, args);
-          moment();
-          return result;
+  it.each(["a file that was there", "a new file"])(
+    "leaves files that go together, with all that was answered: %s",
+    async (kind) => {
+      const file = folder.path("a.db");
+      const before = kind === "a new file" ? undefined : await closedCopy(file, "/a");
+      const moments: { readonly left: string; readonly answered: number }[] = [];
+      let answered = 0;
+      const moment = (): void => void moments.push({ left: killed(file, String(moments.length)), answered });
+      /** Stops after each thing that SQLite is asked to do. */
+      const watched = (db: Database): Database => {
+        const { exec, pragma, prepare } = db;
+        const then =
+          <A extends unknown[], T>(work: (...args: A) => T, self: unknown) =>
+          (...args: A): T => {
+            const result = work.apply(self, args);
+            moment();
+            return result;
+          };
+        db.exec = then(exec, db);
+        db.pragma = then(pragma, db);
+        db.prepare = (sql) => {
+          const statement = prepare.call(db, sql);
+          if (/^(INSERT|UPDATE|COMMIT)/.test(sql)) statement.run = then(statement.run, statement);
+          return statement;
         };
-      db.exec = then(exec, db);
-      db.pragma = then(pragma, db);
-      db.prepare = (sql) => {
-        const statement = prepare.call(db, sql);
-        if (/^(INSERT|UPDATE|COMMIT)/.test(sql)) statement.run = then(statement.run, statement);
-        return statement;
+        return db;
       };
-      return db;
-    };
-    const { store } = open(file, { ...driver(), open: (name) => watched(driver().open(name)) });
-    for (const content of ["1", LARGE, "3"]) {
-      await put(store, "/b", content);
-      answered = store.revision;
-    }
-    await store.close();
-    moment();
-    expect(moments.length).toBeGreaterThan(20);
-    for (const { left, answered: revision } of moments) {
-      const copied = killed(left, `${path.basename(path.dirname(left))}-copied`);
-      const { store: again, notices } = open(left);
-      expect(notices).toEqual([]);
-      expect(again.revision).toBeGreaterThanOrEqual(revision);
-      await again.close();
-      if (!before) continue;
-      // a copy from before is a copy there, too
-      copyFileSync(before, copied);
-      expect(stateOf(open(copied).store)).toEqual(["/a=v@2"]);
-    }
-  });
+      const { store } = open(file, { ...driver(), open: (name) => watched(driver().open(name)) });
+      for (const content of ["1", LARGE, "3"]) {
+        await put(store, "/b", content);
+        answered = store.revision;
+      }
+      await store.close();
+      moment();
+      expect(moments.length).toBeGreaterThan(20);
+      for (const { left, answered: revision } of moments) {
+        const copied = killed(left, `${path.basename(path.dirname(left))}-copied`);
+        const { store: again, notices } = open(left);
+        expect(notices).toEqual([]);
+        expect(again.revision).toBeGreaterThanOrEqual(revision);
+        await again.close();
+        if (!before) continue;
+        // a copy from before is a copy there, too
+        copyFileSync(before, copied);
+        expect(stateOf(open(copied).store)).toEqual(["/a=v@2"]);
+      }
+    },
+  );
 });
 
 describe("storage: files of earlier versions, which have no seal", () => {

@@ -87,7 +87,9 @@ describe("storage: what is seldom read, after a restart", () => {
     const prefix = "/registry/events/";
     const first = openStore({ file, sqlite });
     const keys = Array.from({ length: 9000 }, (_, i) => `${prefix}${10_000 + i}${i === 8191 ? '\0"é' : ""}`);
-    await Promise.all([...keys, prefix, "/registry/endpoints/a", "/registry/events0"].map((key) => put(first, key, "a")));
+    await Promise.all(
+      [...keys, prefix, "/registry/endpoints/a", "/registry/events0"].map((key) => put(first, key, "a")),
+    );
     // the last key of the first piece, and the last of all
     await Promise.all([4095, 8999].map((i) => remove(first, keys[i])));
     const all = (store: Store): string[] => store.list("/").entries.map(({ key, revision }) => `${key} ${revision}`);
@@ -96,13 +98,21 @@ describe("storage: what is seldom read, after a restart", () => {
 
     const uses: ((store: Store) => unknown)[] = [
       (store) => expect([store.count(prefix), store.count(`${prefix}15`), store.count("")]).toEqual([8999, 1000, 9001]),
-      (store) => expect([4095, 4096, 8191].map((i) => store.get(keys[i])?.key)).toEqual([undefined, keys[4096], keys[8191]]),
       (store) =>
-        expect(store.list(prefix, { from: keys[4094], limit: 2 })).toMatchObject({ entries: [{ key: keys[4094] }, { key: keys[4096] }], remaining: 4902 }),
+        expect([4095, 4096, 8191].map((i) => store.get(keys[i])?.key)).toEqual([undefined, keys[4096], keys[8191]]),
+      (store) =>
+        expect(store.list(prefix, { from: keys[4094], limit: 2 })).toMatchObject({
+          entries: [{ key: keys[4094] }, { key: keys[4096] }],
+          remaining: 4902,
+        }),
       (store) => expect(store.list(`${prefix}11`, { from: keys[8500] }).entries).toEqual([]),
       (store) => expect(text(store.fork().get(keys[5000]))).toBe("a@5002"),
       (store) =>
-        Promise.all([keys[4095], keys[8999], "/registry/eventsa", "/registry/eve/a"].map((key) => put(store, key, "b").then(() => remove(store, key)))),
+        Promise.all(
+          [keys[4095], keys[8999], "/registry/eventsa", "/registry/eve/a"].map((key) =>
+            put(store, key, "b").then(() => remove(store, key)),
+          ),
+        ),
     ];
     for (const use of uses) {
       const store = openStore({ file, sqlite, seldomRead: prefix });

@@ -46,7 +46,9 @@ function refusal(file: string): StorageError {
   throw new Error(`${file} was opened`);
 }
 
-/** Every file of the folder with its digest: equal before and after means that nothing was altered, added or removed. */
+/**
+ * Every file of the folder with its digest: equal before and after means that nothing was altered, added or removed.
+ */
 function fingerprint(): string[] {
   return readdirSync(folder.path("")).map(
     (name) =>
@@ -82,7 +84,13 @@ describe("storage: a file over restarts", () => {
     expect(contents(store.list("/", { at: 3 }).entries)).toEqual(["/a=one@2", "/b=one@3"]);
     const watch = record(store, "/", 1);
     await put(store, "/c");
-    expect(watch.lines()).toEqual(["2 put /a one@2<", "3 put /b one@3<", "4 put /a two@4<one@2", "5 delete /b gone@5<one@3", "6 put /c v@6<"]);
+    expect(watch.lines()).toEqual([
+      "2 put /a one@2<",
+      "3 put /b one@3<",
+      "4 put /a two@4<one@2",
+      "5 delete /b gone@5<one@3",
+      "6 put /c v@6<",
+    ]);
   });
 
   it("keeps the floor, and gives no revision out twice when the newest writes were deletions that are gone", async () => {
@@ -147,8 +155,23 @@ describe("storage: a file over restarts", () => {
   it.each(drivers)("gives back the very bytes that it was given, with $name", async (sqlite) => {
     const file = folder.path("a.db");
     const store = openStore({ file, sqlite });
-    const values = ["fffe008041", "e282", "f09f98", "00", "7b7d00", "1e", "0a", "efbfbd", "", "7b22c3a4227d", "ff".repeat(3000)];
-    const encode = (hex: string) => () => ({ action: "put" as const, encode: () => ({ bytes: Buffer.from(hex, "hex") }) });
+    const values = [
+      "fffe008041",
+      "e282",
+      "f09f98",
+      "00",
+      "7b7d00",
+      "1e",
+      "0a",
+      "efbfbd",
+      "",
+      "7b22c3a4227d",
+      "ff".repeat(3000),
+    ];
+    const encode = (hex: string) => () => ({
+      action: "put" as const,
+      encode: () => ({ bytes: Buffer.from(hex, "hex") }),
+    });
     // one in each group of rows that are read together, and all of them in one
     for (const [i, hex] of values.entries()) {
       await Promise.all(Array.from({ length: 130 }, (_, j) => store.write(`/json/${i}/${j}`, encode("7b7d"))));
@@ -183,7 +206,8 @@ describe("storage: one process per file", () => {
     const error = refusal(file);
     expect(error.code).toBe("locked");
     expect(error.message).toBe(`${file} is in use by another mockube: stop that one or choose another file`);
-    // From outside, after the look that was refused: a lock of the process would be lost had the file been opened and closed.
+    // From outside, after the look that was refused: a lock of the process would be lost had the file been opened and
+    // closed.
     expect(execFileSync(process.execPath, [other, file, "read"], { encoding: "utf8" }).trim()).toBe("SQLITE_BUSY");
     await put(store, "/b");
   });
@@ -193,7 +217,8 @@ describe("storage: one process per file", () => {
     await filled(file);
     // more than a start reads
     truncateSync(file, 200e6);
-    const bytesRead = (): number => (existsSync("/proc/self/io") ? Number(/\d+/.exec(readFileSync("/proc/self/io", "utf8"))) : Number.NaN);
+    const bytesRead = (): number =>
+      existsSync("/proc/self/io") ? Number(/\d+/.exec(readFileSync("/proc/self/io", "utf8"))) : Number.NaN;
     const before = bytesRead();
     const database = openDatabase(file, schema, { readAheadFrom: 100e6 });
     try {
@@ -253,9 +278,16 @@ describe("storage: files that are refused are not altered", () => {
   });
 
   it.each([
-    ["an SQLite file of somebody else", (file: string) => edit(file, (db) => db.exec("CREATE TABLE log (x); INSERT INTO log VALUES (1)"))],
+    [
+      "an SQLite file of somebody else",
+      (file: string) => edit(file, (db) => db.exec("CREATE TABLE log (x); INSERT INTO log VALUES (1)")),
+    ],
     ["an SQLite file without anything in it", (file: string) => edit(file, (db) => db.exec("VACUUM"))],
-    ["an SQLite file in WAL mode", (file: string) => edit(file, (db) => db.exec("PRAGMA journal_mode = WAL; PRAGMA user_version = 2; CREATE TABLE t (x)"))],
+    [
+      "an SQLite file in WAL mode",
+      (file: string) =>
+        edit(file, (db) => db.exec("PRAGMA journal_mode = WAL; PRAGMA user_version = 2; CREATE TABLE t (x)")),
+    ],
     ["some text", (file: string) => writeFileSync(file, "apiVersion: v1\nkind: Config\n".repeat(20))],
     ["a single byte", (file: string) => writeFileSync(file, "x")],
   ])("%s", (_, make) => {

@@ -34,10 +34,9 @@ function versionOne(file: string): void {
 function describeSchema(file: string): unknown[] {
   const db = driver().open(file);
   const normal = (sql: string | null) => sql?.replace(/\s+/g, " ");
-  const rows = (db.prepare("SELECT name, sql FROM sqlite_schema ORDER BY name").all() as { name: string; sql: string | null }[]).map((row) => [
-    row.name,
-    normal(row.sql),
-  ]);
+  const rows = (
+    db.prepare("SELECT name, sql FROM sqlite_schema ORDER BY name").all() as { name: string; sql: string | null }[]
+  ).map((row) => [row.name, normal(row.sql)]);
   const version = db.pragma("user_version", { simple: true });
   db.close();
   return [version, ...rows];
@@ -73,7 +72,9 @@ describe("storage: migrations", () => {
   });
 
   it("lead from every older version to this one, without gaps", () => {
-    expect(schema.migrations.map((step) => step.to)).toEqual(Array.from({ length: schema.version - 1 }, (_, i) => i + 2));
+    expect(schema.migrations.map((step) => step.to)).toEqual(
+      Array.from({ length: schema.version - 1 }, (_, i) => i + 2),
+    );
   });
 
   it("run only the steps that are due, in order", () => {

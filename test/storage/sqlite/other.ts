@@ -1,7 +1,8 @@
+import { driver, sqliteErrorCode } from "../../../storage/sqlite/driver.js";
 import { APPLICATION_ID } from "../../../storage/sqlite/schema.js";
-import { sqliteErrorCode, driver } from "../../../storage/sqlite/driver.js";
 
-// Another process, for the file named on the command line. "read": says how that goes. "newer": leaves what a mockube of later does when it is killed.
+// Another process, for the file named on the command line. "read": says how that goes. "newer": leaves what a mockube
+// of later does when it is killed.
 const [file, what] = process.argv.slice(2);
 const db = driver().open(file);
 if (what === "read") {

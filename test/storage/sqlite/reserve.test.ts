@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
 import { type Database, driver } from "../../../storage/sqlite/driver.js";
 import { FileReserve } from "../../../storage/sqlite/reserve.js";
-import { contents, put, remove, scratch } from "../helpers.js";
 import { waitFor } from "../../support/wait-for.js";
+import { contents, put, remove, scratch } from "../helpers.js";
 
 let folder: ReturnType<typeof scratch>;
 let store: OpenedStore;
@@ -12,7 +12,8 @@ let db: Database;
 let file: string;
 
 /** A disk that has room for so many more pages of the file. What the reserve gives up is room for 64. */
-const leave = (pages: number): void => void db.pragma(`max_page_count = ${(db.pragma("page_count", { simple: true }) as number) + pages}`);
+const leave = (pages: number): void =>
+  void db.pragma(`max_page_count = ${(db.pragma("page_count", { simple: true }) as number) + pages}`);
 const isFull = { code: "full", message: expect.stringContaining("there is no space left on the disk") };
 
 beforeEach(async () => {

@@ -60,7 +60,10 @@ describe("mockube envtest-assets", () => {
     mkdirSync(path.dirname(kubectl));
     writeFileSync(kubectl, "real");
     const { code, stderr } = await run(["envtest-assets", "downloaded"], { cwd: dir });
-    expect([code, stderr]).toEqual([1, `mockube: ${kubectl} is there already, and is not mockube's: choose another folder, or delete it first\n`]);
+    expect([code, stderr]).toEqual([
+      1,
+      `mockube: ${kubectl} is there already, and is not mockube's: choose another folder, or delete it first\n`,
+    ]);
     expect([readdirSync(path.dirname(kubectl)), readFileSync(kubectl, "utf8")]).toEqual([["kubectl"], "real"]);
   });
   it.each([
@@ -73,12 +76,16 @@ describe("mockube envtest-assets", () => {
     expect(help).not.toMatch(/^\s*--insecure-port/m);
   });
   it("etcd and kube-apiserver say which version they stand for", () => {
-    const versions = ["etcd", "kube-apiserver"].map((name) => execFileSync(path.join(assets, name), ["--version"], { encoding: "utf8" }));
+    const versions = ["etcd", "kube-apiserver"].map((name) =>
+      execFileSync(path.join(assets, name), ["--version"], { encoding: "utf8" }),
+    );
     expect(versions).toEqual(["etcd Version: 3.6.5\n", "Kubernetes v1.36.3\n"]);
   });
   it("says what to do where mockube has gone", () => {
     const moved = path.join(dir, "moved");
-    const text = execFileSync("sed", ["s#^main=.*#main=/gone/main.js#", path.join(assets, "etcd")], { encoding: "utf8" });
+    const text = execFileSync("sed", ["s#^main=.*#main=/gone/main.js#", path.join(assets, "etcd")], {
+      encoding: "utf8",
+    });
     writeFileSync(moved, text, { mode: 0o755 });
     expect(() => execFileSync(moved, [], { env: { PATH: "/usr/bin:/bin" }, stdio: "pipe" })).toThrow(
       /mockube is no longer at .*run `mockube envtest-assets` again/,
@@ -98,7 +105,9 @@ describe("mockube envtest-assets", () => {
 describe("a control plane for envtest", () => {
   it("starts with its flags, answers, and ends with code 0", async () => {
     const there = await suite();
-    expect((await there.ask("GET", "/api/v1/namespaces/default/services/kubernetes")).body.spec.clusterIP).toBe("10.0.0.1");
+    expect((await there.ask("GET", "/api/v1/namespaces/default/services/kubernetes")).body.spec.clusterIP).toBe(
+      "10.0.0.1",
+    );
     // no ServiceAccount is needed, and nobody makes one
     const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "web" }] } };
     expect((await there.ask("POST", "/api/v1/namespaces/default/pods", pod)).code).toBe(201);
@@ -108,7 +117,9 @@ describe("a control plane for envtest", () => {
   });
   it("is the version of Kubernetes that its folder was made for", async () => {
     const older = path.join(dir, "older");
-    expect((await run(["envtest-assets", older, "--kubernetes-version", "1.32"])).stderr).toContain("mockube has the versions 1.33, 1.34, 1.35, 1.36");
+    expect((await run(["envtest-assets", older, "--kubernetes-version", "1.32"])).stderr).toContain(
+      "mockube has the versions 1.33, 1.34, 1.35, 1.36",
+    );
     await run(["envtest-assets", older, "--kubernetes-version", "1.33"]);
     const there = await startSuite(older, certificates, [`--token-auth-file=${dir}/tokens`], { TMPDIR: dir });
     expect((await there.ask("GET", "/version")).body.minor).toBe("33");
@@ -125,7 +136,10 @@ describe("a control plane for envtest", () => {
   });
   it("signs tokens and writes an audit log, as its flags say", async () => {
     const policy = path.join(dir, "policy.yaml");
-    writeFileSync(policy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nomitStages: [RequestReceived]\nrules: [{level: Metadata, users: [admin]}]\n");
+    writeFileSync(
+      policy,
+      "apiVersion: audit.k8s.io/v1\nkind: Policy\nomitStages: [RequestReceived]\nrules: [{level: Metadata, users: [admin]}]\n",
+    );
     const there = await suite([`--audit-log-path=${dir}/audit.log`, `--audit-policy-file=${policy}`]);
     await there.ask("GET", `${CONFIG_MAPS}/none`);
     await there.ask("POST", "/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "robot" } });
@@ -136,7 +150,11 @@ describe("a control plane for envtest", () => {
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line));
-    expect(events.map(({ verb, user }) => `${user.username} ${verb}`)).toEqual(["admin get", "admin create", "admin create"]);
+    expect(events.map(({ verb, user }) => `${user.username} ${verb}`)).toEqual([
+      "admin get",
+      "admin create",
+      "admin create",
+    ]);
   });
   it("MOCKUBE_CONTROLLERS starts some", async () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "gc, namespace" });
@@ -151,12 +169,17 @@ describe("a control plane for envtest", () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "all" });
     const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
     await there.ask("POST", "/api/v1/namespaces/default/pods", pod);
-    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/default/pods/web")).body.status.phase).toBe("Running");
+    await expect
+      .poll(async () => (await there.ask("GET", "/api/v1/namespaces/default/pods/web")).body.status.phase)
+      .toBe("Running");
     await there.stop();
   });
   it.each([
     [["--insecure-port=0"], /^Error: unknown flag: --insecure-port\n$/],
-    [["--disable-admission-plugins=Webhooks"], /"command failed" err="disable-admission-plugins plugin \\"Webhooks\\" is unknown"\n$/],
+    [
+      ["--disable-admission-plugins=Webhooks"],
+      /"command failed" err="disable-admission-plugins plugin \\"Webhooks\\" is unknown"\n$/,
+    ],
     [["--service-cluster-ip-range=here"], /err="service-cluster-ip-range\[0\] is not a valid cidr"\n$/],
   ])("refuses %j in upstream's words", async (flags, expected) => {
     const there = (await suite(flags)) as unknown as { failed: string; code: number; stderr(): string; stop(): void };

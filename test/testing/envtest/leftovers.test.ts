@@ -14,19 +14,41 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 describe("the folder for the certificate of envtest's webhooks", () => {
   const SEEN = 1_000_000;
   it.each([
-    ["the one that was made then", { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": -5000 }, 60_000, ["envtest-serving-certs-1"]],
-    ["none where there are two", { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": 200, k8s_test_framework_8: 0 }, 60_000, []],
+    [
+      "the one that was made then",
+      { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": -5000 },
+      60_000,
+      ["envtest-serving-certs-1"],
+    ],
+    [
+      "none where there are two",
+      { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": 200, k8s_test_framework_8: 0 },
+      60_000,
+      [],
+    ],
     ["none that somebody else made", { "serving-certs-1": 30, "envtest-serving-certs-mine": 30 }, 60_000, []],
-    ["none of a suite that may not have made it yet", { "envtest-serving-certs-1": 30, k8s_test_framework_8: 0 }, 40, []],
-    ["also one that was just made, where no other suite starts", { "envtest-serving-certs-1": 30, k8s_test_framework_7: 0 }, 40, ["envtest-serving-certs-1"]],
+    [
+      "none of a suite that may not have made it yet",
+      { "envtest-serving-certs-1": 30, k8s_test_framework_8: 0 },
+      40,
+      [],
+    ],
+    [
+      "also one that was just made, where no other suite starts",
+      { "envtest-serving-certs-1": 30, k8s_test_framework_7: 0 },
+      40,
+      ["envtest-serving-certs-1"],
+    ],
   ])("is %s", async (_, folders, age, expected) => {
     for (const [name, after] of Object.entries(folders)) {
       mkdirSync(path.join(dir, name));
       utimesSync(path.join(dir, name), new Date(SEEN + after), new Date(SEEN + after));
     }
-    expect((await servingCertificates(SEEN, SEEN + age, [path.join(dir, "k8s_test_framework_7")], dir)).map((folder) => path.basename(folder))).toEqual(
-      expected,
-    );
+    expect(
+      (await servingCertificates(SEEN, SEEN + age, [path.join(dir, "k8s_test_framework_7")], dir)).map((folder) =>
+        path.basename(folder),
+      ),
+    ).toEqual(expected);
   });
 });
 

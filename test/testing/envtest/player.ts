@@ -22,7 +22,12 @@ export interface Suite {
 }
 
 /** A suite's process that has a control plane (suite.mjs). Requests have the token `secret`. */
-export async function startSuite(assets: string, certificates: string, flags: readonly string[], env: NodeJS.ProcessEnv): Promise<Suite> {
+export async function startSuite(
+  assets: string,
+  certificates: string,
+  flags: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<Suite> {
   const script = path.join(ROOT, "test/testing/envtest/suite.mjs");
   const child = spawn(process.execPath, [script, assets, certificates, ...flags], { env: { ...process.env, ...env } });
   let stdout = "";

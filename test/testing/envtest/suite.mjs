@@ -1,5 +1,6 @@
-// Plays a test suite's process with controller-runtime's envtest in it: makes its folders, starts both programs and polls them, says what there is, and waits.
-// usage: node suite.mjs ASSETS CERTIFICATES FLAGS…; ends as a suite does when its stdin ends. Sources: pkg/envtest/server.go, pkg/internal/testing/{process,controlplane}.
+// Plays a test suite's process with controller-runtime's envtest in it: makes its folders, starts both programs and
+// polls them, says what there is, and waits. usage: node suite.mjs ASSETS CERTIFICATES FLAGS…; ends as a suite does
+// when its stdin ends. Sources: pkg/envtest/server.go, pkg/internal/testing/{process,controlplane}.
 import { execFileSync, spawn } from "node:child_process";
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import http from "node:http";
@@ -30,7 +31,9 @@ const freePort = () =>
   });
 const answers = (client, url) =>
   new Promise((resolve) => {
-    const asked = client.get(url, { rejectUnauthorized: false, agent: false }, (response) => resolve(response.resume().statusCode === 200));
+    const asked = client.get(url, { rejectUnauthorized: false, agent: false }, (response) =>
+      resolve(response.resume().statusCode === 200),
+    );
     asked.on("error", () => resolve(false));
   });
 
@@ -63,7 +66,12 @@ const [client, peer, secure] = [await freePort(), await freePort(), await freePo
 const store = `http://127.0.0.1:${client}`;
 const etcd = await start(
   "etcd",
-  [`--advertise-client-urls=${store}`, `--listen-client-urls=${store}`, `--listen-peer-urls=http://127.0.0.1:${peer}`, `--data-dir=${data}`],
+  [
+    `--advertise-client-urls=${store}`,
+    `--listen-client-urls=${store}`,
+    `--listen-peer-urls=http://127.0.0.1:${peer}`,
+    `--data-dir=${data}`,
+  ],
   http,
   `${store}/health`,
 );

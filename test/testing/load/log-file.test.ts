@@ -32,7 +32,11 @@ const utf16 = (): Buffer => Buffer.from(`\ufeff${LOG.replaceAll("\n", "\r\n")}`,
 
 async function read(content: string | Uint8Array | undefined, signal = new AbortController().signal) {
   if (content !== undefined) await writeFile(file, content);
-  const source = recordedSource(content === undefined ? folder : file, 1, { api: undefined as never, isCleaned: false, signal });
+  const source = recordedSource(content === undefined ? folder : file, 1, {
+    api: undefined as never,
+    isCleaned: false,
+    signal,
+  });
   const texts: string[] = [];
   for await (const { body = "" } of source.requests) texts.push(JSON.parse(body).data.text);
   return { texts, notes: source.notes() };
@@ -55,10 +59,17 @@ describe("the file of an audit log", () => {
     ["zstd", Buffer.from("28b52ffd0000", "hex"), ": this file is compressed with zstd"],
     ["UTF-16 without a byte order mark", Buffer.from(LOG, "utf16le"), ": this file contains NUL bytes"],
     ["other JSON lines", '{"level":"info"}\n', ": this file contains no audit events"],
-    ["a line without end", gzipSync(Buffer.alloc(33 << 20, "x"), { level: 1 }), ", line 1: this line has more than 32 million characters"],
-  ])("is refused with %s", async (_, content, message) => expect(await read(content).catch(describeError)).toContain(file + message));
+    [
+      "a line without end",
+      gzipSync(Buffer.alloc(33 << 20, "x"), { level: 1 }),
+      ", line 1: this line has more than 32 million characters",
+    ],
+  ])("is refused with %s", async (_, content, message) =>
+    expect(await read(content).catch(describeError)).toContain(file + message),
+  );
 
-  it("is refused by name if it is a folder", async () => expect(await read(undefined).catch(describeError)).toBe(`${folder} is a folder`));
+  it("is refused by name if it is a folder", async () =>
+    expect(await read(undefined).catch(describeError)).toBe(`${folder} is a folder`));
 
   it("may have a very long event that is not a write", async () => {
     expect((await read(`${event("list", "x".repeat(33_000_000))}\n${event("create")}\n`)).texts).toEqual(["ä"]);

@@ -2,48 +2,71 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
+import { seededRandom } from "../../../cluster/random.js";
 import { describeLoad, readDescription } from "../../../testing/load/description.js";
 import { type LoadStep, planLoad, spread } from "../../../testing/load/plan.js";
 import { type LoadRate, momentsOf } from "../../../testing/load/rate.js";
 import { compileTemplate } from "../../../testing/load/template.js";
-import { seededRandom } from "../../../cluster/random.js";
 
 const AT = { folder: "/", name: "Shop 2" };
-const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: "{{2..6}}" } };
-const planOf = async (more: object, batchSize?: number): Promise<LoadStep[]> => [...planLoad(await describeLoad(more, AT), batchSize)];
-const told = ({ at, verb, name, namespace, body }: LoadStep): string => JSON.stringify([at, verb, name, namespace, body]);
+const DEPLOYMENT = {
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "web" },
+  spec: { replicas: "{{2..6}}" },
+};
+const planOf = async (more: object, batchSize?: number): Promise<LoadStep[]> => [
+  ...planLoad(await describeLoad(more, AT), batchSize),
+];
+const told = ({ at, verb, name, namespace, body }: LoadStep): string =>
+  JSON.stringify([at, verb, name, namespace, body]);
 
 describe("the plan of a load", () => {
-  const busy = { seed: 7, namespaces: 3, rate: 20, rounds: 3, objects: [{ count: 40, scale: "30%", update: "150%", delete: "25%", template: DEPLOYMENT }] };
+  const busy = {
+    seed: 7,
+    namespaces: 3,
+    rate: 20,
+    rounds: 3,
+    objects: [{ count: 40, scale: "30%", update: "150%", delete: "25%", template: DEPLOYMENT }],
+  };
 
   it("is the same for the same seed, and another for another one", async () => {
     const first = (await planOf(busy)).map(told);
     expect((await planOf(busy)).map(told)).toEqual(first);
     expect((await planOf({ ...busy, seed: 8 })).map(told)).not.toEqual(first);
   });
-  it.each([undefined, 20, 1])("has exactly the shares of the description, in each round (batch size %s)", async (batchSize) => {
-    const steps = await planOf(busy, batchSize);
-    const count = (verb: string): number => steps.filter((step) => step.verb === verb).length;
-    // each round makes anew what the last one has deleted
-    expect(["create", "scale", "update", "delete"].map(count)).toEqual([60, 36, 180, 30]);
-  });
-  it.each([undefined, 20])("changes only objects that exist, and gives no name twice (batch size %s)", async (batchSize) => {
-    const living = new Set<string>();
-    const ever = new Set<string>();
-    for (const { verb, name, namespace } of await planOf(busy, batchSize)) {
-      const object = `${namespace}/${name}`;
-      if (verb === "create") {
-        expect(ever).not.toContain(name);
-        ever.add(name);
-        living.add(object);
-      } else expect(living).toContain(object);
-      if (verb === "delete") living.delete(object);
-    }
-    expect(living.size).toBe(30);
-    expect(new Set([...living].map((object) => object.split("/")[0]))).toEqual(new Set(["1", "2", "3"]));
-  });
+  it.each([undefined, 20, 1])(
+    "has exactly the shares of the description, in each round (batch size %s)",
+    async (batchSize) => {
+      const steps = await planOf(busy, batchSize);
+      const count = (verb: string): number => steps.filter((step) => step.verb === verb).length;
+      // each round makes anew what the last one has deleted
+      expect(["create", "scale", "update", "delete"].map(count)).toEqual([60, 36, 180, 30]);
+    },
+  );
+  it.each([undefined, 20])(
+    "changes only objects that exist, and gives no name twice (batch size %s)",
+    async (batchSize) => {
+      const living = new Set<string>();
+      const ever = new Set<string>();
+      for (const { verb, name, namespace } of await planOf(busy, batchSize)) {
+        const object = `${namespace}/${name}`;
+        if (verb === "create") {
+          expect(ever).not.toContain(name);
+          ever.add(name);
+          living.add(object);
+        } else expect(living).toContain(object);
+        if (verb === "delete") living.delete(object);
+      }
+      expect(living.size).toBe(30);
+      expect(new Set([...living].map((object) => object.split("/")[0]))).toEqual(new Set(["1", "2", "3"]));
+    },
+  );
   it("begins without planning all of a billion requests, and with every template", async () => {
-    const objects = [{ template: { apiVersion: "v1", kind: "Secret" } }, { count: 1_000_000, update: "99999%", template: DEPLOYMENT }];
+    const objects = [
+      { template: { apiVersion: "v1", kind: "Secret" } },
+      { count: 1_000_000, update: "99999%", template: DEPLOYMENT },
+    ];
     const [first, second] = planLoad(await describeLoad({ objects }, AT));
     expect([first.name, second.name]).toEqual(["secret-1", "web-1"]);
   });
@@ -62,17 +85,38 @@ describe("the plan of a load", () => {
   });
   it("marks its objects, and names them after the template", async () => {
     const [{ name, body }] = await planOf({
-      objects: [{ template: { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "other", labels: { a: "b" } } } }],
+      objects: [
+        { template: { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "other", labels: { a: "b" } } } },
+      ],
     });
     expect([name, body]).toEqual([
       "configmap-1",
-      { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "configmap-1", labels: { a: "b", "mockube.dev/load": "shop-2" } } },
+      {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name: "configmap-1", labels: { a: "b", "mockube.dev/load": "shop-2" } },
+      },
     ]);
   });
   it("takes an object as kubectl get prints it", async () => {
-    const metadata = { name: "a", namespace: "b", uid: "c", resourceVersion: "1", creationTimestamp: "2026-01-01T00:00:00Z", ownerReferences: [{ name: "d" }] };
-    const [{ body }] = await planOf({ name: "x", objects: [{ template: { ...DEPLOYMENT, metadata, spec: { replicas: 2 }, status: { replicas: 2 } } }] });
-    expect(body).toEqual({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "a-1", labels: { "mockube.dev/load": "x" } }, spec: { replicas: 2 } });
+    const metadata = {
+      name: "a",
+      namespace: "b",
+      uid: "c",
+      resourceVersion: "1",
+      creationTimestamp: "2026-01-01T00:00:00Z",
+      ownerReferences: [{ name: "d" }],
+    };
+    const [{ body }] = await planOf({
+      name: "x",
+      objects: [{ template: { ...DEPLOYMENT, metadata, spec: { replicas: 2 }, status: { replicas: 2 } } }],
+    });
+    expect(body).toEqual({
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "a-1", labels: { "mockube.dev/load": "x" } },
+      spec: { replicas: 2 },
+    });
   });
   it("chooses as many as a share says", () => {
     for (const [share, count, sum] of [
@@ -91,11 +135,13 @@ describe("the plan of a load", () => {
 describe("the moments of requests", () => {
   const first = (rate: Partial<LoadRate>, count: number): number[] => {
     const moments: number[] = [];
-    for (const at of momentsOf({ rate: 0, burst: 1, stages: [], ...rate })) if (moments.push(Math.round(at)) === count) break;
+    for (const at of momentsOf({ rate: 0, burst: 1, stages: [], ...rate }))
+      if (moments.push(Math.round(at)) === count) break;
     return moments;
   };
   it("follow the rate", () => expect(first({ rate: 10 }, 4)).toEqual([0, 100, 200, 300]));
-  it("come together in bursts, at the same rate", () => expect(first({ rate: 10, burst: 3 }, 7)).toEqual([0, 0, 0, 300, 300, 300, 600]));
+  it("come together in bursts, at the same rate", () =>
+    expect(first({ rate: 10, burst: 3 }, 7)).toEqual([0, 0, 0, 300, 300, 300, 600]));
   it("ramp up, stay, and end when the rate is 0", () => {
     const ramps = [
       { seconds: 10, target: 10 },
@@ -103,24 +149,38 @@ describe("the moments of requests", () => {
       { seconds: 10, target: 0 },
     ];
     const moments = first({ stages: ramps }, 1000);
-    const within = (from: number, to: number): number => moments.filter((at) => at >= from * 1000 && at < to * 1000).length;
+    const within = (from: number, to: number): number =>
+      moments.filter((at) => at >= from * 1000 && at < to * 1000).length;
     expect([within(0, 5), within(5, 10), within(10, 15), within(15, 20), within(20, 25)]).toEqual([13, 37, 50, 38, 12]);
     expect(moments).toEqual(moments.toSorted((a, b) => a - b));
   });
-  it("go on at the last rate", () => expect(first({ rate: 1, stages: [{ seconds: 1, target: 3 }] }, 5)).toEqual([0, 618, 1000, 1333, 1667]));
+  it("go on at the last rate", () =>
+    expect(first({ rate: 1, stages: [{ seconds: 1, target: 3 }] }, 5)).toEqual([0, 618, 1000, 1333, 1667]));
 });
 
 describe("placeholders", () => {
   const fill = (value: unknown) => compileTemplate(value)(4, seededRandom(1));
   it("are numbers where they stand alone, and text within text", () => {
-    expect(fill({ a: "{{index}}", b: "no {{ index }} of {{3..3}}", c: [{ d: "{{x|x}}" }], e: 1 })).toEqual({ a: 4, b: "no 4 of 3", c: [{ d: "x" }], e: 1 });
+    expect(fill({ a: "{{index}}", b: "no {{ index }} of {{3..3}}", c: [{ d: "{{x|x}}" }], e: 1 })).toEqual({
+      a: 4,
+      b: "no 4 of 3",
+      c: [{ d: "x" }],
+      e: 1,
+    });
   });
   it("leave the templates of other programs as they are", () => {
-    for (const text of ["{{ .Value | humanize }}", '{{ $labels.pod }}: {{ printf "a" | quote }}', "{{workflow.name}}", "{{if .a}}b{{end}}"])
+    for (const text of [
+      "{{ .Value | humanize }}",
+      '{{ $labels.pod }}: {{ printf "a" | quote }}',
+      "{{workflow.name}}",
+      "{{if .a}}b{{end}}",
+    ])
       expect(fill(text)).toBe(text);
     expect(fill("{{ .Value }} of {{index}}")).toBe("{{ .Value }} of 4");
   });
-  it.each(["{{name}}", "{{5..1}}", "{{}}"])("%s is refused", (text) => expect(() => fill(text)).toThrow(/is not known: write \{\{index\}\}/));
+  it.each(["{{name}}", "{{5..1}}", "{{}}"])("%s is refused", (text) =>
+    expect(() => fill(text)).toThrow(/is not known: write \{\{index\}\}/),
+  );
 });
 
 describe("a description with a mistake", () => {
@@ -128,9 +188,14 @@ describe("a description with a mistake", () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "load-"));
     const file = path.join(folder, "shop.yaml");
     try {
-      await writeFile(path.join(folder, "two.yaml"), "# both\n---\napiVersion: v1\nkind: Pod\n---\napiVersion: v1\nkind: Service\n");
+      await writeFile(
+        path.join(folder, "two.yaml"),
+        "# both\n---\napiVersion: v1\nkind: Pod\n---\napiVersion: v1\nkind: Service\n",
+      );
       await writeFile(file, "---\nobjects: [{ template: two.yaml }]\n");
-      await expect(readDescription(file)).rejects.toThrow(`${file}: ${path.join(folder, "two.yaml")}, line 6: a second document begins here`);
+      await expect(readDescription(file)).rejects.toThrow(
+        `${file}: ${path.join(folder, "two.yaml")}, line 6: a second document begins here`,
+      );
     } finally {
       await rm(folder, { recursive: true });
     }

@@ -2,17 +2,17 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ClusterApi, connect } from "../../../client/remote/cluster-api.js";
 import { confirmTarget } from "../../../cli/load/confirm.js";
+import { formatSummary } from "../../../cli/load/summary.js";
+import { type ClusterApi, connect } from "../../../client/remote/cluster-api.js";
+import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
+import { type AuditEvent, type Cluster, startCluster } from "../../../cluster/index.js";
 import { describeLoad } from "../../../testing/load/description.js";
 import { removeOwned } from "../../../testing/load/owned.js";
 import { play } from "../../../testing/load/player.js";
 import { watchPods } from "../../../testing/load/pod-watch.js";
 import { LoadReport, type LoadSummary } from "../../../testing/load/report.js";
-import { formatSummary } from "../../../cli/load/summary.js";
 import { describedSource, type LoadSource, type LoadTarget, recordedSource } from "../../../testing/load/source.js";
-import { type AuditEvent, type Cluster, startCluster } from "../../../cluster/index.js";
-import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
 
 const { signal } = new AbortController();
 const pod = { containers: [{ name: "nginx", image: "nginx" }] };
@@ -28,7 +28,15 @@ const DESCRIPTION = {
   rate: 500,
   objects: [
     { count: 4, scale: "100%", update: "50%", delete: "25%", template: web },
-    { count: 2, template: { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: "reader" }, rules: [] } },
+    {
+      count: 2,
+      template: {
+        apiVersion: "rbac.authorization.k8s.io/v1",
+        kind: "ClusterRole",
+        metadata: { name: "reader" },
+        rules: [],
+      },
+    },
   ],
 };
 
@@ -92,7 +100,9 @@ describe("mockube load on a cluster", () => {
 
   it("does not begin on what an earlier run has left, unless it may delete that", async () => {
     const description = await describeLoad(DESCRIPTION, { folder, name: "" });
-    await expect(describedSource(description, { ...target, isCleaned: false })).rejects.toThrow(/an earlier run of shop has left namespaces\/shop-1: --clean/);
+    await expect(describedSource(description, { ...target, isCleaned: false })).rejects.toThrow(
+      /an earlier run of shop has left namespaces\/shop-1: --clean/,
+    );
     const source = await describedSource(description, target);
     expect(await namesOf("deployments", "shop-1")).toEqual([]);
     expect(await removeOwned(api, await source.owned(), signal)).toBe(2);
@@ -101,7 +111,9 @@ describe("mockube load on a cluster", () => {
   it("leaves a namespace of others alone, and takes its own back", async () => {
     await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop-2" } });
     const description = await describeLoad(DESCRIPTION, { folder, name: "" });
-    await expect(describedSource(description, target)).rejects.toThrow("there is a namespace shop-2 that mockube load has not made");
+    await expect(describedSource(description, target)).rejects.toThrow(
+      "there is a namespace shop-2 that mockube load has not made",
+    );
     const names = await namesOf("namespaces");
     expect(names).toContain("shop-2");
     expect(names).not.toContain("shop-1");
@@ -109,13 +121,22 @@ describe("mockube load on a cluster", () => {
   });
 
   it("neither changes nor deletes an object of others that has the name of one of its own", async () => {
-    const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: "writer-1" }, rules: [] };
+    const role = {
+      apiVersion: "rbac.authorization.k8s.io/v1",
+      kind: "ClusterRole",
+      metadata: { name: "writer-1" },
+      rules: [],
+    };
     const { metadata } = (await cluster.apply(role))[0];
     const template = { ...role, metadata: { name: "writer" } };
     const objects = [{ count: 2, update: "100%", delete: "100%", template }];
     const source = await describedSource(await describeLoad({ rate: 500, objects }, { folder, name: "roles" }), target);
     const summary = await run(source);
-    expect(countsOf(summary)).toEqual(["1 delete clusterroles, 0", "1 update clusterroles, 0", "2 create clusterroles, 1"]);
+    expect(countsOf(summary)).toEqual([
+      "1 delete clusterroles, 0",
+      "1 update clusterroles, 0",
+      "2 create clusterroles, 1",
+    ]);
     expect(await removeOwned(api, await source.owned(), signal)).toBe(0);
     expect((await cluster.get("clusterrole/writer-1")).metadata.resourceVersion).toBe(metadata.resourceVersion);
   });
@@ -125,7 +146,10 @@ describe("mockube load on a cluster", () => {
     const config = { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } };
     const agent = { "content-type": "application/json" };
     const ask = async (method: string, route: string, body?: object, type = agent["content-type"]): Promise<void> => {
-      const answer = await server.request(method, route, { headers: { "content-type": type }, body: JSON.stringify(body) });
+      const answer = await server.request(method, route, {
+        headers: { "content-type": type },
+        body: JSON.stringify(body),
+      });
       for await (const _ of answer);
       expect(answer.statusCode).toBeLessThan(300);
     };
@@ -134,13 +158,22 @@ describe("mockube load on a cluster", () => {
     const maps = "/api/v1/namespaces/blog/configmaps";
     await ask("POST", maps, { ...config, metadata: { generateName: "made-" } });
     await ask("POST", maps, { ...config, metadata: { name: "gone" } });
-    await ask("PATCH", `${maps}/applied?fieldManager=me`, { ...config, metadata: { name: "applied" } }, "application/apply-patch+yaml");
+    await ask(
+      "PATCH",
+      `${maps}/applied?fieldManager=me`,
+      { ...config, metadata: { name: "applied" } },
+      "application/apply-patch+yaml",
+    );
     await ask("PATCH", `${maps}/applied`, { data: { a: "c" } }, "application/merge-patch+json");
     await ask("DELETE", `${maps}/gone`, { apiVersion: "v1", kind: "DeleteOptions" });
     const before = await namesOf("configmaps", "blog");
     const log = path.join(folder, "audit.log");
     await writeFile(log, events.map((event) => `${JSON.stringify(event)}\n`).join(""));
-    await removeOwned(api, [{ path: "/api/v1/namespaces/blog", uid: (await cluster.get("namespace/blog")).metadata.uid ?? "" }], signal);
+    await removeOwned(
+      api,
+      [{ path: "/api/v1/namespaces/blog", uid: (await cluster.get("namespace/blog")).metadata.uid ?? "" }],
+      signal,
+    );
 
     const source = recordedSource(log, 10, target);
     const summary = await run(source);
@@ -155,7 +188,10 @@ describe("mockube load on a cluster", () => {
 
   it("passes on the server's warning about a misspelt field, once", async () => {
     const template = { apiVersion: "v1", kind: "ConfigMap", date: { a: "b" } };
-    const source = await describedSource(await describeLoad({ name: "typo", rate: 500, objects: [{ count: 3, template }] }, { folder, name: "" }), target);
+    const source = await describedSource(
+      await describeLoad({ name: "typo", rate: 500, objects: [{ count: 3, template }] }, { folder, name: "" }),
+      target,
+    );
     const warnings: string[] = [];
     await play(source.requests, { server, signal, report: new LoadReport((warning) => warnings.push(warning)) });
     expect(warnings).toEqual(['create configmaps: unknown field "date"']);
@@ -166,14 +202,23 @@ describe("mockube load on a cluster", () => {
     report.answered({ verb: "create", resource: "pods" }, 2);
     report.answered({ verb: "create", resource: "pods" }, 1200, ["403 Forbidden", "no more pods"]);
     report.answered({ verb: "create", resource: "pods" }, 3, ["403 Forbidden", "none at all"]);
-    expect(formatSummary(report.summary(2)).slice(3)).toEqual(["create   pods       3       3.0 ms   1.2 s   2", "", "2 × 403 Forbidden: no more pods"]);
+    expect(formatSummary(report.summary(2)).slice(3)).toEqual([
+      "create   pods       3       3.0 ms   1.2 s   2",
+      "",
+      "2 × 403 Forbidden: no more pods",
+    ]);
   });
 });
 
 describe("a cluster that is not mockube's", () => {
-  const answering = (code: number) => ({ access: { url: "https://prod:6443" }, ask: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
+  const answering = (code: number) =>
+    ({ access: { url: "https://prod:6443" }, ask: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
   it("is only written to with --yes, where there is no terminal to ask on", async () => {
-    await expect(confirmTarget(answering(404), false, false)).rejects.toThrow("https://prod:6443 is not a cluster of mockube's: add --yes to write to it");
-    await expect(Promise.all([confirmTarget(answering(404), true, false), confirmTarget(answering(200), false, false)])).resolves.toHaveLength(2);
+    await expect(confirmTarget(answering(404), false, false)).rejects.toThrow(
+      "https://prod:6443 is not a cluster of mockube's: add --yes to write to it",
+    );
+    await expect(
+      Promise.all([confirmTarget(answering(404), true, false), confirmTarget(answering(200), false, false)]),
+    ).resolves.toHaveLength(2);
   });
 });

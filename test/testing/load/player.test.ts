@@ -1,11 +1,11 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
+import type { RestTransport } from "../../../client/remote/transport.js";
 import { Latencies } from "../../../testing/load/latencies.js";
 import { play } from "../../../testing/load/player.js";
 import { PodTimes } from "../../../testing/load/pod-times.js";
 import { LoadReport } from "../../../testing/load/report.js";
 import type { LoadRequest } from "../../../testing/load/request.js";
-import type { RestTransport } from "../../../client/remote/transport.js";
 
 const request = (object: string, more: Partial<LoadRequest> = {}): LoadRequest => ({
   at: 0,
@@ -23,7 +23,11 @@ function slowServer() {
   const open: { path: string; answer: (code: number, text?: string) => void }[] = [];
   const send = (_: string, path: string) =>
     new Promise((resolve) =>
-      open.push({ path, answer: (statusCode, text = "{}") => resolve(Object.assign(Readable.from([Buffer.from(text)]), { statusCode, headers: {} })) }),
+      open.push({
+        path,
+        answer: (statusCode, text = "{}") =>
+          resolve(Object.assign(Readable.from([Buffer.from(text)]), { statusCode, headers: {} })),
+      }),
     );
   return { server: { request: send } as unknown as RestTransport, open };
 }
@@ -35,7 +39,13 @@ describe("sending requests", () => {
   it("waits for the answer about an object before the next request about it, or in its namespace", async () => {
     const { server, open } = slowServer();
     const report = new LoadReport();
-    const all = [request("/a"), request("/a", { path: "/a/scale" }), request("/api/v1/namespaces/shop"), request("/b", { namespace: "shop" }), request("/c")];
+    const all = [
+      request("/a"),
+      request("/a", { path: "/a/scale" }),
+      request("/api/v1/namespaces/shop"),
+      request("/b", { namespace: "shop" }),
+      request("/c"),
+    ];
     const done = play(all, { server, report, signal: new AbortController().signal });
     await turns();
     expect(open.map(({ path }) => path)).toEqual(["/a", "/api/v1/namespaces/shop", "/c"]);
@@ -45,7 +55,10 @@ describe("sending requests", () => {
     open[0].answer(404, '{"reason":"NotFound","message":"gone"}');
     open[1].answer(201);
     await done;
-    expect([report.requests, report.summary(1).errors]).toEqual([5, [{ reason: "404 NotFound", count: 1, message: "gone" }]]);
+    expect([report.requests, report.summary(1).errors]).toEqual([
+      5,
+      [{ reason: "404 NotFound", count: 1, message: "gone" }],
+    ]);
   });
   it("has at most 50 requests without an answer, and ends at the signal", async () => {
     const { server, open } = slowServer();
@@ -89,7 +102,11 @@ describe("what a run measures", () => {
   });
   it("follows each pod until it runs or is gone", () => {
     const times = new PodTimes();
-    const pod = (uid: string, nodeName?: string, phase = "Pending") => ({ metadata: { uid }, spec: { nodeName }, status: { phase } });
+    const pod = (uid: string, nodeName?: string, phase = "Pending") => ({
+      metadata: { uid },
+      spec: { nodeName },
+      status: { phase },
+    });
     times.note("ADDED", pod("a"), 0);
     times.note("ADDED", pod("b"), 0);
     times.note("ADDED", pod("c"), 0);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { isPlayable, replayed } from "../../../testing/load/replay.js";
 import type { AuditEvent } from "../../../cluster/index.js";
+import { isPlayable, replayed } from "../../../testing/load/replay.js";
 
 const PATH = "/apis/apps/v1/namespaces/shop/deployments";
 const event = (more: Partial<AuditEvent>): AuditEvent => ({
@@ -42,20 +42,37 @@ describe("an audit log", () => {
   it.each<[type: string, more: Partial<AuditEvent>]>([
     ["application/json-patch+json", { requestObject: [{ op: "remove", path: "/spec" }] }],
     ["application/strategic-merge-patch+json", {}],
-    ["application/merge-patch+json", { objectRef: { resource: "certificates", name: "web", apiGroup: "cert-manager.io" } }],
-    ["application/apply-patch+yaml", { requestObject: { apiVersion: "apps/v1", kind: "Deployment" }, requestURI: `${PATH}/web?fieldManager=kubectl` }],
+    [
+      "application/merge-patch+json",
+      { objectRef: { resource: "certificates", name: "web", apiGroup: "cert-manager.io" } },
+    ],
+    [
+      "application/apply-patch+yaml",
+      { requestObject: { apiVersion: "apps/v1", kind: "Deployment" }, requestURI: `${PATH}/web?fieldManager=kubectl` },
+    ],
   ])("a patch is %s by its form", (type, more) => {
     expect(replayed(event(more), 0)).toMatchObject({ type, method: "PATCH", object: `${PATH}/web` });
   });
 
   it("brings nothing that fits only the recorded cluster", () => {
     const bodyOf = (more: Partial<AuditEvent>): unknown => JSON.parse(replayed(event(more), 0)?.body ?? "null");
-    expect(bodyOf({ verb: "update", requestObject: { metadata: { name: "web", uid: "1", resourceVersion: "2" } } })).toEqual({ metadata: { name: "web" } });
-    expect(bodyOf({ verb: "delete", requestObject: { apiVersion: "meta.k8s.io/__internal", kind: "DeleteOptions", preconditions: { uid: "1" } } })).toEqual({
+    expect(
+      bodyOf({ verb: "update", requestObject: { metadata: { name: "web", uid: "1", resourceVersion: "2" } } }),
+    ).toEqual({ metadata: { name: "web" } });
+    expect(
+      bodyOf({
+        verb: "delete",
+        requestObject: { apiVersion: "meta.k8s.io/__internal", kind: "DeleteOptions", preconditions: { uid: "1" } },
+      }),
+    ).toEqual({
       apiVersion: "v1",
       kind: "DeleteOptions",
     });
-    const made = { objectRef: { resource: "deployments", namespace: "shop" }, responseObject: { metadata: { name: "web-x2" } }, requestURI: PATH };
+    const made = {
+      objectRef: { resource: "deployments", namespace: "shop" },
+      responseObject: { metadata: { name: "web-x2" } },
+      requestURI: PATH,
+    };
     expect(bodyOf({ ...made, verb: "create", requestObject: { metadata: { generateName: "web-" } } })).toEqual({
       metadata: { generateName: "web-", name: "web-x2" },
     });
@@ -63,6 +80,10 @@ describe("an audit log", () => {
 
   it("cannot be played without the objects of requests, except for deletions", () => {
     expect(replayed(event({ requestObject: undefined }), 0)).toBeUndefined();
-    expect(replayed(event({ verb: "delete", requestObject: undefined }), 0)).toMatchObject({ method: "DELETE", type: undefined, body: undefined });
+    expect(replayed(event({ verb: "delete", requestObject: undefined }), 0)).toMatchObject({
+      method: "DELETE",
+      type: undefined,
+      body: undefined,
+    });
   });
 });

@@ -14,14 +14,18 @@ describe("the command line of the process", () => {
     [[], ["--b"], ["--b"]],
     [[], ["/usr/local/bin/server", "--b"], ["--b"]],
     [["/manager"], ["/etc/config"], ["/etc/config"]],
-  ])("of command %j and args %j ends with %j", (command, args, wanted) => expect(argumentsOf({ command, args })).toEqual(wanted));
+  ])("of command %j and args %j ends with %j", (command, args, wanted) =>
+    expect(argumentsOf({ command, args })).toEqual(wanted),
+  );
 
   it.each([
     ["--dir=/certs", "--dir=/place/certs"],
     ["/certs/a,/certs/b,/other", "/place/certs/a,/place/certs/b,/other"],
     ["/certs-old", "/certs-old"],
     ["https://example.com/certs", "https://example.com/certs"],
-  ])("has %s as %s where volumes are not mounted", (text, wanted) => expect(withRoot(text, "/place", ["/certs"])).toBe(wanted));
+  ])("has %s as %s where volumes are not mounted", (text, wanted) =>
+    expect(withRoot(text, "/place", ["/certs"])).toBe(wanted),
+  );
 });
 
 describe("the variables of the process", () => {
@@ -30,14 +34,23 @@ describe("the variables of the process", () => {
   const own = { PATH: "/mine", A: "shell", B: "shell", KUBECONFIG: "/real/cluster", HTTPS_PROXY: "http://proxy" };
 
   it("are the container's on top of the user's, and never lead to another cluster", () => {
-    expect(variablesOf(own, container, { root: "/r", unmounted: ["/tmp/certs"], kubeconfig: "/k", server: new URL("https://[::1]:6443") })).toMatchObject({
+    expect(
+      variablesOf(own, container, {
+        root: "/r",
+        unmounted: ["/tmp/certs"],
+        kubeconfig: "/k",
+        server: new URL("https://[::1]:6443"),
+      }),
+    ).toMatchObject({
       ...{ PATH: "/mine", A: "pod", B: "shell", KUBECONFIG: "/k", TMPDIR: "/r/tmp" },
       ...{ KUBERNETES_SERVICE_HOST: "::1", KUBERNETES_SERVICE_PORT: "6443" },
     });
   });
 
   it("keep the cluster's names away from a proxy in the pod's network", () => {
-    expect(variablesOf(own, container, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(".svc,.cluster.local,.internal,10.96.0.1");
+    expect(variablesOf(own, container, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(
+      ".svc,.cluster.local,.internal,10.96.0.1",
+    );
   });
 });
 
@@ -48,7 +61,12 @@ describe("a volume on this machine", () => {
     const volume = folder.path("volume");
     writeVolume(volume, [file("a", "1"), file("sub/b", "2")]);
     writeVolume(volume, [file("a", "3"), file("../../c", "4")]);
-    expect(readdirSync(volume).map((name) => name.replace(/^\.\.20.*/, "..TIME"))).toEqual(["..TIME", "..data", "a", "c"]);
+    expect(readdirSync(volume).map((name) => name.replace(/^\.\.20.*/, "..TIME"))).toEqual([
+      "..TIME",
+      "..data",
+      "a",
+      "c",
+    ]);
     expect(readFileSync(`${volume}/a`, "utf8")).toBe("3");
   });
 });
@@ -63,7 +81,10 @@ describe("volumes that are not mounted", () => {
       { path: "/tmp", source: outer },
       { path: "/tmp/server/certs", source: inner },
     ]);
-    expect(["own", "certs/tls.crt"].map((name) => readFileSync(`${root}/tmp/server/${name}`, "utf8"))).toEqual(["outer", "inner"]);
+    expect(["own", "certs/tls.crt"].map((name) => readFileSync(`${root}/tmp/server/${name}`, "utf8"))).toEqual([
+      "outer",
+      "inner",
+    ]);
     expect(readdirSync(`${outer}/server/certs`)).toEqual([]);
   });
 });
@@ -76,11 +97,13 @@ describe("names in the pod's network", () => {
       ...name.split(".").map((label) => Buffer.from(String.fromCharCode(label.length) + label)),
       Buffer.from([0, 0, 1, 0, 1]),
     ]);
-  const answer = (name: string, code: number) => createNames(async () => message(name, code), ["cluster.local"]).answer(message(name));
+  const answer = (name: string, code: number) =>
+    createNames(async () => message(name, code), ["cluster.local"]).answer(message(name));
 
   it("are the cluster's first; those of this machine lead to the gateway", async () => {
     expect(await answer("host.mockube.internal", 0)).toEqual(message("host.mockube.internal", 0));
     expect(await answer("localhost.cluster.local", 3)).toEqual(message("localhost.cluster.local", 3));
-    for (const name of ["host.mockube.internal", "localhost"]) expect((await answer(name, 3))?.subarray(-4).join(".")).toBe("169.254.1.1");
+    for (const name of ["host.mockube.internal", "localhost"])
+      expect((await answer(name, 3))?.subarray(-4).join(".")).toBe("169.254.1.1");
   });
 });

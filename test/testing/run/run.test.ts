@@ -5,11 +5,11 @@ import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
+import { mockube, type Started } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
 import { scratch } from "../../storage/helpers.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
 import { freePort } from "../../support/ports.js";
-import { mockube, type Started } from "../../cli/mockube.js";
 
 const HERE = path.join(ROOT, "test/testing/run");
 const OPERATOR = [process.execPath, path.join(HERE, "operator.mjs")];
@@ -44,11 +44,21 @@ function run(...words: string[]): Started {
   return started.at(-1) as Started;
 }
 
-/** Installs an operator with a ConfigMap, a certificate, a Service and a webhook for ConfigMaps with its name as label. */
-async function install(name: string, { replicas = 1, ports = undefined as number[] | undefined, isRooted = false } = {}) {
+/**
+ * Installs an operator with a ConfigMap, a certificate, a Service and a webhook for ConfigMaps with its name as label.
+ */
+async function install(
+  name: string,
+  { replicas = 1, ports = undefined as number[] | undefined, isRooted = false } = {},
+) {
   const [port, hookPort] = ports ?? [await freePort(), await freePort()];
   const { ca, server } = await generateCertificates([`${name}.default.svc`], [], Date.now());
-  const object = (apiVersion: string, kind: string, rest: object) => ({ apiVersion, kind, metadata: { name }, ...rest });
+  const object = (apiVersion: string, kind: string, rest: object) => ({
+    apiVersion,
+    kind,
+    metadata: { name },
+    ...rest,
+  });
   const values = { PORT: port, HOOK_PORT: hookPort, CERTS: "/etc/of-operator/certs", ROOTED: isRooted ? "yes" : "" };
   const container = {
     name: "manager",
@@ -70,7 +80,12 @@ async function install(name: string, { replicas = 1, ports = undefined as number
     { name: "certs", secret: { secretName: name } },
   ];
   const hook = {
-    ...{ name: "no.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], objectSelector: { matchLabels: { ask: name } } },
+    ...{
+      name: "no.example.com",
+      sideEffects: "None",
+      admissionReviewVersions: ["v1"],
+      objectSelector: { matchLabels: { ask: name } },
+    },
     clientConfig: { service: { name, namespace: "default" }, caBundle: Buffer.from(ca.cert).toString("base64") },
     rules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"], operations: ["CREATE"] }],
   };
@@ -87,12 +102,16 @@ async function install(name: string, { replicas = 1, ports = undefined as number
       spec: {
         replicas,
         selector: { matchLabels: { name } },
-        template: { metadata: { labels: { name } }, spec: { serviceAccountName: name, containers: [container], volumes } },
+        template: {
+          metadata: { labels: { name } },
+          spec: { serviceAccountName: name, containers: [container], volumes },
+        },
       },
     }),
     object("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", { webhooks: [hook] }),
   ]);
-  const ask = async (route: string): Promise<string> => (await wired.api.get(`/api/v1/namespaces/default/services/${name}:http/proxy${route}`)).text;
+  const ask = async (route: string): Promise<string> =>
+    (await wired.api.get(`/api/v1/namespaces/default/services/${name}:http/proxy${route}`)).text;
   /** The pod that the process stands for, when it is ready. */
   async function podOf(process: Started, before = "none"): Promise<string> {
     const [, pod] = await process.shows(new RegExp(`^(?!${before})(\\S+) listens`, "m"));
@@ -105,7 +124,11 @@ async function install(name: string, { replicas = 1, ports = undefined as number
     return pod;
   }
   const refusal = async (): Promise<string> =>
-    (await wired.api.ask("POST", "/api/v1/namespaces/default/configmaps", { body: { metadata: { generateName: "a", labels: { ask: name } } } })).body.message;
+    (
+      await wired.api.ask("POST", "/api/v1/namespaces/default/configmaps", {
+        body: { metadata: { generateName: "a", labels: { ask: name } } },
+      })
+    ).body.message;
   return { port, ask, podOf, refusal, self: async () => JSON.parse(await ask("/self")) };
 }
 
@@ -135,28 +158,52 @@ describe("mockube run", () => {
     expect(await ask("/api?/api/v1/secrets")).toContain('User \\"system:serviceaccount:default:plain\\" cannot list');
     expect(await cluster.logs(`pod/${pod}`)).toBe(`${pod} listens\n`);
     for (const one of await cluster.list("pods", { labels: { name: "plain" } }))
-      expect((await api.get(`/api/v1/namespaces/default/pods/${one.metadata.name}:${env.PORT}/proxy/ready`)).text).toBe("ok");
+      expect((await api.get(`/api/v1/namespaces/default/pods/${one.metadata.name}:${env.PORT}/proxy/ready`)).text).toBe(
+        "ok",
+      );
     expect(await refusal()).toContain(`${pod} says no`);
     // the API server listens on this machine, but no container or Service names its port
-    expect((await api.get(`/api/v1/namespaces/default/pods/${pod}:${new URL(cluster.url).port}/proxy/`)).text).toContain("connection refused");
-    expect((await run("deploy/plain", "--", "true").ended).stderr).toContain('another mockube run stands for container "manager"');
+    expect(
+      (await api.get(`/api/v1/namespaces/default/pods/${pod}:${new URL(cluster.url).port}/proxy/`)).text,
+    ).toContain("connection refused");
+    expect((await run("deploy/plain", "--", "true").ended).stderr).toContain(
+      'another mockube run stands for container "manager"',
+    );
 
     await api.ask("DELETE", `/api/v1/namespaces/default/pods/${pod}`);
     const next = await podOf(process, pod);
     expect(await refusal()).toContain(`${next} says no`);
     await ask("/exit?7");
     expect((await process.ended).code).toBe(7);
-    const simulated = await cluster.wait(`pod/${next}`, (one) => one?.status?.containerStatuses?.[0].lastState?.terminated !== undefined);
+    const simulated = await cluster.wait(
+      `pod/${next}`,
+      (one) => one?.status?.containerStatuses?.[0].lastState?.terminated !== undefined,
+    );
     expect(simulated?.status?.containerStatuses?.[0].lastState?.terminated?.exitCode).toBe(7);
   });
 
   it("a rollout stops the old process, also behind a wrapper, and waits while the new one fails its probe", async () => {
     const { cluster, api } = wired;
     const { podOf } = await install("rolling", { isRooted: true });
-    const process = run("deploy/rolling", "--no-mounts", "--no-args", "--", "sh", "-c", '"$@"; echo never', "sh", ...OPERATOR);
+    const process = run(
+      "deploy/rolling",
+      "--no-mounts",
+      "--no-args",
+      "--",
+      "sh",
+      "-c",
+      '"$@"; echo never',
+      "sh",
+      ...OPERATOR,
+    );
     const old = await podOf(process);
-    const body = [{ op: "add", path: "/spec/template/spec/containers/0/env/-", value: { name: "BROKEN", value: "yes" } }];
-    await api.ask("PATCH", "/apis/apps/v1/namespaces/default/deployments/rolling", { body, type: "application/json-patch+json" });
+    const body = [
+      { op: "add", path: "/spec/template/spec/containers/0/env/-", value: { name: "BROKEN", value: "yes" } },
+    ];
+    await api.ask("PATCH", "/apis/apps/v1/namespaces/default/deployments/rolling", {
+      body,
+      type: "application/json-patch+json",
+    });
     const [, next] = await process.shows(new RegExp(`${old} has cleaned up\\n(\\S+) listens`));
     await until(
       () => cluster.events(`pod/${next}`),
@@ -170,49 +217,89 @@ describe("mockube run", () => {
     await once(other, "listening");
     const { port } = other.address() as AddressInfo;
     await install("taken", { ports: [port, 1] });
-    const process = run("deploy/taken", "--no-args", "--no-mounts", "--", "sh", "-c", "echo $POD waits; exec sleep 1000");
+    const process = run(
+      "deploy/taken",
+      "--no-args",
+      "--no-mounts",
+      "--",
+      "sh",
+      "-c",
+      "echo $POD waits; exec sleep 1000",
+    );
     const [, pod] = await process.shows(/(\S+) waits/);
-    const failed = (events: readonly { message?: string }[]): boolean => events.some(({ message }) => /Readiness probe failed.*refused/.test(message ?? ""));
+    const failed = (events: readonly { message?: string }[]): boolean =>
+      events.some(({ message }) => /Readiness probe failed.*refused/.test(message ?? ""));
     await until(() => wired.cluster.events(`pod/${pod}`), failed);
     process.kill("SIGINT");
-    expect(await process.ended).toMatchObject({ code: 130, stderr: expect.stringContaining(`port ${port} is in use on this machine`) });
+    expect(await process.ended).toMatchObject({
+      code: 130,
+      stderr: expect.stringContaining(`port ${port} is in use on this machine`),
+    });
     other.close();
   });
 
-  it.runIf(hasNamespaces())("shows volumes at their paths, and their changes; with --restart, the kubelet starts the process again", async () => {
-    const { ask, podOf, self } = await install("mounted");
-    const process = run("deploy/mounted", "--restart", "--", ...OPERATOR);
-    const pod = await podOf(process);
-    expect(await self()).toMatchObject({ args: [`--pod=${pod}`, "--settings=/settings/colour"], cwd: HERE, uid: globalThis.process.getuid?.() });
-    expect(await ask("/api?/version")).toContain("gitVersion");
-    await wired.cluster.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "mounted" }, data: { colour: "red" } });
-    await until(
-      () => ask("/file?/settings/colour"),
-      (text) => text === "red",
-    );
-    await ask("/exit?1");
-    await process.shows(/listens\n.* listens\n/);
-    await wired.cluster.wait(`pod/${pod}`, (one) => one?.status?.containerStatuses?.[0].restartCount === 1);
-  });
+  it.runIf(hasNamespaces())(
+    "shows volumes at their paths, and their changes; with --restart, the kubelet starts the process again",
+    async () => {
+      const { ask, podOf, self } = await install("mounted");
+      const process = run("deploy/mounted", "--restart", "--", ...OPERATOR);
+      const pod = await podOf(process);
+      expect(await self()).toMatchObject({
+        args: [`--pod=${pod}`, "--settings=/settings/colour"],
+        cwd: HERE,
+        uid: globalThis.process.getuid?.(),
+      });
+      expect(await ask("/api?/version")).toContain("gitVersion");
+      await wired.cluster.apply({
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name: "mounted" },
+        data: { colour: "red" },
+      });
+      await until(
+        () => ask("/file?/settings/colour"),
+        (text) => text === "red",
+      );
+      await ask("/exit?1");
+      await process.shows(/listens\n.* listens\n/);
+      await wired.cluster.wait(`pod/${pod}`, (one) => one?.status?.containerStatuses?.[0].restartCount === 1);
+    },
+  );
 
-  it.runIf(hasNamespaces())("--network pod: processes have the same ports, and reach Services, the API server and this machine", async () => {
-    const machine = createServer((_, response) => response.end("on loopback")).listen(0, "127.0.0.1");
-    const [first, second] = await Promise.all(["first", "second"].map((name) => install(name, { ports: [80, 443] })));
-    const [pod] = await Promise.all([first, second].map(({ podOf }, i) => podOf(run(`deploy/${["first", "second"][i]}`, "--network=pod", "--", ...OPERATOR))));
-    expect(await first.self()).toMatchObject({ hostname: pod, env: { KUBERNETES_SERVICE_HOST: "10.96.0.1" } });
-    expect(await first.ask("/api?/version")).toContain("gitVersion");
-    expect(await first.ask("/get?http://second/ready")).toBe("ok");
-    expect(await second.refusal()).toMatch(/second-\S+ says no/);
-    expect(await first.ask(`/get?http://host.mockube.internal:${(machine.address() as AddressInfo).port}`)).toBe("on loopback");
-    machine.close();
-    // only clients within the pod reach its loopback
-    expect((await wired.cluster.exec(`pod/${pod}`, ["curl", "-s", "localhost:81/ready"])).stdout).toBe("ok");
-    expect((await wired.api.get(`/api/v1/namespaces/default/pods/${pod}:81/proxy/ready`)).text).toContain("connection refused");
-    const spec = { podSelector: { matchLabels: { name: "first" } }, policyTypes: ["Egress"] };
-    const { spec: service } = await wired.cluster.get("service/second");
-    await wired.cluster.apply({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed" }, spec });
-    expect(await first.ask(`/get?http://${service?.clusterIP}/ready`)).toBe("ECONNRESET");
-  });
+  it.runIf(hasNamespaces())(
+    "--network pod: processes have the same ports, and reach Services, the API server and this machine",
+    async () => {
+      const machine = createServer((_, response) => response.end("on loopback")).listen(0, "127.0.0.1");
+      const [first, second] = await Promise.all(["first", "second"].map((name) => install(name, { ports: [80, 443] })));
+      const [pod] = await Promise.all(
+        [first, second].map(({ podOf }, i) =>
+          podOf(run(`deploy/${["first", "second"][i]}`, "--network=pod", "--", ...OPERATOR)),
+        ),
+      );
+      expect(await first.self()).toMatchObject({ hostname: pod, env: { KUBERNETES_SERVICE_HOST: "10.96.0.1" } });
+      expect(await first.ask("/api?/version")).toContain("gitVersion");
+      expect(await first.ask("/get?http://second/ready")).toBe("ok");
+      expect(await second.refusal()).toMatch(/second-\S+ says no/);
+      expect(await first.ask(`/get?http://host.mockube.internal:${(machine.address() as AddressInfo).port}`)).toBe(
+        "on loopback",
+      );
+      machine.close();
+      // only clients within the pod reach its loopback
+      expect((await wired.cluster.exec(`pod/${pod}`, ["curl", "-s", "localhost:81/ready"])).stdout).toBe("ok");
+      expect((await wired.api.get(`/api/v1/namespaces/default/pods/${pod}:81/proxy/ready`)).text).toContain(
+        "connection refused",
+      );
+      const spec = { podSelector: { matchLabels: { name: "first" } }, policyTypes: ["Egress"] };
+      const { spec: service } = await wired.cluster.get("service/second");
+      await wired.cluster.apply({
+        apiVersion: "networking.k8s.io/v1",
+        kind: "NetworkPolicy",
+        metadata: { name: "closed" },
+        spec,
+      });
+      expect(await first.ask(`/get?http://${service?.clusterIP}/ready`)).toBe("ECONNRESET");
+    },
+  );
 
   it("stops the process and its children after kill -9", async () => {
     await install("killed");
@@ -221,7 +308,17 @@ describe("mockube run", () => {
     const connection = once(server, "connection");
     // a child that ignores SIGTERM and whose parent has exited; its connection closes when it dies
     const child = `process.on("SIGTERM", () => {}); net.connect(${(server.address() as AddressInfo).port}, "127.0.0.1")`;
-    const command = run("deploy/killed", "--no-args", "--no-mounts", "--", "sh", "-c", '("$0" -e "$1" &); sleep 60', process.execPath, child);
+    const command = run(
+      "deploy/killed",
+      "--no-args",
+      "--no-mounts",
+      "--",
+      "sh",
+      "-c",
+      '("$0" -e "$1" &); sleep 60',
+      process.execPath,
+      child,
+    );
     const [socket] = await connection;
     command.kill("SIGKILL");
     await once(socket, "close");
@@ -231,9 +328,21 @@ describe("mockube run", () => {
 
   it("stops the process when the cluster stops", async () => {
     await install("last");
-    const process = run("deploy/last", "--no-args", "--no-mounts", "--", "sh", "-c", "trap 'echo stopped; exit' TERM; echo waits; sleep 1000 & wait");
+    const process = run(
+      "deploy/last",
+      "--no-args",
+      "--no-mounts",
+      "--",
+      "sh",
+      "-c",
+      "trap 'echo stopped; exit' TERM; echo waits; sleep 1000 & wait",
+    );
     await process.shows(/waits/);
     await wired.cluster.stop();
-    expect(await process.ended).toMatchObject({ code: 1, stdout: "waits\nstopped\n", stderr: expect.stringContaining("the cluster has stopped") });
+    expect(await process.ended).toMatchObject({
+      code: 1,
+      stdout: "waits\nstopped\n",
+      stderr: expect.stringContaining("the cluster has stopped"),
+    });
   });
 });

@@ -43,7 +43,9 @@ describe("what a test starts finds the cluster of the test", () => {
   });
   it("none, while several run at the same time", () => {
     const [leaveOne, leaveOther] = [pushKubeconfig("/one", 1), pushKubeconfig("/other", 2)];
-    expect(readFileSync(String(process.env.KUBECONFIG), "utf8")).toContain("current-context: none-because-several-tests-run");
+    expect(readFileSync(String(process.env.KUBECONFIG), "utf8")).toContain(
+      "current-context: none-because-several-tests-run",
+    );
     leaveOne();
     expect(shown()[0]).toBe("/other");
     leaveOther();

@@ -4,8 +4,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildOnce } from "../../cli/mockube.js";
-import { ROOT, read } from "../../repository/files.js";
 import { marked } from "../../docs/commands/markdown.js";
+import { ROOT, read } from "../../repository/files.js";
 
 /** A project that has installed the package, and Vitest. */
 let project: string;
@@ -68,16 +68,27 @@ const TROUBLE = "web is not Ready: its container is in ImagePullBackOff";
 describe("clusterPerTest", () => {
   it.each(["", ", thread: true"])("in Jest%s", (options) => {
     const text = `const { clusterPerTest } = require("mockube/jest");\nconst { beforeAll, test } = require("@jest/globals");\n${tests("beforeAll", "test", options)}`;
-    expect(run("jest.cjs", text, like("jest.cjs"))).toBe("passed writes\npassed sees nothing of others\nfailed fails broken\n");
+    expect(run("jest.cjs", text, like("jest.cjs"))).toBe(
+      "passed writes\npassed sees nothing of others\nfailed fails broken\n",
+    );
   });
   it("in Mocha, which says what is not ready", () => {
-    const output = run("mocha.mjs", `import { clusterPerTest } from "mockube/mocha";\n${tests("before", "it")}`, like("mocha.mjs"));
-    expect(output).toMatch(/^passed writes *\npassed sees nothing of others *\nfailed fails Error: broken\n\nNot ready in the cluster of this test:\n/);
+    const output = run(
+      "mocha.mjs",
+      `import { clusterPerTest } from "mockube/mocha";\n${tests("before", "it")}`,
+      like("mocha.mjs"),
+    );
+    expect(output).toMatch(
+      /^passed writes *\npassed sees nothing of others *\nfailed fails Error: broken\n\nNot ready in the cluster of this test:\n/,
+    );
     expect(output).toMatch(new RegExp(`${TROUBLE}.*\\n(.*\\n)* +at `));
   });
   it.each([
     ["node.mjs", `import { clusterPerTest } from "mockube/node-test";\nimport { before, test } from "node:test";`],
-    ["node.cjs", `const { clusterPerTest } = require("mockube/node-test");\nconst { before, test } = require("node:test");`],
+    [
+      "node.cjs",
+      `const { clusterPerTest } = require("mockube/node-test");\nconst { before, test } = require("node:test");`,
+    ],
   ])("in node:test, which says what is not ready: %s", (file, imports) => {
     const output = run(file, `${imports}\n${tests("before", "test")}`, "--test-reporter=tap");
     expect(output).toMatch(/^ok 1 - writes\n[\s\S]*^ok 2 - sees nothing of others\n[\s\S]*^not ok 3 - fails\n/m);
@@ -102,7 +113,9 @@ describe("clusterPerTest", () => {
   });
   it("outside of tests it says when there is one", () => {
     const output = run("early.mjs", 'import { clusterPerTest } from "mockube/node-test";\nclusterPerTest().url;');
-    expect(output).toContain("cluster.url: there is no cluster yet. It starts before the first test: use it in tests and hooks");
+    expect(output).toContain(
+      "cluster.url: there is no cluster yet. It starts before the first test: use it in tests and hooks",
+    );
   });
   it("in Vitest, which says what is not ready", () => {
     const text = `import { execFileSync } from "node:child_process";
@@ -148,7 +161,9 @@ describe("clusterPerTest", () => {
       ...VITEST,
     );
     const found = (output: string): string[] =>
-      [...output.matchAll(/(\S+): (\S+)\.$/gm)].flatMap(([, when, file]) => (file === NO_CLUSTER ? [when] : [`${when} ${file}`]));
+      [...output.matchAll(/(\S+): (\S+)\.$/gm)].flatMap(([, when, file]) =>
+        file === NO_CLUSTER ? [when] : [`${when} ${file}`],
+      );
     expect(found(inNode)).toEqual(["top", "before", "clean-up"]);
     expect(found(inVitest)).toEqual(["top", "before", "each", "each", "other", "clean-up"]);
   });

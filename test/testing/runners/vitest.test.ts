@@ -1,7 +1,12 @@
-import { describe, expect } from "vitest";
 import { test as clusterTest } from "mockube/vitest";
+import { describe, expect } from "vitest";
 
-const settings = (colour: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" }, data: { colour } });
+const settings = (colour: string) => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: "settings" },
+  data: { colour },
+});
 
 describe("Vitest: a cluster for each test", () => {
   const seen: number[] = [];
@@ -17,8 +22,12 @@ describe("Vitest: a cluster for each test", () => {
     expect(cluster.port).toBeGreaterThan(0);
     ended.push(task.context);
   });
-  clusterTest("what it starts finds its cluster", ({ cluster }) => expect(process.env.KUBECONFIG).toBe(cluster.kubeconfigFile));
-  clusterTest("nothing keeps it afterwards", () => expect(ended.map((context) => "cluster" in context)).toEqual([false]));
+  clusterTest("what it starts finds its cluster", ({ cluster }) =>
+    expect(process.env.KUBECONFIG).toBe(cluster.kubeconfigFile),
+  );
+  clusterTest("nothing keeps it afterwards", () =>
+    expect(ended.map((context) => "cluster" in context)).toEqual([false]),
+  );
 });
 
 describe("Vitest: what beforeAll writes is there in every test that follows", () => {
@@ -40,7 +49,12 @@ describe("Vitest: what beforeAll writes is there in every test that follows", ()
     const inner = clusterTest.extend({ clusterOptions: { nodes: 0 } });
     inner.beforeAll(({ cluster }) => cluster.apply({ ...settings("green"), metadata: { name: "more" } }));
     inner("has both, with options of its own", async ({ cluster }) => {
-      expect((await cluster.list("configmaps")).map(({ metadata }) => metadata.name)).toEqual(["kube-root-ca.crt", "more", "second", "settings"]);
+      expect((await cluster.list("configmaps")).map(({ metadata }) => metadata.name)).toEqual([
+        "kube-root-ca.crt",
+        "more",
+        "second",
+        "settings",
+      ]);
       expect(await cluster.list("nodes")).toHaveLength(0);
     });
   });
@@ -49,7 +63,9 @@ clusterTest("Vitest: outside of its describe a hook has written nothing", async 
   expect(await cluster.list("configmaps")).toHaveLength(1);
 });
 
-const one = clusterTest.extend({ clusterOptions: { nodes: 1, clock: "skipping", from: "examples/statefulset/corrected.yaml" } });
+const one = clusterTest.extend({
+  clusterOptions: { nodes: 1, clock: "skipping", from: "examples/statefulset/corrected.yaml" },
+});
 const test = one.extend<{ shop: string }>({
   shop: async ({ cluster }, use) => {
     const [made] = await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });

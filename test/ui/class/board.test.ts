@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { type PageApi, PageRefusal } from "../../../ui/api.js";
 import { startBoard } from "../../../ui/class/board.js";
 import type { Board } from "../../../ui/class/state.js";
-import { PageRefusal, type PageApi } from "../../../ui/api.js";
-import { openBrowser, readAloud } from "../browser.js";
 import { waitFor } from "../../support/wait-for.js";
+import { openBrowser, readAloud } from "../browser.js";
 
 const ana = { id: "ana", name: "Ana", page: "/#x", code: "abc-def", step: 0, vain: 0, quietMs: 0, hasCome: true };
 const board: Board = { title: "Pods", steps: 2, minutes: 10, language: "en", url: "http://class/", learners: [ana] };

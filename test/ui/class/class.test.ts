@@ -21,7 +21,8 @@ function show(view: ComponentChild): HTMLElement {
   render(view, page);
   return page;
 }
-const press = (page: HTMLElement, label: string): void => [...page.querySelectorAll("button")].find((one) => one.textContent === label)?.click();
+const press = (page: HTMLElement, label: string): void =>
+  [...page.querySelectorAll("button")].find((one) => one.textContent === label)?.click();
 
 describe("who is stuck", () => {
   it.each<[string, Partial<LearnerRow>, boolean]>([
@@ -46,12 +47,21 @@ describe("the board", () => {
   const board: Board = { ...lab, title: "Pods", language: "en", url: "http://class/", learners };
   const reset: string[] = [];
   const boardIn = (language: string): HTMLElement =>
-    show(h(BoardPage, { words: wordsFor(language), board, trouble: undefined, reset: ({ id }: LearnerRow) => reset.push(id) }));
+    show(
+      h(BoardPage, {
+        words: wordsFor(language),
+        board,
+        trouble: undefined,
+        reset: ({ id }: LearnerRow) => reset.push(id),
+      }),
+    );
 
   it("says who is where, and who is stuck", () => {
     const page = boardIn("en");
     expect(page.textContent).toContain("3 learners, 1 done, 1 stuck");
-    expect([...page.querySelectorAll("tbody tr")].map(({ children }) => [...children].map((cell) => cell.textContent))).toEqual([
+    expect(
+      [...page.querySelectorAll("tbody tr")].map(({ children }) => [...children].map((cell) => cell.textContent)),
+    ).toEqual([
       ["Ana abc-def ▲ stuck", " 2 of 3", "The Pod web is not there.", "4 min", "LookReset the step"],
       ["<b>Ben</b> abc-def", " ✓ all done", "", "", "Look"],
       ["Eve abc-def", " 1 of 3", "has not opened the page yet", "", "LookReset the step"],
@@ -72,7 +82,13 @@ describe("the board", () => {
 describe("a learner's own machine", () => {
   it("gets the kubeconfig and the files of the lab", () => {
     const saved: string[] = [];
-    const kit = { learner: "Ana", kubeconfig: "kind: Config", files: [{ name: "web.yaml", text: "kind: Pod" }], language: "en", terminal: false };
+    const kit = {
+      learner: "Ana",
+      kubeconfig: "kind: Config",
+      files: [{ name: "web.yaml", text: "kind: Pod" }],
+      language: "en",
+      terminal: false,
+    };
     const page = show(h(KitView, { of: kit, isKnown: false, save: (name, text) => saved.push(name, text) }));
     expect(page.textContent).toContain("Where the lab says mockube why, click the name of the object on this page.");
     press(page, "⤓ kubeconfig");

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
+import type { PageApi } from "../../../ui/api.js";
 import { showDoor } from "../../../ui/class/door.js";
 import type { DoorAnswer } from "../../../ui/class/state.js";
-import type { PageApi } from "../../../ui/api.js";
 import { openBrowser, readAloud } from "../browser.js";
 
 afterEach(() => void vi.useRealTimers());

@@ -1,8 +1,8 @@
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CHROMIUM, openChromium } from "../../../scripts/bench/browser.js";
-import { openPage, type ClusterPage } from "../../../ui/server/index.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { CHROMIUM, openChromium } from "../../../scripts/bench/browser.js";
+import { type ClusterPage, openPage } from "../../../ui/server/index.js";
 import { barriersOn, troublesOf } from "../../support/chromium.js";
 
 const labels = { app: "web" };
@@ -28,7 +28,10 @@ const WEB = {
     selector: { matchLabels: labels },
     template: { metadata: { labels }, spec: { containers: [{ name: "web", image: "nginx" }] } },
     volumeClaimTemplates: [
-      { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], storageClassName: "slow", resources: { requests: { storage: "1Gi" } } } },
+      {
+        metadata: { name: "data" },
+        spec: { accessModes: ["ReadWriteOnce"], storageClassName: "slow", resources: { requests: { storage: "1Gi" } } },
+      },
     ],
   },
 };
@@ -45,7 +48,12 @@ const FRONT = [
       template: { metadata: { labels: { app: "front" } }, spec: { containers: [{ name: "web", image: "nginx" }] } },
     },
   },
-  { apiVersion: "v1", kind: "Service", metadata: { name: "front", namespace: "default" }, spec: { selector: { app: "front" }, ports: [{ port: 80 }] } },
+  {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: "front", namespace: "default" },
+    spec: { selector: { app: "front" }, ports: [{ port: 80 }] },
+  },
   {
     apiVersion: "networking.k8s.io/v1",
     kind: "Ingress",

@@ -1,11 +1,11 @@
 import { get } from "node:http";
 import { hostname } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { isNameOf } from "../../../ui/server/hosts.js";
-import { openPage, type ClusterPage } from "../../../ui/server/index.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import type { FilmChange, FilmStart } from "../../../ui/film/film.js";
 import { serverWith } from "../../../ui/api.js";
+import type { FilmChange, FilmStart } from "../../../ui/film/film.js";
+import { isNameOf } from "../../../ui/server/hosts.js";
+import { type ClusterPage, openPage } from "../../../ui/server/index.js";
 import { Api } from "../../support/http.js";
 
 let cluster: Cluster;
@@ -22,8 +22,11 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-const ask = (path: string, headers: Record<string, string> = { authorization: `Bearer ${token}` }, method = "GET"): Promise<Response> =>
-  fetch(base + path, { method, headers });
+const ask = (
+  path: string,
+  headers: Record<string, string> = { authorization: `Bearer ${token}` },
+  method = "GET",
+): Promise<Response> => fetch(base + path, { method, headers });
 
 /** What the API itself answers. */
 async function codeOf(path: string, { url, ca, token }: Pick<Cluster, "url" | "ca" | "token">): Promise<number> {
@@ -42,10 +45,14 @@ describe("the page's server", () => {
       apiVersion: "v1",
       kind: "Pod",
       metadata: { name: "web", namespace: "default" },
-      spec: { containers: [{ name: "web", image: "nginx" }], volumes: [{ name: "data", persistentVolumeClaim: { claimName: "own" } }] },
+      spec: {
+        containers: [{ name: "web", image: "nginx" }],
+        volumes: [{ name: "data", persistentVolumeClaim: { claimName: "own" } }],
+      },
     });
     const seen: FilmChange[] = [];
-    while (!seen.some(({ key }) => key === "Pod/default/web")) seen.push(...(JSON.parse((await lines.next()).value) as FilmChange[]));
+    while (!seen.some(({ key }) => key === "Pod/default/web"))
+      seen.push(...(JSON.parse((await lines.next()).value) as FilmChange[]));
     expect(seen.find(({ key }) => key === "Pod/default/web")?.now).toEqual({
       kind: "Pod",
       namespace: "default",
@@ -73,7 +80,12 @@ describe("the page's server", () => {
 describe("the page is safe", () => {
   it("shows its files to everybody, and nothing else without the token", async () => {
     for (const path of ["/film", "/lab", "/api/v1/nodes", "/mockube/page"])
-      for (const headers of [{}, { authorization: "Bearer " }, { authorization: `Bearer ${token}x` }, { authorization: `Bearer ${cluster.token}` }])
+      for (const headers of [
+        {},
+        { authorization: "Bearer " },
+        { authorization: `Bearer ${token}x` },
+        { authorization: `Bearer ${cluster.token}` },
+      ])
         expect((await ask(path, headers as Record<string, string>)).status, path).toBe(401);
   });
   it("answers to addresses and to names of this machine, and to no other", async () => {
@@ -81,10 +93,14 @@ describe("the page is safe", () => {
     const as = (host: string, path: string): Promise<number> =>
       new Promise((resolve, reject) => {
         const headers = { host, authorization: `Bearer ${token}` };
-        get({ host: "127.0.0.1", port, path, headers }, (response) => resolve(response.resume().statusCode ?? 0)).on("error", reject);
+        get({ host: "127.0.0.1", port, path, headers }, (response) => resolve(response.resume().statusCode ?? 0)).on(
+          "error",
+          reject,
+        );
       });
     for (const path of ["/api/v1/nodes", "/mockube/why?object=node/node-0", "/lab"]) {
-      for (const host of [`localhost:${port}`, `192.0.2.1:${port}`, hostname()]) expect(await as(host, path), host + path).toBe(200);
+      for (const host of [`localhost:${port}`, `192.0.2.1:${port}`, hostname()])
+        expect(await as(host, path), host + path).toBe(200);
       expect(await as("elsewhere.example", path), path).toBe(403);
     }
   });
@@ -105,14 +121,25 @@ describe("the page is safe", () => {
     const answer = await ask("/film", { authorization: `Bearer ${token}`, origin: "http://elsewhere.example" });
     expect(answer.status).toBe(403);
     expect(answer.headers.get("access-control-allow-origin")).toBeNull();
-    expect((await ask("/film", { origin: "http://elsewhere.example", "access-control-request-headers": "authorization" }, "OPTIONS")).status).toBe(401);
+    expect(
+      (
+        await ask(
+          "/film",
+          { origin: "http://elsewhere.example", "access-control-request-headers": "authorization" },
+          "OPTIONS",
+        )
+      ).status,
+    ).toBe(401);
   });
   it("changes nothing", async () => {
-    for (const method of ["POST", "PUT", "PATCH", "DELETE"]) expect((await ask("/api/v1/nodes/node-0", undefined, method)).status).toBe(405);
+    for (const method of ["POST", "PUT", "PATCH", "DELETE"])
+      expect((await ask("/api/v1/nodes/node-0", undefined, method)).status).toBe(405);
   });
   it("lets the page load only what comes from its own server", async () => {
     const { headers } = await ask("/film", {});
-    expect(headers.get("content-security-policy")).toMatch(/^default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'/);
+    expect(headers.get("content-security-policy")).toMatch(
+      /^default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'/,
+    );
     expect(headers.get("cross-origin-resource-policy")).toBe("same-origin");
   });
 });

@@ -2,13 +2,22 @@ import { describe, expect, it } from "vitest";
 import { SEEN } from "../../../ui/server/summary.js";
 
 const glimpse = (resource: string, spec: object, more: object = {}) =>
-  SEEN.find((one) => one.resource.resource === resource)?.glimpse({ metadata: { name: "one", namespace: "default" }, spec, ...more });
+  SEEN.find((one) => one.resource.resource === resource)?.glimpse({
+    metadata: { name: "one", namespace: "default" },
+    spec,
+    ...more,
+  });
 
 describe("what the page knows of objects", () => {
   it("is where the hosts and paths of an Ingress lead", () => {
     const to = (name: string, port: object) => ({ service: { name, port } });
     const rules = [
-      { host: "shop.example", http: { paths: [{ path: "/cart", backend: to("cart", { number: 80 }) }, { backend: to("web", { name: "http" }) }] } },
+      {
+        host: "shop.example",
+        http: {
+          paths: [{ path: "/cart", backend: to("cart", { number: 80 }) }, { backend: to("web", { name: "http" }) }],
+        },
+      },
       { http: { paths: [{ path: "/files", backend: { resource: { kind: "Bucket", name: "files" } } }] } },
       { host: "empty.example" },
     ];
@@ -26,7 +35,9 @@ describe("what the page knows of objects", () => {
     const podSelector = { matchLabels: { app: "db" } };
     const from = [{ ipBlock: { cidr: "10.0.0.0/8" } }];
     const ports = [{ port: 5432 }, { protocol: "UDP", port: 8000, endPort: 8100 }];
-    expect(glimpse("networkpolicies", { podSelector, policyTypes: ["Ingress"], ingress: [{ from, ports }, { from: [] }] })).toMatchObject({
+    expect(
+      glimpse("networkpolicies", { podSelector, policyTypes: ["Ingress"], ingress: [{ from, ports }, { from: [] }] }),
+    ).toMatchObject({
       pods: podSelector,
       ingress: [
         { from, ports: ["5432/TCP", "8000-8100/UDP"] },
@@ -40,17 +51,23 @@ describe("what the page knows of objects", () => {
     expect(glimpse("services", { selector: labels })).toMatchObject({ selector: labels });
     expect(glimpse("services", {})).not.toHaveProperty("selector");
     expect(glimpse("deployments", { template: { metadata: { labels } } })).toMatchObject({ labels });
-    expect(glimpse("cronjobs", { jobTemplate: { spec: { template: { metadata: { labels } } } } })).toMatchObject({ labels });
+    expect(glimpse("cronjobs", { jobTemplate: { spec: { template: { metadata: { labels } } } } })).toMatchObject({
+      labels,
+    });
   });
   it("is that a node was stopped, and which containers a pod has", () => {
     const metadata = { name: "one", annotations: { "simulate.mockube.dev/stopped": "true" } };
     expect(glimpse("nodes", {}, { metadata })).toMatchObject({ stopped: true });
     expect(glimpse("nodes", {})).not.toHaveProperty("stopped");
-    expect(glimpse("pods", { containers: [{ name: "web" }], initContainers: [{ name: "first" }] })).toMatchObject({ containers: ["web", "first"] });
+    expect(glimpse("pods", { containers: [{ name: "web" }], initContainers: [{ name: "first" }] })).toMatchObject({
+      containers: ["web", "first"],
+    });
     expect(glimpse("pods", { containers: [{ name: "web" }] })).not.toHaveProperty("containers");
   });
   it("is which StorageClass waits for a pod", () => {
-    expect(glimpse("storageclasses", {}, { volumeBindingMode: "WaitForFirstConsumer" })).toMatchObject({ waitsForPod: true });
+    expect(glimpse("storageclasses", {}, { volumeBindingMode: "WaitForFirstConsumer" })).toMatchObject({
+      waitsForPod: true,
+    });
     expect(glimpse("storageclasses", {}, { volumeBindingMode: "Immediate" })).not.toHaveProperty("waitsForPod");
   });
 });

@@ -77,7 +77,8 @@ describe("the terminal of the page", () => {
     socket.close();
   });
   it("answers under a name of this machine, and under no other", async () => {
-    const under = (host: string): WebSocket => new WebSocket(`ws://${base}/terminal`, ["mockube", "own"], { origin: `http://${host}`, headers: { host } });
+    const under = (host: string): WebSocket =>
+      new WebSocket(`ws://${base}/terminal`, ["mockube", "own"], { origin: `http://${host}`, headers: { host } });
     const socket = under(hostname());
     await once(socket, "open");
     socket.close();

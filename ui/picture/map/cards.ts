@@ -17,7 +17,8 @@ export const GAP = 0.3;
 const MOST_ENTRANCES = 60;
 
 /** Whether a Service leads to pods, or to nothing. One that leads out of the cluster has no place in the map. */
-export const leadsInside = ({ answers }: Answering): boolean => answers.length === 0 || answers.some(({ key }) => key !== "");
+export const leadsInside = ({ answers }: Answering): boolean =>
+  answers.length === 0 || answers.some(({ key }) => key !== "");
 
 /** Puts cards as close as possible to where they want to be, without changing their order. */
 function spread(cards: readonly { readonly key: string; readonly middle: number }[]): MapCard[] {
@@ -57,7 +58,11 @@ interface PodPlaces {
   readonly middlesBehind: (service: string) => readonly number[];
 }
 
-export function placeEntrances({ services, ingresses }: ScenePicture, { middleOf, middlesBehind }: PodPlaces, bottom: number) {
+export function placeEntrances(
+  { services, ingresses }: ScenePicture,
+  { middleOf, middlesBehind }: PodPlaces,
+  bottom: number,
+) {
   const inside = services.filter(leadsInside).slice(0, MOST_ENTRANCES);
   const targets = inside.map(({ key, answers }): CardTargets => {
     const middles = answers.flatMap((pod) => middleOf(pod.key) ?? []);
@@ -65,6 +70,8 @@ export function placeEntrances({ services, ingresses }: ScenePicture, { middleOf
   });
   const placed = placeBeside(targets, bottom);
   const places = new Map(placed.map(({ key, top }) => [key, top + (TALL - GAP) / 2]));
-  const routes = ingresses.slice(0, MOST_ENTRANCES).map((one) => ({ key: one.key, middles: one.routes.flatMap(({ to }) => places.get(to ?? "") ?? []) }));
+  const routes = ingresses
+    .slice(0, MOST_ENTRANCES)
+    .map((one) => ({ key: one.key, middles: one.routes.flatMap(({ to }) => places.get(to ?? "") ?? []) }));
   return { services: placed, ingresses: placeBeside(routes, bottom) };
 }

@@ -3,8 +3,8 @@ import type { Scene } from "../../film/film.js";
 import { keyOf } from "../../film/summary.js";
 import type { ShownReason } from "../../film/told.js";
 import { type FaultPicture, faultOf } from "../faults.js";
-import type { PolicyPicture } from "../policies.js";
 import { numberOf } from "../pods.js";
+import type { PolicyPicture } from "../policies.js";
 import type { PodSlot, WorkloadPicture } from "../workloads.js";
 
 /** From one pod to the next. */
@@ -77,8 +77,10 @@ function keptSlots({ namespace, name, kept }: WorkloadPicture): PodSlot[] {
   return [...slots.values()];
 }
 
-const reasonOf = ({ key, name, slots }: WorkloadPicture, waits: ReadonlyMap<string, ShownReason>): ShownReason | undefined =>
-  name === "" ? slots.flatMap((slot) => waits.get(slot.key) ?? [])[0] : waits.get(key);
+const reasonOf = (
+  { key, name, slots }: WorkloadPicture,
+  waits: ReadonlyMap<string, ShownReason>,
+): ShownReason | undefined => (name === "" ? slots.flatMap((slot) => waits.get(slot.key) ?? [])[0] : waits.get(key));
 
 /** The revision of a ReplicaSet, or 0 for other owners. */
 function revisionOf(scene: Scene, key: string): number {

@@ -31,7 +31,10 @@ export function endsOfPods(groups: readonly MapGroup[], column: number): MapEnds
     for (const { key, top, height, form, slots } of sections) {
       const all: MapEnd = { id: key, column, middle: top + height / 2, keys: slots.map(({ slot }) => slot.key) };
       for (const { slot, top: own } of slots)
-        ends.set(slot.key, form !== "names" ? all : { id: slot.key, column, middle: own + (ROW - GAP) / 2, keys: [slot.key] });
+        ends.set(
+          slot.key,
+          form !== "names" ? all : { id: slot.key, column, middle: own + (ROW - GAP) / 2, keys: [slot.key] },
+        );
     }
   return ends;
 }
@@ -45,7 +48,11 @@ export function endsOfCards(cards: readonly MapCard[], column: number, isTall: b
   return ends;
 }
 
-export function linesBetween({ ingresses, services, volumes }: ScenePicture, groups: readonly MapGroup[], ends: MapEnds): readonly MapLine[] {
+export function linesBetween(
+  { ingresses, services, volumes }: ScenePicture,
+  groups: readonly MapGroup[],
+  ends: MapEnds,
+): readonly MapLine[] {
   // thousands of folded pods have few lines, so a text for each pair would take too long
   const lines = new Map<MapEnd, Map<MapEnd, MapLine>>();
   const draw = (fromKey: string, toKey: string, isSilent = false): void => {
@@ -62,15 +69,27 @@ export function linesBetween({ ingresses, services, volumes }: ScenePicture, gro
   for (const { key, claim } of volumes.claims) if (claim.volume) draw(key, keyOf("PersistentVolume", "", claim.volume));
   for (const { group, sections } of groups)
     for (const { slots } of sections)
-      for (const { slot } of slots) for (const { name } of slot.claims) draw(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
+      for (const { slot } of slots)
+        for (const { name } of slot.claims)
+          draw(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
   return [...lines.values()].flatMap((own) => [...own.values()]);
 }
 
 /** From the workloads that policies let in, to those that they protect. */
 export function reachLines(groups: readonly MapGroup[], column: number): readonly MapLine[] {
-  const titles = new Map(groups.map(({ group, titleMiddle }) => [group.key, { id: group.key, column, middle: titleMiddle, keys: [group.key] }]));
+  const titles = new Map(
+    groups.map(({ group, titleMiddle }) => [
+      group.key,
+      { id: group.key, column, middle: titleMiddle, keys: [group.key] },
+    ]),
+  );
   return groups.flatMap(({ group, policies, reachMiddle }) => {
-    const to: MapEnd = { id: `${group.key} policies`, column, middle: reachMiddle, keys: policies.map(({ key }) => key) };
+    const to: MapEnd = {
+      id: `${group.key} policies`,
+      column,
+      middle: reachMiddle,
+      keys: policies.map(({ key }) => key),
+    };
     const sources = new Set(policies.flatMap(({ allowed }) => [...allowed]));
     sources.delete(group.key);
     return [...sources].flatMap((source): MapLine[] => {
@@ -89,14 +108,20 @@ export interface MapStroke {
 
 const rounded = (one: number): number => Math.round(one * 100) / 100;
 
-/** The strokes in the room behind each column. Each track is 100 wide, however wide it is drawn, so that lines always meet their cards. */
+/**
+ * The strokes in the room behind each column. Each track is 100 wide, however wide it is drawn, so that lines always
+ * meet their cards.
+ */
 export function strokesOf(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {
   const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);
   for (const line of lines) {
     const { from, to } = line;
     const [begin, end] = [rounded(from.middle), rounded(to.middle)];
     // a line within a column leaves it on the right, and comes back
-    const path = from.column === to.column ? `M0 ${begin}C70 ${begin} 70 ${end} 0 ${end}` : `M0 ${begin}C50 ${begin} 50 ${end} 100 ${end}`;
+    const path =
+      from.column === to.column
+        ? `M0 ${begin}C70 ${begin} 70 ${end} 0 ${end}`
+        : `M0 ${begin}C50 ${begin} 50 ${end} 100 ${end}`;
     tracks[from.column]?.push({ id: `${from.id} ${to.id}`, path, line });
   }
   return tracks;

@@ -3,7 +3,7 @@ import { parseSummaryKey } from "../../film/summary.js";
 import type { ShownReason } from "../../film/told.js";
 import type { ScenePicture } from "../picture.js";
 import { leadsInside, type MapCard, type MapColumn, placeEntrances, TALL } from "./cards.js";
-import { type MapGroup, isLarge, placeGroups, ROW } from "./groups.js";
+import { isLarge, type MapGroup, placeGroups, ROW } from "./groups.js";
 import { endsOfCards, endsOfPods, linesBetween, type MapStroke, reachLines, strokesOf } from "./lines.js";
 import { orderOf } from "./order.js";
 import { placeStorage } from "./storage.js";
@@ -38,7 +38,10 @@ function partOf(picture: ScenePicture, namespace: string): ScenePicture {
     services: picture.services.filter(isOwn),
     groups: picture.groups.filter(isOwn),
     policies: picture.policies.filter(isOwn),
-    volumes: { claims: claims.filter(isOwn), loose: loose.filter(({ volume }) => parseSummaryKey(volume.claim ?? "").namespace === namespace) },
+    volumes: {
+      claims: claims.filter(isOwn),
+      loose: loose.filter(({ volume }) => parseSummaryKey(volume.claim ?? "").namespace === namespace),
+    },
   };
 }
 
@@ -48,7 +51,11 @@ export interface MapAsked {
   readonly turned: ReadonlySet<string>;
 }
 
-function layOut(namespace: string, { picture: all, waits, turned }: MapAsked, columns: readonly MapColumn[]): NamespaceMap {
+function layOut(
+  namespace: string,
+  { picture: all, waits, turned }: MapAsked,
+  columns: readonly MapColumn[],
+): NamespaceMap {
   const own = partOf(all, namespace);
   const { groups: ordered, behind } = orderOf(own);
   const picture = { ...own, groups: ordered.slice(0, MOST_GROUPS) };
@@ -59,10 +66,16 @@ function layOut(namespace: string, { picture: all, waits, turned }: MapAsked, co
   const storage = placeStorage(picture, groups, bottom === 0 ? 0 : bottom + BELOW);
   const boxes = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
   const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
-  const middlesBehind = (service: string): readonly number[] => (behind.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
+  const middlesBehind = (service: string): readonly number[] =>
+    (behind.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
   const entrances = placeEntrances(picture, { middleOf, middlesBehind }, bottom);
-  const lowest = (cards: readonly MapCard[], height: number): number => cards.reduce((most, { top }) => Math.max(most, top + height), 0);
-  const high = Math.max(bottom, lowest([...storage.claims, ...storage.volumes], ROW), lowest([...entrances.services, ...entrances.ingresses], TALL));
+  const lowest = (cards: readonly MapCard[], height: number): number =>
+    cards.reduce((most, { top }) => Math.max(most, top + height), 0);
+  const high = Math.max(
+    bottom,
+    lowest([...storage.claims, ...storage.volumes], ROW),
+    lowest([...entrances.services, ...entrances.ingresses], TALL),
+  );
   const cards = { ...entrances, ...storage };
   const ends = new Map([
     ...pods,
@@ -96,7 +109,11 @@ export function mapsOf(asked: MapAsked): AllMaps {
     volumes: volumes.claims.some(({ claim }) => claim.volume) || volumes.loose.length > 0,
   };
   const columns = COLUMNS.filter((one) => full[one]);
-  const namespaces = new Set([...groups, ...volumes.claims, ...ingresses, ...services.filter(leadsInside)].map(({ key }) => parseSummaryKey(key).namespace));
+  const namespaces = new Set(
+    [...groups, ...volumes.claims, ...ingresses, ...services.filter(leadsInside)].map(
+      ({ key }) => parseSummaryKey(key).namespace,
+    ),
+  );
   const maps = [...namespaces]
     .sort()
     .slice(0, MOST_MAPS)

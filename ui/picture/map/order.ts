@@ -1,4 +1,7 @@
-/** The order of workloads in a map. It follows what Services and policies select, not which pods are there, so it stays while pods come and go. Pure. */
+/**
+ * The order of workloads in a map. It follows what Services and policies select, not which pods are there, so it stays
+ * while pods come and go. Pure.
+ */
 import type { Scene } from "../../film/film.js";
 import type { LabelPairs, LabelPicker } from "../../film/summary.js";
 import type { ScenePicture } from "../picture.js";
@@ -16,7 +19,10 @@ function labelsOf(scene: Scene, { key, slots }: WorkloadPicture): readonly Label
 
 type Labelled = readonly { readonly group: WorkloadPicture; readonly labels: readonly LabelPairs[] }[];
 
-/** Finds workloads whose pods have all of the labels. It looks only at those that share the rarest one, because there can be thousands. */
+/**
+ * Finds workloads whose pods have all of the labels. It looks only at those that share the rarest one, because there
+ * can be thousands.
+ */
 function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadPicture[] {
   const byPair = new Map<string, Set<Labelled[number]>>();
   for (const one of all)
@@ -28,9 +34,13 @@ function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadPic
         else byPair.set(pair, new Set([one]));
       }
   return (selector) => {
-    const sharing = Object.entries(selector).map(([name, value]) => byPair.get(`${name}=${value}`) ?? new Set<Labelled[number]>());
+    const sharing = Object.entries(selector).map(
+      ([name, value]) => byPair.get(`${name}=${value}`) ?? new Set<Labelled[number]>(),
+    );
     const [rarest = []] = sharing.sort((a, b) => a.size - b.size);
-    return [...rarest].filter(({ labels }) => labels.some((own) => picks({ matchLabels: selector }, own))).map(({ group }) => group);
+    return [...rarest]
+      .filter(({ labels }) => labels.some((own) => picks({ matchLabels: selector }, own)))
+      .map(({ group }) => group);
   };
 }
 
@@ -56,16 +66,22 @@ interface PolicyReach {
 }
 
 function reachesOf(scene: Scene, policies: readonly PolicyPicture[], all: Labelled): readonly PolicyReach[] {
-  const picked = (picker: LabelPicker) => all.filter(({ labels }) => labels.some((own) => picks(picker, own))).map(({ group }) => group);
+  const picked = (picker: LabelPicker) =>
+    all.filter(({ labels }) => labels.some((own) => picks(picker, own))).map(({ group }) => group);
   return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
     const peers = ingress.flatMap(({ from = [] }) => from).filter(({ ipBlock }) => !ipBlock);
-    const near = peers.filter(({ namespaceSelector }) => peerNamespaces(scene, namespace, namespaceSelector)(namespace));
+    const near = peers.filter(({ namespaceSelector }) =>
+      peerNamespaces(scene, namespace, namespaceSelector)(namespace),
+    );
     return { from: new Set(near.flatMap(({ podSelector = {} }) => picked(podSelector))), to: picked(pods) };
   });
 }
 
 export interface MapOrder {
-  /** What the first Ingress leads to comes first, then what this reaches. Databases and workloads without a Service come last. */
+  /**
+   * What the first Ingress leads to comes first, then what this reaches. Databases and workloads without a Service come
+   * last.
+   */
   readonly groups: readonly WorkloadPicture[];
   readonly behind: LedTo;
 }
@@ -78,7 +94,8 @@ export function orderOf(picture: ScenePicture): MapOrder {
   const reaches = reachesOf(scene, policies, all);
   const isBehind = new Set([...behind.values()].flat());
   const isReached = new Set(reaches.flatMap(({ from, to }) => to.filter((one) => from.size > (from.has(one) ? 1 : 0))));
-  const lateness = (one: WorkloadPicture): number => (isBehind.has(one) ? 0 : 4) + (isReached.has(one) ? 2 : 0) + (one.kind === "StatefulSet" ? 1 : 0);
+  const lateness = (one: WorkloadPicture): number =>
+    (isBehind.has(one) ? 0 : 4) + (isReached.has(one) ? 2 : 0) + (one.kind === "StatefulSet" ? 1 : 0);
   const placed = new Set<WorkloadPicture>();
   const open = new Set(reaches);
   const placeWithReached = (begin: readonly WorkloadPicture[]): void => {

@@ -13,11 +13,16 @@ interface StorageCards {
 const MOST_LOOSE = 12;
 
 function stack(name: string, keys: readonly string[], top: number): readonly MapCard[] {
-  return keys.length > MOST_LOOSE ? [{ key: name, top, folded: keys }] : keys.map((key, i) => ({ key, top: top + i * ROW }));
+  return keys.length > MOST_LOOSE
+    ? [{ key: name, top, folded: keys }]
+    : keys.map((key, i) => ({ key, top: top + i * ROW }));
 }
 
 /** The claims that pods name, whether they are there or not. A claim of several pods is beside the first. */
-function claimsOfPods(groups: readonly MapGroup[]): { readonly cards: readonly MapCard[]; readonly placed: ReadonlySet<string> } {
+function claimsOfPods(groups: readonly MapGroup[]): {
+  readonly cards: readonly MapCard[];
+  readonly placed: ReadonlySet<string>;
+} {
   const cards: MapCard[] = [];
   const placed = new Set<string>();
   for (const { group, sections } of groups)
@@ -37,11 +42,17 @@ function claimsOfPods(groups: readonly MapGroup[]): { readonly cards: readonly M
 }
 
 /** `below` is where the room for claims and volumes without a pod begins. */
-export function placeStorage({ volumes: { claims, loose } }: ScenePicture, groups: readonly MapGroup[], below: number): StorageCards {
+export function placeStorage(
+  { volumes: { claims, loose } }: ScenePicture,
+  groups: readonly MapGroup[],
+  below: number,
+): StorageCards {
   const { cards, placed } = claimsOfPods(groups);
   const unused = claims.filter(({ key }) => !placed.has(key)).map(({ key }) => key);
   const beside = [...cards, ...stack("claims", unused, below)];
-  const volumeOf = new Map(claims.map(({ key, claim }) => [key, claim.volume && keyOf("PersistentVolume", "", claim.volume)]));
+  const volumeOf = new Map(
+    claims.map(({ key, claim }) => [key, claim.volume && keyOf("PersistentVolume", "", claim.volume)]),
+  );
   const bound = beside.flatMap(({ key, top, folded }): MapCard[] => {
     const volumes = (folded ?? [key]).flatMap((claim) => volumeOf.get(claim) || []);
     if (folded) return volumes.length > 0 ? [{ key: `${key} volumes`, top, folded: volumes }] : [];

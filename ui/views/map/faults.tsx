@@ -33,7 +33,9 @@ interface TroublePicture {
 
 /** Pods without a workload are named one by one. */
 const apart = (group: WorkloadPicture): readonly WorkloadPicture[] =>
-  group.name === "" ? group.slots.filter(({ look }) => look !== "ready").map((slot) => ({ ...group, key: slot.key, slots: [slot] })) : [group];
+  group.name === ""
+    ? group.slots.filter(({ look }) => look !== "ready").map((slot) => ({ ...group, key: slot.key, slots: [slot] }))
+    : [group];
 
 /** What is broken comes first. */
 function troublesIn({ groups, waits, words }: FaultsProps) {

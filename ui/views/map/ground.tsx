@@ -11,7 +11,9 @@ const MOST = 12;
 
 export function Ground({ machines, words }: { readonly machines: readonly NodePicture[]; readonly words: Words }) {
   const nodes = machines.filter(({ name }) => name !== "");
-  const shown = (nodes.length > FEW ? nodes.filter(({ node, pods }) => pods.length > 0 || !node || troubleOf(node)) : nodes).slice(0, MOST);
+  const shown = (
+    nodes.length > FEW ? nodes.filter(({ node, pods }) => pods.length > 0 || !node || troubleOf(node)) : nodes
+  ).slice(0, MOST);
   return (
     <List class="ground" label={words.nodes}>
       {shown.map(({ key, name, node, pods }) => {

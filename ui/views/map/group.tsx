@@ -1,9 +1,9 @@
 /** The pods of a workload in a map. */
 import { parseSummaryKey } from "../../film/summary.js";
 import type { MapGroup, MapSection } from "../../picture/map/groups.js";
-import type { PolicyPicture } from "../../picture/policies.js";
-import { type PodLook, SIGNS } from "../../picture/pods.js";
 import type { ScenePicture } from "../../picture/picture.js";
+import { type PodLook, SIGNS } from "../../picture/pods.js";
+import type { PolicyPicture } from "../../picture/policies.js";
 import type { PodSlot } from "../../picture/workloads.js";
 import type { Words } from "../../words/index.js";
 import { stateText } from "../card.js";
@@ -19,9 +19,17 @@ function Reach({ of, words }: { readonly of: readonly PolicyPicture[]; readonly 
   const [first] = of;
   if (!first) return null;
   const sources = [...new Set(of.flatMap((one) => one.sources ?? []))].join(", ");
-  const text = of.some(({ isOpen }) => isOpen) ? words.reachedFromEverywhere : sources ? words.reachedFrom(sources) : words.reachedFromNowhere;
+  const text = of.some(({ isOpen }) => isOpen)
+    ? words.reachedFromEverywhere
+    : sources
+      ? words.reachedFrom(sources)
+      : words.reachedFromNowhere;
   return (
-    <Choose of={first.key} class="reach" title={`NetworkPolicy ${of.map(({ policy }) => policy.name).join(", ")}: ${text}`}>
+    <Choose
+      of={first.key}
+      class="reach"
+      title={`NetworkPolicy ${of.map(({ policy }) => policy.name).join(", ")}: ${text}`}
+    >
       {text}
     </Choose>
   );
@@ -83,7 +91,12 @@ interface GroupProps {
   readonly turn: (key: string) => void;
 }
 
-function Section({ of, group, picture, words }: { readonly of: MapSection; readonly group: MapGroup } & Pick<GroupProps, "picture" | "words">) {
+function Section({
+  of,
+  group,
+  picture,
+  words,
+}: { readonly of: MapSection; readonly group: MapGroup } & Pick<GroupProps, "picture" | "words">) {
   const { key, labelTop, top, form, slots } = of;
   const { kind, name } = parseSummaryKey(key);
   const owner = picture.scene.get(key);
@@ -100,7 +113,11 @@ function Section({ of, group, picture, words }: { readonly of: MapSection; reado
       )}
       {form !== "names" && (
         <div class="many" style={style(top)}>
-          {form === "counts" ? <Counts of={of} words={words} /> : <Dots pods={slots.map(({ slot }) => slot)} words={words} />}
+          {form === "counts" ? (
+            <Counts of={of} words={words} />
+          ) : (
+            <Dots pods={slots.map(({ slot }) => slot)} words={words} />
+          )}
         </div>
       )}
       {form === "names" && (
@@ -122,13 +139,24 @@ export function Group({ of, picture, words, turn }: GroupProps) {
   const isFolded = sections.some(({ form }) => form !== "names");
   const lacks = reason !== undefined || (wanted !== undefined && ready < wanted);
   return (
-    <li class={fault ? "box broken" : reason?.isStuck ? "box stuck" : "box"} style={{ top: lengthOf(top), height: lengthOf(height) }}>
+    <li
+      class={fault ? "box broken" : reason?.isStuck ? "box stuck" : "box"}
+      style={{ top: lengthOf(top), height: lengthOf(height) }}
+    >
       <p class="title">
         <Icon of={kind} />
         {name === "" ? <b>{words.loosePods}</b> : <Choose of={key}>{name}</Choose>} <small>{name !== "" && kind}</small>
-        {name !== "" && kind !== "CronJob" && <span class={lacks ? "count lacks" : "count"}>{wanted === undefined ? ready : `${ready}/${wanted}`}</span>}
+        {name !== "" && kind !== "CronJob" && (
+          <span class={lacks ? "count lacks" : "count"}>{wanted === undefined ? ready : `${ready}/${wanted}`}</span>
+        )}
         {canFold && (
-          <button type="button" class="fold" aria-expanded={!isFolded} aria-label={isFolded ? words.unfold : words.fold} onClick={() => turn(key)}>
+          <button
+            type="button"
+            class="fold"
+            aria-expanded={!isFolded}
+            aria-label={isFolded ? words.unfold : words.fold}
+            onClick={() => turn(key)}
+          >
             {isFolded ? "▸" : "▾"}
           </button>
         )}

@@ -1,14 +1,14 @@
 /** The map of each namespace: objects in columns, and lines between those that belong together. */
 import { useContext, useState } from "preact/hooks";
 import type { ShownReason } from "../../film/told.js";
+import { belongingTo } from "../../picture/belonging.js";
 import type { MapColumn } from "../../picture/map/cards.js";
 import { mapsOf, type NamespaceMap } from "../../picture/map/map.js";
-import { belongingTo } from "../../picture/belonging.js";
 import type { ScenePicture } from "../../picture/picture.js";
 import type { Words } from "../../words/index.js";
 import { Belonging } from "../choose.js";
-import { List } from "../list.js";
 import { Icon } from "../icon.js";
+import { List } from "../list.js";
 import { Cards } from "./cards.js";
 import { Faults } from "./faults.js";
 import { Ground } from "./ground.js";
@@ -96,17 +96,20 @@ interface MapProps {
 /** The object below the pointer, so that its way lights up before it is chosen. */
 function usePointed() {
   const [pointed, setPointed] = useState<string>();
-  const look = ({ target }: Event): void => setPointed((target as Element).closest("[data-choose]")?.getAttribute("data-choose") ?? undefined);
+  const look = ({ target }: Event): void =>
+    setPointed((target as Element).closest("[data-choose]")?.getAttribute("data-choose") ?? undefined);
   return { pointed, onPointerOver: look, onPointerLeave: () => setPointed(undefined) };
 }
 
 export function NamespaceMaps({ picture, waits, words }: MapProps) {
   const chosen = useContext(Belonging);
   const { pointed, ...pointer } = usePointed();
-  const lit = chosen.size === 0 && pointed && picture.scene.size < MOST_POINTED ? belongingTo(picture.scene, pointed) : chosen;
+  const lit =
+    chosen.size === 0 && pointed && picture.scene.size < MOST_POINTED ? belongingTo(picture.scene, pointed) : chosen;
   const [turned, setTurned] = useState<ReadonlySet<string>>(new Set());
   const { columns, maps, hidden, isDense } = mapsOf({ picture, waits, turned });
-  const turn = (key: string): void => setTurned((before) => new Set(before.has(key) ? [...before].filter((one) => one !== key) : [...before, key]));
+  const turn = (key: string): void =>
+    setTurned((before) => new Set(before.has(key) ? [...before].filter((one) => one !== key) : [...before, key]));
   if (maps.length === 0) return null;
   return (
     <section class="map" aria-labelledby="map" onKeyDown={goByArrow} {...pointer}>

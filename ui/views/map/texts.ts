@@ -11,7 +11,13 @@ export interface CardText {
   readonly look?: string;
 }
 
-const VOLUME_LOOKS: Readonly<Record<VolumeCondition, string>> = { kept: "kept", free: "kept", reserved: "kept", failed: "failing", leaving: "leaving" };
+const VOLUME_LOOKS: Readonly<Record<VolumeCondition, string>> = {
+  kept: "kept",
+  free: "kept",
+  reserved: "kept",
+  failed: "failing",
+  leaving: "leaving",
+};
 
 type CardTexts = readonly (readonly [key: string, text: CardText])[];
 
@@ -28,13 +34,23 @@ const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (picture: ScenePict
       return [key, isAnswered ? { detail: service.ports.join(", ") } : { detail: words.nobody, look: "starting" }];
     }),
   claims: ({ volumes }) =>
-    volumes.claims.map(({ key, claim, condition }) => [key, { detail: claim.size, look: condition === "bound" ? undefined : CLAIM_LOOKS[condition] }]),
+    volumes.claims.map(({ key, claim, condition }) => [
+      key,
+      { detail: claim.size, look: condition === "bound" ? undefined : CLAIM_LOOKS[condition] },
+    ]),
   volumes: ({ volumes }) => [
-    ...volumes.claims.map(({ claim }) => [keyOf("PersistentVolume", "", claim.volume ?? ""), { detail: claim.size }] as const),
-    ...volumes.loose.map(({ key, volume, condition }) => [key, { detail: volume.size, look: VOLUME_LOOKS[condition] }] as const),
+    ...volumes.claims.map(
+      ({ claim }) => [keyOf("PersistentVolume", "", claim.volume ?? ""), { detail: claim.size }] as const,
+    ),
+    ...volumes.loose.map(
+      ({ key, volume, condition }) => [key, { detail: volume.size, look: VOLUME_LOOKS[condition] }] as const,
+    ),
   ],
 };
 
 /** The texts of a column, by key. */
-export const textsOf = (column: Exclude<MapColumn, "pods">, picture: ScenePicture, words: Words): ReadonlyMap<string, CardText> =>
-  new Map(IN_COLUMN[column](picture, words));
+export const textsOf = (
+  column: Exclude<MapColumn, "pods">,
+  picture: ScenePicture,
+  words: Words,
+): ReadonlyMap<string, CardText> => new Map(IN_COLUMN[column](picture, words));

@@ -28,7 +28,15 @@ export function Track({ strokes, height }: TrackProps) {
     <div class="between">
       <svg class="track" viewBox={`0 0 100 ${height}`} preserveAspectRatio="none" aria-hidden="true">
         {strokes.map((one) => (
-          <path key={one.id} d={one.path} class={classesOf({ silent: one.line.isSilent, allowed: one.line.isPolicy === true, "lit-line": isLit(one) })} />
+          <path
+            key={one.id}
+            d={one.path}
+            class={classesOf({
+              silent: one.line.isSilent,
+              allowed: one.line.isPolicy === true,
+              "lit-line": isLit(one),
+            })}
+          />
         ))}
       </svg>
       {[...tips].map(([id, tip]) => (

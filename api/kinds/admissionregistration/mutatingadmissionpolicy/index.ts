@@ -1,14 +1,24 @@
-/** MutatingAdmissionPolicy. Sources: pkg/registry/admissionregistration/mutatingadmissionpolicy, pkg/apis/admissionregistration/validation. */
+/**
+ * MutatingAdmissionPolicy. Sources: pkg/registry/admissionregistration/mutatingadmissionpolicy,
+ * pkg/apis/admissionregistration/validation.
+ */
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import type { MutatingAdmissionPolicySpec, Mutation } from "../../schema/api/admissionregistration.v1.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { defaultPolicy } from "../defaults.js";
-import { conditionsChanged, PolicyCompiler, validateParamKind, admissionKind } from "../policy.js";
+import { admissionKind, conditionsChanged, PolicyCompiler, validateParamKind } from "../policy.js";
 import { mutatingPolicyPrinter } from "../printers.js";
-import { FAILURE_POLICIES, oneOf, REINVOCATION_POLICIES, validateMatchConditions, validateMatchConstraints, validateMutatingOperations } from "../rules.js";
+import {
+  FAILURE_POLICIES,
+  oneOf,
+  REINVOCATION_POLICIES,
+  validateMatchConditions,
+  validateMatchConstraints,
+  validateMutatingOperations,
+} from "../rules.js";
 
 /** Patch types: the field that belongs to each, and the type that its expression must have. */
 const PATCHES = {
@@ -19,7 +29,8 @@ const PATCHES = {
 function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: string): FieldError[] {
   const type = mutation.patchType ?? "";
   if (type === "") return [required(`${path}.patchType`)];
-  if (type !== "ApplyConfiguration" && type !== "JSONPatch") return [notSupported(`${path}.patchType`, type, Object.keys(PATCHES))];
+  if (type !== "ApplyConfiguration" && type !== "JSONPatch")
+    return [notSupported(`${path}.patchType`, type, Object.keys(PATCHES))];
   const [own, wanted] = PATCHES[type];
   const other = own === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
   const patch = mutation[own];
@@ -29,7 +40,8 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   if (!patch) out.push(required(at, `must be specified when patchType is ${type}`));
   else if (expression === "") out.push(required(`${at}.expression`));
   else out.push(...compiler.errors(expression, [wanted], `${at}.expression`, { patches: true }));
-  if (mutation[other]) out.push(invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${type}`));
+  if (mutation[other])
+    out.push(invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${type}`));
   return out;
 }
 
@@ -56,6 +68,9 @@ export const mutatingAdmissionPolicy: Kind = {
   storageVersion: "v1beta1",
   defaults: defaultPolicy,
   validate: (object) => validateSpec(object, true),
-  validateUpdate: (object, old) => [...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validateSpec(object, conditionsChanged(object, old))],
+  validateUpdate: (object, old) => [
+    ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
+    ...validateSpec(object, conditionsChanged(object, old)),
+  ],
   printer: mutatingPolicyPrinter,
 };

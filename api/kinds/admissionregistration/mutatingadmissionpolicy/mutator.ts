@@ -1,13 +1,21 @@
 /**
- * How a MutatingAdmissionPolicy changes an object. Sources: apiserver pkg/admission/plugin/policy/mutating/{compilation.go,patch/smd.go,patch/json_patch.go}.
+ * How a MutatingAdmissionPolicy changes an object. Sources: apiserver
+ * pkg/admission/plugin/policy/mutating/{compilation.go,patch/smd.go,patch/json_patch.go}.
  */
 import { type Converted, jsonValue } from "../../../cel/evaluate/json.js";
 import { findMisplacedObjects, typeOfMessage } from "../../../cel/evaluate/messages.js";
-import { CelError, CelDuration, type CelList, type PlainMap, type Timestamp, type CelValue } from "../../../cel/evaluate/values.js";
+import {
+  CelDuration,
+  CelError,
+  type CelList,
+  type CelValue,
+  type PlainMap,
+  type Timestamp,
+} from "../../../cel/evaluate/values.js";
 import { RawText } from "../../../machinery/exact.js";
 import type { MutatingAdmissionPolicySpec } from "../../schema/api/admissionregistration.v1.js";
 import { MatchConditions } from "../conditions.js";
-import { type PolicyExpression, Expressions, OutOfBudget, type ExpressionScope } from "../expressions.js";
+import { type ExpressionScope, Expressions, OutOfBudget, type PolicyExpression } from "../expressions.js";
 
 /** The cost budget of one mutation. Source: pkg/apis/cel/config.go RuntimeCELCostBudget. */
 const BUDGET = 10_000_000;
@@ -15,12 +23,15 @@ const BUDGET = 10_000_000;
 /** A mutation that cannot be made. The failurePolicy decides what happens to the request. */
 export class MutationError extends Error {}
 
-export type PolicyPatch = { readonly configuration: Readonly<Record<string, unknown>> } | { readonly operations: readonly Readonly<Record<string, unknown>>[] };
+export type PolicyPatch =
+  | { readonly configuration: Readonly<Record<string, unknown>> }
+  | { readonly operations: readonly Readonly<Record<string, unknown>>[] };
 
 /** A value that fits no type of an apply configuration. The text is what errors print of it. */
 function misfit(value: Converted): RawText {
   if (value === null) return new RawText("NULL_VALUE");
-  if (value instanceof Uint8Array) return new RawText(`[]uint8{${Array.from(value, (byte) => `0x${byte.toString(16)}`).join(", ")}}`);
+  if (value instanceof Uint8Array)
+    return new RawText(`[]uint8{${Array.from(value, (byte) => `0x${byte.toString(16)}`).join(", ")}}`);
   return new RawText(value instanceof CelDuration ? String(value.ns) : goTime(value));
 }
 
@@ -66,7 +77,9 @@ export class Mutator {
   patch(index: number, scope: ExpressionScope): PolicyPatch {
     const { isConfiguration, expression } = this.#mutations[index] as Mutation;
     const value = this.#evaluate(expression, scope);
-    return isConfiguration ? { configuration: configurationOf(value) } : { operations: (value as CelList).map(operationOf) };
+    return isConfiguration
+      ? { configuration: configurationOf(value) }
+      : { operations: (value as CelList).map(operationOf) };
   }
 
   #evaluate(expression: PolicyExpression, scope: ExpressionScope): CelValue {
@@ -95,9 +108,16 @@ function operationOf(value: CelValue): Readonly<Record<string, unknown>> {
   const { op = "", path = "", from = "", value: content } = value as PlainMap;
   if (content !== undefined && typeOfMessage(content)) checkPlaces(content);
   try {
-    return { op, path, ...(from === "" ? {} : { from }), ...(content === undefined ? {} : { value: jsonValue(content) }) };
+    return {
+      op,
+      path,
+      ...(from === "" ? {} : { from }),
+      ...(content === undefined ? {} : { value: jsonValue(content) }),
+    };
   } catch (error) {
     if (!(error instanceof CelError)) throw error;
-    throw new MutationError(`JSONPath valueExpression evaluated to a type that could not marshal to JSON: ${error.message}`);
+    throw new MutationError(
+      `JSONPath valueExpression evaluated to a type that could not marshal to JSON: ${error.message}`,
+    );
   }
 }

@@ -1,9 +1,12 @@
-/** MutatingAdmissionPolicyBinding. Sources: pkg/registry/admissionregistration/mutatingadmissionpolicybinding, pkg/apis/admissionregistration/validation. */
+/**
+ * MutatingAdmissionPolicyBinding. Sources: pkg/registry/admissionregistration/mutatingadmissionpolicybinding,
+ * pkg/apis/admissionregistration/validation.
+ */
 import type { FieldError } from "../../../machinery/field.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { validatePolicyBinding } from "../binding.js";
 import { defaultPolicyBinding } from "../defaults.js";
 import { admissionKind } from "../policy.js";

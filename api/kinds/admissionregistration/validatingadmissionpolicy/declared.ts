@@ -1,10 +1,11 @@
 /**
- * The CEL types of built-in objects, from their schemas. Sources: apiserver pkg/cel/common/schemas.go SchemaDeclType, over the OpenAPI definitions of
- * kube-openapi.
+ * The CEL types of built-in objects, from their schemas. Sources: apiserver pkg/cel/common/schemas.go SchemaDeclType,
+ * over the OpenAPI definitions of kube-openapi.
  */
+
+import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
 import { escapeName } from "../../apiextensions/rules/escape.js";
 import { type Declared, declaredType } from "../../apiextensions/rules/types.js";
-import { DYN, INT, listType, mapType, STRING, simpleType, structType, type CelType } from "../../../cel/types.js";
 import { mustStruct, OBJECT_META } from "../../schema/index.js";
 import type { KindSchema } from "../../schema/schema.js";
 import type { GoScalar, GoSpecial, TypeRef } from "../../schema/types.js";

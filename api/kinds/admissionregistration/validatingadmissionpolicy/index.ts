@@ -1,6 +1,6 @@
 /** ValidatingAdmissionPolicy. Source: pkg/registry/admissionregistration/validatingadmissionpolicy. */
 import type { Kind } from "../../kind.js";
-import { statusView, emptyStatus, FIXED_METADATA } from "../../status.js";
+import { emptyStatus, FIXED_METADATA, statusView } from "../../status.js";
 import { defaultPolicy } from "../defaults.js";
 import { admissionKind } from "../policy.js";
 import { validatingPolicyPrinter } from "../printers.js";

@@ -1,14 +1,20 @@
 /**
- * Warnings about expressions whose types do not fit the objects that a policy matches. They do not change how the policy works.
+ * Warnings about expressions whose types do not fit the objects that a policy matches. They do not change how the
+ * policy works.
  * Source: apiserver pkg/admission/plugin/policy/validating/typechecking.go.
  */
-import { TypeNames } from "../../apiextensions/rules/types.js";
-import type { KindCatalogue } from "../../catalogue.js";
+
 import { admissionEnvironment } from "../../../cel/admission.js";
 import type { CelEnvironment, Type } from "../../../cel/index.js";
 import { DYN } from "../../../cel/types.js";
+import { TypeNames } from "../../apiextensions/rules/types.js";
+import type { KindCatalogue } from "../../catalogue.js";
 import type { Kind } from "../../kind.js";
-import type { ExpressionWarning, NamedRuleWithOperations, ValidatingAdmissionPolicySpec } from "../../schema/api/admissionregistration.v1.js";
+import type {
+  ExpressionWarning,
+  NamedRuleWithOperations,
+  ValidatingAdmissionPolicySpec,
+} from "../../schema/api/admissionregistration.v1.js";
 import { variableType } from "../variables.js";
 import { declaredObject } from "./declared.js";
 
@@ -16,23 +22,33 @@ import { declaredObject } from "./declared.js";
 const MAX_TYPES = 10;
 
 /**
- * How many characters of expressions are checked, over all kinds together. Upstream has no such limit: it checks in a controller; here other requests would
- * wait.
+ * How many characters of expressions are checked, over all kinds together. Upstream has no such limit: it checks in a
+ * controller; here other requests would wait.
  */
 const MAX_CHECKED = 1_000_000;
 
 /** The kinds of a resource. The group "" matches every group, as in upstream's mapper. */
 const kindsFor = (kinds: KindCatalogue, group: string, version: string, resource: string): readonly Kind[] =>
-  kinds.all.filter((kind) => (group === "" || kind.group === group) && kind.version === version && [kind.resource, kind.singular].includes(resource));
+  kinds.all.filter(
+    (kind) =>
+      (group === "" || kind.group === group) &&
+      kind.version === version &&
+      [kind.resource, kind.singular].includes(resource),
+  );
 
 /** Undefined for a list that does not name its items. */
 const named = (items: readonly string[] | undefined): readonly string[] | undefined =>
   items?.some((item) => item.includes("*")) ? undefined : items?.toSorted();
 
-function kindsOfRule({ apiGroups, apiVersions, resources }: NamedRuleWithOperations, kinds: KindCatalogue): readonly Kind[] {
+function kindsOfRule(
+  { apiGroups, apiVersions, resources }: NamedRuleWithOperations,
+  kinds: KindCatalogue,
+): readonly Kind[] {
   const [groups = [], versions = []] = [named(apiGroups), named(apiVersions)];
   const plain = (resources ?? []).filter((resource) => !/[*/]/.test(resource)).toSorted();
-  return groups.flatMap((group) => versions.flatMap((version) => plain.flatMap((resource) => kindsFor(kinds, group, version, resource))));
+  return groups.flatMap((group) =>
+    versions.flatMap((version) => plain.flatMap((resource) => kindsFor(kinds, group, version, resource))),
+  );
 }
 
 const byName = (a: Kind, b: Kind): number => {
@@ -51,8 +67,16 @@ function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds
   return [...found].sort(byName);
 }
 
-/** The environment in which the expressions of a policy are compiled for objects of one kind. `id` is part of the type names. */
-function environmentFor(kind: Kind, { paramKind, variables }: ValidatingAdmissionPolicySpec, kinds: KindCatalogue, id: number): CelEnvironment {
+/**
+ * The environment in which the expressions of a policy are compiled for objects of one kind. `id` is part of the type
+ * names.
+ */
+function environmentFor(
+  kind: Kind,
+  { paramKind, variables }: ValidatingAdmissionPolicySpec,
+  kinds: KindCatalogue,
+  id: number,
+): CelEnvironment {
   const names = new TypeNames();
   const declare = ({ kind: name, schema }: Kind): string => {
     names.at(`${name}${id}`, declaredObject(schema));
@@ -70,8 +94,15 @@ function environmentFor(kind: Kind, { paramKind, variables }: ValidatingAdmissio
   return environment;
 }
 
-export function typeWarnings(spec: ValidatingAdmissionPolicySpec, kinds: KindCatalogue, id: number): ExpressionWarning[] {
-  const length = [...(spec.validations ?? []), ...(spec.variables ?? [])].reduce((sum, each) => sum + JSON.stringify(each).length, 1);
+export function typeWarnings(
+  spec: ValidatingAdmissionPolicySpec,
+  kinds: KindCatalogue,
+  id: number,
+): ExpressionWarning[] {
+  const length = [...(spec.validations ?? []), ...(spec.variables ?? [])].reduce(
+    (sum, each) => sum + JSON.stringify(each).length,
+    1,
+  );
   const most = Math.max(1, Math.floor(MAX_CHECKED / length));
   const environments = kindsToCheck(spec, kinds)
     .slice(0, most)

@@ -1,16 +1,21 @@
 /**
- * Source: pkg/apis/admissionregistration/validation ValidateValidatingAdmissionPolicy, ValidateValidatingAdmissionPolicyUpdate and
- * ValidateValidatingAdmissionPolicyStatusUpdate.
+ * Source: pkg/apis/admissionregistration/validation ValidateValidatingAdmissionPolicy,
+ * ValidateValidatingAdmissionPolicyUpdate and ValidateValidatingAdmissionPolicyStatusUpdate.
  */
-import { duplicate, type FieldError, invalid, required, PrintedValue } from "../../../machinery/field.js";
+import { duplicate, type FieldError, invalid, PrintedValue, required } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
-import type { KubeObject } from "../../object.js";
-import type { AuditAnnotation, ExpressionWarning, ValidatingAdmissionPolicySpec, Validation } from "../../schema/api/admissionregistration.v1.js";
-import { validateConditions, validateObjectMeta } from "../../validation/metadata.js";
 import { byteLength, isQualifiedName, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import type { KubeObject } from "../../object.js";
+import type {
+  AuditAnnotation,
+  ExpressionWarning,
+  ValidatingAdmissionPolicySpec,
+  Validation,
+} from "../../schema/api/admissionregistration.v1.js";
+import { jsonPathError } from "../../validation/jsonpath.js";
+import { validateConditions, validateObjectMeta } from "../../validation/metadata.js";
 import { conditionsChanged, PolicyCompiler, validateParamKind } from "../policy.js";
 import { FAILURE_POLICIES, oneOf, validateMatchConditions, validateMatchConstraints } from "../rules.js";
-import { jsonPathError } from "../../validation/jsonpath.js";
 
 const REASONS = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
 const MAX_AUDIT_ANNOTATIONS = 20;
@@ -24,14 +29,22 @@ function validateValidation(validation: Validation, compiler: PolicyCompiler, pa
   };
   if (expression.trim() === "") out.push(required(`${path}.expression`, "expression is not specified"));
   else compile(expression, "bool", `${path}.expression`);
-  if (messageExpression.trim() !== "") compile(messageExpression, "string", `${path}.messageExpression`, { authorizer: false });
-  else if (messageExpression !== "") out.push(invalid(`${path}.messageExpression`, messageExpression, "must be non-empty if specified"));
-  if (message !== "" && message.trim() === "") out.push(invalid(`${path}.message`, message, "must be non-empty if specified"));
+  if (messageExpression.trim() !== "")
+    compile(messageExpression, "string", `${path}.messageExpression`, { authorizer: false });
+  else if (messageExpression !== "")
+    out.push(invalid(`${path}.messageExpression`, messageExpression, "must be non-empty if specified"));
+  if (message !== "" && message.trim() === "")
+    out.push(invalid(`${path}.message`, message, "must be non-empty if specified"));
   else if (/[\n\r]/.test(message.trim())) out.push(invalid(`${path}.message`, message, "must not contain line breaks"));
   return [...out, ...oneOf(reason, REASONS, `${path}.reason`, false)];
 }
 
-function validateAuditAnnotation(policy: string, { key = "", valueExpression = "" }: AuditAnnotation, compiler: PolicyCompiler, path: string): FieldError[] {
+function validateAuditAnnotation(
+  policy: string,
+  { key = "", valueExpression = "" }: AuditAnnotation,
+  compiler: PolicyCompiler,
+  path: string,
+): FieldError[] {
   const out: FieldError[] = [];
   // The annotation's key begins with the policy's name.
   if (policy === "") out.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
@@ -39,7 +52,8 @@ function validateAuditAnnotation(policy: string, { key = "", valueExpression = "
   const expression = valueExpression.trim();
   const at = `${path}.valueExpression`;
   if (expression === "") return [...out, required(at, "valueExpression is not specified")];
-  if (byteLength(expression) > MAX_VALUE_EXPRESSION) return [...out, required(at, `must not exceed ${MAX_VALUE_EXPRESSION} bytes in length`)];
+  if (byteLength(expression) > MAX_VALUE_EXPRESSION)
+    return [...out, required(at, `must not exceed ${MAX_VALUE_EXPRESSION} bytes in length`)];
   return [...out, ...compiler.errors(expression, ["string", "null_type"], at, {}, valueExpression)];
 }
 
@@ -59,10 +73,15 @@ function validateSpec(object: KubeObject, conditions: boolean): FieldError[] {
     const text = "validations or auditAnnotations must contain at least one item";
     return [...out, required("spec.validations", text), required("spec.auditAnnotations", text)];
   }
-  for (const [i, validation] of validations.entries()) out.push(...validateValidation(validation, compiler, `spec.validations[${i}]`));
+  for (const [i, validation] of validations.entries())
+    out.push(...validateValidation(validation, compiler, `spec.validations[${i}]`));
   if (auditAnnotations.length > MAX_AUDIT_ANNOTATIONS) {
-    const shown = new PrintedValue(goJson(auditAnnotations.map((a) => ({ Key: a.key ?? "", ValueExpression: a.valueExpression ?? "" }))));
-    out.push(invalid("spec.auditAnnotations", shown, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`));
+    const shown = new PrintedValue(
+      goJson(auditAnnotations.map((a) => ({ Key: a.key ?? "", ValueExpression: a.valueExpression ?? "" }))),
+    );
+    out.push(
+      invalid("spec.auditAnnotations", shown, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`),
+    );
   }
   const keys = new Set<string>();
   for (const [i, annotation] of auditAnnotations.entries()) {

@@ -1,9 +1,19 @@
-/** How a ValidatingAdmissionPolicy judges an object. Source: apiserver pkg/admission/plugin/policy/validating: plugin.go compilePolicy, validator.go. */
+/**
+ * How a ValidatingAdmissionPolicy judges an object. Source: apiserver pkg/admission/plugin/policy/validating: plugin.go
+ * compilePolicy, validator.go.
+ */
 import { CALL_LIMIT } from "../../../cel/evaluate/program.js";
-import type { ValidatingAdmissionPolicySpec, Validation } from "../../schema/api/admissionregistration.v1.js";
 import { byteLength } from "../../../machinery/names.js";
+import type { ValidatingAdmissionPolicySpec, Validation } from "../../schema/api/admissionregistration.v1.js";
 import { MatchConditions } from "../conditions.js";
-import { type Evaluated, type PolicyExpression, Expressions, OutOfBudget, type Round, type ExpressionScope } from "../expressions.js";
+import {
+  type Evaluated,
+  type ExpressionScope,
+  Expressions,
+  OutOfBudget,
+  type PolicyExpression,
+  type Round,
+} from "../expressions.js";
 
 /** The cost budget of each sort of expressions. Source: pkg/apis/cel/config.go RuntimeCELCostBudget. */
 export const BUDGET = 10_000_000;
@@ -43,7 +53,14 @@ export class PolicyValidator {
   readonly #mostForMessages: number;
   readonly #annotations: readonly (readonly [key: string, value: PolicyExpression])[];
 
-  constructor({ paramKind, failurePolicy, variables, matchConditions, validations, auditAnnotations }: ValidatingAdmissionPolicySpec) {
+  constructor({
+    paramKind,
+    failurePolicy,
+    variables,
+    matchConditions,
+    validations,
+    auditAnnotations,
+  }: ValidatingAdmissionPolicySpec) {
     this.#isStrict = failurePolicy !== "Ignore";
     const expressions = new Expressions({ params: Boolean(paramKind) });
     for (const { name, expression } of variables ?? []) expressions.define(name, expression);
@@ -52,11 +69,16 @@ export class PolicyValidator {
     this.#rules = (validations ?? []).map((validation) => ({
       validation,
       expression: expressions.compile(validation.expression),
-      message: validation.messageExpression ? expressions.compile(validation.messageExpression, { authorizer: false }) : undefined,
+      message: validation.messageExpression
+        ? expressions.compile(validation.messageExpression, { authorizer: false })
+        : undefined,
     }));
     const messages = this.#rules.filter(({ message }) => message).length;
     this.#mostForMessages = messages && (messages + (variables?.length ?? 0)) * MOST;
-    this.#annotations = (auditAnnotations ?? []).map(({ key, valueExpression }) => [key, expressions.compile(valueExpression)]);
+    this.#annotations = (auditAnnotations ?? []).map(({ key, valueExpression }) => [
+      key,
+      expressions.compile(valueExpression),
+    ]);
   }
 
   /** The failurePolicy decides what an error means. */
@@ -64,7 +86,10 @@ export class PolicyValidator {
     return this.#isStrict ? [{ index, message, reason: "" }] : [];
   }
 
-  /** `early`: the scope of the match conditions, which have fewer variables. Expressions for messages and annotations have no authorizer. */
+  /**
+   * `early`: the scope of the match conditions, which have fewer variables. Expressions for messages and annotations
+   * have no authorizer.
+   */
   judge(scope: ExpressionScope, early: ExpressionScope): PolicyResult {
     const wanted = this.#conditions?.judge(early) ?? true;
     if (wanted === false) return SILENT;
@@ -92,15 +117,21 @@ export class PolicyValidator {
   }
 
   /**
-   * Upstream evaluates every message expression, with the budget that the validations left. Where this budget is enough for all of them, mockube evaluates only
-   * the messages that it needs.
+   * Upstream evaluates every message expression, with the budget that the validations left. Where this budget is enough
+   * for all of them, mockube evaluates only the messages that it needs.
    */
-  #messages(scope: ExpressionScope, { left }: Round, isWanted: (index: number) => boolean): readonly (Evaluated | undefined)[] | OutOfBudget {
+  #messages(
+    scope: ExpressionScope,
+    { left }: Round,
+    isWanted: (index: number) => boolean,
+  ): readonly (Evaluated | undefined)[] | OutOfBudget {
     const isAmple = this.#mostForMessages <= left;
     if (this.#mostForMessages === 0 || (isAmple && !this.#rules.some((_, i) => isWanted(i)))) return [];
     const round = this.#expressions.round(scope, left);
     try {
-      return this.#rules.map(({ message }, i) => (message && (!isAmple || isWanted(i)) ? round.evaluate(message) : undefined));
+      return this.#rules.map(({ message }, i) =>
+        message && (!isAmple || isWanted(i)) ? round.evaluate(message) : undefined,
+      );
     } catch (error) {
       if (error instanceof OutOfBudget) return error;
       throw error;

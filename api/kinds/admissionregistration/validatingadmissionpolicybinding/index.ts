@@ -1,14 +1,17 @@
-/** ValidatingAdmissionPolicyBinding. Sources: pkg/registry/admissionregistration/validatingadmissionpolicybinding, pkg/apis/admissionregistration/validation. */
+/**
+ * ValidatingAdmissionPolicyBinding. Sources: pkg/registry/admissionregistration/validatingadmissionpolicybinding,
+ * pkg/apis/admissionregistration/validation.
+ */
 import { duplicate, type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
+import { repeats } from "../../../machinery/lists.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { validatePolicyBinding } from "../binding.js";
 import { defaultPolicyBinding } from "../defaults.js";
 import { admissionKind } from "../policy.js";
 import { policyBindingPrinter } from "../printers.js";
-import { repeats } from "../../../machinery/lists.js";
 
 const ACTIONS: readonly string[] = ["Audit", "Deny", "Warn"];
 
@@ -19,7 +22,8 @@ function validateActions(actions: readonly string[], path: string): FieldError[]
     ...(ACTIONS.includes(action) ? [] : [notSupported(`${path}[${i}]`, action, ACTIONS)]),
     ...(again[i] ? [duplicate(`${path}[${i}]`, action)] : []),
   ]);
-  const both = "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";
+  const both =
+    "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";
   return actions.includes("Deny") && actions.includes("Warn") ? [...out, invalid(path, actions, both)] : out;
 }
 

@@ -1,7 +1,10 @@
-/** The question to a conversion webhook, and how its answer is read. Source: apiextensions-apiserver pkg/apiserver/conversion/webhook_converter.go. */
+/**
+ * The question to a conversion webhook, and how its answer is read. Source: apiextensions-apiserver
+ * pkg/apiserver/conversion/webhook_converter.go.
+ */
 import { quote } from "../../../machinery/field.js";
-import { jsonKind } from "../../go-fmt.js";
 import { goJson } from "../../../machinery/go-json.js";
+import { jsonKind } from "../../go-fmt.js";
 import { kindText, knownReviewVersion, type ReviewVersion, validateReviewType } from "../../reviews.js";
 import { isMap } from "../objects/values.js";
 
@@ -26,16 +29,27 @@ export const reviewText = (version: ReviewVersion, uid: string, desired: string,
   `"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}}\n`;
 
 /** Fields that Go reads with a fixed type: their paths, and Go's names for the types. */
-const TYPES: readonly { readonly path: readonly string[]; readonly json: string; readonly field: string; readonly type: string }[] = [
+const TYPES: readonly {
+  readonly path: readonly string[];
+  readonly json: string;
+  readonly field: string;
+  readonly type: string;
+}[] = [
   { path: ["response"], json: "object", field: "ConversionReview.response", type: "VERSION.ConversionResponse" },
   { path: ["response", "uid"], json: "string", field: "ConversionResponse.response.uid", type: "types.UID" },
-  { path: ["response", "convertedObjects"], json: "array", field: "ConversionResponse.response.convertedObjects", type: "[]runtime.RawExtension" },
+  {
+    path: ["response", "convertedObjects"],
+    json: "array",
+    field: "ConversionResponse.response.convertedObjects",
+    type: "[]runtime.RawExtension",
+  },
   { path: ["response", "result"], json: "object", field: "ConversionResponse.response.result", type: "v1.Status" },
   { path: ["response", "result", "status"], json: "string", field: "Status.response.result.status", type: "string" },
   { path: ["response", "result", "message"], json: "string", field: "Status.response.result.message", type: "string" },
 ];
 
-const at = (value: unknown, path: readonly string[]): unknown => path.reduce<unknown>((found, key) => (isMap(found) ? found[key] : undefined), value);
+const at = (value: unknown, path: readonly string[]): unknown =>
+  path.reduce<unknown>((found, key) => (isMap(found) ? found[key] : undefined), value);
 const textAt = (value: unknown, path: readonly string[]): string => (at(value, path) ?? "") as string;
 
 /** Checks that an answer is a ConversionReview of the version that was sent. */
@@ -45,7 +59,9 @@ function checkType(answer: unknown, version: ReviewVersion): void {
   for (const { path, json, field, type } of TYPES) {
     const value = at(answer, path);
     if (value === undefined || value === null || jsonKind(value) === json) continue;
-    throw new ConversionReviewError(`json: cannot unmarshal ${jsonKind(value)} into Go struct field ${field} of type ${type.replace("VERSION", version)}`);
+    throw new ConversionReviewError(
+      `json: cannot unmarshal ${jsonKind(value)} into Go struct field ${field} of type ${type.replace("VERSION", version)}`,
+    );
   }
 }
 
@@ -56,11 +72,17 @@ export function convertedObjects(answer: unknown, version: ReviewVersion, uid: s
   // v1beta1 was never strict
   const strict = version === "v1";
   if (strict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
-    throw new ConversionReviewError(`expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`);
+    throw new ConversionReviewError(
+      `expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`,
+    );
   if (!response) throw new ConversionReviewError("no response provided");
   const answered = textAt(response, ["uid"]);
-  if (strict && answered !== uid) throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(answered)}`);
+  if (strict && answered !== uid)
+    throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(answered)}`);
   const status = textAt(response, ["result", "status"]);
-  if (status !== "Success") throw new ConversionReviewError(textAt(response, ["result", "message"]) || `response.result.status was '${status}', not 'Success'`);
+  if (status !== "Success")
+    throw new ConversionReviewError(
+      textAt(response, ["result", "message"]) || `response.result.status was '${status}', not 'Success'`,
+    );
   return (at(response, ["convertedObjects"]) ?? []) as readonly unknown[];
 }

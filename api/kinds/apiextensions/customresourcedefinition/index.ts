@@ -1,11 +1,22 @@
-/** CustomResourceDefinition. Sources: apiextensions-apiserver pkg/registry/customresourcedefinition, pkg/apis/apiextensions/v1/defaults.go. */
+/**
+ * CustomResourceDefinition. Sources: apiextensions-apiserver pkg/registry/customresourcedefinition,
+ * pkg/apis/apiextensions/v1/defaults.go.
+ */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { storedForm } from "../definition/stored.js";
-import { builtInKind } from "../../builtin.js";
 import { builtIn } from "../../schema/schema.js";
 import { statusView } from "../../status.js";
-import { definitionName, storedVersions, validateDefinition, validateDefinitionStatus, validateDefinitionUpdate, warningsOf } from "./rules.js";
+import { storedForm } from "../definition/stored.js";
+import {
+  definitionName,
+  storedVersions,
+  validateDefinition,
+  validateDefinitionStatus,
+  validateDefinitionUpdate,
+  warningsOf,
+} from "./rules.js";
 
 export const customResourceDefinition: Kind = {
   ...builtInKind("apiextensions.k8s.io/v1", "CustomResourceDefinition"),
@@ -30,11 +41,16 @@ export const customResourceDefinition: Kind = {
     spec.conversion ??= { strategy: "None" };
     const { service } = spec.conversion.webhook?.clientConfig ?? {};
     if (service) service.port ??= 443;
-    if (object.status && !object.status.storedVersions?.length) object.status.storedVersions = storedVersions(object, []);
+    if (object.status && !object.status.storedVersions?.length)
+      object.status.storedVersions = storedVersions(object, []);
   },
   validateName: definitionName,
   prepareForCreate(object) {
-    object.status = { conditions: null, acceptedNames: { plural: "", kind: "" }, storedVersions: storedVersions(object, []) };
+    object.status = {
+      conditions: null,
+      acceptedNames: { plural: "", kind: "" },
+      storedVersions: storedVersions(object, []),
+    };
   },
   prepareForUpdate(object, old) {
     object.status = { ...old.status, storedVersions: storedVersions(object, old.status?.storedVersions ?? []) };

@@ -1,9 +1,10 @@
 /** How a definition is validated. Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go. */
 import { type FieldError, invalid, quote } from "../../../machinery/field.js";
+import { repeats } from "../../../machinery/lists.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import type { CustomResourceDefinitionVersion } from "../../schema/api/apiextensions.v1.js";
 import { validateImmutableField, validateImmutableType, validateObjectMetaUpdate } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { validateApproval } from "../definition/approval.js";
 import { isConditionTrue } from "../definition/conditions.js";
 import { unknownFormats } from "../definition/formats.js";
@@ -11,7 +12,6 @@ import { validateNames } from "../definition/names.js";
 import { specOf } from "../definition/spec.js";
 import { ON_CREATE, onUpdate } from "../definition/tolerance.js";
 import { validateSpec } from "../definition/validate.js";
-import { repeats } from "../../../machinery/lists.js";
 
 export function definitionName(name: string, prefix: boolean, object?: KubeObject): string[] {
   const { group = "", names } = object?.spec ?? {};
@@ -36,12 +36,18 @@ function validateStoredVersions(object: KubeObject): FieldError[] {
   const [known, names] = [new Set(stored), versions.map(({ name }) => name)];
   const [again, served, last] = [repeats(names), new Set(names), new Map(stored.map((name, i) => [name, i]))];
   const missing = versions.filter(({ name, storage }, i) => storage && (!known.has(name) || again[i]));
-  const gone = stored.map((name, i) => ({ name, i })).filter(({ name, i }) => last.get(name) === i && !served.has(name));
+  const gone = stored
+    .map((name, i) => ({ name, i }))
+    .filter(({ name, i }) => last.get(name) === i && !served.has(name));
   return [
     ...missing.map(({ name }) => invalid(at, stored, `must have the storage version ${name}`)),
     ...gone.map(({ name, i }) => {
       const until = `must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
-      return invalid(`${at}[${i}]`, name, `missing from spec.versions; ${name} was previously a storage version, and ${until}`);
+      return invalid(
+        `${at}[${i}]`,
+        name,
+        `missing from spec.versions; ${name} was previously a storage version, and ${until}`,
+      );
     }),
   ];
 }
@@ -52,11 +58,20 @@ const validateRest = (object: KubeObject, old?: KubeObject): FieldError[] => [
   ...validateStoredVersions(object),
   ...validateApproval(object.spec?.group ?? "", object.metadata, old?.metadata),
   ...(object.spec?.preserveUnknownFields && !old?.spec?.preserveUnknownFields
-    ? [invalid("spec.preserveUnknownFields", true, "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead")]
+    ? [
+        invalid(
+          "spec.preserveUnknownFields",
+          true,
+          "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead",
+        ),
+      ]
     : []),
 ];
 
-/** The limit for the texts of all findings together. They repeat values and long paths, so a small definition could cause gigabytes of text. */
+/**
+ * The limit for the texts of all findings together. They repeat values and long paths, so a small definition could
+ * cause gigabytes of text.
+ */
 const MAX_TEXT = 4 * 1024 * 1024;
 
 function withinReason(errors: readonly FieldError[]): FieldError[] {
@@ -78,7 +93,10 @@ export function validateDefinitionUpdate(object: KubeObject, old: KubeObject): F
     ...validateObjectMetaUpdate(object.metadata, old.metadata),
     ...validateSpec(spec, demands),
     ...(demands.fixedNames
-      ? [...validateImmutableType(spec.scope, before.scope, "spec.scope"), ...validateImmutableField(spec.names.kind, before.names.kind, "spec.names.kind")]
+      ? [
+          ...validateImmutableType(spec.scope, before.scope, "spec.scope"),
+          ...validateImmutableField(spec.names.kind, before.names.kind, "spec.names.kind"),
+        ]
       : []),
     ...validateImmutableField(spec.group, before.group, "spec.group"),
     ...validateImmutableField(spec.names.plural, before.names.plural, "spec.names.plural"),
@@ -94,5 +112,7 @@ export const validateDefinitionStatus = (object: KubeObject, old: KubeObject): F
 /** Warnings about unknown formats, which are not checked; on an update only about new ones. */
 export function warningsOf(object: KubeObject, old?: KubeObject): string[] {
   const known = new Set(old ? unknownFormats(specOf(old.spec)) : []);
-  return unknownFormats(specOf(object.spec)).flatMap((format) => (known.has(format) ? [] : [`unrecognized format ${quote(format)}`]));
+  return unknownFormats(specOf(object.spec)).flatMap((format) =>
+    known.has(format) ? [] : [`unrecognized format ${quote(format)}`],
+  );
 }

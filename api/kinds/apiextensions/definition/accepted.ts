@@ -1,16 +1,18 @@
 /**
- * Which names a definition gets: those that no other definition of its group has. The first definition keeps a name until it is deleted.
+ * Which names a definition gets: those that no other definition of its group has. The first definition keeps a name
+ * until it is deleted.
  * Source: apiextensions-apiserver pkg/controller/status/naming_controller.go.
  */
 import { quote } from "../../../machinery/field.js";
+import { aggregate } from "../../go-fmt.js";
 import type { KubeObject } from "../../object.js";
 import type { CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";
 import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 import { conditionOf, type DefinitionCondition, saysSame } from "./conditions.js";
-import { aggregate } from "../../go-fmt.js";
 
 const NO_NAMES: CustomResourceDefinitionNames = { plural: "", kind: "" };
-const acceptedOf = (definition: KubeObject): CustomResourceDefinitionNames => definition.status?.acceptedNames ?? NO_NAMES;
+const acceptedOf = (definition: KubeObject): CustomResourceDefinitionNames =>
+  definition.status?.acceptedNames ?? NO_NAMES;
 
 interface Naming {
   readonly acceptedNames: CustomResourceDefinitionNames;
@@ -35,14 +37,20 @@ export function nameDefinition(definition: KubeObject, peers: () => Iterable<Kub
   const names: Record<string, unknown> = { ...had };
   let conflict: Pick<DefinitionCondition, "reason" | "message"> | undefined;
   const inUse = (name: string): string => `${quote(name)} is already in use`;
-  const claim = (field: "plural" | "singular" | "kind" | "listKind", reason: string, taken: ReadonlySet<string>): void => {
+  const claim = (
+    field: "plural" | "singular" | "kind" | "listKind",
+    reason: string,
+    taken: ReadonlySet<string>,
+  ): void => {
     const name = wanted[field] ?? "";
     if (name !== (had[field] ?? "") && taken.has(name)) conflict = { reason, message: inUse(name) };
     else names[field] = wanted[field];
   };
   claim("plural", "PluralConflict", resources);
   claim("singular", "SingularConflict", resources);
-  const taken = new Set((wanted.shortNames ?? []).filter((name) => !had.shortNames?.includes(name) && resources.has(name)));
+  const taken = new Set(
+    (wanted.shortNames ?? []).filter((name) => !had.shortNames?.includes(name) && resources.has(name)),
+  );
   if (taken.size === 0) names.shortNames = wanted.shortNames;
   else {
     conflict = { reason: "ShortNamesConflict", message: aggregate([...taken].map(inUse)) };
@@ -51,10 +59,13 @@ export function nameDefinition(definition: KubeObject, peers: () => Iterable<Kub
   claim("listKind", "ListKindConflict", kinds);
   names.categories = wanted.categories;
 
-  const acceptedNames = Object.fromEntries(Object.entries(names).filter(([, name]) => name !== undefined)) as unknown as CustomResourceDefinitionNames;
+  const acceptedNames = Object.fromEntries(
+    Object.entries(names).filter(([, name]) => name !== undefined),
+  ) as unknown as CustomResourceDefinitionNames;
   const condition: DefinitionCondition = conflict
     ? { type: "NamesAccepted", status: "False", ...conflict }
     : { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" };
-  if (reflectEqual(acceptedNames, had) && saysSame(conditionOf(definition, "NamesAccepted"), condition)) return undefined;
+  if (reflectEqual(acceptedNames, had) && saysSame(conditionOf(definition, "NamesAccepted"), condition))
+    return undefined;
   return { acceptedNames, condition };
 }

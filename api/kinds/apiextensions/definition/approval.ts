@@ -1,7 +1,9 @@
-/** Groups of the Kubernetes community need an approved API. Source: apiextensions-apiserver pkg/apihelpers/helpers.go. */
+/**
+ * Groups of the Kubernetes community need an approved API. Source: apiextensions-apiserver pkg/apihelpers/helpers.go.
+ */
 import { type FieldError, invalid, quote, required } from "../../../machinery/field.js";
-import type { ObjectMeta } from "../../object.js";
 import { parseURL } from "../../../machinery/url.js";
+import type { ObjectMeta } from "../../object.js";
 
 const ANNOTATION = "api-approved.kubernetes.io";
 const SEE = "see https://github.com/kubernetes/enhancements/pull/1111";
@@ -19,7 +21,8 @@ export function approvalOf(group: string, { annotations }: ObjectMeta): Approval
   if (text === "") return { state: "Missing", reason: `${must}, ${SEE}` };
   if (text.startsWith("unapproved")) return { state: "Unapproved", reason: `not approved: ${quote(text)}` };
   const url = parseURL(text);
-  if (!("error" in url) && url.scheme !== "" && url.host !== "") return { state: "Approved", reason: `approved in ${text}` };
+  if (!("error" in url) && url.scheme !== "" && url.host !== "")
+    return { state: "Approved", reason: `approved in ${text}` };
   return { state: "Invalid", reason: `${must} with either a URL or a reason starting with "unapproved", ${SEE}` };
 }
 

@@ -3,7 +3,12 @@ import type { KubeObject } from "../../object.js";
 import type { CustomResourceDefinitionCondition } from "../../schema/api/apiextensions.v1.js";
 import { formatTime } from "../../time.js";
 
-export type ConditionType = "NamesAccepted" | "Established" | "NonStructuralSchema" | "KubernetesAPIApprovalPolicyConformant" | "Terminating";
+export type ConditionType =
+  | "NamesAccepted"
+  | "Established"
+  | "NonStructuralSchema"
+  | "KubernetesAPIApprovalPolicyConformant"
+  | "Terminating";
 
 /** A condition without its times. */
 export interface DefinitionCondition {
@@ -13,17 +18,28 @@ export interface DefinitionCondition {
   readonly message: string;
 }
 
-export const conditionsOf = (definition: KubeObject): readonly CustomResourceDefinitionCondition[] => definition.status?.conditions ?? [];
+export const conditionsOf = (definition: KubeObject): readonly CustomResourceDefinitionCondition[] =>
+  definition.status?.conditions ?? [];
 
-export const conditionOf = (definition: KubeObject, type: ConditionType): CustomResourceDefinitionCondition | undefined =>
+export const conditionOf = (
+  definition: KubeObject,
+  type: ConditionType,
+): CustomResourceDefinitionCondition | undefined =>
   conditionsOf(definition).find((condition) => condition.type === type);
 
-export const isConditionTrue = (definition: KubeObject, type: ConditionType): boolean => conditionOf(definition, type)?.status === "True";
+export const isConditionTrue = (definition: KubeObject, type: ConditionType): boolean =>
+  conditionOf(definition, type)?.status === "True";
 
-export const saysSame = (condition: CustomResourceDefinitionCondition | undefined, said: DefinitionCondition): boolean =>
+export const saysSame = (
+  condition: CustomResourceDefinitionCondition | undefined,
+  said: DefinitionCondition,
+): boolean =>
   condition?.status === said.status && condition.reason === said.reason && condition.message === said.message;
 
-/** The conditions with this one in its place, or at the end when it is new. Its transition time changes only with its status. */
+/**
+ * The conditions with this one in its place, or at the end when it is new. Its transition time changes only with its
+ * status.
+ */
 export function withCondition(
   conditions: readonly CustomResourceDefinitionCondition[],
   said: DefinitionCondition,
@@ -32,7 +48,8 @@ export function withCondition(
   const { type, status, reason, message } = said;
   const at = conditions.findIndex((condition) => condition.type === type);
   const old = conditions[at];
-  const lastTransitionTime = old?.status === status && old.lastTransitionTime ? old.lastTransitionTime : formatTime(now);
+  const lastTransitionTime =
+    old?.status === status && old.lastTransitionTime ? old.lastTransitionTime : formatTime(now);
   const next = { ...old, type, status, lastTransitionTime, reason, message };
   return old ? conditions.map((condition, i) => (i === at ? next : condition)) : [...conditions, next];
 }

@@ -1,13 +1,19 @@
-/** How a definition says who converts between versions. Source: apiextensions-apiserver pkg/apis/apiextensions/validation validateCustomResourceConversion. */
+/**
+ * How a definition says who converts between versions. Source: apiextensions-apiserver
+ * pkg/apis/apiextensions/validation validateCustomResourceConversion.
+ */
 import { X509Certificate } from "node:crypto";
-import { pemBlocks } from "../../certificates/pem.js";
 import { type FieldError, forbidden, invalid, notSupportedText, required } from "../../../machinery/field.js";
+import { pemBlocks } from "../../certificates/pem.js";
 import type { CustomResourceConversion } from "../../schema/api/apiextensions.v1.js";
 import { validateReviewVersions, validateWebhookClient } from "../../validation/webhook.js";
 
 const STRATEGIES = ["None", "Webhook"];
 
-/** Why a CA bundle cannot be used; undefined when it can, and when there is none. Source: client-go transport rootCertPool. */
+/**
+ * Why a CA bundle cannot be used; undefined when it can, and when there is none. Source: client-go transport
+ * rootCertPool.
+ */
 export function validateCABundle(bundle: string | undefined): string | undefined {
   if (!bundle) return undefined;
   const certificates = pemBlocks(bundle).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
@@ -41,7 +47,8 @@ export function validateConversion(
   else if (!STRATEGIES.includes(strategy)) out.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
   if (strategy !== "Webhook") {
     if (client) out.push(forbidden(at, "should not be set when strategy is not set to Webhook"));
-    if (reviews.length > 0) out.push(forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"));
+    if (reviews.length > 0)
+      out.push(forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"));
     return out;
   }
   if (!client) out.push(required(at, "required when strategy is set to Webhook"));

@@ -7,7 +7,13 @@ import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { itemOf } from "./walk.js";
 
 /** Looks in `schema`, at `at`, for the properties that `rules`, at `path`, names. */
-export function validateNestedValueValidation(rules: JSONSchemaProps, schema: JSONSchemaProps | undefined, at: string, path: string, out: FieldError[]): void {
+export function validateNestedValueValidation(
+  rules: JSONSchemaProps,
+  schema: JSONSchemaProps | undefined,
+  at: string,
+  path: string,
+  out: FieldError[],
+): void {
   const { not, allOf = [], anyOf = [], oneOf = [] } = rules;
   if (not) nested(not, schema, at, `${path}.not`, out);
   for (const [i, each] of allOf.entries()) nested(each, schema, at, `${path}.allOf[${i}]`, out);
@@ -15,7 +21,13 @@ export function validateNestedValueValidation(rules: JSONSchemaProps, schema: JS
   for (const [i, each] of oneOf.entries()) nested(each, schema, at, `${path}.oneOf[${i}]`, out);
 }
 
-function nested(rules: JSONSchemaProps, schema: JSONSchemaProps | undefined, at: string, path: string, out: FieldError[]): void {
+function nested(
+  rules: JSONSchemaProps,
+  schema: JSONSchemaProps | undefined,
+  at: string,
+  path: string,
+  out: FieldError[],
+): void {
   if (!schema) {
     out.push(required(at, `because it is defined in ${path}`));
     return;

@@ -1,14 +1,26 @@
 /**
- * The end of a definition: it stays until all of its objects are gone. Sources: apiextensions-apiserver pkg/registry/customresourcedefinition/etcd.go,
- * pkg/controller/finalizer/crd_finalizer.go.
+ * The end of a definition: it stays until all of its objects are gone. Sources: apiextensions-apiserver
+ * pkg/registry/customresourcedefinition/etcd.go, pkg/controller/finalizer/crd_finalizer.go.
  */
 import type { KubeObject } from "../../object.js";
 import { formatTime } from "../../time.js";
-import { conditionOf, conditionsOf, isConditionTrue, type DefinitionCondition, saysSame, withCondition } from "./conditions.js";
+import {
+  conditionOf,
+  conditionsOf,
+  type DefinitionCondition,
+  isConditionTrue,
+  saysSame,
+  withCondition,
+} from "./conditions.js";
 
 const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 
-const terminating = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({ type: "Terminating", status, reason, message });
+const terminating = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
+  type: "Terminating",
+  status,
+  reason,
+  message,
+});
 
 const withTerminating = (definition: KubeObject, said: DefinitionCondition, now: number): KubeObject => ({
   ...definition,
@@ -22,22 +34,33 @@ export function markedForDeletion(definition: KubeObject, now: number): KubeObje
   const finalizers = metadata.finalizers ?? [];
   const marked = {
     ...definition,
-    metadata: { ...metadata, deletionTimestamp: formatTime(now), finalizers: finalizers.includes(CLEANUP) ? finalizers : [...finalizers, CLEANUP] },
+    metadata: {
+      ...metadata,
+      deletionTimestamp: formatTime(now),
+      finalizers: finalizers.includes(CLEANUP) ? finalizers : [...finalizers, CLEANUP],
+    },
   };
   const text = "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
   return withTerminating(marked, terminating("True", "InstanceDeletionPending", text), now);
 }
 
 /** Whether its objects are still to be deleted. */
-export const awaitsCleanup = ({ metadata }: KubeObject): boolean => Boolean(metadata.deletionTimestamp) && (metadata.finalizers ?? []).includes(CLEANUP);
+export const awaitsCleanup = ({ metadata }: KubeObject): boolean =>
+  Boolean(metadata.deletionTimestamp) && (metadata.finalizers ?? []).includes(CLEANUP);
 
-/** The status while its objects are being deleted; `failure` says why the deletion fails. Undefined when the status already says so. */
+/**
+ * The status while its objects are being deleted; `failure` says why the deletion fails. Undefined when the status
+ * already says so.
+ */
 export function markDeletionInProgress(
   definition: KubeObject,
   now: number,
   failure?: { readonly reason: string; readonly message: string },
 ): KubeObject | undefined {
-  const { reason, message } = failure ?? { reason: "InstanceDeletionInProgress", message: "CustomResource deletion is in progress" };
+  const { reason, message } = failure ?? {
+    reason: "InstanceDeletionInProgress",
+    message: "CustomResource deletion is in progress",
+  };
   const said = terminating("True", reason, message);
   return saysSame(conditionOf(definition, "Terminating"), said) ? undefined : withTerminating(definition, said, now);
 }
@@ -48,7 +71,9 @@ export function hasObjects(definition: KubeObject): boolean {
 }
 
 const isBuiltIn = ({ spec }: KubeObject): boolean =>
-  ["apiservices.apiregistration.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"].includes(`${spec.names.plural}.${spec.group}`);
+  ["apiservices.apiregistration.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"].includes(
+    `${spec.names.plural}.${spec.group}`,
+  );
 
 /** The definition without its finalizer. */
 export function markDeletionFinished(definition: KubeObject, now: number): KubeObject {

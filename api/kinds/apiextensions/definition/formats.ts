@@ -1,4 +1,7 @@
-/** Formats that values are checked for. Sources: apiextensions-apiserver pkg/apiserver/validation/formats.go, strategy.go getUnrecognizedFormatsInCRD. */
+/**
+ * Formats that values are checked for. Sources: apiextensions-apiserver pkg/apiserver/validation/formats.go,
+ * strategy.go getUnrecognizedFormatsInCRD.
+ */
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { type DefinitionSpec, schemasOf } from "./spec.js";
 import { someSchema } from "./walk.js";

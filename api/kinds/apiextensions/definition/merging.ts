@@ -2,14 +2,28 @@
  * How lists and maps are merged: `x-kubernetes-list-type`, `-list-map-keys` and `-map-type`.
  * Source: apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
-import { type FieldError, forbidden, invalid, notSupportedText, required, PrintedValue, typed } from "../../../machinery/field.js";
+import {
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupportedText,
+  PrintedValue,
+  required,
+  typed,
+} from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { shownItems } from "./shown.js";
 import { itemOf } from "./walk.js";
 
 /** The type that an extension needs. */
-function needsType({ type = "" }: JSONSchemaProps, path: string, wanted: string, extension: string, out: FieldError[]): void {
+function needsType(
+  { type = "" }: JSONSchemaProps,
+  path: string,
+  wanted: string,
+  extension: string,
+  out: FieldError[],
+): void {
   const text = `must be ${wanted} if ${extension} is specified`;
   if (type !== wanted) out.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
 }
@@ -29,7 +43,8 @@ function looseItem(item: JSONSchemaProps | undefined): string | undefined {
   return type === "object" && mapType !== "atomic" ? "x-kubernetes-map-type" : undefined;
 }
 
-export const hasLooseSet = (schema: JSONSchemaProps): boolean => schema["x-kubernetes-list-type"] === "set" && looseItem(itemOf(schema)) !== undefined;
+export const hasLooseSet = (schema: JSONSchemaProps): boolean =>
+  schema["x-kubernetes-list-type"] === "set" && looseItem(itemOf(schema)) !== undefined;
 
 export function validateListType(schema: JSONSchemaProps, path: string, atomicSets: boolean, out: FieldError[]): void {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [], type } = schema;
@@ -48,7 +63,11 @@ export function validateListType(schema: JSONSchemaProps, path: string, atomicSe
   }
   if (keys.length > 0 && listType !== "map") {
     const text = "must be map if x-kubernetes-list-map-keys is non-empty";
-    out.push(listType === undefined ? required(`${path}.x-kubernetes-list-type`, text) : invalid(`${path}.x-kubernetes-list-type`, listType, text));
+    out.push(
+      listType === undefined
+        ? required(`${path}.x-kubernetes-list-type`, text)
+        : invalid(`${path}.x-kubernetes-list-type`, listType, text),
+    );
   }
   if (listType === "map") validateMap(schema, path, keys, out);
 }
@@ -57,9 +76,20 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
   const at = `${path}.x-kubernetes-list-map-keys`;
   const item = itemOf(schema);
   if (keys.length === 0) out.push(required(at, "must not be empty if x-kubernetes-list-type is map"));
-  if (schema.items === undefined) out.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
-  else if (!item) out.push(invalid(`${path}.items`, shownItems(schema.items), "must only have a single schema if x-kubernetes-list-type is map"));
-  else if (item.type !== "object") out.push(invalid(`${path}.items.type`, item.type ?? "", "must be object if parent array's x-kubernetes-list-type is map"));
+  if (schema.items === undefined)
+    out.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
+  else if (!item)
+    out.push(
+      invalid(
+        `${path}.items`,
+        shownItems(schema.items),
+        "must only have a single schema if x-kubernetes-list-type is map",
+      ),
+    );
+  else if (item.type !== "object")
+    out.push(
+      invalid(`${path}.items.type`, item.type ?? "", "must be object if parent array's x-kubernetes-list-type is map"),
+    );
   if (item?.type !== "object") return;
   const seen = new Set<string>();
   const shown = new PrintedValue(goJson(keys));
@@ -67,7 +97,13 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
     const { type } = item.properties?.[key] ?? {};
     if (!item.properties?.[key]) out.push(invalid(at, shown, "entries must all be names of item properties"));
     else if (type === "array" || type === "object")
-      out.push(invalid(`${path}.items.properties[${key}].type`, item.type, "must be a scalar type if parent array's x-kubernetes-list-type is map"));
+      out.push(
+        invalid(
+          `${path}.items.properties[${key}].type`,
+          item.type,
+          "must be a scalar type if parent array's x-kubernetes-list-type is map",
+        ),
+      );
     if (seen.has(key)) out.push(invalid(at, shown, "must not contain duplicate entries"));
     seen.add(key);
   }
@@ -79,7 +115,8 @@ export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldE
   const item = itemOf(schema);
   if (!item || (listType !== "set" && listType !== "map")) return [];
   const out: FieldError[] = [];
-  if (item.nullable) out.push(forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`));
+  if (item.nullable)
+    out.push(forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`));
   for (const key of listType === "map" ? keys : []) {
     const property = item.properties?.[key];
     if (!property) continue;

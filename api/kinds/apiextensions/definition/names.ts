@@ -1,7 +1,7 @@
 /** Names of a kind, as asked for and as accepted. Source: apiextensions-apiserver pkg/apis/apiextensions/validation. */
 import { type FieldError, invalid } from "../../../machinery/field.js";
-import type { CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";
 import { isDNS1035Label } from "../../../machinery/names.js";
+import type { CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";
 
 export function validateNames(names: Partial<CustomResourceDefinitionNames>, path: string): FieldError[] {
   const { plural = "", singular = "", kind = "", listKind = "", shortNames, categories } = names;
@@ -16,7 +16,8 @@ export function validateNames(names: Partial<CustomResourceDefinitionNames>, pat
   if (kind) label("kind", kind, kind.toLowerCase(), mixed);
   if (listKind) label("listKind", listKind, listKind.toLowerCase(), mixed);
   for (const [i, name] of (shortNames ?? []).entries()) label(`shortNames[${i}]`, name);
-  if (kind && kind === listKind) out.push(invalid(`${path}.listKind`, listKind, "kind and listKind may not be the same"));
+  if (kind && kind === listKind)
+    out.push(invalid(`${path}.listKind`, listKind, "kind and listKind may not be the same"));
   for (const [i, name] of (categories ?? []).entries()) label(`categories[${i}]`, name);
   return out;
 }

@@ -3,7 +3,12 @@
  * Source: apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
 import { duplicate, type FieldError, invalid, required, tooMany, typed } from "../../../machinery/field.js";
-import type { CustomResourceColumnDefinition, CustomResourceSubresources, JSONSchemaProps, SelectableField } from "../../schema/api/apiextensions.v1.js";
+import type {
+  CustomResourceColumnDefinition,
+  CustomResourceSubresources,
+  JSONSchemaProps,
+  SelectableField,
+} from "../../schema/api/apiextensions.v1.js";
 import { fieldPath } from "../field-path.js";
 import { structuralOf } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
@@ -23,7 +28,8 @@ export function validateColumn(column: Partial<CustomResourceColumnDefinition>, 
   const types = `must be one of ${COLUMN_TYPES.join(",")}`;
   if (type === "") out.push(required(`${path}.type`, types));
   else if (!COLUMN_TYPES.includes(type)) out.push(invalid(`${path}.type`, type, types));
-  if (format !== "" && !COLUMN_FORMATS.includes(format)) out.push(invalid(`${path}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
+  if (format !== "" && !COLUMN_FORMATS.includes(format))
+    out.push(invalid(`${path}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
   return [...out, ...(jsonPath === "" ? [required(`${path}.JSONPath`)] : simplePath(`${path}.JSONPath`, jsonPath))];
 }
 
@@ -34,7 +40,8 @@ export function validateSubresources(subresources: CustomResourceSubresources | 
   const below = (field: "specReplicasPath" | "statusReplicasPath", root: string): void => {
     const [at, value] = [`${path}.scale.${field}`, scale[field] ?? ""];
     const errors = value === "" ? [required(at)] : simplePath(at, value);
-    if (errors.length === 0 && !value.startsWith(`${root}.`)) errors.push(invalid(at, value, `should be a json path under ${root}`));
+    if (errors.length === 0 && !value.startsWith(`${root}.`))
+      errors.push(invalid(at, value, `should be a json path under ${root}`));
     out.push(...errors);
   };
   below("specReplicasPath", ".spec");
@@ -48,7 +55,12 @@ export function validateSubresources(subresources: CustomResourceSubresources | 
 }
 
 /** `unlimited`: the stored definition had too many already, and they have not changed. */
-export function validateSelectableFields(fields: readonly SelectableField[], schema: JSONSchemaProps, path: string, unlimited: boolean): FieldError[] {
+export function validateSelectableFields(
+  fields: readonly SelectableField[],
+  schema: JSONSchemaProps,
+  path: string,
+  unlimited: boolean,
+): FieldError[] {
   const out: FieldError[] = [];
   const seen = new Set<string>();
   const fault = findUnsupportedField(schema);
@@ -67,9 +79,16 @@ export function validateSelectableFields(fields: readonly SelectableField[], sch
       continue;
     }
     const [first] = found.steps;
-    if (first?.name === "metadata" && !first.key) out.push(invalid(at, jsonPath, "must not point to fields in metadata"));
+    if (first?.name === "metadata" && !first.key)
+      out.push(invalid(at, jsonPath, "must not point to fields in metadata"));
     if (!["string", "boolean", "integer"].includes(found.schema?.props.type ?? ""))
-      out.push(invalid(at, jsonPath, "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed."));
+      out.push(
+        invalid(
+          at,
+          jsonPath,
+          "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.",
+        ),
+      );
     const text = found.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
     if (seen.has(text)) out.push(duplicate(at, jsonPath));
     seen.add(text);

@@ -1,4 +1,7 @@
-/** Checks of `x-kubernetes-validations` that do not compile the rules. Source: apiextensions-apiserver pkg/apis/apiextensions/validation. */
+/**
+ * Checks of `x-kubernetes-validations` that do not compile the rules. Source: apiextensions-apiserver
+ * pkg/apis/apiextensions/validation.
+ */
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { fieldPath } from "../field-path.js";
@@ -12,21 +15,27 @@ const hasLineBreaks = (text: string): boolean => /[\n\r]/.test(text);
 export function validateRuleTexts(schema: JSONSchemaProps, path: string, out: FieldError[]): void {
   const rules = schema["x-kubernetes-validations"] ?? [];
   // the paths of a schema that cannot be read are unknown
-  const structural = rules.some((rule) => rule.fieldPath) && findUnsupportedField(schema) === undefined ? structuralOf(schema) : undefined;
+  const structural =
+    rules.some((rule) => rule.fieldPath) && findUnsupportedField(schema) === undefined
+      ? structuralOf(schema)
+      : undefined;
   for (const [i, each] of rules.entries()) {
     const { rule = "", message = "", messageExpression = "", reason, fieldPath: field = "" } = each;
     const at = `${path}.x-kubernetes-validations[${i}]`;
     const shortMessage = message.trim();
     if (rule.trim() === "") out.push(required(`${at}.rule`, "rule is not specified"));
-    else if (message !== "" && shortMessage === "") out.push(invalid(`${at}.message`, message, "must be non-empty if specified"));
+    else if (message !== "" && shortMessage === "")
+      out.push(invalid(`${at}.message`, message, "must be non-empty if specified"));
     else if (hasLineBreaks(shortMessage)) out.push(invalid(`${at}.message`, message, "must not contain line breaks"));
-    else if (hasLineBreaks(rule.trim()) && shortMessage === "") out.push(required(`${at}.message`, "message must be specified if rule contains line breaks"));
+    else if (hasLineBreaks(rule.trim()) && shortMessage === "")
+      out.push(required(`${at}.message`, "message must be specified if rule contains line breaks"));
     if (messageExpression !== "" && messageExpression.trim() === "")
       out.push(required(`${at}.messageExpression`, "messageExpression must be non-empty if specified"));
     if (reason !== undefined && !REASONS.includes(reason)) out.push(notSupported(`${at}.reason`, reason, REASONS));
     if (field === "") continue;
     if (field.trim() === "") out.push(invalid(`${at}.fieldPath`, field, "must be non-empty if specified"));
     if (hasLineBreaks(field)) out.push(invalid(`${at}.fieldPath`, field, "must not contain line breaks"));
-    if (structural && "error" in fieldPath(field, structural)) out.push(invalid(`${at}.fieldPath`, field, "must be a valid path"));
+    if (structural && "error" in fieldPath(field, structural))
+      out.push(invalid(`${at}.fieldPath`, field, "must be a valid path"));
   }
 }

@@ -1,4 +1,7 @@
-/** Defaults in a schema must be valid by the same schema. Source: apiextensions-apiserver pkg/apiserver/schema/defaulting/validation.go. */
+/**
+ * Defaults in a schema must be valid by the same schema. Source: apiextensions-apiserver
+ * pkg/apiserver/schema/defaulting/validation.go.
+ */
 import { cloneJson } from "../../../machinery/exact.js";
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import { coerceEmbedded, validateEmbedded } from "../objects/embedded.js";
@@ -13,8 +16,8 @@ import type { Structural } from "../structural.js";
 import { isPlain } from "./walk.js";
 
 /**
- * A position within the metadata, kind or apiVersion of a resource: `schema` is the resource's, `around` makes a resource that has only a value at this
- * position.
+ * A position within the metadata, kind or apiVersion of a resource: `schema` is the resource's, `around` makes a
+ * resource that has only a value at this position.
  */
 interface Metadata {
   readonly schema: Structural;
@@ -24,12 +27,17 @@ interface Metadata {
 const IN_METADATA = new Set(["metadata", "apiVersion", "kind"]);
 
 const asResource = (schema: Structural): Structural =>
-  schema.props["x-kubernetes-embedded-resource"] ? schema : { ...schema, props: { ...schema.props, "x-kubernetes-embedded-resource": true } };
+  schema.props["x-kubernetes-embedded-resource"]
+    ? schema
+    : { ...schema, props: { ...schema.props, "x-kubernetes-embedded-resource": true } };
 
 /** The finding with the path of the value before its field. */
 const placed = (error: FieldError, path: string): FieldError => {
   const below = error.field === "<nil>" ? "" : error.field;
-  return { ...error, field: path === "" ? below : below === "" || below.startsWith("[") ? path + below : `${path}.${below}` };
+  return {
+    ...error,
+    field: path === "" ? below : below === "" || below.startsWith("[") ? path + below : `${path}.${below}`,
+  };
 };
 
 /** Findings on the metadata of objects in a value; `path` is the value's. */
@@ -39,17 +47,32 @@ function metadataErrors(value: unknown, schema: Structural, path: string): Field
 }
 
 /** Rules that a default breaks. */
-const brokenRules = (value: unknown, schema: Structural, path: string): FieldError[] => validateDefault(schema, value).map((error) => placed(error, path));
+const brokenRules = (value: unknown, schema: Structural, path: string): FieldError[] =>
+  validateDefault(schema, value).map((error) => placed(error, path));
 
-function defaultErrors(schema: Structural, path: string, pruned: boolean, metadata: Metadata | undefined): FieldError[] {
+function defaultErrors(
+  schema: Structural,
+  path: string,
+  pruned: boolean,
+  metadata: Metadata | undefined,
+): FieldError[] {
   const value = cloneJson(schema.props.default);
   const out: FieldError[] = [];
   if (metadata) {
-    const texts = metadataErrors(metadata.around(cloneJson(value)), metadata.schema, "").map((error) => `${error.field}: ${error.message}`);
+    const texts = metadataErrors(metadata.around(cloneJson(value)), metadata.schema, "").map(
+      (error) => `${error.field}: ${error.message}`,
+    );
     if (texts.length > 0)
-      return [invalid(path, shownValue(value), `must result in valid metadata: ${texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`}`)];
+      return [
+        invalid(
+          path,
+          shownValue(value),
+          `must result in valid metadata: ${texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`}`,
+        ),
+      ];
   } else {
-    if (pruned && unknownFields(cloneJson(value), schema).length > 0) out.push(invalid(path, shownValue(value), "must not have unknown fields"));
+    if (pruned && unknownFields(cloneJson(value), schema).length > 0)
+      out.push(invalid(path, shownValue(value), "must not have unknown fields"));
     const errors = metadataErrors(value, schema, path);
     if (errors.length > 0) return [...out, ...errors];
   }
@@ -60,16 +83,29 @@ function defaultErrors(schema: Structural, path: string, pruned: boolean, metada
 /** Findings on all defaults of a structural schema. `pruned`: defaults may contain only fields of the schema. */
 export function validateDefaults(root: Structural, path: string, pruned: boolean): FieldError[] {
   const out: FieldError[] = [];
-  const visit = (schema: Structural, at: string, resource: Structural, around: Metadata["around"], inMetadata: boolean): void => {
+  const visit = (
+    schema: Structural,
+    at: string,
+    resource: Structural,
+    around: Metadata["around"],
+    inMetadata: boolean,
+  ): void => {
     const isResource = schema.props["x-kubernetes-embedded-resource"] === true;
     const [own, wrap] = isResource ? [schema, typed] : [resource, around];
     const inside = inMetadata && !isResource;
-    if (hasDefault(schema)) out.push(...defaultErrors(schema, `${at}.default`, pruned, inside ? { schema: own, around: wrap } : undefined));
+    if (hasDefault(schema))
+      out.push(...defaultErrors(schema, `${at}.default`, pruned, inside ? { schema: own, around: wrap } : undefined));
     // values of maps have no defaults
     if (schema.items) visit(schema.items, `${at}.items`, own, (value) => wrap([value]), inside);
     for (const [name, property] of schema.properties)
       if (!isPlain(property.props))
-        visit(property, `${at}.properties[${name}]`, own, (value) => wrap({ [name]: value }), inside || (isResource && IN_METADATA.has(name)));
+        visit(
+          property,
+          `${at}.properties[${name}]`,
+          own,
+          (value) => wrap({ [name]: value }),
+          inside || (isResource && IN_METADATA.has(name)),
+        );
   };
   visit(asResource(root), path, root, typed, false);
   return out;
@@ -81,5 +117,7 @@ const typed = (value: unknown): unknown => ({ kind: "Validation", apiVersion: "v
 export function hasUnprunedDefaults(schema: Structural): boolean {
   if (hasDefault(schema) && unknownFields(cloneJson(schema.props.default), schema).length > 0) return true;
   const { properties, additional, items } = schema;
-  return [...properties.values(), additional, items].some((child) => typeof child === "object" && hasUnprunedDefaults(child));
+  return [...properties.values(), additional, items].some(
+    (child) => typeof child === "object" && hasUnprunedDefaults(child),
+  );
 }

@@ -33,10 +33,18 @@ const METADATA = ["metadata", "kind", "apiVersion"];
 const filled = (value: object | undefined): boolean => value !== undefined && Object.keys(value).length > 0;
 
 /** Findings on one node alone. Source: specStandardValidatorV3. */
-function validateNode(schema: JSONSchemaProps, path: string, { inMetadata, noDefault }: SchemaPosition, strict: SchemaStrictness, out: FieldError[]): void {
+function validateNode(
+  schema: JSONSchemaProps,
+  path: string,
+  { inMetadata, noDefault }: SchemaPosition,
+  strict: SchemaStrictness,
+  out: FieldError[],
+): void {
   const { type = "", items } = schema;
-  const unsupported = (field: keyof JSONSchemaProps, text = `${field} is not supported`): number => out.push(forbidden(`${path}.${field}`, text));
-  if (strict.types && type !== "" && !KNOWN_TYPES.includes(type)) out.push(notSupportedText(`${path}.type`, type, KNOWN_TYPES));
+  const unsupported = (field: keyof JSONSchemaProps, text = `${field} is not supported`): number =>
+    out.push(forbidden(`${path}.${field}`, text));
+  if (strict.types && type !== "" && !KNOWN_TYPES.includes(type))
+    out.push(notSupportedText(`${path}.type`, type, KNOWN_TYPES));
   if (schema.default !== undefined && noDefault !== undefined) unsupported("default", `must not be set ${noDefault}`);
   if (schema.id) unsupported("id");
   if (schema.additionalItems !== undefined) unsupported("additionalItems");
@@ -46,8 +54,10 @@ function validateNode(schema: JSONSchemaProps, path: string, { inMetadata, noDef
   if (schema.$ref !== undefined) unsupported("$ref");
   if (type === "null") unsupported("type", "type cannot be set to null, use nullable as an alternative");
   if (Array.isArray(items) && items.length > 0) unsupported("items", "items must be a schema object and not an array");
-  if (inMetadata && schema["x-kubernetes-embedded-resource"]) unsupported("x-kubernetes-embedded-resource", "must not be used inside of resource meta");
-  if (schema.uniqueItems) unsupported("uniqueItems", "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
+  if (inMetadata && schema["x-kubernetes-embedded-resource"])
+    unsupported("x-kubernetes-embedded-resource", "must not be used inside of resource meta");
+  if (schema.uniqueItems)
+    unsupported("uniqueItems", "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
 }
 
 /** All findings on a schema, except for the expressions of its rules. */
@@ -57,7 +67,15 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
     const inner: SchemaPosition = { ...place, root: false };
     validateNode(schema, at, place, strict, out);
 
-    const { additionalProperties: additional, properties = {}, items, not, allOf = [], oneOf = [], anyOf = [] } = schema;
+    const {
+      additionalProperties: additional,
+      properties = {},
+      items,
+      not,
+      allOf = [],
+      oneOf = [],
+      anyOf = [],
+    } = schema;
     if (additional !== undefined && additional !== true && filled(properties))
       out.push(forbidden(`${at}.additionalProperties`, "additionalProperties and properties are mutual exclusive"));
     if (typeof additional === "object") {
@@ -75,10 +93,12 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
     for (const [i, each] of allOf.entries()) visit(each, `${at}.allOf[${i}]`, inner);
     for (const [i, each] of oneOf.entries()) visit(each, `${at}.oneOf[${i}]`, inner);
     for (const [i, each] of anyOf.entries()) visit(each, `${at}.anyOf[${i}]`, inner);
-    for (const [name, each] of Object.entries(schema.definitions ?? {})) visit(each, `${at}.definitions[${name}]`, inner);
+    for (const [name, each] of Object.entries(schema.definitions ?? {}))
+      visit(each, `${at}.definitions[${name}]`, inner);
     if (Array.isArray(items)) for (const [i, each] of items.entries()) visit(each, `${at}.items[${i}]`, inner);
     else if (items) visit(items, `${at}.items`, inner);
-    for (const [name, each] of Object.entries(schema.dependencies ?? {})) if (!Array.isArray(each)) visit(each, `${at}.dependencies[${name}]`, inner);
+    for (const [name, each] of Object.entries(schema.dependencies ?? {}))
+      if (!Array.isArray(each)) visit(each, `${at}.dependencies[${name}]`, inner);
 
     if (schema["x-kubernetes-preserve-unknown-fields"] === false)
       out.push(invalid(`${at}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));

@@ -1,5 +1,6 @@
 /**
- * Schemas and versions as errors print them: upstream's internal types have no JSON names, so errors show Go's names and all fields.
+ * Schemas and versions as errors print them: upstream's internal types have no JSON names, so errors show Go's names
+ * and all fields.
  * Source: apiextensions-apiserver pkg/apis/apiextensions/types.go, types_jsonschema.go.
  */
 import { PrintedValue } from "../../../machinery/field.js";
@@ -39,8 +40,11 @@ const schema: Show = (value) => SCHEMA(value);
 const orList =
   (field: string): Show =>
   (value) =>
-    Array.isArray(value) ? { Schema: null, [field]: value.map(field === "Property" ? String : schema) } : { Schema: schema(value), [field]: null };
-const orBoolean: Show = (value) => (typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: schema(value) });
+    Array.isArray(value)
+      ? { Schema: null, [field]: value.map(field === "Property" ? String : schema) }
+      : { Schema: schema(value), [field]: null };
+const orBoolean: Show = (value) =>
+  typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: schema(value) };
 
 const RULE = struct([
   ["Rule", "rule", ""],
@@ -152,6 +156,8 @@ const VERSION = struct([
 
 export const shownSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));
 /** `items` where it is a schema or a list of them. */
-export const shownItems = (value: JSONSchemaProps["items"]): PrintedValue => new PrintedValue(goJson(orList("JSONSchemas")(value)));
+export const shownItems = (value: JSONSchemaProps["items"]): PrintedValue =>
+  new PrintedValue(goJson(orList("JSONSchemas")(value)));
 export const shownRule = (rule: ValidationRule): PrintedValue => new PrintedValue(goJson(RULE(rule)));
-export const shownVersions = (versions: readonly DefinitionVersion[]): PrintedValue => new PrintedValue(goJson(versions.map(VERSION)));
+export const shownVersions = (versions: readonly DefinitionVersion[]): PrintedValue =>
+  new PrintedValue(goJson(versions.map(VERSION)));

@@ -7,8 +7,8 @@ const known = new Set<string>();
 const KNOWN_MAX = 10_000;
 
 /**
- * The findings on `subject`, which is all that `judge` reads. A subject without findings is not judged again: the same schema comes with each update of its
- * definition, often in several versions, and to each cluster of a process.
+ * The findings on `subject`, which is all that `judge` reads. A subject without findings is not judged again: the same
+ * schema comes with each update of its definition, often in several versions, and to each cluster of a process.
  */
 export function findingsOnce(subject: unknown, judge: () => FieldError[]): FieldError[] {
   const digest = createHash("sha256").update(jsonText(subject).text).digest("base64");

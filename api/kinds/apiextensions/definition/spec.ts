@@ -1,5 +1,6 @@
 /**
- * A definition's spec as upstream validates it: what is equal in all versions stands at the top, and errors name that position.
+ * A definition's spec as upstream validates it: what is equal in all versions stands at the top, and errors name that
+ * position.
  * Source: apiextensions-apiserver pkg/apis/apiextensions/v1/conversion.go.
  */
 import type {
@@ -15,7 +16,14 @@ import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 
 /** Semantic equality of parts of a spec; but an empty list that is a default differs from a missing one. */
 export function isSame(a: unknown, b: unknown): boolean {
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null || Array.isArray(a) !== Array.isArray(b)) return semanticEqual(a, b);
+  if (
+    typeof a !== "object" ||
+    typeof b !== "object" ||
+    a === null ||
+    b === null ||
+    Array.isArray(a) !== Array.isArray(b)
+  )
+    return semanticEqual(a, b);
   const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
   for (const key in left) if (!isSame(left[key], right[key])) return false;
   for (const key in right) if (!(key in left) && !isSame(undefined, right[key])) return false;
@@ -47,11 +55,15 @@ export function specOf(given: Partial<CustomResourceDefinitionSpec> | undefined)
   const { group = "", names, scope = "", conversion, preserveUnknownFields = false } = given ?? {};
   const versions = given?.versions ?? [];
   const [first, ...others] = versions;
-  const alike = first ? PER_VERSION.filter((field) => others.every((version) => isSame(version[field], first[field]))) : [];
+  const alike = first
+    ? PER_VERSION.filter((field) => others.every((version) => isSame(version[field], first[field])))
+    : [];
   const pick = (version: PerVersion, fields: readonly string[]): PerVersion =>
     Object.fromEntries(Object.entries(version).filter(([key]) => fields.includes(key)));
   const own = (version: CustomResourceDefinitionVersion): DefinitionVersion =>
-    Object.fromEntries(Object.entries(version).filter(([key]) => !(alike as string[]).includes(key))) as unknown as DefinitionVersion;
+    Object.fromEntries(
+      Object.entries(version).filter(([key]) => !(alike as string[]).includes(key)),
+    ) as unknown as DefinitionVersion;
   return {
     group,
     names: names ?? { plural: "", kind: "" },
@@ -70,4 +82,6 @@ export const schemasOf = ({ shared, versions }: DefinitionSpec): JSONSchemaProps
 
 /** The schema of a version, and the fields beside it. Source: GetSchemaForVersion. */
 export const schemaOf = ({ shared, versions }: DefinitionSpec, name: string): CustomResourceValidation | undefined =>
-  versions.some((version) => version.schema) ? versions.find((version) => version.name === name)?.schema : shared.schema;
+  versions.some((version) => version.schema)
+    ? versions.find((version) => version.name === name)?.schema
+    : shared.schema;

@@ -1,27 +1,51 @@
 /**
- * The status of a definition. Upstream has one controller for each condition, and each writes on its own; here one function returns their common result.
- * Source: apiextensions-apiserver pkg/controller/{status,establish,nonstructuralschema,apiapproval}.
+ * The status of a definition. Upstream has one controller for each condition, and each writes on its own; here one
+ * function returns their common result. Source: apiextensions-apiserver
+ * pkg/controller/{status,establish,nonstructuralschema,apiapproval}.
  */
+
+import { aggregate } from "../../go-fmt.js";
 import type { KubeObject } from "../../object.js";
-import type { CustomResourceDefinitionSpec, CustomResourceDefinitionStatus } from "../../schema/api/apiextensions.v1.js";
+import type {
+  CustomResourceDefinitionSpec,
+  CustomResourceDefinitionStatus,
+} from "../../schema/api/apiextensions.v1.js";
 import { nameDefinition } from "./accepted.js";
 import { approvalOf } from "./approval.js";
-import { conditionOf, conditionsOf, isConditionTrue, type DefinitionCondition, saysSame, withCondition } from "./conditions.js";
+import {
+  conditionOf,
+  conditionsOf,
+  type DefinitionCondition,
+  isConditionTrue,
+  saysSame,
+  withCondition,
+} from "./conditions.js";
 import { validateCABundle } from "./conversion.js";
-import { structuralErrors, findUnsupportedField } from "./structure.js";
-import { aggregate } from "../../go-fmt.js";
+import { findUnsupportedField, structuralErrors } from "./structure.js";
 
 /** Whether the kind is served. An established definition stays established, even when its names conflict later. */
 function established(definition: KubeObject, namesAccepted: boolean): DefinitionCondition | undefined {
   if (isConditionTrue(definition, "Established")) return undefined;
-  const said = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({ type: "Established", status, reason, message });
-  if (!namesAccepted) return conditionOf(definition, "Established") ? undefined : said("False", "NotAccepted", "not all names are accepted");
+  const said = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
+    type: "Established",
+    status,
+    reason,
+    message,
+  });
+  if (!namesAccepted)
+    return conditionOf(definition, "Established")
+      ? undefined
+      : said("False", "NotAccepted", "not all names are accepted");
   const bundle = (definition.spec as CustomResourceDefinitionSpec).conversion?.webhook?.clientConfig?.caBundle;
-  if (validateCABundle(bundle) !== undefined) return said("False", "InvalidCABundle", "The conversion webhook CABundle is invalid");
+  if (validateCABundle(bundle) !== undefined)
+    return said("False", "InvalidCABundle", "The conversion webhook CABundle is invalid");
   return said("True", "InitialNamesAccepted", "the initial names have been accepted");
 }
 
-/** Why a schema is not structural. Only definitions with `preserveUnknownFields` can have such a schema: all others are validated at each write. */
+/**
+ * Why a schema is not structural. Only definitions with `preserveUnknownFields` can have such a schema: all others are
+ * validated at each write.
+ */
 function nonStructural({ spec }: KubeObject): DefinitionCondition | undefined {
   const { preserveUnknownFields, versions } = spec as CustomResourceDefinitionSpec;
   if (!preserveUnknownFields) return undefined;
@@ -33,7 +57,8 @@ function nonStructural({ spec }: KubeObject): DefinitionCondition | undefined {
       const message = `failed to check validation schema for version ${name}: ${fault}`;
       return { type: "NonStructuralSchema", status: "Unknown", reason: "StructuralError", message };
     }
-    for (const error of structuralErrors(schema.openAPIV3Schema, `spec.versions[${i}].schema.openAPIV3Schema`)) texts.push(`${error.field}: ${error.message}`);
+    for (const error of structuralErrors(schema.openAPIV3Schema, `spec.versions[${i}].schema.openAPIV3Schema`))
+      texts.push(`${error.field}: ${error.message}`);
   }
   return { type: "NonStructuralSchema", status: "True", reason: "Violations", message: aggregate(texts) };
 }
@@ -47,11 +72,17 @@ const APPROVAL = {
 
 function approved({ spec, metadata }: KubeObject): DefinitionCondition | undefined {
   const approval = approvalOf(spec.group, metadata);
-  return approval && { type: "KubernetesAPIApprovalPolicyConformant", ...APPROVAL[approval.state], message: approval.reason };
+  return (
+    approval && { type: "KubernetesAPIApprovalPolicyConformant", ...APPROVAL[approval.state], message: approval.reason }
+  );
 }
 
 /** The status to write, or undefined when it is right already. `all` gives every definition. */
-export function planStatus(definition: KubeObject, all: () => Iterable<KubeObject>, now: number): CustomResourceDefinitionStatus | undefined {
+export function planStatus(
+  definition: KubeObject,
+  all: () => Iterable<KubeObject>,
+  now: number,
+): CustomResourceDefinitionStatus | undefined {
   const naming = nameDefinition(definition, all);
   const accepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
   const schemas = nonStructural(definition);
@@ -62,5 +93,9 @@ export function planStatus(definition: KubeObject, all: () => Iterable<KubeObjec
   for (const said of [naming?.condition, established(definition, accepted), approved(definition), schemas])
     if (said && !saysSame(conditionOf(definition, said.type), said)) conditions = withCondition(conditions, said, now);
   if (!naming && conditions === before) return undefined;
-  return { ...definition.status, ...(naming ? { acceptedNames: naming.acceptedNames } : {}), conditions: [...conditions] };
+  return {
+    ...definition.status,
+    ...(naming ? { acceptedNames: naming.acceptedNames } : {}),
+    conditions: [...conditions],
+  };
 }

@@ -1,6 +1,7 @@
 /**
- * A definition as upstream stores it: JSON of v1beta1, which has fields that are equal in all versions only once. The size limit of etcd applies to this form.
- * Sources: kubernetes pkg/controlplane/apiserver/apiextensions.go, apiextensions-apiserver pkg/apis/apiextensions/v1beta1/types.go.
+ * A definition as upstream stores it: JSON of v1beta1, which has fields that are equal in all versions only once. The
+ * size limit of etcd applies to this form. Sources: kubernetes pkg/controlplane/apiserver/apiextensions.go,
+ * apiextensions-apiserver pkg/apis/apiextensions/v1beta1/types.go.
  */
 import type { KubeObject } from "../../object.js";
 import { specOf } from "./spec.js";
@@ -18,7 +19,11 @@ export function storedForm(object: KubeObject): KubeObject {
       validation: schema,
       ...rest,
       versions,
-      conversion: { strategy, webhookClientConfig: webhook?.clientConfig, conversionReviewVersions: webhook?.conversionReviewVersions },
+      conversion: {
+        strategy,
+        webhookClientConfig: webhook?.clientConfig,
+        conversionReviewVersions: webhook?.conversionReviewVersions,
+      },
     },
   };
 }

@@ -9,34 +9,58 @@ import { validateNestedValueValidation } from "./counterparts.js";
 import { isPlain, itemOf } from "./walk.js";
 
 /** The position of a schema, in the words that errors use for a missing type. */
-const PLACES = { root: "at the root", item: "for specified array items", field: "for specified object fields" } as const;
+const PLACES = {
+  root: "at the root",
+  item: "for specified array items",
+  field: "for specified object fields",
+} as const;
 type SchemaLevel = keyof typeof PLACES;
 
 const isSet = (value: unknown): boolean =>
-  value !== undefined && value !== null && value !== false && value !== "" && value !== 0 && !(Array.isArray(value) && value.length === 0);
+  value !== undefined &&
+  value !== null &&
+  value !== false &&
+  value !== "" &&
+  value !== 0 &&
+  !(Array.isArray(value) && value.length === 0);
 
 /** The fields that a schema sets. */
 export const fieldsOf = (schema: JSONSchemaProps): string[] =>
-  Object.entries(schema).flatMap(([field, value]) => (isSet(value) || (value === 0 && field !== "type") ? [field] : []));
+  Object.entries(schema).flatMap(([field, value]) =>
+    isSet(value) || (value === 0 && field !== "type") ? [field] : [],
+  );
 
-const UNSUPPORTED = new Set(["id", "$schema", "$ref", "patternProperties", "dependencies", "additionalItems", "definitions"]);
+const UNSUPPORTED = new Set([
+  "id",
+  "$schema",
+  "$ref",
+  "patternProperties",
+  "dependencies",
+  "additionalItems",
+  "definitions",
+]);
 
 function unsupported(field: string, value: unknown): boolean {
   if (!UNSUPPORTED.has(field)) return false;
-  return typeof value === "object" && value !== null && field !== "additionalItems" ? Object.keys(value).length > 0 : value !== undefined && value !== "";
+  return typeof value === "object" && value !== null && field !== "additionalItems"
+    ? Object.keys(value).length > 0
+    : value !== undefined && value !== "";
 }
 
 /** Why a schema cannot be read as a structural one at all. Source: convert.go validateUnsupportedFields. */
 export function findUnsupportedField(schema: JSONSchemaProps): string | undefined {
   if (isPlain(schema)) return undefined;
   for (const field in schema)
-    if (unsupported(field, schema[field as keyof JSONSchemaProps])) return `OpenAPIV3Schema '${field === "$schema" ? "schema" : field}' is not supported`;
+    if (unsupported(field, schema[field as keyof JSONSchemaProps]))
+      return `OpenAPIV3Schema '${field === "$schema" ? "schema" : field}' is not supported`;
   const { not, allOf, anyOf, oneOf, items, properties, additionalProperties } = schema;
   let fault = not && findUnsupportedField(not);
   for (const list of [allOf, anyOf, oneOf]) for (const each of list ?? []) fault ??= findUnsupportedField(each);
   if (fault) return fault;
-  if (schema["x-kubernetes-preserve-unknown-fields"] === false) return "internal error: 'x-kubernetes-preserve-unknown-fields' must be true or undefined";
-  if (Array.isArray(items)) return items.length > 0 ? "OpenAPIV3Schema 'items' must be a schema, but is an array" : undefined;
+  if (schema["x-kubernetes-preserve-unknown-fields"] === false)
+    return "internal error: 'x-kubernetes-preserve-unknown-fields' must be true or undefined";
+  if (Array.isArray(items))
+    return items.length > 0 ? "OpenAPIV3Schema 'items' must be a schema, but is an array" : undefined;
   if (items) fault = findUnsupportedField(items);
   for (const name in properties) fault ??= findUnsupportedField(properties[name] as JSONSchemaProps);
   return fault ?? (typeof additionalProperties === "object" ? findUnsupportedField(additionalProperties) : undefined);
@@ -66,46 +90,86 @@ function invariants(schema: JSONSchemaProps, place: SchemaLevel, path: string, o
 
   if (items) invariants(items, "item", `${path}.items`, out);
   else if (type === "array") out.push(required(`${path}.items`, "must be specified"));
-  for (const [name, property] of Object.entries(properties)) invariants(property, "field", `${path}.properties[${name}]`, out);
-  if (additional !== undefined && place === "root") out.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
+  for (const [name, property] of Object.entries(properties))
+    invariants(property, "field", `${path}.properties[${name}]`, out);
+  if (additional !== undefined && place === "root")
+    out.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
   if (typeof additional === "object") invariants(additional, "field", `${path}.additionalProperties`, out);
 
-  if (either && open) out.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, true, "must be false if x-kubernetes-int-or-string is true"));
-  if (either && embedded) out.push(invalid(`${path}.x-kubernetes-embedded-resource`, true, "must be false if x-kubernetes-int-or-string is true"));
+  if (either && open)
+    out.push(
+      invalid(
+        `${path}.x-kubernetes-preserve-unknown-fields`,
+        true,
+        "must be false if x-kubernetes-int-or-string is true",
+      ),
+    );
+  if (either && embedded)
+    out.push(
+      invalid(`${path}.x-kubernetes-embedded-resource`, true, "must be false if x-kubernetes-int-or-string is true"),
+    );
   valueRules(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, out);
 
   if (embedded && type !== "object") {
     const text = "must be object if x-kubernetes-embedded-resource is true";
     out.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
   } else if (type === "" && !either && !open) out.push(required(`${path}.type`, `must not be empty ${PLACES[place]}`));
-  if (embedded && additional !== undefined) out.push(forbidden(`${path}.additionalProperties`, "must not be used if x-kubernetes-embedded-resource is set"));
-  if (place === "root" && type !== "" && type !== "object") out.push(invalid(`${path}.type`, type, "must be object at the root"));
+  if (embedded && additional !== undefined)
+    out.push(forbidden(`${path}.additionalProperties`, "must not be used if x-kubernetes-embedded-resource is set"));
+  if (place === "root" && type !== "" && type !== "object")
+    out.push(invalid(`${path}.type`, type, "must be object at the root"));
 
   const resource = place === "root" || embedded;
   for (const name of ["kind", "apiVersion"]) {
     const found = resource ? properties[name] : undefined;
-    if (found && found.type !== "string") out.push(invalid(`${path}.properties[${name}].type`, found.type ?? "", "must be string"));
+    if (found && found.type !== "string")
+      out.push(invalid(`${path}.properties[${name}].type`, found.type ?? "", "must be string"));
   }
   if (properties.metadata) metadata(properties.metadata, resource, place, `${path}.properties[metadata]`, out);
   if (embedded && !open && Object.keys(properties).length === 0)
-    out.push(required(`${path}.properties`, "must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields"));
+    out.push(
+      required(
+        `${path}.properties`,
+        "must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields",
+      ),
+    );
 }
 
 /** Metadata needs no schema; a schema can only restrict its names, and only at the root. */
-function metadata(schema: JSONSchemaProps, resource: boolean, place: SchemaLevel, path: string, out: FieldError[]): void {
+function metadata(
+  schema: JSONSchemaProps,
+  resource: boolean,
+  place: SchemaLevel,
+  path: string,
+  out: FieldError[],
+): void {
   if (resource && schema.type !== "object") out.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
   if (place !== "root") return;
   const onlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
-  const others = fieldsOf(schema).filter((field) => !["type", "default"].includes(field) && !(field === "properties" && onlyNames));
+  const others = fieldsOf(schema).filter(
+    (field) => !["type", "default"].includes(field) && !(field === "properties" && onlyNames),
+  );
   if (others.length > 0 || schema.additionalProperties !== undefined)
-    out.push(forbidden(path, "must not specify anything other than name and generateName, but metadata is implicitly specified"));
+    out.push(
+      forbidden(
+        path,
+        "must not specify anything other than name and generateName, but metadata is implicitly specified",
+      ),
+    );
 }
 
 /** `anyOf` with the types integer and string, and nothing else: the only `anyOf` that may contain types. */
 const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
-  anyOf?.length === 2 && anyOf.every((schema, i) => schema.type === ["integer", "string"][i] && fieldsOf(schema).length === 1);
+  anyOf?.length === 2 &&
+  anyOf.every((schema, i) => schema.type === ["integer", "string"][i] && fieldsOf(schema).length === 1);
 
-function valueRules(schema: JSONSchemaProps, skipAnyOf: boolean, skipFirstAnyOf: boolean, path: string, out: FieldError[]): void {
+function valueRules(
+  schema: JSONSchemaProps,
+  skipAnyOf: boolean,
+  skipFirstAnyOf: boolean,
+  path: string,
+  out: FieldError[],
+): void {
   const { anyOf = [], allOf = [], oneOf = [], not, pattern = "" } = schema;
   if (!skipAnyOf) for (const [i, each] of anyOf.entries()) nested(each, false, `${path}.anyOf[${i}]`, out);
   for (const [i, each] of allOf.entries()) nested(each, skipFirstAnyOf && i === 0, `${path}.allOf[${i}]`, out);
@@ -115,7 +179,10 @@ function valueRules(schema: JSONSchemaProps, skipAnyOf: boolean, skipFirstAnyOf:
   if (fault) out.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${fault}`));
 }
 
-/** Fields that belong to the structure and may not stand below allOf, anyOf, oneOf and not, with the error message for each. */
+/**
+ * Fields that belong to the structure and may not stand below allOf, anyOf, oneOf and not, with the error message for
+ * each.
+ */
 const STRUCTURE: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined" | "false"])[] = [
   ["type", "empty"],
   ["additionalProperties", "undefined"],
@@ -136,11 +203,16 @@ function nested(schema: JSONSchemaProps, skipAnyOf: boolean, path: string, out: 
   valueRules(schema, skipAnyOf, false, path, out);
   const items = itemOf(schema);
   if (items) nested(items, false, `${path}.items`, out);
-  for (const [name, property] of Object.entries(schema.properties ?? {})) nested(property, false, `${path}.properties[${name}]`, out);
+  for (const [name, property] of Object.entries(schema.properties ?? {}))
+    nested(property, false, `${path}.properties[${name}]`, out);
   for (const [field, must] of STRUCTURE) {
     const value = schema[field];
-    const stands = must === "undefined" ? value !== undefined && value !== null && !(field === "additionalProperties" && value === false) : isSet(value);
+    const stands =
+      must === "undefined"
+        ? value !== undefined && value !== null && !(field === "additionalProperties" && value === false)
+        : isSet(value);
     if (stands) out.push(forbidden(`${path}.${field}`, `must be ${must} to be structural`));
   }
-  if (schema.properties?.metadata) out.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
+  if (schema.properties?.metadata)
+    out.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
 }

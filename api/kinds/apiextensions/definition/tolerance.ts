@@ -1,19 +1,20 @@
 /**
- * An update may keep mistakes that the stored definition already has. Source: apiextensions-apiserver pkg/apis/apiextensions/validation
- * ValidateCustomResourceDefinitionUpdate.
+ * An update may keep mistakes that the stored definition already has. Source: apiextensions-apiserver
+ * pkg/apis/apiextensions/validation ValidateCustomResourceDefinitionUpdate.
  */
+
+import { knownReviewVersion } from "../../reviews.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { structuralOf } from "../structural.js";
 import { validateCABundle } from "./conversion.js";
 import { hasLooseSet, validateMergeKeys } from "./merging.js";
 import { MAX_SELECTABLE } from "./paths.js";
-import { hasUnprunedDefaults } from "./schema-defaults.js";
 import { KNOWN_TYPES, type SchemaStrictness } from "./schema.js";
-import { isSame, type DefinitionSpec, schemaOf, schemasOf } from "./spec.js";
-import { structuralErrors, findUnsupportedField } from "./structure.js";
+import { hasUnprunedDefaults } from "./schema-defaults.js";
+import { type DefinitionSpec, isSame, schemaOf, schemasOf } from "./spec.js";
+import { findUnsupportedField, structuralErrors } from "./structure.js";
 import { someSchema } from "./walk.js";
-import { knownReviewVersion } from "../../reviews.js";
 
 export interface Demands extends SchemaStrictness {
   /** Every version needs a schema. */
@@ -45,7 +46,8 @@ export const ON_CREATE: Demands = {
   manySelectable: new Set(),
 };
 
-const isStructural = (schema: JSONSchemaProps): boolean => findUnsupportedField(schema) === undefined && structuralErrors(schema, "").length === 0;
+const isStructural = (schema: JSONSchemaProps): boolean =>
+  findUnsupportedField(schema) === undefined && structuralErrors(schema, "").length === 0;
 
 export function onUpdate(spec: DefinitionSpec, old: DefinitionSpec, established: boolean): Demands {
   const schemas = schemasOf(old);
@@ -54,14 +56,20 @@ export function onUpdate(spec: DefinitionSpec, old: DefinitionSpec, established:
   const bundle = old.conversion?.webhook?.clientConfig?.caBundle;
   const many = [
     { name: "", now: spec.shared, before: old.shared },
-    ...spec.versions.map((now) => ({ name: now.name, now, before: old.versions.find(({ name }) => name === now.name) })),
+    ...spec.versions.map((now) => ({
+      name: now.name,
+      now,
+      before: old.versions.find(({ name }) => name === now.name),
+    })),
   ];
-  const isUnchanged = (name: string): boolean => old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
+  const isUnchanged = (name: string): boolean =>
+    old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
   return {
     types: !some(({ type }) => Boolean(type) && !KNOWN_TYPES.includes(type as string)),
     atomicSets: !some(hasLooseSet),
     mergeKeys: !some((schema) => validateMergeKeys(schema, "").length > 0),
-    schemas: Boolean(old.shared.schema?.openAPIV3Schema) || old.versions.every((version) => version.schema?.openAPIV3Schema),
+    schemas:
+      Boolean(old.shared.schema?.openAPIV3Schema) || old.versions.every((version) => version.schema?.openAPIV3Schema),
     structural: schemas.every(isStructural),
     prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(structuralOf(schema))),
     knownReview: reviews.length === 0 || knownReviewVersion(reviews) !== undefined,
@@ -70,7 +78,11 @@ export function onUpdate(spec: DefinitionSpec, old: DefinitionSpec, established:
     unchanged: new Set(spec.versions.map(({ name }) => name).filter(isUnchanged)),
     manySelectable: new Set(
       many
-        .filter(({ now, before }) => (before?.selectableFields?.length ?? 0) > MAX_SELECTABLE && semanticEqual(now.selectableFields, before?.selectableFields))
+        .filter(
+          ({ now, before }) =>
+            (before?.selectableFields?.length ?? 0) > MAX_SELECTABLE &&
+            semanticEqual(now.selectableFields, before?.selectableFields),
+        )
         .map(({ name }) => name),
     ),
   };

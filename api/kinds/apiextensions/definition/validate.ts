@@ -1,9 +1,14 @@
 /**
- * All findings on a definition's spec, in upstream's order. Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go.
+ * All findings on a definition's spec, in upstream's order. Source: apiextensions-apiserver
+ * pkg/apis/apiextensions/validation/validation.go.
  */
 import { type FieldError, forbidden, invalid, notSupportedText, required, typed } from "../../../machinery/field.js";
-import type { CustomResourceDefinitionVersion, CustomResourceValidation, JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { byteLength, isDNS1035Label, isDNS1123Subdomain } from "../../../machinery/names.js";
+import type {
+  CustomResourceDefinitionVersion,
+  CustomResourceValidation,
+  JSONSchemaProps,
+} from "../../schema/api/apiextensions.v1.js";
 import { ruleErrors } from "../rules/definition.js";
 import { structuralOf } from "../structural.js";
 import { validateConversion } from "./conversion.js";
@@ -13,8 +18,8 @@ import { type SchemaStrictness, validateSchema } from "./schema.js";
 import { validateDefaults } from "./schema-defaults.js";
 import { SCHEMA_FIELDS, shownSchema, shownVersions } from "./shown.js";
 import { findingsOnce } from "./sound.js";
-import { type PerVersion, type DefinitionSpec, schemasOf } from "./spec.js";
-import { structuralErrors, findUnsupportedField } from "./structure.js";
+import { type DefinitionSpec, type PerVersion, schemasOf } from "./spec.js";
+import { findUnsupportedField, structuralErrors } from "./structure.js";
 import type { Demands } from "./tolerance.js";
 import { someSchema } from "./walk.js";
 
@@ -48,11 +53,13 @@ export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError
       if (version.schema?.openAPIV3Schema) continue;
       const at = `spec.versions[${i}].schema.openAPIV3Schema`;
       if (demands.schemas) out.push(required(at));
-      else if (!preserveUnknownFields && version.served) out.push(required(at, "because otherwise all fields are pruned"));
+      else if (!preserveUnknownFields && version.served)
+        out.push(required(at, "because otherwise all fields are pruned"));
     }
   const schemas = schemasOf(spec);
   const hasDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
-  if (hasDefaults) out.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
+  if (hasDefaults)
+    out.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
   const structural = demands.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
   const all = { ...demands, structural };
 
@@ -63,40 +70,72 @@ export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError
     const at = `spec.versions[${i}]`;
     const texts = isDNS1035Label(version.name ?? "");
     if (texts.length > 0) out.push(invalid(`${at}.name`, version.name ?? "", texts.join(",")));
-    out.push(...deprecationTexts(version).map((text) => invalid(`${at}.deprecationWarning`, typed(version.deprecationWarning), text)));
+    out.push(
+      ...deprecationTexts(version).map((text) =>
+        invalid(`${at}.deprecationWarning`, typed(version.deprecationWarning), text),
+      ),
+    );
     const { status } = (ownSubresources ? byName.get(version.name) : shared)?.subresources ?? {};
-    out.push(...validateSchemaOf(version.schema, `${at}.schema`, status !== undefined, all, demands.unchanged.has(version.name)));
+    out.push(
+      ...validateSchemaOf(
+        version.schema,
+        `${at}.schema`,
+        status !== undefined,
+        all,
+        demands.unchanged.has(version.name),
+      ),
+    );
     out.push(...validateSubresources(version.subresources, `${at}.subresources`), ...validateColumns(version, at));
     if (version.selectableFields?.length) {
-      if (version.schema?.openAPIV3Schema) out.push(...validateSelectable(version, version.schema.openAPIV3Schema, at, version.name, demands));
-      else out.push(invalid(`${at}.selectableFields`, "", "may only be set when `version.schema.openAPIV3Schema` is not included"));
+      if (version.schema?.openAPIV3Schema)
+        out.push(...validateSelectable(version, version.schema.openAPIV3Schema, at, version.name, demands));
+      else
+        out.push(
+          invalid(
+            `${at}.selectableFields`,
+            "",
+            "may only be set when `version.schema.openAPIV3Schema` is not included",
+          ),
+        );
     }
   }
 
-  const listed = (text: string): number => out.push(invalid("spec.versions", spec.hasVersions ? shownVersions(versions) : null, text));
+  const listed = (text: string): number =>
+    out.push(invalid("spec.versions", spec.hasVersions ? shownVersions(versions) : null, text));
   if (new Set(versions.map(({ name }) => name)).size < versions.length) listed("must contain unique version names");
-  if (versions.filter(({ storage }) => storage).length !== 1) listed("must have exactly one version marked as storage version");
+  if (versions.filter(({ storage }) => storage).length !== 1)
+    listed("must have exactly one version marked as storage version");
   const first = versions[0]?.name ?? "";
   const firstTexts = first === "" ? [] : isDNS1035Label(first);
   if (firstTexts.length > 0) out.push(invalid("spec.version", first, firstTexts.join(",")));
 
-  for (const field of ["plural", "singular", "kind", "listKind"] as const) if (!names[field]) out.push(required(`spec.names.${field}`));
+  for (const field of ["plural", "singular", "kind", "listKind"] as const)
+    if (!names[field]) out.push(required(`spec.names.${field}`));
   out.push(...validateNames(names, "spec.names"));
 
   const anyStatus = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
   out.push(...validateSchemaOf(shared.schema, "spec.validation", anyStatus, all, demands.unchanged.has(first)));
   out.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
   if (shared.selectableFields?.length) {
-    if (shared.schema) out.push(...validateSelectable(shared, shared.schema.openAPIV3Schema ?? {}, "spec", "", demands));
+    if (shared.schema)
+      out.push(...validateSelectable(shared, shared.schema.openAPIV3Schema ?? {}, "spec", "", demands));
     else out.push(invalid("spec.selectableFields", "", "may only be set when validations.schema is included"));
   }
   if (conversion && conversion.strategy !== "None" && preserveUnknownFields)
-    out.push(invalid("spec.conversion.strategy", typed(conversion.strategy), "must be None if spec.preserveUnknownFields is true"));
+    out.push(
+      invalid(
+        "spec.conversion.strategy",
+        typed(conversion.strategy),
+        "must be None if spec.preserveUnknownFields is true",
+      ),
+    );
   return [...out, ...validateConversion(conversion, "spec.conversion", demands.knownReview, demands.readableBundle)];
 }
 
 const validateColumns = ({ additionalPrinterColumns }: PerVersion, path: string): FieldError[] =>
-  (additionalPrinterColumns ?? []).flatMap((column, i) => validateColumn(column, `${path}.additionalPrinterColumns[${i}]`));
+  (additionalPrinterColumns ?? []).flatMap((column, i) =>
+    validateColumn(column, `${path}.additionalPrinterColumns[${i}]`),
+  );
 
 const validateSelectable = (
   { selectableFields }: PerVersion,
@@ -104,15 +143,22 @@ const validateSelectable = (
   path: string,
   version: string,
   { manySelectable }: Demands,
-): FieldError[] => validateSelectableFields(selectableFields ?? [], schema, `${path}.selectableFields`, manySelectable.has(version));
+): FieldError[] =>
+  validateSelectableFields(selectableFields ?? [], schema, `${path}.selectableFields`, manySelectable.has(version));
 
-function deprecationTexts({ deprecated, deprecationWarning: text }: Pick<CustomResourceDefinitionVersion, "deprecated" | "deprecationWarning">): string[] {
+function deprecationTexts({
+  deprecated,
+  deprecationWarning: text,
+}: Pick<CustomResourceDefinitionVersion, "deprecated" | "deprecationWarning">): string[] {
   if (text === undefined) return [];
   if (!deprecated) return ["can only be set for deprecated versions"];
   const out = byteLength(text) > 256 ? ["must be <= 256 characters long"] : [];
   if (text === "") out.push("must not be an empty string");
   const odd = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
-  if (odd) out.push(`must only contain printable UTF-8 characters; non-printable character found at index ${byteLength(text.slice(0, odd.index))}`);
+  if (odd)
+    out.push(
+      `must only contain printable UTF-8 characters; non-printable character found at index ${byteLength(text.slice(0, odd.index))}`,
+    );
   return out;
 }
 
@@ -124,7 +170,13 @@ interface SchemaDemands extends Pick<Demands, keyof SchemaStrictness | "structur
   readonly tried: boolean;
 }
 
-function validateSchemaOf(validation: CustomResourceValidation | undefined, path: string, status: boolean, demands: Demands, tried: boolean): FieldError[] {
+function validateSchemaOf(
+  validation: CustomResourceValidation | undefined,
+  path: string,
+  status: boolean,
+  demands: Demands,
+  tried: boolean,
+): FieldError[] {
   const schema = validation?.openAPIV3Schema;
   if (!schema) return [];
   const { types, atomicSets, mergeKeys, structural, prunedDefaults } = demands;
@@ -150,12 +202,16 @@ function judgeSchema(schema: JSONSchemaProps, at: string, demands: SchemaDemands
   return [...out, ...errors, ...findings, ...rules];
 }
 
-/** With a status subresource, the schema of the status is also used alone: fields at the root that would then be lost are forbidden. */
+/**
+ * With a status subresource, the schema of the status is also used alone: fields at the root that would then be lost
+ * are forbidden.
+ */
 function besideStatus(schema: JSONSchemaProps, path: string): FieldError[] {
   for (const [go, json, zero] of SCHEMA_FIELDS) {
     const value = (schema as Record<string, unknown>)[json];
     if (go === "Type" && value && value !== "object") {
-      const text = 'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
+      const text =
+        'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
       return [invalid(`${path}.type`, value, text)];
     }
     if (value === undefined || value === zero || AT_ROOT.includes(go)) continue;

@@ -17,7 +17,10 @@ const LISTS = ["allOf", "anyOf", "oneOf"] as const;
 const MAPS = ["properties", "patternProperties", "definitions", "dependencies"] as const;
 const SINGLE = ["not", "additionalProperties", "additionalItems"] as const;
 
-/** Whether the test holds for a schema or for one within it. Large definitions have tens of thousands of schemas, so this allocates nothing. */
+/**
+ * Whether the test holds for a schema or for one within it. Large definitions have tens of thousands of schemas, so
+ * this allocates nothing.
+ */
 function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
   if (test(schema)) return true;
   if (isPlain(schema)) return false;
@@ -38,7 +41,9 @@ function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
   return false;
 }
 
-export const someSchema = (schemas: readonly JSONSchemaProps[], test: SchemaPredicate): boolean => schemas.some((schema) => hasSchema(schema, test));
+export const someSchema = (schemas: readonly JSONSchemaProps[], test: SchemaPredicate): boolean =>
+  schemas.some((schema) => hasSchema(schema, test));
 
 /** The one schema of all items of a list. */
-export const itemOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined => (Array.isArray(items) ? undefined : items);
+export const itemOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
+  Array.isArray(items) ? undefined : items;

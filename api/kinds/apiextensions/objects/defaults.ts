@@ -1,8 +1,8 @@
 import { cloneJson, define } from "../../../machinery/exact.js";
+import { compiled } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 import { hasDefault } from "./prune.js";
 import { has, isMap } from "./values.js";
-import { compiled } from "../../schema/schema.js";
 
 /** How defaults are applied to a node. */
 interface DefaultingPlan {
@@ -13,7 +13,11 @@ interface DefaultingPlan {
 }
 
 const planOf = compiled(({ properties, additional, items }: Structural): DefaultingPlan => {
-  const children = [...properties.values(), ...(typeof additional === "object" ? [additional] : []), ...(items ? [items] : [])];
+  const children = [
+    ...properties.values(),
+    ...(typeof additional === "object" ? [additional] : []),
+    ...(items ? [items] : []),
+  ];
   return {
     own: [...properties].filter(([, property]) => hasDefault(property)),
     below: children.some((child) => hasDefault(child) || planOf(child).below),
@@ -23,7 +27,8 @@ const planOf = compiled(({ properties, additional, items }: Structural): Default
 const isRefusedNull = (value: unknown, schema: Structural): boolean => value === null && !schema.props.nullable;
 
 /**
- * Adds the schema's defaults, in place: for missing fields, and for nulls that are not allowed. Runs on writes and on reads.
+ * Adds the schema's defaults, in place: for missing fields, and for nulls that are not allowed. Runs on writes and on
+ * reads.
  * Source: apiextensions-apiserver pkg/apiserver/schema/defaulting/algorithm.go.
  */
 export function applyDefaults(value: unknown, schema: Structural | undefined): void {
@@ -40,7 +45,8 @@ export function applyDefaults(value: unknown, schema: Structural | undefined): v
     return;
   }
   if (!isMap(value)) return;
-  for (const [name, property] of plan.own) if (!has(value, name) || isRefusedNull(value[name], property)) define(value, name, defaultOf(property));
+  for (const [name, property] of plan.own)
+    if (!has(value, name) || isRefusedNull(value[name], property)) define(value, name, defaultOf(property));
   for (const key in value) {
     const property = properties.get(key);
     if (property) applyDefaults(value[key], property);

@@ -1,32 +1,46 @@
 /**
- * Objects within objects (`x-kubernetes-embedded-resource`): they have an apiVersion, a kind and metadata of the usual type.
+ * Objects within objects (`x-kubernetes-embedded-resource`): they have an apiVersion, a kind and metadata of the usual
+ * type.
  * Source: apiextensions-apiserver pkg/apiserver/schema/objectmeta.
  */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { isDNS1035Label, nameIsPathSegment } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
-import { isDNS1035Label, nameIsPathSegment } from "../../../machinery/names.js";
-import { someNode, type Structural } from "../structural.js";
+import { type Structural, someNode } from "../structural.js";
 import { shownValue } from "./go-text.js";
 import { validateMetadataTypes } from "./metadata.js";
 import { has, isMap, type JsonMap } from "./values.js";
 
-/** Decodes the metadata at a path. Throws on wrong types, with Go's message; `strictErrors` lists the fields that ObjectMeta does not have. */
-export type ReadMetadata = (metadata: unknown, path: string) => { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] };
+/**
+ * Decodes the metadata at a path. Throws on wrong types, with Go's message; `strictErrors` lists the fields that
+ * ObjectMeta does not have.
+ */
+export type ReadMetadata = (
+  metadata: unknown,
+  path: string,
+) => { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] };
 
 /** Whether a schema has embedded resources. */
 const embeds = someNode(({ props }) => props["x-kubernetes-embedded-resource"] === true);
 
 /** Calls `visit` for every embedded resource, outer ones first, with its path. */
-function visitEmbedded(value: unknown, schema: Structural | undefined, path: string, visit: (resource: JsonMap, path: string) => void): void {
+function visitEmbedded(
+  value: unknown,
+  schema: Structural | undefined,
+  path: string,
+  visit: (resource: JsonMap, path: string) => void,
+): void {
   if (!schema || typeof value !== "object" || value === null || !embeds(schema)) return;
-  if (Array.isArray(value)) for (const [i, item] of value.entries()) visitEmbedded(item, schema.items, `${path}[${i}]`, visit);
+  if (Array.isArray(value))
+    for (const [i, item] of value.entries()) visitEmbedded(item, schema.items, `${path}[${i}]`, visit);
   if (!isMap(value)) return;
   if (schema.props["x-kubernetes-embedded-resource"]) visit(value, path);
   for (const key in value) {
     const property = schema.properties.get(key);
     if (property) visitEmbedded(value[key], property, child(path, key), visit);
-    else if (typeof schema.additional === "object") visitEmbedded(value[key], schema.additional, `${path}[${key}]`, visit);
+    else if (typeof schema.additional === "object")
+      visitEmbedded(value[key], schema.additional, `${path}[${key}]`, visit);
   }
 }
 
@@ -39,7 +53,10 @@ class EmbeddedFieldError extends Error {
   }
 }
 
-/** Normalizes the metadata of embedded resources, in place. Returns the errors of strict decoding, or why the object cannot be read. */
+/**
+ * Normalizes the metadata of embedded resources, in place. Returns the errors of strict decoding, or why the object
+ * cannot be read.
+ */
 export function coerceEmbedded(
   object: JsonMap,
   schema: Structural | undefined,
@@ -69,7 +86,10 @@ export function coerceEmbedded(
   return { strictErrors: strictErrors.sort() };
 }
 
-/** Findings on the required fields of every embedded resource. The metadata of resources that came from a default has not been decoded before. */
+/**
+ * Findings on the required fields of every embedded resource. The metadata of resources that came from a default has
+ * not been decoded before.
+ */
 export function validateEmbedded(object: JsonMap, schema: Structural | undefined): FieldError[] {
   const errors: FieldError[] = [];
   visitEmbedded(object, schema, "", (resource, path) => {
@@ -84,7 +104,8 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
         if (value.split("/").length > 2) errors.push(invalid(at, value, `unexpected GroupVersion string: ${value}`));
       } else {
         const faults = isDNS1035Label(value.toLowerCase());
-        if (faults.length > 0) errors.push(invalid(at, value, `may have mixed case, but should otherwise match: ${faults.join(",")}`));
+        if (faults.length > 0)
+          errors.push(invalid(at, value, `may have mixed case, but should otherwise match: ${faults.join(",")}`));
       }
     }
     if (!has(resource, "metadata")) return;
@@ -93,7 +114,12 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
     if (fault !== undefined || resource.metadata === null) return;
     const metadata = resource.metadata as ObjectMeta;
     errors.push(
-      ...validateObjectMeta({ ...metadata, name: metadata.name || "fakename" }, Boolean(metadata.namespace), nameIsPathSegment, child(path, "metadata")),
+      ...validateObjectMeta(
+        { ...metadata, name: metadata.name || "fakename" },
+        Boolean(metadata.namespace),
+        nameIsPathSegment,
+        child(path, "metadata"),
+      ),
     );
   });
   return errors;

@@ -1,10 +1,12 @@
 import { quote } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
 import { isQualifiedName } from "../../../machinery/names.js";
+import type { KubeObject } from "../../object.js";
 
 const STANDARD: ReadonlySet<string> = new Set(["orphan", "foregroundDeletion", "kubernetes"]);
 
-/** Warnings about new finalizers. Source: apiextensions-apiserver pkg/registry/customresource/{strategy,validator}.go. */
+/**
+ * Warnings about new finalizers. Source: apiextensions-apiserver pkg/registry/customresource/{strategy,validator}.go.
+ */
 export function finalizerWarnings({ metadata }: KubeObject, old?: KubeObject): string[] {
   if (!metadata.finalizers?.length) return [];
   const before = new Set(old?.metadata.finalizers);
@@ -13,7 +15,9 @@ export function finalizerWarnings({ metadata }: KubeObject, old?: KubeObject): s
     const warnings = isQualifiedName(name);
     if (!name.includes("/") && !STANDARD.has(name)) {
       const how = name.includes(".") ? " including a path (/)" : "";
-      warnings.push(`prefer a domain-qualified finalizer name${how} to avoid accidental conflicts with other finalizer writers`);
+      warnings.push(
+        `prefer a domain-qualified finalizer name${how} to avoid accidental conflicts with other finalizer writers`,
+      );
     }
     return warnings.map((warning) => `metadata.finalizers: ${quote(name)}: ${warning}`);
   });

@@ -1,8 +1,8 @@
 /** How field.Error prints the values of custom objects. */
 import { define, NumberText } from "../../../machinery/exact.js";
-import { quote, PrintedValue } from "../../../machinery/field.js";
-import { goPlain } from "../../go-fmt.js";
+import { PrintedValue, quote } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
+import { goPlain } from "../../go-fmt.js";
 import { isMap, type JsonMap } from "./values.js";
 
 /** Go prints the keys of maps in sorted order. */
@@ -20,5 +20,9 @@ export const keyText = (value: unknown): string => goJson(sorted(value));
 /** Numbers as `%v` prints them, all other values as JSON. */
 export function shownValue(value: unknown): PrintedValue {
   if (typeof value === "string") return new PrintedValue(quote(value));
-  return new PrintedValue(typeof value === "number" || typeof value === "bigint" || value instanceof NumberText ? goPlain(value) : keyText(value));
+  return new PrintedValue(
+    typeof value === "number" || typeof value === "bigint" || value instanceof NumberText
+      ? goPlain(value)
+      : keyText(value),
+  );
 }

@@ -1,9 +1,10 @@
 /**
- * JSONPath as client-go evaluates it, for printer columns and selectable fields: one path, without ranges. `api/kinds/validation/jsonpath.ts` finds malformed
- * paths. Source: client-go util/jsonpath/{parser,jsonpath}.go.
+ * JSONPath as client-go evaluates it, for printer columns and selectable fields: one path, without ranges.
+ * `api/kinds/validation/jsonpath.ts` finds malformed paths. Source: client-go util/jsonpath/{parser,jsonpath}.go.
  */
-import { jsonPathError } from "../../validation/jsonpath.js";
+
 import { goPlain, isInt } from "../../go-fmt.js";
+import { jsonPathError } from "../../validation/jsonpath.js";
 import { has, isMap } from "./values.js";
 
 /** A step from values to the values that it selects in them. */
@@ -70,14 +71,21 @@ function steps(text: string): JsonPathStep[] {
     } else if (char === ".") field(1);
     else {
       const word = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/.exec(rest)?.[0] ?? char;
-      out.push(/^[+-]?[\d.]/.test(word) ? constant(Number(word)) : word === "true" || word === "false" ? constant(word === "true") : refuse);
+      out.push(
+        /^[+-]?[\d.]/.test(word)
+          ? constant(Number(word))
+          : word === "true" || word === "false"
+            ? constant(word === "true")
+            : refuse,
+      );
       rest = rest.slice(word.length);
     }
   }
   return out;
 }
 
-const unquoted = (text: string): string => text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
+const unquoted = (text: string): string =>
+  text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
 
 /** Words such as `range` are not allowed in a single path. */
 const refuse: JsonPathStep = () => {
@@ -121,7 +129,8 @@ function subscript(text: string): JsonPathStep[] {
   const key = /^'([^']*)'$/.exec(text);
   if (key) return steps(`.${key[1]}`);
   const [, from = "", to, by] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text === "*" ? ":" : text) ?? [];
-  const bound = (part: string | undefined): number | undefined => (part === undefined || part === ":" ? undefined : Number(part.slice(1)));
+  const bound = (part: string | undefined): number | undefined =>
+    part === undefined || part === ":" ? undefined : Number(part.slice(1));
   const start = from === "" ? undefined : Number(from);
   return [slice(start, to === undefined ? (start ?? 0) + 1 : bound(to), to === undefined, bound(by))];
 }
@@ -137,7 +146,8 @@ const slice =
       const start = (from ?? 0) < 0 ? (from as number) + length : (from ?? 0);
       const end = to === undefined ? length : to < 0 || (to === 0 && single) ? to + length : to;
       if (start === end) return [];
-      if (start < 0 || start >= length || end < 0 || end > length || start > end || (by !== undefined && by <= 0)) throw new JsonPathMismatch();
+      if (start < 0 || start >= length || end < 0 || end > length || start > end || (by !== undefined && by <= 0))
+        throw new JsonPathMismatch();
       return value.slice(start, end).filter((_, i) => i % (by ?? 1) === 0);
     });
 
@@ -169,7 +179,8 @@ function filter(text: string): JsonPathStep {
     });
 }
 
-const kindOf = (value: unknown): string => (typeof value === "number" || typeof value === "bigint" ? (isInt(value) ? "int" : "float") : typeof value);
+const kindOf = (value: unknown): string =>
+  typeof value === "number" || typeof value === "bigint" ? (isInt(value) ? "int" : "float") : typeof value;
 
 /** Only values of one type can be compared. Source: client-go third_party/forked/golang/template/funcs.go. */
 function compare(left: unknown, operator: string, right: unknown): boolean {

@@ -1,9 +1,9 @@
 /** Lists that are sets or maps contain no duplicates. Source: apiextensions-apiserver pkg/apiserver/schema/listtype. */
 import { define } from "../../../machinery/exact.js";
 import { duplicate, type FieldError, invalid, MAX_FINDINGS } from "../../../machinery/field.js";
-import { someNode, type Structural } from "../structural.js";
-import { has, isMap, type JsonMap } from "./values.js";
+import { type Structural, someNode } from "../structural.js";
 import { keyText, shownValue } from "./go-text.js";
+import { has, isMap, type JsonMap } from "./values.js";
 
 const listType = ({ props }: Structural): string | undefined => props["x-kubernetes-list-type"];
 
@@ -28,7 +28,8 @@ function validateValue(value: unknown, schema: Structural, path: string, errors:
     for (const key in value) {
       const property = schema.properties.get(key);
       if (property) validateValue(value[key], property, path ? `${path}.${key}` : key, errors);
-      if (typeof schema.additional === "object") validateValue(value[key], schema.additional, `${path}[${key}]`, errors);
+      if (typeof schema.additional === "object")
+        validateValue(value[key], schema.additional, `${path}[${key}]`, errors);
     }
   }
 }
@@ -63,6 +64,8 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
   const [only = "", ...others] = keys;
   // most have one key, which is a string
   const identities =
-    others.length > 0 ? items.map(keysOf) : items.map((item) => (item === null || !has(item as JsonMap, only) ? undefined : (item as JsonMap)[only]));
+    others.length > 0
+      ? items.map(keysOf)
+      : items.map((item) => (item === null || !has(item as JsonMap, only) ? undefined : (item as JsonMap)[only]));
   for (const i of repeated(identities)) errors.push(duplicate(`${path}[${i}]`, shownValue(keysOf(items[i]))));
 }

@@ -1,5 +1,5 @@
 /** Printer columns of custom kinds. Source: apiextensions-apiserver pkg/registry/customresource/tableconvertor. */
-import type { TableColumn, PrintContext, Printer } from "../../kind.js";
+import type { PrintContext, Printer, TableColumn } from "../../kind.js";
 import { AGE_COLUMN, NAME_COLUMN, printer, translateTimestampSince } from "../../printing.js";
 import type { CustomResourceColumnDefinition } from "../../schema/api/apiextensions.v1.js";
 import { canonicalTime, TimeError } from "../../time.js";
@@ -10,12 +10,19 @@ import { toInt64 } from "./openapi/numbers.js";
 type TableCell = string | number | boolean | null;
 
 /** The column of a definition that names none. Source: getColumnsForVersion. */
-const AGE: CustomResourceColumnDefinition = { name: "Age", type: "date", description: AGE_COLUMN.description, jsonPath: ".metadata.creationTimestamp" };
+const AGE: CustomResourceColumnDefinition = {
+  name: "Age",
+  type: "date",
+  description: AGE_COLUMN.description,
+  jsonPath: ".metadata.creationTimestamp",
+};
 
 export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
   const columns: TableColumn[] = [NAME_COLUMN];
   const cells: ((object: object, ctx: PrintContext) => TableCell)[] = [];
-  for (const { name, type, format, priority, description, jsonPath: text } of definitions?.length ? definitions : [AGE]) {
+  for (const { name, type, format, priority, description, jsonPath: text } of definitions?.length
+    ? definitions
+    : [AGE]) {
     const path = jsonPath(text);
     // columns after a path that cannot be read are not shown
     if (!path) break;
@@ -37,7 +44,8 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
 /** Only the first value is shown. String columns show every value, other columns only values of their type. */
 function cellOf(value: unknown, type: string, ctx: PrintContext): TableCell {
   if (type === "string") return typeof value === "object" && value !== null ? keyText(value) : printed(value);
-  if (typeof value === "number" || typeof value === "bigint") return type === "integer" ? Number(toInt64(value)) : type === "number" ? Number(value) : null;
+  if (typeof value === "number" || typeof value === "bigint")
+    return type === "integer" ? Number(toInt64(value)) : type === "number" ? Number(value) : null;
   if (typeof value === "boolean") return type === "boolean" ? value : null;
   return type === "date" && typeof value === "string" ? ageOf(value, ctx) : null;
 }

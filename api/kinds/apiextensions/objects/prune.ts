@@ -14,8 +14,9 @@ interface PruneWalk {
 }
 
 /**
- * Drops unknown fields, in place, and nulls that are neither allowed nor replaced by a default. Returns the paths of unknown fields as strict field validation
- * lists them. Source: apiextensions-apiserver pkg/apiserver/schema/pruning, PruneNonNullableNullsWithoutDefaults of schema/defaulting.
+ * Drops unknown fields, in place, and nulls that are neither allowed nor replaced by a default. Returns the paths of
+ * unknown fields as strict field validation lists them. Source: apiextensions-apiserver pkg/apiserver/schema/pruning,
+ * PruneNonNullableNullsWithoutDefaults of schema/defaulting.
  */
 export function prune(object: KubeObject, schema: Structural | undefined): string[] {
   const walk: PruneWalk = { path: [], unknown: [] };
@@ -25,19 +26,35 @@ export function prune(object: KubeObject, schema: Structural | undefined): strin
 
 /** Drops unknown fields, in place, and nothing else. */
 export function dropUnknown(object: KubeObject, schema: Structural): void {
-  pruneValue(object, schema, true, schema.props["x-kubernetes-preserve-unknown-fields"] === true, { path: [], unknown: [], keepsNulls: true });
+  pruneValue(object, schema, true, schema.props["x-kubernetes-preserve-unknown-fields"] === true, {
+    path: [],
+    unknown: [],
+    keepsNulls: true,
+  });
 }
 
 /** The paths of unknown fields in a value within an object. The value cannot be used afterwards. */
 export function unknownFields(value: unknown, schema: Structural): string[] {
   const walk: PruneWalk = { path: [], unknown: [] };
   const { props } = schema;
-  pruneValue(value, schema, props["x-kubernetes-embedded-resource"] === true, props["x-kubernetes-preserve-unknown-fields"] === true, walk);
+  pruneValue(
+    value,
+    schema,
+    props["x-kubernetes-embedded-resource"] === true,
+    props["x-kubernetes-preserve-unknown-fields"] === true,
+    walk,
+  );
   return walk.unknown;
 }
 
 /** `keeps`: unknown fields stay, here and in lists below, until a schema names fields again. */
-function pruneValue(value: unknown, schema: Structural | undefined, resource: boolean, keeps: boolean, walk: PruneWalk): void {
+function pruneValue(
+  value: unknown,
+  schema: Structural | undefined,
+  resource: boolean,
+  keeps: boolean,
+  walk: PruneWalk,
+): void {
   if (typeof value !== "object" || value === null) return;
   const { path } = walk;
   if (Array.isArray(value)) {
@@ -57,14 +74,21 @@ function pruneValue(value: unknown, schema: Structural | undefined, resource: bo
     const below = schema?.properties.get(key) ?? (schema?.props.additionalProperties === false || schema?.additional);
     const item = value[key];
     if (item === undefined) continue;
-    if (item === null && !walk.keepsNulls && typeof below === "object" && !below.props.nullable && !hasDefault(below)) delete value[key];
+    if (item === null && !walk.keepsNulls && typeof below === "object" && !below.props.nullable && !hasDefault(below))
+      delete value[key];
     else if (resource && RESOURCE_FIELDS.has(key)) continue;
     else if (below) {
       if (typeof item !== "object" || item === null) continue;
       // `additionalProperties: true` allows any value, but drops the fields in it
       const next = below === true ? undefined : below;
       path.push(key);
-      pruneValue(item, next, next?.props["x-kubernetes-embedded-resource"] === true, next?.props["x-kubernetes-preserve-unknown-fields"] === true, walk);
+      pruneValue(
+        item,
+        next,
+        next?.props["x-kubernetes-embedded-resource"] === true,
+        next?.props["x-kubernetes-preserve-unknown-fields"] === true,
+        walk,
+      );
       path.pop();
     } else if (!keeps) {
       walk.unknown.push(pathText([...path, key]));
@@ -73,4 +97,5 @@ function pruneValue(value: unknown, schema: Structural | undefined, resource: bo
   }
 }
 
-export const hasDefault = ({ props }: Structural): boolean => has(props, "default") && props.default !== undefined && props.default !== null;
+export const hasDefault = ({ props }: Structural): boolean =>
+  has(props, "default") && props.default !== undefined && props.default !== null;

@@ -7,7 +7,9 @@ import type { Structural } from "../structural.js";
 const forgiven = new WeakMap<KubeObject, readonly string[]>();
 
 /** The CEL rules of a schema, as a validation of objects; undefined where it has none. */
-export const rulesOf = (schema: Structural): ((object: KubeObject, old?: KubeObject) => readonly FieldError[]) | undefined =>
+export const rulesOf = (
+  schema: Structural,
+): ((object: KubeObject, old?: KubeObject) => readonly FieldError[]) | undefined =>
   hasRules(schema)
     ? (object, old) => {
         const { errors, warnings } = validateRules(schema, object, old);
@@ -16,5 +18,8 @@ export const rulesOf = (schema: Structural): ((object: KubeObject, old?: KubeObj
       }
     : undefined;
 
-/** Rules that an object breaks as it did before the update. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go. */
+/**
+ * Rules that an object breaks as it did before the update. Source: apiextensions-apiserver
+ * pkg/apiserver/schema/cel/validation.go.
+ */
 export const forgivenRules = (object: KubeObject): readonly string[] => forgiven.get(object) ?? [];

@@ -1,4 +1,7 @@
-/** The fields of a custom object that `/scale` shows. Sources: apiextensions-apiserver pkg/registry/customresource/{etcd,validator}.go. */
+/**
+ * The fields of a custom object that `/scale` shows. Sources: apiextensions-apiserver
+ * pkg/registry/customresource/{etcd,validator}.go.
+ */
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import { goPlain, goTypeOf, isInt } from "../../go-fmt.js";
 import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";

@@ -1,4 +1,7 @@
-/** Whether custom objects fit their schema. Sources: apiextensions-apiserver pkg/registry/customresource/{strategy,status_strategy,validator}.go. */
+/**
+ * Whether custom objects fit their schema. Sources: apiextensions-apiserver
+ * pkg/registry/customresource/{strategy,status_strategy,validator}.go.
+ */
 import { type FieldError, type FieldErrorType, invalid } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
 import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
@@ -20,7 +23,11 @@ export interface ObjectRules {
 }
 
 /** Findings on a new object, except for its metadata, whose findings are given. */
-export function validateObject(rules: ObjectRules, object: KubeObject, found: readonly FieldError[] = []): FieldError[] {
+export function validateObject(
+  rules: ObjectRules,
+  object: KubeObject,
+  found: readonly FieldError[] = [],
+): FieldError[] {
   const { schema, scale } = rules;
   const errors = [
     ...validateSchema(object, schema),
@@ -33,7 +40,12 @@ export function validateObject(rules: ObjectRules, object: KubeObject, found: re
 }
 
 /** Findings on a changed object. Errors in unchanged values are tolerated. */
-export function validateObjectUpdate(rules: ObjectRules, object: KubeObject, old: KubeObject, found: readonly FieldError[] = []): FieldError[] {
+export function validateObjectUpdate(
+  rules: ObjectRules,
+  object: KubeObject,
+  old: KubeObject,
+  found: readonly FieldError[] = [],
+): FieldError[] {
   const { schema, scale } = rules;
   const errors = [
     ...validateSchema(object, schema, old),
@@ -46,7 +58,12 @@ export function validateObjectUpdate(rules: ObjectRules, object: KubeObject, old
 }
 
 /** Findings on a change through `/status`: only the status is validated with the schema. */
-export function validateStatusUpdate(rules: ObjectRules, object: KubeObject, old: KubeObject, found: readonly FieldError[] = []): FieldError[] {
+export function validateStatusUpdate(
+  rules: ObjectRules,
+  object: KubeObject,
+  old: KubeObject,
+  found: readonly FieldError[] = [],
+): FieldError[] {
   const { schema, scale } = rules;
   const status = schema.properties.get("status");
   const errors = [
@@ -70,7 +87,10 @@ const newlyRepeated = (object: KubeObject, old: KubeObject, schema: Structural):
   return errors.length > 0 && validateListTypes(old, schema).length > 0 ? [] : errors;
 };
 
-/** After one of these errors, rules could see values of a wrong type or size, so they do not run. Source: hasBlockingErr. */
+/**
+ * After one of these errors, rules could see values of a wrong type or size, so they do not run. Source:
+ * hasBlockingErr.
+ */
 const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
   "FieldValueNotSupported",
   "FieldValueRequired",
@@ -79,11 +99,21 @@ const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
   "FieldValueTypeInvalid",
 ]);
 
-function withRules(errors: FieldError[], { validateRules }: ObjectRules, found: readonly FieldError[], object: KubeObject, old?: KubeObject): FieldError[] {
+function withRules(
+  errors: FieldError[],
+  { validateRules }: ObjectRules,
+  found: readonly FieldError[],
+  object: KubeObject,
+  old?: KubeObject,
+): FieldError[] {
   if (!validateRules) return errors;
   if ([...found, ...errors].some(({ type }) => BLOCKING.has(type)))
     errors.push(
-      invalid("<nil>", null, "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"),
+      invalid(
+        "<nil>",
+        null,
+        "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation",
+      ),
     );
   else return [...errors, ...validateRules(object, old)];
   return errors;

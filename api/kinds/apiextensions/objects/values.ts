@@ -7,7 +7,8 @@ export type JsonMap = { [key: string]: unknown };
 export const isMap: (value: unknown) => value is JsonMap = isObject;
 
 /** Whether a key is present. A key with the value undefined is not: the write path removes fields in this way. */
-export const has = (map: object, key: string): boolean => Object.hasOwn(map, key) && (map as JsonMap)[key] !== undefined;
+export const has = (map: object, key: string): boolean =>
+  Object.hasOwn(map, key) && (map as JsonMap)[key] !== undefined;
 
 /** A path as `spec.items[0].name`, from its keys and indexes. */
 export function pathText(path: readonly (string | number)[]): string {

@@ -1,18 +1,18 @@
 /**
- * The nodes of a schema that have rules, so that validation visits no others. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go
- * NewValidator.
+ * The nodes of a schema that have rules, so that validation visits no others. Source: apiextensions-apiserver
+ * pkg/apiserver/schema/cel/validation.go NewValidator.
  */
 import { children } from "../../../cel/ast.js";
 import type { CelValue } from "../../../cel/evaluate/values.js";
 import { typeText } from "../../../cel/types.js";
+import { compiled } from "../../schema/schema.js";
 import { type Structural, structuralOf } from "../structural.js";
 import { type CompiledRule, compileRules, type Runnable } from "./compile.js";
 import { escapeName } from "./escape.js";
-import { type Ruled, findSchemasWithRules } from "./ruled.js";
+import { findSchemasWithRules, type Ruled } from "./ruled.js";
 import { type Declared, declaredType, isEmbedded } from "./types.js";
 import { usesOf } from "./uses.js";
 import { plainValue, reader } from "./values.js";
-import { compiled } from "../../schema/schema.js";
 
 /** The rules of a node, and how they read its values. */
 interface SchemaRules {
@@ -30,19 +30,41 @@ const runnable = (expression: Runnable | undefined): Runnable | undefined =>
 
 function rulesOf(from: Structural, node: Structural, declared: Declared, isResource: boolean): SchemaRules {
   const list = compileRules(from.props["x-kubernetes-validations"] ?? [], node, declared);
-  const checked = list.flatMap(({ rule, message }) => [rule, message]).flatMap((each) => (each && "checked" in each ? [each.checked] : []));
+  const checked = list
+    .flatMap(({ rule, message }) => [rule, message])
+    .flatMap((each) => (each && "checked" in each ? [each.checked] : []));
   const comparesLists = checked.some(({ facts }) =>
-    Array.from(facts.calls).some(([call, { name }]) => COMPARING.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg))))),
+    Array.from(facts.calls).some(
+      ([call, { name }]) =>
+        COMPARING.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg)))),
+    ),
   );
   const uses = usesOf(
     checked.map(({ tree }) => tree),
     ["self", "oldSelf"],
   );
-  const readValue = (reader(node, uses, comparesLists, isResource) ?? ((value) => value)) as (value: CelValue) => CelValue;
+  const readValue = (reader(node, uses, comparesLists, isResource) ?? ((value) => value)) as (
+    value: CelValue,
+  ) => CelValue;
   const kept = list.map((each) => ({ ...each, rule: runnable(each.rule), message: runnable(each.message) }));
-  return { list: kept, usesOld: list.some(({ usesOld }) => usesOld), read: (value) => readValue(plainValue(value, uses) as CelValue) };
+  return {
+    list: kept,
+    usesOld: list.some(({ usesOld }) => usesOld),
+    read: (value) => readValue(plainValue(value, uses) as CelValue),
+  };
 }
-const SCALARS = new Set(["bool", "int", "uint", "double", "string", "bytes", "google.protobuf.Duration", "google.protobuf.Timestamp", "null_type", "type"]);
+const SCALARS = new Set([
+  "bool",
+  "int",
+  "uint",
+  "double",
+  "string",
+  "bytes",
+  "google.protobuf.Duration",
+  "google.protobuf.Timestamp",
+  "null_type",
+  "type",
+]);
 
 /** The checks of what a node contains. */
 interface ChecksBelow {
@@ -83,9 +105,21 @@ export class RuleChecks implements ChecksBelow {
 }
 
 /** `from` has the rules, `node` has the types of the values: they differ within an `allOf`. */
-function build(from: Structural, node: Structural, declared: Declared | undefined, isResource: boolean, nodes: Ruled["nodes"]): RuleChecks | undefined {
-  const below = (child: Structural | boolean | undefined, own: Structural | boolean | undefined, type: Declared | undefined): RuleChecks | undefined =>
-    typeof child === "object" && typeof own === "object" && nodes.has(child) ? build(child, own, type, isEmbedded(own), nodes) : undefined;
+function build(
+  from: Structural,
+  node: Structural,
+  declared: Declared | undefined,
+  isResource: boolean,
+  nodes: Ruled["nodes"],
+): RuleChecks | undefined {
+  const below = (
+    child: Structural | boolean | undefined,
+    own: Structural | boolean | undefined,
+    type: Declared | undefined,
+  ): RuleChecks | undefined =>
+    typeof child === "object" && typeof own === "object" && nodes.has(child)
+      ? build(child, own, type, isEmbedded(own), nodes)
+      : undefined;
   const properties = new Map<string, RuleChecks>();
   for (const [name, child] of from.properties) {
     if (!nodes.has(child)) continue;
@@ -101,7 +135,12 @@ function build(from: Structural, node: Structural, declared: Declared | undefine
     const inner = structuralOf(part);
     return build(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
   });
-  const isEmpty = !from.props["x-kubernetes-validations"]?.length && properties.size === 0 && !additional && !items && all.length === 0;
+  const isEmpty =
+    !from.props["x-kubernetes-validations"]?.length &&
+    properties.size === 0 &&
+    !additional &&
+    !items &&
+    all.length === 0;
   return isEmpty ? undefined : new RuleChecks(from, node, declared, isResource, { properties, additional, items, all });
 }
 

@@ -3,7 +3,7 @@
  */
 import { children, type Expr } from "../../../cel/ast.js";
 import { type CelProgram, programOf } from "../../../cel/evaluate/program.js";
-import { type CheckedExpression, CelEnvironment, typeText } from "../../../cel/index.js";
+import { CelEnvironment, type CheckedExpression, typeText } from "../../../cel/index.js";
 import { formatType, unwrapOptional } from "../../../cel/types.js";
 import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
 import { fieldPath } from "../field-path.js";
@@ -14,7 +14,9 @@ import { type Declared, TypeNames } from "./types.js";
 /** An expression that can be run, or why not. */
 export type Runnable = { readonly program: CelProgram } | { readonly error: string };
 /** The same with the result of the type check. */
-export type RuleExpression = { readonly program: CelProgram; readonly checked: CheckedExpression } | { readonly error: string };
+export type RuleExpression =
+  | { readonly program: CelProgram; readonly checked: CheckedExpression }
+  | { readonly error: string };
 
 export interface CompiledRule<E extends Runnable = Runnable> {
   readonly source: ValidationRule;
@@ -33,10 +35,15 @@ const SELF_TYPE = "selfType";
 function environmentOf(declared: Declared, optionalOld: boolean): CelEnvironment {
   const names = new TypeNames();
   const self = formatType(names.at(SELF_TYPE, declared));
-  return new CelEnvironment({ variables: { self, oldSelf: optionalOld ? `optional_type(${self})` : self }, dynamicTypes: names.provider });
+  return new CelEnvironment({
+    variables: { self, oldSelf: optionalOld ? `optional_type(${self})` : self },
+    dynamicTypes: names.provider,
+  });
 }
 
-/** Makes a program read fields by their JSON names, so that objects need not be copied with the escaped names of CEL. */
+/**
+ * Makes a program read fields by their JSON names, so that objects need not be copied with the escaped names of CEL.
+ */
 function useOwnNames({ tree, facts }: CheckedExpression): void {
   const seen = new Set<Expr>();
   const open = [tree];
@@ -44,7 +51,12 @@ function useOwnNames({ tree, facts }: CheckedExpression): void {
     if (seen.has(e)) continue;
     seen.add(e);
     open.push(...children(e));
-    const [operand, name] = e.kind === "select" ? [e.operand, e.field] : e.kind === "call" && e.name === "_?._" ? [e.args[0], literalText(e.args[1])] : [];
+    const [operand, name] =
+      e.kind === "select"
+        ? [e.operand, e.field]
+        : e.kind === "call" && e.name === "_?._"
+          ? [e.args[0], literalText(e.args[1])]
+          : [];
     if (!operand || !name?.includes("__") || unwrapOptional(facts.typeOf(operand))[0].kind !== "struct") continue;
     const own = unescapeName(name);
     if (own === undefined) continue;
@@ -53,17 +65,24 @@ function useOwnNames({ tree, facts }: CheckedExpression): void {
   }
 }
 
-const literalText = (e: Expr | undefined): string | undefined => (e?.kind === "literal" && typeof e.value === "string" ? e.value : undefined);
+const literalText = (e: Expr | undefined): string | undefined =>
+  e?.kind === "literal" && typeof e.value === "string" ? e.value : undefined;
 
 /** `kind` begins the errors of a message expression, which have a text of their own. */
 function compile(environment: CelEnvironment, text: string, wanted: "bool" | "string"): RuleExpression {
   const isMessage = wanted === "string";
   const checked = environment.compile(text);
-  if ("error" in checked) return { error: `${isMessage ? "messageExpression " : ""}compilation failed: ${checked.error}` };
-  if (typeText(checked.type) !== wanted) return { error: isMessage ? "messageExpression must evaluate to a string" : "cel expression must evaluate to a bool" };
+  if ("error" in checked)
+    return { error: `${isMessage ? "messageExpression " : ""}compilation failed: ${checked.error}` };
+  if (typeText(checked.type) !== wanted)
+    return {
+      error: isMessage ? "messageExpression must evaluate to a string" : "cel expression must evaluate to a bool",
+    };
   useOwnNames(checked);
   const program = programOf(checked);
-  return "error" in program ? { error: `${isMessage ? "messageExpression" : "program"} instantiation failed: ${program.error}` } : { program, checked };
+  return "error" in program
+    ? { error: `${isMessage ? "messageExpression" : "program"} instantiation failed: ${program.error}` }
+    : { program, checked };
 }
 
 /** A path as errors write it: `spec.labels[key]`. */
@@ -75,7 +94,11 @@ function fieldOf(path: string | undefined, node: Structural): string {
 }
 
 /** Compiles rules for the node whose values they validate. */
-export function compileRules(rules: readonly ValidationRule[], node: Structural, declared: Declared): CompiledRule<RuleExpression>[] {
+export function compileRules(
+  rules: readonly ValidationRule[],
+  node: Structural,
+  declared: Declared,
+): CompiledRule<RuleExpression>[] {
   const environments = new Map<boolean, CelEnvironment>();
   return rules.map((source) => {
     const { rule = "", messageExpression = "", optionalOldSelf = false } = source;

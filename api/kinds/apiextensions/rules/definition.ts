@@ -1,6 +1,7 @@
 /**
- * Findings on the rules in a definition's schema: rules that do not compile, cost too much, or use `oldSelf` where the old value cannot be found.
- * Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go, cel_validation.go.
+ * Findings on the rules in a definition's schema: rules that do not compile, cost too much, or use `oldSelf` where the
+ * old value cannot be found. Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go,
+ * cel_validation.go.
  */
 import { estimateCost } from "../../../cel/cost/estimate.js";
 import { fixed } from "../../../cel/library/numbers.js";
@@ -9,7 +10,7 @@ import { shownRule } from "../definition/shown.js";
 import type { Structural } from "../structural.js";
 import { type CompiledRule, compileRules, type RuleExpression } from "./compile.js";
 import { escapeName } from "./escape.js";
-import { type Ruled, findSchemasWithRules } from "./ruled.js";
+import { findSchemasWithRules, type Ruled } from "./ruled.js";
 import { type Declared, declaredType, isEmbedded, MAX_REQUEST_BYTES, sizesOf } from "./types.js";
 
 /** The limit for the cost of one expression, times the number of values that it may have to validate. */
@@ -37,14 +38,16 @@ interface CelSchemaContext {
 /** How many values a node can have below each of its own. */
 function mostBelow({ props }: Structural): number {
   const { type, maxItems, maxProperties, additionalProperties } = props;
-  const limit = type === "array" ? maxItems : type === "object" && additionalProperties !== undefined ? maxProperties : 1;
+  const limit =
+    type === "array" ? maxItems : type === "object" && additionalProperties !== undefined ? maxProperties : 1;
   return limit === undefined ? Number.POSITIVE_INFINITY : Math.max(0, limit);
 }
 
 const isEndless = (count: number): boolean => count === Number.POSITIVE_INFINITY;
 const times = (a: number, b: number): number => (isEndless(a) || isEndless(b) ? Number.POSITIVE_INFINITY : a * b);
 
-const HINT = "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
+const HINT =
+  "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
 
 function tooMuch(what: string, cost: number, limit: number): string {
   const factor = cost / limit;
@@ -63,7 +66,8 @@ class RuleReview {
   ) {}
 
   private charge(path: string, cost: number, what: string): void {
-    if (!this.options.anyCost && cost > EXPRESSION_LIMIT) this.errors.push(forbidden(path, tooMuch(what, cost, EXPRESSION_LIMIT)));
+    if (!this.options.anyCost && cost > EXPRESSION_LIMIT)
+      this.errors.push(forbidden(path, tooMuch(what, cost, EXPRESSION_LIMIT)));
     this.total += cost;
     if (cost >= TOTAL_LIMIT / 100) this.expensive.push({ path, cost });
   }
@@ -82,34 +86,66 @@ class RuleReview {
     const isLost = (type: string | undefined, known: readonly (string | undefined)[]): string | undefined =>
       place.lost ?? (known.includes(type) ? undefined : path);
     const inner = { isRoot: false, count, lost: place.lost };
-    if (typeof additional === "object") this.visit(additional, `${path}.additionalProperties`, { ...inner, declared: declared?.element });
+    if (typeof additional === "object")
+      this.visit(additional, `${path}.additionalProperties`, { ...inner, declared: declared?.element });
     const lostFields = isLost(props["x-kubernetes-map-type"], [undefined, "granular", "atomic"]);
     for (const [name, property] of properties)
       if (this.nodes.has(property))
-        this.visit(property, `${path}.properties[${name}]`, { ...inner, lost: lostFields, declared: declared?.fields?.get(escapeName(name) ?? "") });
-    if (items) this.visit(items, `${path}.items`, { ...inner, lost: isLost(props["x-kubernetes-list-type"], ["map"]), declared: declared?.element });
+        this.visit(property, `${path}.properties[${name}]`, {
+          ...inner,
+          lost: lostFields,
+          declared: declared?.fields?.get(escapeName(name) ?? ""),
+        });
+    if (items)
+      this.visit(items, `${path}.items`, {
+        ...inner,
+        lost: isLost(props["x-kubernetes-list-type"], ["map"]),
+        declared: declared?.element,
+      });
     if (rules.length === 0 || this.isFaulty(path)) return;
     const at = `${path}.x-kubernetes-validations`;
-    if (declared) for (const [i, compiled] of compileRules(rules, node, declared).entries()) this.judge(compiled, `${at}[${i}]`, declared, place);
+    if (declared)
+      for (const [i, compiled] of compileRules(rules, node, declared).entries())
+        this.judge(compiled, `${at}[${i}]`, declared, place);
     else {
-      const why = "failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
+      const why =
+        "failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
       this.errors.push(internal(at, `internal error: ${why}`));
     }
   }
 
-  private judge({ source, rule, message, usesOld }: CompiledRule<RuleExpression>, at: string, declared: Declared, { count, lost }: CelSchemaContext): void {
+  private judge(
+    { source, rule, message, usesOld }: CompiledRule<RuleExpression>,
+    at: string,
+    declared: Declared,
+    { count, lost }: CelSchemaContext,
+  ): void {
     if (!rule) return;
     const sizes = sizesOf(declared);
     // Without a limit in the schema, the size of a request limits the number of values.
     const most = isEndless(count) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : count;
     if ("error" in rule) this.errors.push(invalid(`${at}.rule`, shownRule(source), rule.error));
     else this.charge(`${at}.rule`, times(estimateCost(rule.checked, sizes).max, most), "estimated rule cost");
-    if (message && "error" in message) this.errors.push(invalid(`${at}.messageExpression`, shownRule(source), message.error));
-    else if (message) this.charge(`${at}.messageExpression`, estimateCost(message.checked, sizes).max, "estimated messageExpression cost");
+    if (message && "error" in message)
+      this.errors.push(invalid(`${at}.messageExpression`, shownRule(source), message.error));
+    else if (message)
+      this.charge(
+        `${at}.messageExpression`,
+        estimateCost(message.checked, sizes).max,
+        "estimated messageExpression cost",
+      );
     if (usesOld && lost !== undefined)
-      this.errors.push(invalid(`${at}.rule`, source.rule, `oldSelf cannot be used on the uncorrelatable portion of the schema within ${lost}`));
+      this.errors.push(
+        invalid(
+          `${at}.rule`,
+          source.rule,
+          `oldSelf cannot be used on the uncorrelatable portion of the schema within ${lost}`,
+        ),
+      );
     if (!usesOld && source.optionalOldSelf !== undefined)
-      this.errors.push(invalid(`${at}.optionalOldSelf`, source.optionalOldSelf, "may not be set if oldSelf is not used in rule"));
+      this.errors.push(
+        invalid(`${at}.optionalOldSelf`, source.optionalOldSelf, "may not be set if oldSelf is not used in rule"),
+      );
   }
 
   finish(path: string): FieldError[] {

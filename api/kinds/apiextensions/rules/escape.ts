@@ -1,8 +1,17 @@
 /** How CEL spells property names that are not valid identifiers. Source: apiserver pkg/cel/escaping.go. */
 
 /** Reserved words, which cannot be identifiers. */
-const RESERVED = new Set("true false null in as break const continue else for function if import let loop package namespace return var void while".split(" "));
-const CHARACTERS: Readonly<Record<string, string>> = { __: "__underscores__", ".": "__dot__", "-": "__dash__", "/": "__slash__" };
+const RESERVED = new Set(
+  "true false null in as break const continue else for function if import let loop package namespace return var void while".split(
+    " ",
+  ),
+);
+const CHARACTERS: Readonly<Record<string, string>> = {
+  __: "__underscores__",
+  ".": "__dot__",
+  "-": "__dash__",
+  "/": "__slash__",
+};
 const SEQUENCES = new Map(Object.entries(CHARACTERS).map(([char, sequence]) => [sequence, char]));
 
 export const isReserved = (word: string): boolean => RESERVED.has(word);

@@ -1,6 +1,6 @@
 /**
- * `x-kubernetes-validations`: rules in CEL for the objects of a custom kind. `ruleErrors` validates the rules of a definition, `validateRules` validates
- * objects with them.
+ * `x-kubernetes-validations`: rules in CEL for the objects of a custom kind. `ruleErrors` validates the rules of a
+ * definition, `validateRules` validates objects with them.
  * Rules are compiled when the first object comes, and kept with the schema's nodes.
  */
 import type { Structural } from "../structural.js";

@@ -1,5 +1,5 @@
-import type { Structural } from "../structural.js";
 import { compiled } from "../../schema/schema.js";
+import type { Structural } from "../structural.js";
 
 const node = (type: string, properties: Readonly<Record<string, Structural>> = {}): Structural => ({
   props: { type },
@@ -11,8 +11,9 @@ const TEXT = node("string");
 const METADATA = node("object", { name: TEXT, generateName: TEXT });
 
 /**
- * The schema of a whole object: rules can always read apiVersion, kind, metadata.name and metadata.generateName, whatever the definition declares.
- * Source: apiextensions-apiserver pkg/apiserver/schema/cel/model/schemas.go WithTypeAndObjectMeta.
+ * The schema of a whole object: rules can always read apiVersion, kind, metadata.name and metadata.generateName,
+ * whatever the definition declares. Source: apiextensions-apiserver pkg/apiserver/schema/cel/model/schemas.go
+ * WithTypeAndObjectMeta.
  */
 export const withObjectMeta = compiled((schema: Structural): Structural => {
   const typeOf = (of: Structural | undefined, name: string): string | undefined => of?.properties.get(name)?.props.type;
@@ -23,5 +24,10 @@ export const withObjectMeta = compiled((schema: Structural): Structural => {
     metadata?.props.type === "object" &&
     typeOf(metadata, "name") === "string" &&
     typeOf(metadata, "generateName") === "string";
-  return isComplete ? schema : { ...schema, properties: new Map([...schema.properties, ["kind", TEXT], ["apiVersion", TEXT], ["metadata", METADATA]]) };
+  return isComplete
+    ? schema
+    : {
+        ...schema,
+        properties: new Map([...schema.properties, ["kind", TEXT], ["apiVersion", TEXT], ["metadata", METADATA]]),
+      };
 });

@@ -2,13 +2,14 @@
  * The CEL types of the values that a schema describes, and their maximum sizes, for the estimate of a rule's cost.
  * Source: apiserver pkg/cel/common/schemas.go SchemaDeclType, pkg/cel/types.go, pkg/cel/limits.go.
  */
-import type { Sizes } from "../../../cel/cost/estimate.js";
+
 import type { TypeProvider } from "../../../cel/checker.js";
-import { DYN, INT, listType, mapType, simpleType, STRING, structType, type CelType } from "../../../cel/types.js";
+import type { Sizes } from "../../../cel/cost/estimate.js";
+import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
+import { compiled } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 import { escapeName, isReserved } from "./escape.js";
 import { withObjectMeta } from "./metadata.js";
-import { compiled } from "../../schema/schema.js";
 
 /** The largest request, in bytes. Source: apiserver pkg/apis/cel/config.go. */
 export const MAX_REQUEST_BYTES = 3 * 1024 * 1024;
@@ -44,13 +45,24 @@ const TIMES: Readonly<Record<string, Declared>> = {
 const LONGEST_TEXT = MAX_REQUEST_BYTES - 2;
 const atLeastZero = (n: number): number => Math.max(0, n);
 /** Lengths count characters, which take up to four bytes. */
-const longest = (maxLength: number | undefined): number => (maxLength === undefined ? LONGEST_TEXT : atLeastZero(maxLength) * 4);
+const longest = (maxLength: number | undefined): number =>
+  maxLength === undefined ? LONGEST_TEXT : atLeastZero(maxLength) * 4;
 
 function stringType({ format, maxLength, enum: values }: Structural["props"]): Declared {
   if (format !== undefined && Object.hasOwn(TIMES, format)) return TIMES[format] as Declared;
-  if (format === "byte") return { type: simpleType("bytes"), maxElements: maxLength === undefined ? LONGEST_TEXT : atLeastZero(maxLength), minSize: 2 };
-  const texts = maxLength === undefined && values?.length ? values.filter((v): v is string => typeof v === "string") : undefined;
-  return { type: STRING, maxElements: texts ? Math.max(0, ...texts.map((v) => Buffer.byteLength(v))) : longest(maxLength), minSize: 2 };
+  if (format === "byte")
+    return {
+      type: simpleType("bytes"),
+      maxElements: maxLength === undefined ? LONGEST_TEXT : atLeastZero(maxLength),
+      minSize: 2,
+    };
+  const texts =
+    maxLength === undefined && values?.length ? values.filter((v): v is string => typeof v === "string") : undefined;
+  return {
+    type: STRING,
+    maxElements: texts ? Math.max(0, ...texts.map((v) => Buffer.byteLength(v))) : longest(maxLength),
+    minSize: 2,
+  };
 }
 
 function objectType(node: Structural): Declared {
@@ -70,8 +82,12 @@ function objectType(node: Structural): Declared {
 
 export const isEmbedded = (node: Structural): boolean => node.props["x-kubernetes-embedded-resource"] === true;
 
-/** The type of a node; undefined when expressions cannot read its values. `isResource` for the root of a custom or an embedded object. */
-export const declaredType = (node: Structural, isResource: boolean): Declared | undefined => (isResource ? typeOfResource : typeOfValue)(node);
+/**
+ * The type of a node; undefined when expressions cannot read its values. `isResource` for the root of a custom or an
+ * embedded object.
+ */
+export const declaredType = (node: Structural, isResource: boolean): Declared | undefined =>
+  (isResource ? typeOfResource : typeOfValue)(node);
 const typeOfResource = compiled((node: Structural) => read(node, true));
 const typeOfValue = compiled((node: Structural) => read(node, false));
 
@@ -83,7 +99,10 @@ function read(schema: Structural, isResource: boolean): Declared | undefined {
     case "array": {
       const element = node.items && declaredType(node.items, isEmbedded(node.items));
       if (!element) return undefined;
-      const most = props.maxItems === undefined ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 1)) : atLeastZero(props.maxItems);
+      const most =
+        props.maxItems === undefined
+          ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 1))
+          : atLeastZero(props.maxItems);
       return { type: LIST, element, maxElements: most, minSize: 2 };
     }
     case "object": {
@@ -91,7 +110,10 @@ function read(schema: Structural, isResource: boolean): Declared | undefined {
       const element = declaredType(node.additional, isEmbedded(node.additional));
       if (!element) return undefined;
       // An entry takes its quotes, colon, comma and a key of two characters.
-      const most = props.maxProperties === undefined ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 6)) : atLeastZero(props.maxProperties);
+      const most =
+        props.maxProperties === undefined
+          ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 6))
+          : atLeastZero(props.maxProperties);
       return { type: MAP, element, maxElements: most, minSize: 2 };
     }
     case "string":
@@ -120,7 +142,10 @@ export const sizesOf =
     return at?.maxElements;
   };
 
-/** Names for the types of objects, by their position. A name is made when a rule uses the type, so a rule costs no more than the types that it uses. */
+/**
+ * Names for the types of objects, by their position. A name is made when a rule uses the type, so a rule costs no more
+ * than the types that it uses.
+ */
 export class TypeNames {
   private readonly known = new Map<string, Declared>();
 
@@ -132,7 +157,9 @@ export class TypeNames {
       return structType(path);
     }
     if (!element) return declared.type;
-    return declared.type.kind === "list" ? listType(this.at(`${path}.@idx`, element)) : mapType(STRING, this.at(`${path}.@elem`, element));
+    return declared.type.kind === "list"
+      ? listType(this.at(`${path}.@idx`, element))
+      : mapType(STRING, this.at(`${path}.@elem`, element));
   }
 
   readonly provider: TypeProvider = (name) => {

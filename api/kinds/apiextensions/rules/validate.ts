@@ -1,16 +1,25 @@
 /** Evaluates rules on objects. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go. */
-import { trimSpace } from "../../../cel/library/strings.js";
-import type { EvaluationResult } from "../../../cel/evaluate/program.js";
+
 import { Optional } from "../../../cel/evaluate/optional.js";
+import type { EvaluationResult } from "../../../cel/evaluate/program.js";
 import type { CelValue } from "../../../cel/evaluate/values.js";
-import { duplicate, type FieldError, forbidden, invalid, invalidWithoutValue, quote, required } from "../../../machinery/field.js";
-import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
+import { trimSpace } from "../../../cel/library/strings.js";
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  invalidWithoutValue,
+  quote,
+  required,
+} from "../../../machinery/field.js";
 import { byteLength } from "../../../machinery/names.js";
+import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
 import { shownValue } from "../objects/go-text.js";
 import { Before } from "../objects/openapi/correlation.js";
 import { has, isMap } from "../objects/values.js";
 import type { Structural } from "../structural.js";
-import { type RuleChecks, checksOf } from "./checks.js";
+import { checksOf, type RuleChecks } from "./checks.js";
 import type { CompiledRule } from "./compile.js";
 
 /** The cost budget of all rules for one object. Source: apiserver pkg/apis/cel/config.go RuntimeCELCostBudget. */
@@ -40,12 +49,20 @@ function below({ own, around }: ValueHistory, now: unknown, find: (own: Before) 
   return own ? { own: find(own), around: { before: own, now } } : { around };
 }
 
-const isUnchanged = ({ own, around }: ValueHistory, now: unknown): boolean => (own ? own.equals(now) : (around?.before.equals(around.now) ?? false));
+const isUnchanged = ({ own, around }: ValueHistory, now: unknown): boolean =>
+  own ? own.equals(now) : (around?.before.equals(around.now) ?? false);
 
 const ruleErrorText = ({ rule, message }: ValidationRule): string => trimSpace(message || rule);
-const defaultMessage = (rule: ValidationRule): string => (rule.message ? trimSpace(rule.message) : `failed rule: ${ruleErrorText(rule)}`);
+const defaultMessage = (rule: ValidationRule): string =>
+  rule.message ? trimSpace(rule.message) : `failed rule: ${ruleErrorText(rule)}`;
 
-function finding(path: string, node: Structural, value: unknown, detail: string, reason: string | undefined): FieldError {
+function finding(
+  path: string,
+  node: Structural,
+  value: unknown,
+  detail: string,
+  reason: string | undefined,
+): FieldError {
   const { type } = node.props;
   const isWhole = type === "object" || type === "array";
   switch (reason) {
@@ -54,7 +71,9 @@ function finding(path: string, node: Structural, value: unknown, detail: string,
     case "FieldValueRequired":
       return required(path, detail);
     case "FieldValueDuplicate":
-      return isWhole ? { type: "FieldValueDuplicate", field: path, message: "Duplicate value" } : duplicate(path, shownValue(value));
+      return isWhole
+        ? { type: "FieldValueDuplicate", field: path, message: "Duplicate value" }
+        : duplicate(path, shownValue(value));
     default:
       return isWhole ? invalidWithoutValue(path, detail) : invalid(path, shownValue(value), detail);
   }
@@ -93,7 +112,13 @@ class Evaluation {
     else if (isMap(value)) this.walkMap(checks, path, value, old, history);
   }
 
-  private walkList({ items, node }: RuleChecks, path: string, value: readonly unknown[], old: unknown, history: ValueHistory): void {
+  private walkList(
+    { items, node }: RuleChecks,
+    path: string,
+    value: readonly unknown[],
+    old: unknown,
+    history: ValueHistory,
+  ): void {
     if (!items) return;
     const before = Array.isArray(old) ? new Before(old, node.props) : undefined;
     value.forEach((item, i) => {
@@ -102,15 +127,24 @@ class Evaluation {
     });
   }
 
-  private walkMap({ additional, properties }: RuleChecks, path: string, value: Readonly<Record<string, unknown>>, old: unknown, history: ValueHistory): void {
+  private walkMap(
+    { additional, properties }: RuleChecks,
+    path: string,
+    value: Readonly<Record<string, unknown>>,
+    old: unknown,
+    history: ValueHistory,
+  ): void {
     const before = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
     const around = (key: string): ValueHistory => {
-      // Objects are converted to one version before they are compared, so apiVersion and kind say nothing about a change.
+      // Objects are converted to one version before they are compared, so apiVersion and kind say nothing about a
+      // change.
       if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NEW;
       return below(history, value, (own) => own.field(value, key));
     };
-    if (additional) for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], before(key), around(key));
-    for (const [key, checks] of properties) if (has(value, key)) this.walk(checks, path ? `${path}.${key}` : key, value[key], before(key), around(key));
+    if (additional)
+      for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], before(key), around(key));
+    for (const [key, checks] of properties)
+      if (has(value, key)) this.walk(checks, path ? `${path}.${key}` : key, value[key], before(key), around(key));
   }
 
   private judge({ node, rules }: RuleChecks, path: string, value: unknown, old: unknown, history: ValueHistory): void {
@@ -134,7 +168,9 @@ class Evaluation {
       }
       const { optionalOldSelf = false } = source;
       if (compiled.usesOld && old === undefined && !optionalOldSelf) continue;
-      const outcome = rule.program.run(optionalOldSelf ? { self, oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf) } : plain);
+      const outcome = rule.program.run(
+        optionalOldSelf ? { self, oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf) } : plain,
+      );
       if (!this.pay(outcome)) {
         fail("validation failed due to running out of cost budget, no further validation rules will be run");
         this.stop();
@@ -142,17 +178,27 @@ class Evaluation {
       if ("error" in outcome) {
         const { error, exceeded } = outcome;
         if (error.startsWith("no such overload"))
-          fail(`'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`);
+          fail(
+            `'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`,
+          );
         else if (exceeded) {
-          fail(`'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${ruleErrorText(source)}`);
+          fail(
+            `'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${ruleErrorText(source)}`,
+          );
           this.stop();
         } else fail(`${error} evaluating rule: ${ruleErrorText(source)}`);
-      } else if (outcome.value !== true) this.report(compiled, { node, path, value }, plain, !compiled.usesOld && isUnchanged(history, value));
+      } else if (outcome.value !== true)
+        this.report(compiled, { node, path, value }, plain, !compiled.usesOld && isUnchanged(history, value));
     }
   }
 
   /** A rule that is not kept. `isOld`: it was not kept before either, and nothing has changed. */
-  private report(compiled: CompiledRule, { node, path, value }: JudgedValue, variables: Readonly<Record<string, CelValue>>, isOld: boolean): void {
+  private report(
+    compiled: CompiledRule,
+    { node, path, value }: JudgedValue,
+    variables: Readonly<Record<string, CelValue>>,
+    isOld: boolean,
+  ): void {
     const { source, field } = compiled;
     const at = field === "" ? path || "<nil>" : path ? `${path}.${field}` : field;
     const add = (error: FieldError): void => {
@@ -167,15 +213,27 @@ class Evaluation {
     add(finding(at, node, value, message ?? defaultMessage(source), source.reason));
   }
 
-  /** The result of the rule's messageExpression; undefined when there is none or it fails. An exceeded budget ends the validation. */
-  private message({ message, source }: CompiledRule, variables: Readonly<Record<string, CelValue>>): string | undefined | { readonly error: string } {
+  /**
+   * The result of the rule's messageExpression; undefined when there is none or it fails. An exceeded budget ends the
+   * validation.
+   */
+  private message(
+    { message, source }: CompiledRule,
+    variables: Readonly<Record<string, CelValue>>,
+  ): string | undefined | { readonly error: string } {
     if (!message || "error" in message) return undefined;
     const outcome = message.program.run(variables);
-    if (!this.pay(outcome)) return { error: "messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run" };
+    if (!this.pay(outcome))
+      return {
+        error:
+          "messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run",
+      };
     if ("error" in outcome) {
       const expression = quote(source.messageExpression ?? "");
       return outcome.exceeded
-        ? { error: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}` }
+        ? {
+            error: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}`,
+          }
         : undefined;
     }
     const text = typeof outcome.value === "string" ? trimSpace(outcome.value) : "";
@@ -196,11 +254,21 @@ function judge(schema: Structural, object: unknown, old: unknown, history: Value
   return evaluation;
 }
 
-/** Validates an object with the rules of its schema. With `old`, transition rules apply, and errors in unchanged values are tolerated. */
-export const validateRules = (schema: Structural, object: unknown, old?: unknown, budget = OBJECT_BUDGET): RuleFindings =>
-  judge(schema, object, old, old === undefined ? NEW : { own: new Before(old, schema.props) }, budget);
+/**
+ * Validates an object with the rules of its schema. With `old`, transition rules apply, and errors in unchanged values
+ * are tolerated.
+ */
+export const validateRules = (
+  schema: Structural,
+  object: unknown,
+  old?: unknown,
+  budget = OBJECT_BUDGET,
+): RuleFindings => judge(schema, object, old, old === undefined ? NEW : { own: new Before(old, schema.props) }, budget);
 
-/** Findings on a default: it must be valid as a new value, and as an unchanged one. Source: apiextensions-apiserver pkg/apiserver/schema/defaulting. */
+/**
+ * Findings on a default: it must be valid as a new value, and as an unchanged one. Source: apiextensions-apiserver
+ * pkg/apiserver/schema/defaulting.
+ */
 export function validateDefault(schema: Structural, value: unknown): readonly FieldError[] {
   const { errors } = judge(schema, value, value, NEW, OBJECT_BUDGET);
   return errors.length > 0 ? errors : judge(schema, value, undefined, NEW, OBJECT_BUDGET).errors;

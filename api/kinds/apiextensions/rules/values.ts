@@ -1,10 +1,18 @@
 /**
- * JSON values as CEL values, by their schema. Most need no conversion: an object is copied only if a field that a rule uses needs one.
+ * JSON values as CEL values, by their schema. Most need no conversion: an object is copied only if a field that a rule
+ * uses needs one.
  * Source: apiserver pkg/cel/common/valuesunstructured.go.
  */
 import { ListOf } from "../../../cel/evaluate/lists.js";
 import { parseDuration, parseTimestamp } from "../../../cel/evaluate/time.js";
-import { CelError, Double, CelDuration, type PlainMap, Timestamp, type CelValue } from "../../../cel/evaluate/values.js";
+import {
+  CelDuration,
+  CelError,
+  type CelValue,
+  Double,
+  type PlainMap,
+  Timestamp,
+} from "../../../cel/evaluate/values.js";
 import { ExactEntries, NumberText, RawText } from "../../../machinery/exact.js";
 import { int64 } from "../../../machinery/int64.js";
 import type { Structural } from "../structural.js";
@@ -34,9 +42,12 @@ function duration(text: string): CelValue | CelError {
     for (const [, count = "", unit = ""] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g)) {
       const word = unit.toLowerCase();
       for (const [names, size] of UNITS)
-        if (names.includes(word) || word.startsWith(names[names.length - 1] as string)) ns = BigInt.asIntN(64, (ns ?? 0n) + BigInt(count) * size);
+        if (names.includes(word) || word.startsWith(names[names.length - 1] as string))
+          ns = BigInt.asIntN(64, (ns ?? 0n) + BigInt(count) * size);
     }
-  return ns === undefined ? new CelError(`Invalid duration ${text}: unable to parse ${text} as duration`) : new CelDuration(ns);
+  return ns === undefined
+    ? new CelError(`Invalid duration ${text}: unable to parse ${text} as duration`)
+    : new CelDuration(ns);
 }
 
 function timestamp(text: string): CelValue | CelError {
@@ -61,7 +72,8 @@ const FORMATS: Readonly<Record<string, ValueReader>> = {
   byte: onText((text) => Buffer.from(text, "base64")),
 };
 
-const number: ValueReader = (value) => (typeof value === "number" || typeof value === "bigint" ? new Double(Number(value)) : value);
+const number: ValueReader = (value) =>
+  typeof value === "number" || typeof value === "bigint" ? new Double(Number(value)) : value;
 
 /** Null fields count as absent. */
 const unlessNull =
@@ -108,7 +120,8 @@ function identityOf({ props }: Structural): ((element: CelValue) => unknown) | u
   if (type !== "map") return undefined;
   const keys = props["x-kubernetes-list-map-keys"] ?? [];
   const [first = ""] = keys;
-  const part = (element: CelValue, key: string): unknown => (typeof element === "object" && element !== null ? (element as PlainMap)[key] : undefined);
+  const part = (element: CelValue, key: string): unknown =>
+    typeof element === "object" && element !== null ? (element as PlainMap)[key] : undefined;
   if (keys.length === 1) return (element) => part(element, first);
   return (element) => keys.map((key) => `${typeof part(element, key)} ${part(element, key)}`).join("\0");
 }
@@ -125,10 +138,15 @@ function listReader(node: Structural, exact: boolean): ValueReader | undefined {
 }
 
 /**
- * Converts values of a node; undefined when they need no conversion. With `exact`, lists remember that they are sets or maps, which matters to rules that
- * compare or add them.
+ * Converts values of a node; undefined when they need no conversion. With `exact`, lists remember that they are sets or
+ * maps, which matters to rules that compare or add them.
  */
-export function reader(schema: Structural, use: Use, exact: boolean, isResource = isEmbedded(schema)): ValueReader | undefined {
+export function reader(
+  schema: Structural,
+  use: Use,
+  exact: boolean,
+  isResource = isEmbedded(schema),
+): ValueReader | undefined {
   const { props } = schema;
   if (props["x-kubernetes-int-or-string"]) return undefined;
   switch (props.type) {
@@ -146,7 +164,8 @@ export function reader(schema: Structural, use: Use, exact: boolean, isResource 
   }
 }
 
-const isOdd = (value: unknown): boolean => value instanceof NumberText || value instanceof ExactEntries || value instanceof RawText;
+const isOdd = (value: unknown): boolean =>
+  value instanceof NumberText || value instanceof ExactEntries || value instanceof RawText;
 
 /** Whether a value has parts that JSON.parse would not make. */
 function hasOdd(value: unknown): boolean {
@@ -172,5 +191,8 @@ function usesOdd(value: unknown, { whole, fields }: Use): boolean {
   return false;
 }
 
-/** A value as JSON.parse would make it, except that large integers are bigints. Only the used fields are converted, and most values need no conversion. */
+/**
+ * A value as JSON.parse would make it, except that large integers are bigints. Only the used fields are converted, and
+ * most values need no conversion.
+ */
 export const plainValue = (value: unknown, use: Use): unknown => (usesOdd(value, use) ? plain(value) : value);

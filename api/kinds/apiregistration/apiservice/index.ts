@@ -1,12 +1,18 @@
 /** APIService. Sources: kube-aggregator pkg/registry/apiservice, pkg/apis/apiregistration. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { builtIn } from "../../schema/schema.js";
-import { statusView, FIXED_METADATA } from "../../status.js";
+import { FIXED_METADATA, statusView } from "../../status.js";
 import { formatTime } from "../../time.js";
-import { apiServiceName, validateAPIService, validateAPIServiceStatusUpdate, validateAPIServiceUpdate } from "./validate.js";
+import {
+  apiServiceName,
+  validateAPIService,
+  validateAPIServiceStatusUpdate,
+  validateAPIServiceUpdate,
+} from "./validate.js";
 
 interface AvailableCondition {
   readonly type?: string;
@@ -25,9 +31,13 @@ export const localCondition = (now: number): object => ({
 
 /** The Available condition as `kubectl get` shows it. */
 function availability(object: KubeObject): string {
-  const condition = object.status?.conditions?.find((c: AvailableCondition) => c.type === "Available") as AvailableCondition | undefined;
+  const condition = object.status?.conditions?.find((c: AvailableCondition) => c.type === "Available") as
+    | AvailableCondition
+    | undefined;
   if (!condition) return "Unknown";
-  return condition.status !== "True" && condition.reason ? `${condition.status} (${condition.reason})` : (condition.status ?? "");
+  return condition.status !== "True" && condition.reason
+    ? `${condition.status} (${condition.reason})`
+    : (condition.status ?? "");
 }
 
 export const apiService: Kind = {

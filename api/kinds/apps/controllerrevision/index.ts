@@ -1,14 +1,22 @@
-/** ControllerRevision. Sources: pkg/registry/apps/controllerrevision, pkg/apis/apps/validation ValidateControllerRevisionCreate. */
+/**
+ * ControllerRevision. Sources: pkg/registry/apps/controllerrevision, pkg/apis/apps/validation
+ * ValidateControllerRevisionCreate.
+ */
 
 import { isRawObject } from "../../../machinery/exact.js";
-import { type FieldError, invalid, required, PrintedValue } from "../../../machinery/field.js";
+import { type FieldError, invalid, PrintedValue, required } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import { groupOf, type Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
-import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import {
+  FIELD_IS_IMMUTABLE,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+  validateNonnegative,
+} from "../../validation/metadata.js";
 
 const validateRevision = (object: KubeObject): FieldError[] => validateNonnegative(object.revision ?? 0, "revision");
 
@@ -36,7 +44,9 @@ export const controllerRevision: Kind = {
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateRevision(object),
     // compared and printed as JSON text
-    ...(goJson(object.data) === goJson(old.data) ? [] : [invalid("data", new PrintedValue(goJson(object.data ?? null)), FIELD_IS_IMMUTABLE)]),
+    ...(goJson(object.data) === goJson(old.data)
+      ? []
+      : [invalid("data", new PrintedValue(goJson(object.data ?? null)), FIELD_IS_IMMUTABLE)]),
   ],
   generation: "none",
   printer: objectPrinter(

@@ -1,7 +1,8 @@
 /** DaemonSet. Sources: pkg/registry/apps/daemonset, api/discovery/apis__apps__v1.json. */
+
+import { builtInKind } from "../../builtin.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import type { Kind } from "../../kind.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
 import { defaultDaemonSet } from "./defaults.js";
 import { daemonSetPrinter } from "./printer.js";
@@ -28,7 +29,8 @@ export const daemonSet: Kind = {
   prepareForUpdate,
   validate: validateDaemonSet,
   validateUpdate: validateDaemonSetUpdate,
-  warnings: (object, old) => (old && !templateChanged(object, old) ? [] : podTemplateWarnings(object.spec?.template, "spec.template")),
+  warnings: (object, old) =>
+    old && !templateChanged(object, old) ? [] : podTemplateWarnings(object.spec?.template, "spec.template"),
   generation: generationMoves,
   status: statusView({
     prepareForUpdate: prepareStatusForUpdate,

@@ -12,8 +12,16 @@ const NODE_SELECTOR =
 
 export const daemonSetPrinter = objectPrinter(
   [
-    column("Desired", "integer", `The total number of nodes that should be running the daemon pod (including nodes correctly running the daemon pod). ${DOCS}`),
-    column("Current", "integer", `The number of nodes that are running at least 1 daemon pod and are supposed to run the daemon pod. ${DOCS}`),
+    column(
+      "Desired",
+      "integer",
+      `The total number of nodes that should be running the daemon pod (including nodes correctly running the daemon pod). ${DOCS}`,
+    ),
+    column(
+      "Current",
+      "integer",
+      `The number of nodes that are running at least 1 daemon pod and are supposed to run the daemon pod. ${DOCS}`,
+    ),
     column(
       "Ready",
       "integer",

@@ -1,7 +1,10 @@
-/** Source: pkg/registry/apps/daemonset strategy.go; the annotation is where apps/v1 keeps the internal templateGeneration (conversion.go). */
+/**
+ * Source: pkg/registry/apps/daemonset strategy.go; the annotation is where apps/v1 keeps the internal
+ * templateGeneration (conversion.go).
+ */
 
-import { dropDisabledTemplateFields, templateEqual, workloadSpecEqual } from "../../core/podtemplate/workload.js";
 import { type Int64, parseInt64, successor } from "../../../machinery/int64.js";
+import { dropDisabledTemplateFields, templateEqual, workloadSpecEqual } from "../../core/podtemplate/workload.js";
 import type { KubeObject } from "../../object.js";
 import { keepStatus } from "../../status.js";
 import { validateInt64 } from "../../validation/numbers.js";
@@ -9,7 +12,8 @@ import { validateInt64 } from "../../validation/numbers.js";
 export const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
 /** `conversionError` already refused values that Go's ParseInt would not accept. */
-const templateGeneration = (object: KubeObject): Int64 => parseInt64(object.metadata.annotations?.[TEMPLATE_GENERATION] ?? "") ?? 0;
+const templateGeneration = (object: KubeObject): Int64 =>
+  parseInt64(object.metadata.annotations?.[TEMPLATE_GENERATION] ?? "") ?? 0;
 
 export function conversionError(object: KubeObject): string | undefined {
   const text = object.metadata.annotations?.[TEMPLATE_GENERATION];
@@ -17,7 +21,8 @@ export function conversionError(object: KubeObject): string | undefined {
 }
 
 /** The internal type always has the number, so a stored object always has the annotation. */
-export const defaultTemplateGeneration = (object: KubeObject): void => setTemplateGeneration(object, templateGeneration(object));
+export const defaultTemplateGeneration = (object: KubeObject): void =>
+  setTemplateGeneration(object, templateGeneration(object));
 
 function setTemplateGeneration(object: KubeObject, n: Int64): void {
   object.metadata.annotations = { ...object.metadata.annotations, [TEMPLATE_GENERATION]: String(n) };
@@ -41,6 +46,8 @@ export function prepareForUpdate(object: KubeObject, old: KubeObject): void {
 
 export const generationMoves = (object: KubeObject, old: KubeObject): boolean => !workloadSpecEqual(object, old);
 
-export const templateChanged = (object: KubeObject, old: KubeObject): boolean => templateGeneration(object) !== templateGeneration(old);
+export const templateChanged = (object: KubeObject, old: KubeObject): boolean =>
+  templateGeneration(object) !== templateGeneration(old);
 
-export const prepareStatusForUpdate = (object: KubeObject, old: KubeObject): void => setTemplateGeneration(object, templateGeneration(old));
+export const prepareStatusForUpdate = (object: KubeObject, old: KubeObject): void =>
+  setTemplateGeneration(object, templateGeneration(old));

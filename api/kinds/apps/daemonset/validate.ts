@@ -1,4 +1,6 @@
 /** Source: pkg/apis/apps/validation ValidateDaemonSet, ValidateDaemonSetUpdate, ValidateDaemonSetStatusUpdate. */
+
+import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { validatePodTemplateSpec } from "../../core/pod/spec.js";
@@ -10,7 +12,6 @@ import {
   validateTemplateLabels,
   validateTemplateRuns,
 } from "../../core/podtemplate/workload.js";
-import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
 import type { DaemonSetSpec, DaemonSetUpdateStrategy } from "../../schema/api/apps.v1.js";
 import {
@@ -20,11 +21,17 @@ import {
   validateLabelSelector,
   validateNonnegative,
 } from "../../validation/metadata.js";
-import { intOrPercentValue, validateAtMost100Percent, validateCounters, validatePositiveIntOrPercent } from "../../validation/numbers.js";
+import {
+  intOrPercentValue,
+  validateAtMost100Percent,
+  validateCounters,
+  validatePositiveIntOrPercent,
+} from "../../validation/numbers.js";
 
 function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): FieldError[] {
   if (strategy.type === "OnDelete") return [];
-  if (strategy.type !== "RollingUpdate") return [notSupported(path, showInternal("DaemonSetUpdateStrategy", strategy), ["RollingUpdate", "OnDelete"])];
+  if (strategy.type !== "RollingUpdate")
+    return [notSupported(path, showInternal("DaemonSetUpdateStrategy", strategy), ["RollingUpdate", "OnDelete"])];
   const rolling = strategy.rollingUpdate;
   if (!rolling) return [required(`${path}.rollingUpdate`)];
   const at = `${path}.rollingUpdate`;
@@ -36,14 +43,19 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
     ...validateAtMost100Percent(maxSurge, `${at}.maxSurge`),
   ];
   const [unavailable, surge] = [intOrPercentValue(maxUnavailable) !== 0, intOrPercentValue(maxSurge) !== 0];
-  if (unavailable && surge) out.push(invalid(`${at}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
+  if (unavailable && surge)
+    out.push(invalid(`${at}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
   if (!unavailable && !surge) out.push(required(`${at}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
   return out;
 }
 
 function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): FieldError[] {
   const selector = spec.selector as LabelSelector | undefined;
-  const out = validateLabelSelector(selector, { allowInvalidLabelValueInSelector: options.allowInvalidLabelValueInSelector }, "spec.selector");
+  const out = validateLabelSelector(
+    selector,
+    { allowInvalidLabelValueInSelector: options.allowInvalidLabelValueInSelector },
+    "spec.selector",
+  );
   const compiled = compileSelector(selector);
   if (compiled) out.push(...validateTemplateLabels(spec.template, compiled, "spec.template"));
   if (selector && Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
@@ -54,7 +66,8 @@ function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): Field
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
     ...validateStrategy(spec.updateStrategy ?? {}, "spec.updateStrategy"),
   );
-  if (spec.revisionHistoryLimit !== undefined) out.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
+  if (spec.revisionHistoryLimit !== undefined)
+    out.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
   return out;
 }
 
@@ -62,7 +75,8 @@ export const validateDaemonSet = (object: KubeObject): FieldError[] => validateS
 
 export function validateDaemonSetUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const options = templateOptions(old.spec?.template);
-  const allowInvalidLabelValueInSelector = options.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(old.spec?.selector);
+  const allowInvalidLabelValueInSelector =
+    options.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(old.spec?.selector);
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateImmutableSelector(object, old),

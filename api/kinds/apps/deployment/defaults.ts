@@ -1,9 +1,12 @@
-/** Source: pkg/apis/apps/v1 SetDefaults_Deployment, and conversion.go for the annotation, which is a number or absent in the internal type. */
+/**
+ * Source: pkg/apis/apps/v1 SetDefaults_Deployment, and conversion.go for the annotation, which is a number or absent in
+ * the internal type.
+ */
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
 import type { KubeObject } from "../../object.js";
+import type { Deployment } from "../../schema/api/apps.v1.js";
 import { validateInt64 } from "../../validation/numbers.js";
 import { ROLLBACK_TO } from "./validate.js";
-import type { Deployment } from "../../schema/api/apps.v1.js";
 
 export function defaultDeployment(object: KubeObject): void {
   object.spec ??= {};
@@ -24,5 +27,6 @@ export function defaultDeployment(object: KubeObject): void {
   defaultPodTemplate(spec.template);
   const { [ROLLBACK_TO]: rollback, ...annotations } = object.metadata.annotations ?? {};
   if (rollback !== undefined && validateInt64(rollback || "0") === undefined)
-    object.metadata.annotations = rollback === "" ? annotations : { ...annotations, [ROLLBACK_TO]: String(BigInt(rollback.replace(/^\+/, ""))) };
+    object.metadata.annotations =
+      rollback === "" ? annotations : { ...annotations, [ROLLBACK_TO]: String(BigInt(rollback.replace(/^\+/, ""))) };
 }

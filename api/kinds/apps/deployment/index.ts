@@ -1,15 +1,21 @@
 /** Deployment. Sources: pkg/registry/apps/deployment, api/discovery/apis__apps__v1.json. */
-import { podTemplateWarnings } from "../../core/pod/warnings.js";
-import { workloadWarnings, workloadSpecEqual, workloadStrategy } from "../../core/podtemplate/workload.js";
-import type { Kind } from "../../kind.js";
+
 import { builtInKind } from "../../builtin.js";
+import { podTemplateWarnings } from "../../core/pod/warnings.js";
+import { workloadSpecEqual, workloadStrategy, workloadWarnings } from "../../core/podtemplate/workload.js";
+import type { Kind } from "../../kind.js";
 import { statusView } from "../../status.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateInt64 } from "../../validation/numbers.js";
 import { workloadScale } from "../scale.js";
 import { defaultDeployment } from "./defaults.js";
 import { deploymentPrinter } from "./printer.js";
-import { ROLLBACK_TO, validateDeployment, validateDeploymentStatusUpdate, validateDeploymentUpdate } from "./validate.js";
+import {
+  ROLLBACK_TO,
+  validateDeployment,
+  validateDeploymentStatusUpdate,
+  validateDeploymentUpdate,
+} from "./validate.js";
 
 export const deployment: Kind = {
   ...builtInKind("apps/v1", "Deployment"),
@@ -26,9 +32,12 @@ export const deployment: Kind = {
   ...workloadStrategy({}),
   validate: validateDeployment,
   validateUpdate: validateDeploymentUpdate,
-  warnings: (object, old) => workloadWarnings(object, old, () => podTemplateWarnings(object.spec?.template, "spec.template")),
+  warnings: (object, old) =>
+    workloadWarnings(object, old, () => podTemplateWarnings(object.spec?.template, "spec.template")),
   // Annotations count: the controller copies them to its ReplicaSets.
-  generation: (object, old) => !workloadSpecEqual(object, old) || !semanticEqual(object.metadata.annotations ?? {}, old.metadata.annotations ?? {}),
+  generation: (object, old) =>
+    !workloadSpecEqual(object, old) ||
+    !semanticEqual(object.metadata.annotations ?? {}, old.metadata.annotations ?? {}),
   status: statusView({
     resetFields: [["spec"], ["metadata", "labels"]],
     prepareForUpdate(object, old) {

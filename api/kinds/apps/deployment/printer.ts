@@ -6,7 +6,8 @@ import { AGE_COLUMN, CONTAINERS_COLUMN, column, IMAGES_COLUMN, objectPrinter } f
 import type { LabelSelector } from "../../validation/metadata.js";
 
 const UPDATED = "Total number of non-terminating pods targeted by this deployment that have the desired template spec.";
-const AVAILABLE = "Total number of available non-terminating pods (ready for at least minReadySeconds) targeted by this deployment.";
+const AVAILABLE =
+  "Total number of available non-terminating pods (ready for at least minReadySeconds) targeted by this deployment.";
 const SELECTOR =
   "Label selector for pods. Existing ReplicaSets whose pods are selected by this will be the ones affected by this deployment. It must match the pod template's labels.";
 

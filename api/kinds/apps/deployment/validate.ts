@@ -1,4 +1,7 @@
 /** Source: pkg/apis/apps/validation ValidateDeployment, ValidateDeploymentUpdate, ValidateDeploymentStatusUpdate. */
+
+import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
+import { parseInt64 } from "../../../machinery/int64.js";
 import { showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import {
@@ -9,20 +12,31 @@ import {
   validateReplicaCounters,
   validateReplicaTemplate,
 } from "../../core/podtemplate/workload.js";
-import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
-import { parseInt64 } from "../../../machinery/int64.js";
 import type { KubeObject } from "../../object.js";
 import type { DeploymentSpec, DeploymentStrategy } from "../../schema/api/apps.v1.js";
-import { type LabelSelector, validateKubeObjectMetaUpdate, validateLabelSelector, validateNonnegative } from "../../validation/metadata.js";
-import { intOrPercentValue, validateAtMost100Percent, validateCounters, validatePositiveIntOrPercent } from "../../validation/numbers.js";
+import {
+  type LabelSelector,
+  validateKubeObjectMetaUpdate,
+  validateLabelSelector,
+  validateNonnegative,
+} from "../../validation/metadata.js";
+import {
+  intOrPercentValue,
+  validateAtMost100Percent,
+  validateCounters,
+  validatePositiveIntOrPercent,
+} from "../../validation/numbers.js";
 
 /** The rollbackTo field of extensions/v1beta1 is kept as an annotation. */
 export const ROLLBACK_TO = "deprecated.deployment.rollback.to";
 
 function validateStrategy(strategy: DeploymentStrategy, path: string): FieldError[] {
   if (strategy.type === "Recreate")
-    return strategy.rollingUpdate ? [forbidden(`${path}.rollingUpdate`, "may not be specified when strategy `type` is 'Recreate'")] : [];
-  if (strategy.type !== "RollingUpdate") return [notSupported(path, showInternal("DeploymentStrategy", strategy), ["Recreate", "RollingUpdate"])];
+    return strategy.rollingUpdate
+      ? [forbidden(`${path}.rollingUpdate`, "may not be specified when strategy `type` is 'Recreate'")]
+      : [];
+  if (strategy.type !== "RollingUpdate")
+    return [notSupported(path, showInternal("DeploymentStrategy", strategy), ["Recreate", "RollingUpdate"])];
   const rolling = strategy.rollingUpdate;
   if (!rolling) return [required(`${path}.rollingUpdate`, "this should be defaulted and never be nil")];
   const at = `${path}.rollingUpdate`;
@@ -38,10 +52,13 @@ function validateStrategy(strategy: DeploymentStrategy, path: string): FieldErro
 }
 
 /**
- * Findings on the selector of a Deployment or ReplicaSet, and its compiled form if it has one. The errors about an empty selector say "deployment" for both
- * kinds.
+ * Findings on the selector of a Deployment or ReplicaSet, and its compiled form if it has one. The errors about an
+ * empty selector say "deployment" for both kinds.
  */
-export function validateReplicaSelector(selector: LabelSelector | undefined, path: string): [FieldError[], ReturnType<typeof compileSelector>] {
+export function validateReplicaSelector(
+  selector: LabelSelector | undefined,
+  path: string,
+): [FieldError[], ReturnType<typeof compileSelector>] {
   const out: FieldError[] = [];
   if (!selector) out.push(required(path));
   else {
@@ -56,7 +73,10 @@ export function validateReplicaSelector(selector: LabelSelector | undefined, pat
 
 function validateSpec(object: KubeObject, options: PodValidationOptions): FieldError[] {
   const spec = object.spec as DeploymentSpec;
-  const [selectorErrors, selector] = validateReplicaSelector(spec.selector as LabelSelector | undefined, "spec.selector");
+  const [selectorErrors, selector] = validateReplicaSelector(
+    spec.selector as LabelSelector | undefined,
+    "spec.selector",
+  );
   const out = [
     ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
     ...selectorErrors,
@@ -64,12 +84,16 @@ function validateSpec(object: KubeObject, options: PodValidationOptions): FieldE
     ...validateStrategy(spec.strategy ?? {}, "spec.strategy"),
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
   ];
-  if (spec.revisionHistoryLimit !== undefined) out.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
-  out.push(...validateNonnegative(parseInt64(object.metadata.annotations?.[ROLLBACK_TO] ?? "") ?? 0, "spec.rollback.version"));
+  if (spec.revisionHistoryLimit !== undefined)
+    out.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
+  out.push(
+    ...validateNonnegative(parseInt64(object.metadata.annotations?.[ROLLBACK_TO] ?? "") ?? 0, "spec.rollback.version"),
+  );
   const deadline = spec.progressDeadlineSeconds;
   if (deadline !== undefined) {
     out.push(...validateNonnegative(deadline, "spec.progressDeadlineSeconds"));
-    if (deadline <= (spec.minReadySeconds ?? 0)) out.push(invalid("spec.progressDeadlineSeconds", deadline, "must be greater than minReadySeconds"));
+    if (deadline <= (spec.minReadySeconds ?? 0))
+      out.push(invalid("spec.progressDeadlineSeconds", deadline, "must be greater than minReadySeconds"));
   }
   return out;
 }
@@ -96,6 +120,10 @@ const COUNTERS = [
 export const validateDeploymentStatusUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateCounters(object.status ?? {}, COUNTERS),
-  ...validateReplicaCounters(object.status ?? {}, ["updatedReplicas", "readyReplicas", "availableReplicas"], "readyReplicas"),
+  ...validateReplicaCounters(
+    object.status ?? {},
+    ["updatedReplicas", "readyReplicas", "availableReplicas"],
+    "readyReplicas",
+  ),
   ...validateCollisionCount(object.status, old.status),
 ];

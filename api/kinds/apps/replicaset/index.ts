@@ -1,18 +1,22 @@
-/** ReplicaSet. Sources: pkg/registry/apps/replicaset, pkg/apis/apps/validation ValidateReplicaSet, pkg/apis/apps/v1 SetDefaults_ReplicaSet. */
+/**
+ * ReplicaSet. Sources: pkg/registry/apps/replicaset, pkg/apis/apps/validation ValidateReplicaSet, pkg/apis/apps/v1
+ * SetDefaults_ReplicaSet.
+ */
+
+import type { FieldError } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import {
-  workloadWarnings,
   templateOptions,
   validateImmutableSelector,
   validateReplicaCounters,
   validateReplicaTemplate,
   workloadStrategy,
+  workloadWarnings,
 } from "../../core/podtemplate/workload.js";
-import type { FieldError } from "../../../machinery/field.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
@@ -34,7 +38,9 @@ function validate(object: KubeObject, old?: KubeObject): FieldError[] {
     ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
     ...selectorErrors,
-    ...(selector ? validateReplicaTemplate(spec.template, selector, "spec.template", templateOptions(old?.spec?.template)) : []),
+    ...(selector
+      ? validateReplicaTemplate(spec.template, selector, "spec.template", templateOptions(old?.spec?.template))
+      : []),
   ];
 }
 
@@ -51,7 +57,8 @@ export const replicaSet: Kind = {
     ...validate(object, old),
     ...validateImmutableSelector(object, old),
   ],
-  warnings: (object, old) => workloadWarnings(object, old, () => podTemplateWarnings(object.spec?.template, "spec.template")),
+  warnings: (object, old) =>
+    workloadWarnings(object, old, () => podTemplateWarnings(object.spec?.template, "spec.template")),
   status: statusView({
     validateUpdate: (object, old) => [
       ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
@@ -63,7 +70,11 @@ export const replicaSet: Kind = {
         "observedGeneration",
         "terminatingReplicas",
       ]),
-      ...validateReplicaCounters(object.status ?? {}, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"], "readyReplicas"),
+      ...validateReplicaCounters(
+        object.status ?? {},
+        ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"],
+        "readyReplicas",
+      ),
     ],
   }),
   scale: workloadScale,

@@ -15,7 +15,11 @@ export const replicaSetPrinter = objectPrinter(
   [
     column("Desired", "integer", DESIRED),
     column("Current", "integer", CURRENT),
-    column("Ready", "integer", "The number of non-terminating pods targeted by this ReplicaSet with a Ready Condition."),
+    column(
+      "Ready",
+      "integer",
+      "The number of non-terminating pods targeted by this ReplicaSet with a Ready Condition.",
+    ),
     AGE_COLUMN,
     CONTAINERS_COLUMN,
     IMAGES_COLUMN,

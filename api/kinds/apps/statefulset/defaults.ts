@@ -31,7 +31,12 @@ export function defaultStatefulSet(object: KubeObject): void {
     claim.status.phase ||= "Pending";
     claim.spec ??= {} as typeof claim.spec;
     claim.spec.volumeMode ??= "Filesystem";
-    for (const list of [claim.spec.resources?.limits, claim.spec.resources?.requests, claim.status.capacity, claim.status.allocatedResources])
+    for (const list of [
+      claim.spec.resources?.limits,
+      claim.spec.resources?.requests,
+      claim.status.capacity,
+      claim.status.allocatedResources,
+    ])
       roundAmounts(list as Record<string, string>);
   }
 }

@@ -1,10 +1,10 @@
 /** StatefulSet. Sources: pkg/registry/apps/statefulset, api/discovery/apis__apps__v1.json. */
 
+import { nameIsDNSLabel } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import { workloadSpecEqual } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
-import { nameIsDNSLabel } from "../../../machinery/names.js";
 import { workloadScale } from "../scale.js";
 import { defaultStatefulSet } from "./defaults.js";
 import { statefulSetPrinter } from "./printer.js";

@@ -5,7 +5,10 @@ import { dropDisabledTemplateFields } from "../../core/podtemplate/workload.js";
 import type { KubeObject } from "../../object.js";
 import { keepStatus } from "../../status.js";
 
-/** maxUnavailable is behind a feature gate that is off in 1.36: it is dropped without a warning, unless the stored StatefulSet has it. */
+/**
+ * maxUnavailable is behind a feature gate that is off in 1.36: it is dropped without a warning, unless the stored
+ * StatefulSet has it.
+ */
 function dropMaxUnavailable(object: KubeObject, old?: KubeObject): void {
   if (old?.spec?.updateStrategy?.rollingUpdate?.maxUnavailable !== undefined) return;
   if (object.spec?.updateStrategy?.rollingUpdate) delete object.spec.updateStrategy.rollingUpdate.maxUnavailable;
@@ -24,12 +27,20 @@ export function prepareForUpdate(object: KubeObject, old: KubeObject): void {
   dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
 }
 
-/** On updates the template is checked only when the spec changed; claim templates always are, under a path that upstream spells with a capital. */
+/**
+ * On updates the template is checked only when the spec changed; claim templates always are, under a path that upstream
+ * spells with a capital.
+ */
 export function warnings(object: KubeObject, old?: KubeObject): string[] {
-  const out = old && object.metadata.generation === old.metadata.generation ? [] : podTemplateWarnings(object.spec?.template, "spec.template");
+  const out =
+    old && object.metadata.generation === old.metadata.generation
+      ? []
+      : podTemplateWarnings(object.spec?.template, "spec.template");
   for (const [i, claim] of (object.spec?.volumeClaimTemplates ?? []).entries())
     out.push(...claimSpecWarnings(claim.spec, `spec.volumeClaimTemplates[${i}]${old ? ".Spec" : ""}`));
   if ((object.spec?.revisionHistoryLimit ?? 0) < 0)
-    out.push("spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended");
+    out.push(
+      "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended",
+    );
   return out;
 }

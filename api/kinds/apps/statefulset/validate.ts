@@ -1,4 +1,6 @@
 /** Source: pkg/apis/apps/validation ValidateStatefulSet, ValidateStatefulSetUpdate, ValidateStatefulSetStatusUpdate. */
+
+import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
 import { validatePodAnnotations } from "../../core/pod/annotations.js";
 import { validateClaimSpec } from "../../core/pod/claim.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
@@ -12,7 +14,6 @@ import {
   validateTemplateLabels,
   validateTemplateRuns,
 } from "../../core/podtemplate/workload.js";
-import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
 import type { RollingUpdateStatefulSetStrategy, StatefulSetSpec } from "../../schema/api/apps.v1.js";
 import type { PodTemplateSpec, Volume } from "../../schema/api/core.v1.js";
@@ -26,7 +27,12 @@ import {
   validateLabels,
   validateNonnegative,
 } from "../../validation/metadata.js";
-import { intOrPercentValue, validateAtMost100Percent, validateCounters, validatePositiveIntOrPercent } from "../../validation/numbers.js";
+import {
+  intOrPercentValue,
+  validateAtMost100Percent,
+  validateCounters,
+  validatePositiveIntOrPercent,
+} from "../../validation/numbers.js";
 
 /** Checks that updates skip, because the stored StatefulSet may have passed older rules. */
 interface StatefulSetOptions {
@@ -62,7 +68,9 @@ function validateUpdateStrategy(spec: StatefulSetSpec, path: string): FieldError
     case "RollingUpdate":
       return strategy.rollingUpdate ? validateRollingUpdate(strategy.rollingUpdate, `${path}.rollingUpdate`) : [];
     default:
-      return [invalid(path, showInternal("StatefulSetUpdateStrategy", strategy), "must be 'RollingUpdate' or 'OnDelete'")];
+      return [
+        invalid(path, showInternal("StatefulSetUpdateStrategy", strategy), "must be 'RollingUpdate' or 'OnDelete'"),
+      ];
   }
 }
 
@@ -75,29 +83,47 @@ function validateRetention(spec: StatefulSetSpec, path: string): FieldError[] {
   );
 }
 
-/** The template as its pods will be: the volume of a claim template replaces one of the same name; the StatefulSet controller sets host name and subdomain. */
+/**
+ * The template as its pods will be: the volume of a claim template replaces one of the same name; the StatefulSet
+ * controller sets host name and subdomain.
+ */
 function templateOfPods(spec: StatefulSetSpec): PodTemplateSpec {
   const template = spec.template;
   const claims = new Set((spec.volumeClaimTemplates ?? []).map((c) => c.metadata?.name ?? ""));
   if (!template.spec || (claims.size === 0 && !template.spec.subdomain && !template.spec.hostname)) return template;
   const volumes: Volume[] = Array.from(claims, (name) => ({ name, persistentVolumeClaim: { claimName: name } }));
   const own = (template.spec.volumes ?? []).filter((v) => !claims.has(v.name ?? ""));
-  return { ...template, spec: { ...template.spec, subdomain: undefined, hostname: undefined, volumes: [...volumes, ...own] } };
+  return {
+    ...template,
+    spec: { ...template.spec, subdomain: undefined, hostname: undefined, volumes: [...volumes, ...own] },
+  };
 }
 
-function validateSpec(spec: StatefulSetSpec, path: string, options: PodValidationOptions, set: StatefulSetOptions): FieldError[] {
+function validateSpec(
+  spec: StatefulSetSpec,
+  path: string,
+  options: PodValidationOptions,
+  set: StatefulSetOptions,
+): FieldError[] {
   const out: FieldError[] = [];
   const policy = spec.podManagementPolicy ?? "";
   if (policy === "") out.push(required(`${path}.podManagementPolicy`));
   else if (policy !== "OrderedReady" && policy !== "Parallel")
     out.push(invalid(`${path}.podManagementPolicy`, typed(policy), "must be 'OrderedReady' or 'Parallel'"));
-  out.push(...validateUpdateStrategy(spec, `${path}.updateStrategy`), ...validateRetention(spec, `${path}.persistentVolumeClaimRetentionPolicy`));
+  out.push(
+    ...validateUpdateStrategy(spec, `${path}.updateStrategy`),
+    ...validateRetention(spec, `${path}.persistentVolumeClaimRetentionPolicy`),
+  );
   if (!set.skipClaimTemplates)
     for (const [i, claim] of (spec.volumeClaimTemplates ?? []).entries())
       out.push(...validateClaimSpec(claim.spec ?? {}, `${path}.volumeClaimTemplates[${i}].spec`));
-  out.push(...validateNonnegative(spec.replicas ?? 0, `${path}.replicas`), ...validateNonnegative(spec.minReadySeconds ?? 0, `${path}.minReadySeconds`));
+  out.push(
+    ...validateNonnegative(spec.replicas ?? 0, `${path}.replicas`),
+    ...validateNonnegative(spec.minReadySeconds ?? 0, `${path}.minReadySeconds`),
+  );
   if (spec.ordinals) out.push(...validateNonnegative(spec.ordinals.start ?? 0, `${path}.ordinals.start`));
-  if (!set.allowInvalidServiceName && spec.serviceName) out.push(...validateDNS1123Label(spec.serviceName, `${path}.serviceName`));
+  if (!set.allowInvalidServiceName && spec.serviceName)
+    out.push(...validateDNS1123Label(spec.serviceName, `${path}.serviceName`));
   const selector = spec.selector as LabelSelector | undefined;
   if (!selector) out.push(required(`${path}.selector`));
   else {
@@ -123,9 +149,18 @@ function validateSpec(spec: StatefulSetSpec, path: string, options: PodValidatio
   return [...out, ...validateTemplateRuns(spec.template, "StatefulSet", `${path}.template`)];
 }
 
-export const validateStatefulSet = (object: KubeObject): FieldError[] => validateSpec(object.spec, "spec", templateOptions(), {});
+export const validateStatefulSet = (object: KubeObject): FieldError[] =>
+  validateSpec(object.spec, "spec", templateOptions(), {});
 
-const CHANGEABLE = ["replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit", "persistentVolumeClaimRetentionPolicy", "minReadySeconds"];
+const CHANGEABLE = [
+  "replicas",
+  "ordinals",
+  "template",
+  "updateStrategy",
+  "revisionHistoryLimit",
+  "persistentVolumeClaimRetentionPolicy",
+  "minReadySeconds",
+];
 const IMMUTABLE =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
 
@@ -134,12 +169,19 @@ function sameClaims(a: StatefulSetSpec["volumeClaimTemplates"], b: StatefulSetSp
   if ((a?.length ?? 0) !== (b?.length ?? 0)) return false;
   return (a ?? []).every((claim, i) => {
     const other = b?.[i];
-    return internalEqual("PersistentVolumeClaimSpec", claim.spec, other?.spec) && plainEqual({ ...claim, spec: undefined }, { ...other, spec: undefined });
+    return (
+      internalEqual("PersistentVolumeClaimSpec", claim.spec, other?.spec) &&
+      plainEqual({ ...claim, spec: undefined }, { ...other, spec: undefined })
+    );
   });
 }
 
 function immutablePart(spec: Record<string, unknown>): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(spec).filter(([field]) => field !== "volumeClaimTemplates" && field !== "selector" && !CHANGEABLE.includes(field)));
+  return Object.fromEntries(
+    Object.entries(spec).filter(
+      ([field]) => field !== "volumeClaimTemplates" && field !== "selector" && !CHANGEABLE.includes(field),
+    ),
+  );
 }
 
 export function validateStatefulSetUpdate(object: KubeObject, old: KubeObject): FieldError[] {
@@ -147,7 +189,10 @@ export function validateStatefulSetUpdate(object: KubeObject, old: KubeObject): 
   const relaxed = { allowInvalidServiceName: true, skipClaimTemplates: true };
   // When the stored template is not valid by today's rules, updates do not validate the template.
   const skipPodTemplate = validateSpec(old.spec, "", options, relaxed).length > 0;
-  const out = [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec, "spec", options, { ...relaxed, skipPodTemplate })];
+  const out = [
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...validateSpec(object.spec, "spec", options, { ...relaxed, skipPodTemplate }),
+  ];
   if (
     !plainEqual(immutablePart(object.spec), immutablePart(old.spec)) ||
     !internalEqual("j", object.spec.selector, old.spec.selector) ||
@@ -169,7 +214,11 @@ export function validateStatefulSetStatusUpdate(object: KubeObject, old: KubeObj
       "observedGeneration",
       "collisionCount",
     ]),
-    ...validateReplicaCounters(status, ["readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"], "status.readyReplicas"),
+    ...validateReplicaCounters(
+      status,
+      ["readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"],
+      "status.readyReplicas",
+    ),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateCollisionCount(object.status, old.status),
   ];

@@ -1,7 +1,8 @@
 /** SelfSubjectReview: answered, never stored. Source: pkg/registry/authentication/selfsubjectreview. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 
 export const selfSubjectReview: Kind = {
   ...builtInKind("authentication.k8s.io/v1", "SelfSubjectReview"),

@@ -1,4 +1,7 @@
-/** TokenRequest: the body of a POST to `serviceaccounts/NAME/token`. Sources: pkg/apis/authentication/{v1/defaults.go,validation}. */
+/**
+ * TokenRequest: the body of a POST to `serviceaccounts/NAME/token`. Sources:
+ * pkg/apis/authentication/{v1/defaults.go,validation}.
+ */
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import type { Kind } from "../../kind.js";
 import type { TokenRequestSpec } from "../../schema/api/authentication.v1.js";
@@ -23,7 +26,9 @@ export const tokenRequest: Kind = {
   },
   validate(object): FieldError[] {
     const { expirationSeconds = 0 } = object.spec as TokenRequestSpec;
-    const wrong = (detail: string): FieldError[] => [invalid("spec.expirationSeconds", expirationSeconds, `may not specify a duration ${detail}`)];
+    const wrong = (detail: string): FieldError[] => [
+      invalid("spec.expirationSeconds", expirationSeconds, `may not specify a duration ${detail}`),
+    ];
     if (expirationSeconds < SHORTEST) return wrong("less than 10 minutes");
     return expirationSeconds > LONGEST ? wrong("larger than 2^32 seconds") : [];
   },

@@ -1,7 +1,8 @@
 /** TokenReview: answered, never stored. Source: pkg/registry/authentication/tokenreview. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 
 export const tokenReview: Kind = {
   ...builtInKind("authentication.k8s.io/v1", "TokenReview"),

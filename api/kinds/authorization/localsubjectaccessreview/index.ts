@@ -1,7 +1,8 @@
 /** LocalSubjectAccessReview: answered, never stored. Source: pkg/registry/authorization/localsubjectaccessreview. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { validateLocalSubjectAccessReview } from "../validate.js";
 
 export const localSubjectAccessReview: Kind = {

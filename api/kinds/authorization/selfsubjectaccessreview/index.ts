@@ -1,7 +1,8 @@
 /** SelfSubjectAccessReview: answered, never stored. Source: pkg/registry/authorization/selfsubjectaccessreview. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { validateSelfSubjectAccessReview } from "../validate.js";
 
 export const selfSubjectAccessReview: Kind = {

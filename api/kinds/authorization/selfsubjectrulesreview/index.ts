@@ -1,7 +1,8 @@
 /** SelfSubjectRulesReview: answered, never stored. Source: pkg/registry/authorization/selfsubjectrulesreview. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 
 export const selfSubjectRulesReview: Kind = {
   ...builtInKind("authorization.k8s.io/v1", "SelfSubjectRulesReview"),

@@ -1,7 +1,8 @@
 /** SubjectAccessReview: answered, never stored. Source: pkg/registry/authorization/subjectaccessreview. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { validateSubjectAccessReview } from "../validate.js";
 
 export const subjectAccessReview: Kind = {

@@ -1,10 +1,11 @@
 /**
- * Converts HorizontalPodAutoscalers between autoscaling/v1 and v2, the stored version: annotations hold the fields that v1 does not have.
+ * Converts HorizontalPodAutoscalers between autoscaling/v1 and v2, the stored version: annotations hold the fields that
+ * v1 does not have.
  * Source: pkg/apis/autoscaling/v1/conversion.go, v2/conversion.go, annotations.go, helpers.go.
  */
 import { goJson } from "../../../machinery/go-json.js";
 import type { KubeObject } from "../../object.js";
-import { specFromV1, specToV1, statusFromV1, statusToV1, type MetricTree } from "./metrics.js";
+import { type MetricTree, specFromV1, specToV1, statusFromV1, statusToV1 } from "./metrics.js";
 import { JsonObjectReader } from "./reader.js";
 
 const PREFIX = "autoscaling.alpha.kubernetes.io/";
@@ -13,7 +14,14 @@ const CURRENT_METRICS = `${PREFIX}current-metrics`;
 const CONDITIONS = `${PREFIX}conditions`;
 const BEHAVIOR = `${PREFIX}behavior`;
 /** Annotations that hold fields of v2 in v1 objects, now or in earlier releases. */
-export const CARRIERS: readonly string[] = [METRICS, CURRENT_METRICS, CONDITIONS, BEHAVIOR, `${PREFIX}scale-down-tolerance`, `${PREFIX}scale-up-tolerance`];
+export const CARRIERS: readonly string[] = [
+  METRICS,
+  CURRENT_METRICS,
+  CONDITIONS,
+  BEHAVIOR,
+  `${PREFIX}scale-down-tolerance`,
+  `${PREFIX}scale-up-tolerance`,
+];
 
 /** The default of v2 for a missing list of metrics. */
 export const DEFAULT_METRICS = (averageUtilization = 80): object[] => [
@@ -24,11 +32,16 @@ export const DEFAULT_METRICS = (averageUtilization = 80): object[] => [
 export function withoutCarriers(metadata: KubeObject["metadata"]): KubeObject["metadata"] {
   const { annotations } = metadata;
   if (!annotations || !Object.keys(annotations).some((key) => CARRIERS.includes(key))) return metadata;
-  return { ...metadata, annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => !CARRIERS.includes(key))) };
+  return {
+    ...metadata,
+    annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => !CARRIERS.includes(key))),
+  };
 }
 
 const isCpuUtilization = (metric: MetricTree): boolean =>
-  metric.type === "Resource" && metric.resource?.name === "cpu" && (metric.resource.target?.averageUtilization ?? null) !== null;
+  metric.type === "Resource" &&
+  metric.resource?.name === "cpu" &&
+  (metric.resource.target?.averageUtilization ?? null) !== null;
 
 /** v2's scaling rules with the field names of Go's internal struct, as upstream writes them. */
 const rulesToText = (rules: MetricTree): MetricTree =>
@@ -36,7 +49,12 @@ const rulesToText = (rules: MetricTree): MetricTree =>
     ? {
         StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
         SelectPolicy: rules.selectPolicy ?? null,
-        Policies: rules.policies?.map((p: MetricTree) => ({ Type: p.type ?? "", Value: p.value ?? 0, PeriodSeconds: p.periodSeconds ?? 0 })) ?? null,
+        Policies:
+          rules.policies?.map((p: MetricTree) => ({
+            Type: p.type ?? "",
+            Value: p.value ?? 0,
+            PeriodSeconds: p.periodSeconds ?? 0,
+          })) ?? null,
         Tolerance: rules.tolerance ?? null,
       }
     : null;
@@ -45,7 +63,11 @@ const rulesFromText = (r: JsonObjectReader | undefined): MetricTree =>
   r && {
     stabilizationWindowSeconds: r.int("StabilizationWindowSeconds"),
     selectPolicy: r.text("SelectPolicy"),
-    policies: r.list("Policies", (p) => ({ type: p.text("Type") ?? "", value: p.int("Value") ?? 0, periodSeconds: p.int("PeriodSeconds") ?? 0 })),
+    policies: r.list("Policies", (p) => ({
+      type: p.text("Type") ?? "",
+      value: p.int("Value") ?? 0,
+      periodSeconds: p.int("PeriodSeconds") ?? 0,
+    })),
     tolerance: r.quantity("Tolerance"),
   };
 
@@ -57,7 +79,11 @@ export function toV1(object: KubeObject): KubeObject {
   const others = (spec.metrics ?? []).filter((metric: MetricTree) => !isCpuUtilization(metric));
   if (others.length) carried[METRICS] = goJson(others.map(specToV1));
   if (status.currentMetrics?.length) carried[CURRENT_METRICS] = goJson(status.currentMetrics.map(statusToV1));
-  if (spec.behavior) carried[BEHAVIOR] = goJson({ ScaleUp: rulesToText(spec.behavior.scaleUp), ScaleDown: rulesToText(spec.behavior.scaleDown) });
+  if (spec.behavior)
+    carried[BEHAVIOR] = goJson({
+      ScaleUp: rulesToText(spec.behavior.scaleUp),
+      ScaleDown: rulesToText(spec.behavior.scaleDown),
+    });
   if (status.conditions?.length)
     carried[CONDITIONS] = goJson(
       status.conditions.map((c: MetricTree) => ({
@@ -69,11 +95,14 @@ export function toV1(object: KubeObject): KubeObject {
       })),
     );
   const current = (status.currentMetrics ?? []).filter(
-    (m: MetricTree) => m.type === "Resource" && m.resource?.name === "cpu" && (m.resource.current?.averageUtilization ?? null) !== null,
+    (m: MetricTree) =>
+      m.type === "Resource" && m.resource?.name === "cpu" && (m.resource.current?.averageUtilization ?? null) !== null,
   );
   return {
     ...(object.apiVersion === undefined ? {} : { kind: object.kind, apiVersion: "autoscaling/v1" }),
-    metadata: Object.keys(carried).length ? { ...metadata, annotations: { ...metadata.annotations, ...carried } } : metadata,
+    metadata: Object.keys(carried).length
+      ? { ...metadata, annotations: { ...metadata.annotations, ...carried } }
+      : metadata,
     spec: {
       scaleTargetRef: spec.scaleTargetRef,
       minReplicas: spec.minReplicas,
@@ -94,13 +123,17 @@ export function toV1(object: KubeObject): KubeObject {
 export function fromV1(object: KubeObject): KubeObject {
   const { spec = {}, status = {} } = object;
   const carried = object.metadata.annotations ?? {};
-  const read = <T>(name: string, how: (text: string) => T | undefined): T | undefined => (carried[name] === undefined ? undefined : how(carried[name]));
+  const read = <T>(name: string, how: (text: string) => T | undefined): T | undefined =>
+    carried[name] === undefined ? undefined : how(carried[name]);
   const utilization = spec.targetCPUUtilizationPercentage ?? undefined;
   let metrics = utilization === undefined ? [] : DEFAULT_METRICS(utilization);
   const others = read(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
   if (others) metrics = [...others, ...metrics];
   const behavior = read(BEHAVIOR, (text) =>
-    JsonObjectReader.object(text, (r) => ({ scaleUp: rulesFromText(r.object("ScaleUp")), scaleDown: rulesFromText(r.object("ScaleDown")) })),
+    JsonObjectReader.object(text, (r) => ({
+      scaleUp: rulesFromText(r.object("ScaleUp")),
+      scaleDown: rulesFromText(r.object("ScaleDown")),
+    })),
   );
   const cpu = status.currentCPUUtilizationPercentage ?? undefined;
   const conditions = read(CONDITIONS, (text) =>
@@ -129,7 +162,9 @@ export function fromV1(object: KubeObject): KubeObject {
       desiredReplicas: status.desiredReplicas,
       currentMetrics:
         read(CURRENT_METRICS, (text) => JsonObjectReader.list(text, statusFromV1)) ??
-        (cpu === undefined ? undefined : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: cpu } } }]),
+        (cpu === undefined
+          ? undefined
+          : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: cpu } } }]),
       conditions,
     },
   };

@@ -13,11 +13,18 @@ const SCALE_UP = (): Partial<HPAScalingRules> => ({
   ],
 });
 /** The scale-down rules have no default stabilization window: it is an option of the controller. */
-const SCALE_DOWN = (): Partial<HPAScalingRules> => ({ selectPolicy: "Max", policies: [{ type: "Percent", value: 100, periodSeconds: PERIOD }] });
+const SCALE_DOWN = (): Partial<HPAScalingRules> => ({
+  selectPolicy: "Max",
+  policies: [{ type: "Percent", value: 100, periodSeconds: PERIOD }],
+});
 
-function rules(given: Partial<HPAScalingRules> | null | undefined, defaults: Partial<HPAScalingRules>): Partial<HPAScalingRules> {
+function rules(
+  given: Partial<HPAScalingRules> | null | undefined,
+  defaults: Partial<HPAScalingRules>,
+): Partial<HPAScalingRules> {
   const out = { ...defaults };
-  for (const [field, value] of Object.entries(given ?? {})) if (value !== undefined && value !== null) (out as Record<string, unknown>)[field] = value;
+  for (const [field, value] of Object.entries(given ?? {}))
+    if (value !== undefined && value !== null) (out as Record<string, unknown>)[field] = value;
   return out;
 }
 
@@ -28,7 +35,11 @@ export function defaultV2(object: KubeObject): void {
   const { spec } = object;
   spec.minReplicas ??= 1;
   if (!spec.metrics?.length) spec.metrics = DEFAULT_METRICS();
-  if (spec.behavior) spec.behavior = { scaleUp: rules(spec.behavior.scaleUp, SCALE_UP()), scaleDown: rules(spec.behavior.scaleDown, SCALE_DOWN()) };
+  if (spec.behavior)
+    spec.behavior = {
+      scaleUp: rules(spec.behavior.scaleUp, SCALE_UP()),
+      scaleDown: rules(spec.behavior.scaleDown, SCALE_DOWN()),
+    };
 }
 
 /** v1 gets the default metric through v2, which also writes the annotations again. */

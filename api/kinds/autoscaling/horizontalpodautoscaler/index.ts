@@ -1,11 +1,13 @@
 /**
- * HorizontalPodAutoscaler in both of its versions; v2 is stored. Sources: pkg/registry/autoscaling/horizontalpodautoscaler,
- * pkg/kubeapiserver/default_storage_factory_builder.go (no override: the preferred version is stored).
+ * HorizontalPodAutoscaler in both of its versions; v2 is stored. Sources:
+ * pkg/registry/autoscaling/horizontalpodautoscaler, pkg/kubeapiserver/default_storage_factory_builder.go (no override:
+ * the preferred version is stored).
  */
+
+import { builtInKind } from "../../builtin.js";
 import { servedForm } from "../../forms.js";
 import type { Kind } from "../../kind.js";
-import { builtInKind } from "../../builtin.js";
-import { keepStatus, statusView, emptyStatus } from "../../status.js";
+import { emptyStatus, keepStatus, statusView } from "../../status.js";
 import { CARRIERS, fromV1, toV1 } from "./convert.js";
 import { defaultV1, defaultV2 } from "./defaults.js";
 import { autoscalerPrinter } from "./printer.js";

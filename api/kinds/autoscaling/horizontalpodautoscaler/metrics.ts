@@ -1,6 +1,7 @@
 /**
- * Metrics as autoscaling/v1 has them in annotations, and as v2 has them in its fields: specs have `target…`, statuses `current…`, otherwise both are alike. The
- * order of fields is that of Go's structs, as in the annotation's text. Source: pkg/apis/autoscaling/v1/conversion.go.
+ * Metrics as autoscaling/v1 has them in annotations, and as v2 has them in its fields: specs have `target…`, statuses
+ * `current…`, otherwise both are alike. The order of fields is that of Go's structs, as in the annotation's text.
+ * Source: pkg/apis/autoscaling/v1/conversion.go.
  */
 import { isZeroQuantity } from "../../../machinery/quantity.js";
 import type { JsonObjectReader } from "./reader.js";
@@ -9,10 +10,17 @@ import type { JsonObjectReader } from "./reader.js";
 // biome-ignore lint/suspicious/noExplicitAny: two trees of the same leaves
 export type MetricTree = any;
 
-const reference = (ref: MetricTree): MetricTree => ({ kind: ref?.kind ?? "", name: ref?.name ?? "", apiVersion: ref?.apiVersion || undefined });
+const reference = (ref: MetricTree): MetricTree => ({
+  kind: ref?.kind ?? "",
+  name: ref?.name ?? "",
+  apiVersion: ref?.apiVersion || undefined,
+});
 
 /** An empty selector is dropped, as Go omits nil pointers. */
-const identifier = (name: string | undefined, selector: MetricTree): MetricTree => ({ name: name ?? "", selector: selector ?? undefined });
+const identifier = (name: string | undefined, selector: MetricTree): MetricTree => ({
+  name: name ?? "",
+  selector: selector ?? undefined,
+});
 
 /** A metric of v2 as v1 has it. `side` is "target" for specs, "current" for statuses, which have all their values. */
 function toV1(metric: MetricTree, side: "target" | "current"): MetricTree {
@@ -81,7 +89,9 @@ export function specFromV1(r: JsonObjectReader): MetricTree {
       describedObject: readReference(object.object("target")),
       // v1 always has the value: a zero beside an average means none
       target:
-        average === undefined ? { type: "Value", value } : { type: "AverageValue", value: isZeroQuantity(value) ? undefined : value, averageValue: average },
+        average === undefined
+          ? { type: "Value", value }
+          : { type: "AverageValue", value: isZeroQuantity(value) ? undefined : value, averageValue: average },
       metric: identifier(object.text("metricName"), object.selector("selector")),
     },
     pods: pods && {
@@ -89,7 +99,11 @@ export function specFromV1(r: JsonObjectReader): MetricTree {
       target: { type: "AverageValue", averageValue: pods.quantity("targetAverageValue") ?? "0" },
     },
     resource: resource && { name: resource.text("name") ?? "", target: utilization(resource) },
-    containerResource: container && { name: container.text("name") ?? "", target: utilization(container), container: container.text("container") ?? "" },
+    containerResource: container && {
+      name: container.text("name") ?? "",
+      target: utilization(container),
+      container: container.text("container") ?? "",
+    },
     external: external && {
       metric: identifier(external.text("metricName"), external.selector("metricSelector")),
       target: {
@@ -124,10 +138,17 @@ export function statusFromV1(r: JsonObjectReader): MetricTree {
       current: { averageValue: pods.quantity("currentAverageValue") ?? "0" },
     },
     resource: resource && { name: resource.text("name") ?? "", current: utilization(resource) },
-    containerResource: container && { name: container.text("name") ?? "", current: utilization(container), container: container.text("container") ?? "" },
+    containerResource: container && {
+      name: container.text("name") ?? "",
+      current: utilization(container),
+      container: container.text("container") ?? "",
+    },
     external: external && {
       metric: identifier(external.text("metricName"), external.selector("metricSelector")),
-      current: { value: external.quantity("currentValue") ?? "0", averageValue: external.quantity("currentAverageValue") },
+      current: {
+        value: external.quantity("currentValue") ?? "0",
+        averageValue: external.quantity("currentAverageValue"),
+      },
     },
   };
 }

@@ -10,7 +10,8 @@ const SHOWN = 2;
 const quantity = (text: string | undefined): string => text ?? "<nil>";
 
 function ofUtilization(name: string | undefined, target: MetricTarget, current: MetricValueStatus | undefined): string {
-  if (target.averageValue !== undefined) return `${name}: ${current ? quantity(current.averageValue) : UNKNOWN}/${target.averageValue}`;
+  if (target.averageValue !== undefined)
+    return `${name}: ${current ? quantity(current.averageValue) : UNKNOWN}/${target.averageValue}`;
   const now = current?.averageUtilization === undefined ? UNKNOWN : `${current.averageUtilization}%`;
   return `${name}: ${now}/${target.averageUtilization === undefined ? "<auto>" : `${target.averageUtilization}%`}`;
 }
@@ -33,7 +34,11 @@ function metricCell(spec: MetricSpec, status: MetricStatus | undefined): string 
     case "Resource":
       return ofUtilization(spec.resource?.name, spec.resource?.target as MetricTarget, status?.resource?.current);
     case "ContainerResource":
-      return ofUtilization(spec.containerResource?.name, spec.containerResource?.target as MetricTarget, status?.containerResource?.current);
+      return ofUtilization(
+        spec.containerResource?.name,
+        spec.containerResource?.target as MetricTarget,
+        status?.containerResource?.current,
+      );
     default:
       return "<unknown type>";
   }
@@ -52,7 +57,8 @@ const TEXTS = {
     "metrics contains the specifications for which to use to calculate the desired replica count (the maximum replica count across all metrics will be used).  The desired replica count is calculated multiplying the ratio between the target value and the current value by the current number of pods.  Ergo, metrics used must decrease as the pod count is increased, and vice-versa.  See the individual metric source types for more information about how each type of metric must respond. If not set, the default metric will be set to 80% average CPU utilization.",
   min: "minReplicas is the lower limit for the number of replicas to which the autoscaler can scale down.  It defaults to 1 pod.  minReplicas is allowed to be 0 if the alpha feature gate HPAScaleToZero is enabled and at least one Object or External metric is configured.  Scaling is active as long as at least one metric value is available.",
   max: "maxReplicas is the upper limit for the number of replicas to which the autoscaler can scale up. It cannot be less that minReplicas.",
-  replicas: "currentReplicas is current number of replicas of pods managed by this autoscaler, as last seen by the autoscaler.",
+  replicas:
+    "currentReplicas is current number of replicas of pods managed by this autoscaler, as last seen by the autoscaler.",
 };
 
 export const autoscalerPrinter: Printer = objectPrinter(

@@ -1,6 +1,6 @@
 /**
- * Reads JSON that a user may have written by hand into typed values, as Go's encoding/json does: field names in any case, null counts as absent, wrong types
- * fail.
+ * Reads JSON that a user may have written by hand into typed values, as Go's encoding/json does: field names in any
+ * case, null counts as absent, wrong types fail.
  */
 import { canonicalQuantity } from "../../../machinery/quantity.js";
 import { canonicalTime } from "../../time.js";
@@ -73,14 +73,20 @@ export class JsonObjectReader {
     const s = this.object(name);
     if (!s) return undefined;
     const labels = s.get("matchLabels");
-    if (labels !== undefined && (!isFields(labels) || Object.values(labels).some((v) => typeof v !== "string"))) throw new UnmarshalTypeError(name);
-    const matchExpressions = s.list("matchExpressions", (e) => ({ key: e.text("key") ?? "", operator: e.text("operator") ?? "", values: e.texts("values") }));
+    if (labels !== undefined && (!isFields(labels) || Object.values(labels).some((v) => typeof v !== "string")))
+      throw new UnmarshalTypeError(name);
+    const matchExpressions = s.list("matchExpressions", (e) => ({
+      key: e.text("key") ?? "",
+      operator: e.text("operator") ?? "",
+      values: e.texts("values"),
+    }));
     return { matchLabels: labels, matchExpressions };
   }
 
   private texts(name: string): string[] | undefined {
     const v = this.get(name);
-    if (v !== undefined && (!Array.isArray(v) || v.some((t) => typeof t !== "string"))) throw new UnmarshalTypeError(name);
+    if (v !== undefined && (!Array.isArray(v) || v.some((t) => typeof t !== "string")))
+      throw new UnmarshalTypeError(name);
     return v as string[] | undefined;
   }
 }

@@ -1,9 +1,13 @@
-/** Source: pkg/apis/autoscaling/validation/validation.go, pkg/registry/autoscaling/horizontalpodautoscaler (the options). All checks use the v2 form. */
+/**
+ * Source: pkg/apis/autoscaling/validation/validation.go, pkg/registry/autoscaling/horizontalpodautoscaler (the
+ * options). All checks use the v2 form.
+ */
 
-import { validateContainerResourceName, isNegativeAmount } from "../../core/pod/resources.js";
 import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
+import { IS_NEGATIVE, nameIsPathSegment } from "../../../machinery/names.js";
 import { signQuantity } from "../../../machinery/quantity.js";
+import { isNegativeAmount, validateContainerResourceName } from "../../core/pod/resources.js";
+import type { KubeObject } from "../../object.js";
 import type {
   CrossVersionObjectReference,
   HorizontalPodAutoscalerSpec,
@@ -15,7 +19,6 @@ import type {
 } from "../../schema/api/autoscaling.v2.js";
 import { validateDNS1123Label } from "../../validation/core.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
-import { IS_NEGATIVE, nameIsPathSegment } from "../../../machinery/names.js";
 
 const MAX_PERIOD_SECONDS = 1800;
 const MAX_WINDOW_SECONDS = 3600;
@@ -33,7 +36,10 @@ interface AutoscalerValidationOptions {
 
 type PartialObjectReference = Partial<CrossVersionObjectReference> | undefined;
 
-function validateAPIVersion(ref: PartialObjectReference, { allowEmptyGroup, allowInvalid }: ReferenceOptions): string | undefined {
+function validateAPIVersion(
+  ref: PartialObjectReference,
+  { allowEmptyGroup, allowInvalid }: ReferenceOptions,
+): string | undefined {
   if (allowInvalid) return undefined;
   const text = ref?.apiVersion ?? "";
   const slashes = text === "/" ? 0 : text.split("/").length - 1;
@@ -63,22 +69,29 @@ function validateTarget(target: PartialMetricTarget, path: string): FieldError[]
   if (!["Utilization", "Value", "AverageValue"].includes(type))
     out.push(invalid(`${path}.type`, typed(type), "must be either Utilization, Value, or AverageValue"));
   const positive = (quantity: string | undefined, field: string): void => {
-    if (present(quantity) && signQuantity(quantity) !== 1) out.push(invalid(`${path}.${field}`, quantity, "must be positive"));
+    if (present(quantity) && signQuantity(quantity) !== 1)
+      out.push(invalid(`${path}.${field}`, quantity, "must be positive"));
   };
   positive(value, "value");
   positive(averageValue, "averageValue");
-  if (present(averageUtilization) && averageUtilization < 1) out.push(invalid(`${path}.averageUtilization`, averageUtilization, "must be greater than 0"));
+  if (present(averageUtilization) && averageUtilization < 1)
+    out.push(invalid(`${path}.averageUtilization`, averageUtilization, "must be greater than 0"));
   return out;
 }
 
 const present = <T>(value: T | undefined | null): value is T => value !== undefined && value !== null;
-const has = (target: PartialMetricTarget, field: "value" | "averageValue" | "averageUtilization"): boolean => present(target?.[field]);
+const has = (target: PartialMetricTarget, field: "value" | "averageValue" | "averageUtilization"): boolean =>
+  present(target?.[field]);
 
 const validateIdentifier = (id: Partial<MetricIdentifier> | undefined, path: string): FieldError[] =>
   pathSegment(id?.name, `${path}.name`, "must specify a metric name");
 
-/** The required fields of each source of metrics, in upstream's order: only the first source that is set is validated. */
-const SOURCES: Readonly<Record<string, (source: NonNullable<unknown>, path: string, options: AutoscalerValidationOptions) => FieldError[]>> = {
+/**
+ * The required fields of each source of metrics, in upstream's order: only the first source that is set is validated.
+ */
+const SOURCES: Readonly<
+  Record<string, (source: NonNullable<unknown>, path: string, options: AutoscalerValidationOptions) => FieldError[]>
+> = {
   object(source, path, options) {
     const { describedObject, metric, target } = source as NonNullable<MetricSpec["object"]>;
     return [
@@ -96,8 +109,12 @@ const SOURCES: Readonly<Record<string, (source: NonNullable<unknown>, path: stri
     return [
       ...validateIdentifier(metric, `${path}.metric`),
       ...validateTarget(target, `${path}.target`),
-      ...(value || average ? [] : [required(`${path}.target.averageValue`, "must set either a target value for metric or a per-pod target")]),
-      ...(value && average ? [forbidden(`${path}.target.value`, "may not set both a target value for metric and a per-pod target")] : []),
+      ...(value || average
+        ? []
+        : [required(`${path}.target.averageValue`, "must set either a target value for metric or a per-pod target")]),
+      ...(value && average
+        ? [forbidden(`${path}.target.value`, "may not set both a target value for metric and a per-pod target")]
+        : []),
     ];
   },
   pods(source, path) {
@@ -105,18 +122,27 @@ const SOURCES: Readonly<Record<string, (source: NonNullable<unknown>, path: stri
     return [
       ...validateIdentifier(metric, `${path}.metric`),
       ...validateTarget(target, `${path}.target`),
-      ...(has(target, "averageValue") ? [] : [required(`${path}.target.averageValue`, "must specify a positive target averageValue")]),
+      ...(has(target, "averageValue")
+        ? []
+        : [required(`${path}.target.averageValue`, "must specify a positive target averageValue")]),
     ];
   },
   resource(source, path) {
     const { name, target } = source as NonNullable<MetricSpec["resource"]>;
-    return [...(name ? [] : [required(`${path}.name`, "must specify a resource name")]), ...validateResourceTarget(target, path)];
+    return [
+      ...(name ? [] : [required(`${path}.name`, "must specify a resource name")]),
+      ...validateResourceTarget(target, path),
+    ];
   },
   containerResource(source, path) {
     const { name, container, target } = source as NonNullable<MetricSpec["containerResource"]>;
     return [
-      ...(name ? validateContainerResourceName(name, `${path}.name`) : [required(`${path}.name`, "must specify a resource name")]),
-      ...(container ? validateDNS1123Label(container, `${path}.container`) : [required(`${path}.container`, "must specify a container")]),
+      ...(name
+        ? validateContainerResourceName(name, `${path}.name`)
+        : [required(`${path}.name`, "must specify a resource name")]),
+      ...(container
+        ? validateDNS1123Label(container, `${path}.container`)
+        : [required(`${path}.container`, "must specify a container")]),
       ...validateResourceTarget(target, path),
     ];
   },
@@ -126,8 +152,12 @@ function validateResourceTarget(target: PartialMetricTarget, path: string): Fiel
   const [utilization, average] = [has(target, "averageUtilization"), has(target, "averageValue")];
   return [
     ...validateTarget(target, `${path}.target`),
-    ...(utilization || average ? [] : [required(`${path}.target.averageUtilization`, "must set either a target raw value or a target utilization")]),
-    ...(utilization && average ? [forbidden(`${path}.target.averageValue`, "may not set both a target raw value and a target utilization")] : []),
+    ...(utilization || average
+      ? []
+      : [required(`${path}.target.averageUtilization`, "must set either a target raw value or a target utilization")]),
+    ...(utilization && average
+      ? [forbidden(`${path}.target.averageValue`, "may not set both a target raw value and a target utilization")]
+      : []),
   ];
 }
 
@@ -147,11 +177,14 @@ function validateMetric(metric: Partial<MetricSpec>, path: string, options: Auto
   if (expected === undefined) out.push(unknown);
   const there = Object.keys(SOURCES).filter((field) => present(metric[field as keyof MetricSpec]));
   const [first] = there;
-  if (first) out.push(...(SOURCES[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []));
+  if (first)
+    out.push(...(SOURCES[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []));
   if (expected === undefined) out.push(unknown);
-  else if (!there.includes(expected)) out.push(required(`${path}.${expected}`, "must populate information for the given metric source"));
+  else if (!there.includes(expected))
+    out.push(required(`${path}.${expected}`, "must populate information for the given metric source"));
   if (there.length !== 1)
-    for (const field of there) if (field !== expected) out.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
+    for (const field of there)
+      if (field !== expected) out.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
   return out;
 }
 
@@ -161,7 +194,9 @@ function validatePolicy(policy: Partial<HPAScalingPolicy>, path: string): FieldE
     ...(type === "Pods" || type === "Percent" ? [] : [notSupported(`${path}.type`, type, ["Percent", "Pods"])]),
     ...(value <= 0 ? [invalid(`${path}.value`, value, "must be greater than zero")] : []),
     ...(periodSeconds <= 0 ? [invalid(`${path}.periodSeconds`, periodSeconds, "must be greater than zero")] : []),
-    ...(periodSeconds > MAX_PERIOD_SECONDS ? [invalid(`${path}.periodSeconds`, periodSeconds, `must be less than or equal to ${MAX_PERIOD_SECONDS}`)] : []),
+    ...(periodSeconds > MAX_PERIOD_SECONDS
+      ? [invalid(`${path}.periodSeconds`, periodSeconds, `must be less than or equal to ${MAX_PERIOD_SECONDS}`)]
+      : []),
   ];
 }
 
@@ -171,10 +206,14 @@ function validateRules(rules: Partial<HPAScalingRules> | null | undefined, path:
   if (!rules) return [];
   const { stabilizationWindowSeconds: window, selectPolicy, policies, tolerance } = rules;
   const out: FieldError[] = [];
-  if (present(window) && window < 0) out.push(invalid(`${path}.stabilizationWindowSeconds`, window, "must be greater than or equal to zero"));
+  if (present(window) && window < 0)
+    out.push(invalid(`${path}.stabilizationWindowSeconds`, window, "must be greater than or equal to zero"));
   if (present(window) && window > MAX_WINDOW_SECONDS)
-    out.push(invalid(`${path}.stabilizationWindowSeconds`, window, `must be less than or equal to ${MAX_WINDOW_SECONDS}`));
-  if (present(selectPolicy) && !SELECT_POLICIES.includes(selectPolicy)) out.push(notSupported(`${path}.selectPolicy`, selectPolicy, SELECT_POLICIES));
+    out.push(
+      invalid(`${path}.stabilizationWindowSeconds`, window, `must be less than or equal to ${MAX_WINDOW_SECONDS}`),
+    );
+  if (present(selectPolicy) && !SELECT_POLICIES.includes(selectPolicy))
+    out.push(notSupported(`${path}.selectPolicy`, selectPolicy, SELECT_POLICIES));
   if (!policies?.length) out.push(required(`${path}.policies`, "must specify at least one Policy"));
   for (const [i, policy] of (policies ?? []).entries()) out.push(...validatePolicy(policy, `${path}.policies[${i}]`));
   if (present(tolerance) && isNegativeAmount(tolerance)) out.push(invalid(`${path}.tolerance`, tolerance, IS_NEGATIVE));
@@ -185,23 +224,38 @@ function validateSpec(object: KubeObject, options: AutoscalerValidationOptions):
   const spec: Partial<HorizontalPodAutoscalerSpec> = object.spec ?? {};
   const { minReplicas: min, maxReplicas: max = 0, metrics = [] } = spec;
   const out: FieldError[] = [];
-  if (present(min) && min < options.minReplicas) out.push(invalid("spec.minReplicas", min, `must be greater than or equal to ${options.minReplicas}`));
+  if (present(min) && min < options.minReplicas)
+    out.push(invalid("spec.minReplicas", min, `must be greater than or equal to ${options.minReplicas}`));
   if (max === 0) out.push(required("spec.maxReplicas", "must be set and greater than 0"));
   else if (max < 0) out.push(invalid("spec.maxReplicas", max, "must be greater than or equal to 1"));
-  if (present(min) && max < min) out.push(invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`"));
+  if (present(min) && max < min)
+    out.push(invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`"));
   out.push(...validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", options.target));
   for (const [i, metric] of metrics.entries()) out.push(...validateMetric(metric, `spec.metrics[${i}]`, options));
   if (min === 0 && !metrics.some((m) => m.type === "Object" || m.type === "External"))
-    out.push(forbidden("spec.metrics", "must specify at least one Object or External metric to support scaling to zero replicas"));
-  out.push(...validateRules(spec.behavior?.scaleUp, "spec.behavior.scaleUp"), ...validateRules(spec.behavior?.scaleDown, "spec.behavior.scaleDown"));
+    out.push(
+      forbidden(
+        "spec.metrics",
+        "must specify at least one Object or External metric to support scaling to zero replicas",
+      ),
+    );
+  out.push(
+    ...validateRules(spec.behavior?.scaleUp, "spec.behavior.scaleUp"),
+    ...validateRules(spec.behavior?.scaleDown, "spec.behavior.scaleDown"),
+  );
   return out;
 }
 
-/** An update may keep what the stored object has: zero replicas, an unchanged apiVersion, metrics of invalid objects. */
+/**
+ * An update may keep what the stored object has: zero replicas, an unchanged apiVersion, metrics of invalid objects.
+ */
 function optionsFor(object: KubeObject, old?: KubeObject): AutoscalerValidationOptions {
   const ref: PartialObjectReference = object.spec?.scaleTargetRef;
   const before: PartialObjectReference = old?.spec?.scaleTargetRef;
-  const unchanged = old !== undefined && (before?.apiVersion ?? "") === (ref?.apiVersion ?? "") && (before?.kind ?? "") === (ref?.kind ?? "");
+  const unchanged =
+    old !== undefined &&
+    (before?.apiVersion ?? "") === (ref?.apiVersion ?? "") &&
+    (before?.kind ?? "") === (ref?.kind ?? "");
   const described = { allowEmptyGroup: true, allowInvalid: false };
   const wasInvalid = ((old?.spec?.metrics ?? []) as Partial<MetricSpec>[]).some(
     (m) => m.type === "Object" && m.object && validateAPIVersion(m.object.describedObject, described) !== undefined,

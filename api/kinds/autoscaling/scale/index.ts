@@ -1,7 +1,11 @@
-/** Scale of autoscaling/v1: the body of every `/scale`; not a resource of its own. Source: pkg/printers/internalversion printScale. */
+/**
+ * Scale of autoscaling/v1: the body of every `/scale`; not a resource of its own. Source: pkg/printers/internalversion
+ * printScale.
+ */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 
 const { format: _, ...NAME } = NAME_COLUMN;
 

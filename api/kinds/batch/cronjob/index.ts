@@ -1,9 +1,13 @@
-/** CronJob. Sources: pkg/registry/batch/cronjob, pkg/apis/batch/v1 SetDefaults_CronJob, api/discovery/apis__batch__v1.json. */
+/**
+ * CronJob. Sources: pkg/registry/batch/cronjob, pkg/apis/batch/v1 SetDefaults_CronJob,
+ * api/discovery/apis__batch__v1.json.
+ */
+
+import { builtInKind } from "../../builtin.js";
 import { dropDisabledTemplateFields, workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import type { CronJobSpec } from "../../schema/api/batch.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { keepStatus, statusView } from "../../status.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { defaultJobParts } from "../job/defaults.js";
@@ -35,7 +39,8 @@ const zoneWarning = (schedule: string | undefined): string[] =>
 function specEqual(a: CronJobSpec, b: CronJobSpec): boolean {
   const metadata = (spec: CronJobSpec): object => {
     const { labels, annotations, ...rest } = spec.jobTemplate?.metadata ?? {};
-    const filled = (map: object | undefined): object | undefined => (Object.keys(map ?? {}).length > 0 ? map : undefined);
+    const filled = (map: object | undefined): object | undefined =>
+      Object.keys(map ?? {}).length > 0 ? map : undefined;
     return { ...rest, labels: filled(labels), annotations: filled(annotations) };
   };
   return (

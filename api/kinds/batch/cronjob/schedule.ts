@@ -1,11 +1,12 @@
 /**
- * Cron schedules as Kubernetes reads them: five fields or a descriptor. Syntax, errors and times (daylight saving included) are those of robfig/cron, which no
- * JavaScript library matches. Source: github.com/robfig/cron/v3 parser.go, spec.go.
+ * Cron schedules as Kubernetes reads them: five fields or a descriptor. Syntax, errors and times (daylight saving
+ * included) are those of robfig/cron, which no JavaScript library matches. Source: github.com/robfig/cron/v3 parser.go,
+ * spec.go.
  */
 import { quote } from "../../../machinery/field.js";
-import { parseDuration, TimeError } from "../../time.js";
-import { fromLocal, loadLocation, UTC, type TimeZone, ZoneError } from "../../../machinery/time-zone.js";
 import { wholeNumber } from "../../../machinery/int64.js";
+import { fromLocal, loadLocation, type TimeZone, UTC, ZoneError } from "../../../machinery/time-zone.js";
+import { parseDuration, TimeError } from "../../time.js";
 
 /** A text that is not a schedule; the message is upstream's. */
 export class ScheduleError extends Error {}
@@ -25,7 +26,11 @@ interface CronBounds {
 const MINUTES: CronBounds = { min: 0, max: 59 };
 const HOURS: CronBounds = { min: 0, max: 23 };
 const DAYS: CronBounds = { min: 1, max: 31 };
-const MONTHS: CronBounds = { min: 1, max: 12, names: ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"] };
+const MONTHS: CronBounds = {
+  min: 1,
+  max: 12,
+  names: ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"],
+};
 const WEEKDAYS: CronBounds = { min: 0, max: 6, names: ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] };
 
 /** The values of a field; `star` when the field is "*" or "?". */
@@ -35,9 +40,13 @@ interface CronField {
 }
 
 function toNumber(text: string): number {
-  if (!/^[+-]?\d+$/.test(text)) throw new ScheduleError(`failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`);
+  if (!/^[+-]?\d+$/.test(text))
+    throw new ScheduleError(`failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`);
   const n = wholeNumber(text);
-  if (n >= 2n ** 63n || n < -(2n ** 63n)) throw new ScheduleError(`failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: value out of range`);
+  if (n >= 2n ** 63n || n < -(2n ** 63n))
+    throw new ScheduleError(
+      `failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: value out of range`,
+    );
   if (n < 0n) throw new ScheduleError(`negative number (${n}) not allowed: ${text}`);
   return Number(n);
 }
@@ -65,7 +74,8 @@ function parseRange(text: string, bounds: CronBounds, values: Set<number>): bool
     if (highs.length === 0) end = bounds.max;
     if (step > 1) star = false;
   }
-  if (start < bounds.min) throw new ScheduleError(`beginning of range (${start}) below minimum (${bounds.min}): ${text}`);
+  if (start < bounds.min)
+    throw new ScheduleError(`beginning of range (${start}) below minimum (${bounds.min}): ${text}`);
   if (end > bounds.max) throw new ScheduleError(`end of range (${end}) above maximum (${bounds.max}): ${text}`);
   if (start > end) throw new ScheduleError(`beginning of range (${start}) beyond end of range (${end}): ${text}`);
   if (step === 0) throw new ScheduleError(`step of range should be a positive number: ${text}`);
@@ -124,7 +134,8 @@ export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
     spec = fields;
   }
   const texts = spec.split(/\s+/).filter((field) => field !== "");
-  if (texts.length !== 5) throw new ScheduleError(`expected exactly 5 fields, found ${texts.length}: [${texts.join(" ")}]`);
+  if (texts.length !== 5)
+    throw new ScheduleError(`expected exactly 5 fields, found ${texts.length}: [${texts.join(" ")}]`);
   const [minute = "", hour = "", day = "", month = "", weekday = ""] = texts;
   const fields: CronFields = {
     minute: parseField(minute, MINUTES),
@@ -142,7 +153,9 @@ function every(descriptor: string): Schedule {
   try {
     delay = Math.max(Math.trunc(parseDuration(descriptor.slice(EVERY.length)) / 1000) * 1000, 1000);
   } catch (error) {
-    throw error instanceof TimeError ? new ScheduleError(`failed to parse duration ${descriptor}: ${error.message}`) : error;
+    throw error instanceof TimeError
+      ? new ScheduleError(`failed to parse duration ${descriptor}: ${error.message}`)
+      : error;
   }
   return { next: (at) => Math.floor(at / 1000) * 1000 + delay };
 }
@@ -158,8 +171,8 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
 }
 
 /**
- * Walks from field to field, the largest first, as upstream does, so clock changes have the same effect. `shown` is the local time as a Date whose UTC fields
- * show it.
+ * Walks from field to field, the largest first, as upstream does, so clock changes have the same effect. `shown` is the
+ * local time as a Date whose UTC fields show it.
  */
 function nextOf(fields: CronFields, zone: TimeZone, from: number): number | undefined {
   const shown = (at: number): Date => new Date(at + zone.offset(at));
@@ -174,7 +187,10 @@ function nextOf(fields: CronFields, zone: TimeZone, from: number): number | unde
       if (!moved) at = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth(), 1));
       moved = true;
       local = shown(at);
-      at = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1, local.getUTCDate()) + (local.getTime() % DAY));
+      at = fromLocal(
+        zone,
+        Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1, local.getUTCDate()) + (local.getTime() % DAY),
+      );
       local = shown(at);
       if (local.getUTCMonth() === 0) continue search;
     }

@@ -1,16 +1,17 @@
 /** Source: pkg/apis/batch/validation ValidateCronJobCreate, ValidateCronJobUpdate, validateTimeZone. */
+
+import { type FieldError, invalid, notSupported, required, typed } from "../../../machinery/field.js";
+import { byteLength } from "../../../machinery/names.js";
+import { loadLocation, ZoneError } from "../../../machinery/time-zone.js";
 import { showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateOptions } from "../../core/podtemplate/workload.js";
-import { type FieldError, invalid, notSupported, required, typed } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
 import type { CronJobSpec, JobTemplateSpec } from "../../schema/api/batch.v1.js";
+import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
-import { byteLength } from "../../../machinery/names.js";
 import { validateJobTemplateParts } from "../job/spec.js";
 import { parseSchedule, ScheduleError } from "./schedule.js";
-import { loadLocation, ZoneError } from "../../../machinery/time-zone.js";
-import { validateOneOf } from "../../validation/core.js";
 
 /** The controller appends a dash and ten digits to a Job's name, which has at most 63 characters. */
 const MAX_NAME = 52;
@@ -28,8 +29,10 @@ function validateSchedule(schedule: string, zoneAllowed: boolean, timeZone: stri
     out.push(invalid(path, schedule, error.message));
   }
   if (!schedule.includes("TZ")) return out;
-  if (!zoneAllowed) out.push(invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
-  else if (timeZone !== undefined) out.push(invalid(path, schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule"));
+  if (!zoneAllowed)
+    out.push(invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
+  else if (timeZone !== undefined)
+    out.push(invalid(path, schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule"));
   return out;
 }
 
@@ -41,7 +44,13 @@ function validateTimeZone(name: string | undefined): FieldError[] {
     return [invalid(path, typed(name), `unknown time zone ${name}`)];
   const out: FieldError[] = [];
   if (name.toLowerCase() === "local")
-    out.push(invalid(path, typed(name), "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones"));
+    out.push(
+      invalid(
+        path,
+        typed(name),
+        "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones",
+      ),
+    );
   try {
     loadLocation(name);
   } catch (error) {
@@ -56,21 +65,28 @@ function validateJobTemplate(template: JobTemplateSpec, path: string, options: P
   const spec = template.spec ?? ({} as NonNullable<JobTemplateSpec["spec"]>);
   return [
     ...validateJobTemplateParts(spec, `${path}.spec`, options),
-    ...(spec.selector ? [invalid(`${path}.spec.selector`, showInternal("j", spec.selector), "`selector` will be auto-generated")] : []),
+    ...(spec.selector
+      ? [invalid(`${path}.spec.selector`, showInternal("j", spec.selector), "`selector` will be auto-generated")]
+      : []),
     ...(spec.manualSelector ? [notSupported(`${path}.spec.manualSelector`, true, ["nil", "false"])] : []),
   ];
 }
 
 function validateSpec(spec: CronJobSpec, old: CronJobSpec | undefined): FieldError[] {
-  const nonnegative = (field: "startingDeadlineSeconds" | "successfulJobsHistoryLimit" | "failedJobsHistoryLimit"): FieldError[] =>
-    spec[field] === undefined ? [] : validateNonnegative(spec[field], `spec.${field}`);
+  const nonnegative = (
+    field: "startingDeadlineSeconds" | "successfulJobsHistoryLimit" | "failedJobsHistoryLimit",
+  ): FieldError[] => (spec[field] === undefined ? [] : validateNonnegative(spec[field], `spec.${field}`));
   return [
     // A time zone within the schedule is allowed only when the stored schedule has one already.
     ...validateSchedule(spec.schedule ?? "", old?.schedule?.includes("TZ") ?? false, spec.timeZone),
     ...nonnegative("startingDeadlineSeconds"),
     ...(old && old.timeZone === spec.timeZone ? [] : validateTimeZone(spec.timeZone)),
     ...validateOneOf(spec.concurrencyPolicy, CONCURRENCY_POLICIES, "spec.concurrencyPolicy"),
-    ...validateJobTemplate(spec.jobTemplate ?? {}, "spec.jobTemplate", templateOptions(old?.jobTemplate?.spec?.template)),
+    ...validateJobTemplate(
+      spec.jobTemplate ?? {},
+      "spec.jobTemplate",
+      templateOptions(old?.jobTemplate?.spec?.template),
+    ),
     ...nonnegative("successfulJobsHistoryLimit"),
     ...nonnegative("failedJobsHistoryLimit"),
   ];
@@ -80,7 +96,9 @@ export function validateCronJob(object: KubeObject): FieldError[] {
   const { name = "" } = object.metadata;
   return [
     ...validateSpec(object.spec as CronJobSpec, undefined),
-    ...(byteLength(name) > MAX_NAME ? [invalid("metadata.name", name, `must be no more than ${MAX_NAME} characters`)] : []),
+    ...(byteLength(name) > MAX_NAME
+      ? [invalid("metadata.name", name, `must be no more than ${MAX_NAME} characters`)]
+      : []),
   ];
 }
 

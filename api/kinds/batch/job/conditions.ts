@@ -3,7 +3,10 @@ import type { JobCondition } from "../../schema/api/batch.v1.js";
 
 type JobConditions = readonly JobCondition[] | null | undefined;
 
-export const isConditionTrue = (conditions: JobConditions, type: string): boolean => (conditions ?? []).some((c) => c.type === type && c.status === "True");
-export const isConditionFalse = (conditions: JobConditions, type: string): boolean => (conditions ?? []).some((c) => c.type === type && c.status === "False");
+export const isConditionTrue = (conditions: JobConditions, type: string): boolean =>
+  (conditions ?? []).some((c) => c.type === type && c.status === "True");
+export const isConditionFalse = (conditions: JobConditions, type: string): boolean =>
+  (conditions ?? []).some((c) => c.type === type && c.status === "False");
 /** Complete or Failed: the Job does not change any more. */
-export const isJobFinished = (conditions: JobConditions): boolean => isConditionTrue(conditions, "Complete") || isConditionTrue(conditions, "Failed");
+export const isJobFinished = (conditions: JobConditions): boolean =>
+  isConditionTrue(conditions, "Complete") || isConditionTrue(conditions, "Failed");

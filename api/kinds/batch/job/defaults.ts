@@ -7,7 +7,8 @@ const MAX_INT32 = 2147483647;
 
 /** Defaults of the parts of a Job's spec; a CronJob's template gets only these. */
 export function defaultJobParts(spec: JobSpec): void {
-  for (const rule of spec.podFailurePolicy?.rules ?? []) for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";
+  for (const rule of spec.podFailurePolicy?.rules ?? [])
+    for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";
   spec.template ??= {} as typeof spec.template;
   defaultPodTemplate(spec.template);
 }

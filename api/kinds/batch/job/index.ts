@@ -1,11 +1,11 @@
 /** Job. Sources: pkg/registry/batch/job, api/discovery/apis__batch__v1.json. */
 
+import { quote } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import { dropDisabledTemplateFields, workloadWarnings } from "../../core/podtemplate/workload.js";
-import { quote } from "../../../machinery/field.js";
 import type { Kind } from "../../kind.js";
 import type { JobSpec } from "../../schema/api/batch.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { keepStatus, statusView } from "../../status.js";
 import { defaultJob } from "./defaults.js";
 import { jobPrinter } from "./printer.js";
@@ -16,7 +16,8 @@ import { validateJob, validateJobUpdate } from "./validate.js";
 
 /** Source: pkg/api/job WarningsForJobSpec. `path` is the spec's. */
 export function jobSpecWarnings(spec: Partial<JobSpec> | undefined, path: string): string[] {
-  const many = spec?.completionMode === "Indexed" && (spec.completions ?? 0) > 100_000 && (spec.parallelism ?? 0) > 10_000;
+  const many =
+    spec?.completionMode === "Indexed" && (spec.completions ?? 0) > 100_000 && (spec.parallelism ?? 0) > 10_000;
   const text =
     "In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail";
   return [...(many ? [`${path}: ${text}`] : []), ...podTemplateWarnings(spec?.template, `${path}.template`)];

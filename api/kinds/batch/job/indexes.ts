@@ -1,4 +1,7 @@
-/** Lists of completion indexes in text form, `1,3-5,7`. Source: pkg/apis/batch/validation validateIndexesFormat and its neighbours. */
+/**
+ * Lists of completion indexes in text form, `1,3-5,7`. Source: pkg/apis/batch/validation validateIndexesFormat and its
+ * neighbours.
+ */
 import { quote } from "../../../machinery/field.js";
 import { parseInt64 } from "../../../machinery/int64.js";
 
@@ -10,7 +13,8 @@ export class IndexesError extends Error {}
 
 /** Source: Go's strconv.Atoi, for signs and digits only. */
 function toIndex(text: string): number {
-  if (!/^[+-]?\d+$/.test(text) || parseInt64(text) === undefined) throw new IndexesError(`cannot convert string to integer for index: ${quote(text)}`);
+  if (!/^[+-]?\d+$/.test(text) || parseInt64(text) === undefined)
+    throw new IndexesError(`cannot convert string to integer for index: ${quote(text)}`);
   return Number(text);
 }
 
@@ -23,7 +27,9 @@ function below(text: string, completions: number): number {
 function parseInterval(text: string, completions: number): IndexInterval {
   const parts = text.split("-");
   if (parts.length > 2)
-    throw new IndexesError(`the fragment ${quote(text)} violates the requirement that an index interval can have at most two parts separated by '-'`);
+    throw new IndexesError(
+      `the fragment ${quote(text)} violates the requirement that an index interval can have at most two parts separated by '-'`,
+    );
   const first = below(parts[0] as string, completions);
   if (parts.length === 1) return [first, first];
   const last = below(parts[1] as string, completions);
@@ -38,7 +44,8 @@ export function countIndexes(text: string, completions: number): number {
   let total = 0;
   for (const part of text.split(",")) {
     const [first, last] = parseInterval(part, completions);
-    if (previous !== undefined && previous >= first) throw new IndexesError(`non-increasing order, previous: ${previous}, current: ${first}`);
+    if (previous !== undefined && previous >= first)
+      throw new IndexesError(`non-increasing order, previous: ${previous}, current: ${first}`);
     total += last - first + 1;
     previous = last;
   }

@@ -26,7 +26,8 @@ function state(status: JobStatus, terminating: boolean): string {
   if (isConditionTrue(status.conditions, "Complete")) return "Complete";
   if (isConditionTrue(status.conditions, "Failed")) return "Failed";
   if (terminating) return "Terminating";
-  for (const type of ["Suspended", "FailureTarget", "SuccessCriteriaMet"]) if (isConditionTrue(status.conditions, type)) return type;
+  for (const type of ["Suspended", "FailureTarget", "SuccessCriteriaMet"])
+    if (isConditionTrue(status.conditions, type)) return type;
   return "Running";
 }
 

@@ -1,12 +1,14 @@
 /**
- * The selector that the API server generates for a Job. Sources: pkg/registry/batch/job generateSelector, pkg/apis/batch/validation validateGeneratedSelector.
+ * The selector that the API server generates for a Job. Sources: pkg/registry/batch/job generateSelector,
+ * pkg/apis/batch/validation validateGeneratedSelector.
  */
+
+import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
 import { compileSelector } from "../../core/podtemplate/workload.js";
-import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
-import type { LabelSelector } from "../../validation/metadata.js";
 import { sortedMap } from "../../validation/equality.js";
+import type { LabelSelector } from "../../validation/metadata.js";
 
 export const CONTROLLER_UID = "batch.kubernetes.io/controller-uid";
 export const JOB_NAME = "batch.kubernetes.io/job-name";
@@ -14,7 +16,8 @@ const LEGACY_CONTROLLER_UID = "controller-uid";
 const LEGACY_JOB_NAME = "job-name";
 
 /**
- * Labels the template with the Job's name and UID, and selects by the UID. Values of the client stay; validation refuses those that conflict.
+ * Labels the template with the Job's name and UID, and selects by the UID. Values of the client stay; validation
+ * refuses those that conflict.
  * Writes into the template's own label map, which may also be the Job's (see defaultJob).
  */
 export function generateSelector(job: KubeObject): void {
@@ -29,7 +32,12 @@ export function generateSelector(job: KubeObject): void {
   job.spec.selector.matchLabels[CONTROLLER_UID] ??= uid;
 }
 
-function validateHasLabel(labels: Readonly<Record<string, string>> | undefined, key: string, expected: string, path: string): FieldError[] {
+function validateHasLabel(
+  labels: Readonly<Record<string, string>> | undefined,
+  key: string,
+  expected: string,
+  path: string,
+): FieldError[] {
   const actual = labels?.[key];
   if (actual === undefined) return [required(`${path}.labels[${key}]`, `must be '${expected}'`)];
   return actual === expected ? [] : [invalid(`${path}.labels[${key}]`, sortedMap(labels), `must be '${expected}'`)];
@@ -48,7 +56,11 @@ export function validateGeneratedSelector(job: KubeObject, prefixed: boolean): F
   const labels = job.spec.template?.metadata?.labels;
   return [
     ...(uid ? [] : [required("metadata.uid")]),
-    ...Object.entries(expected).flatMap(([key, value]) => validateHasLabel(labels, key, value, "spec.template.metadata")),
-    ...(compileSelector(selector)?.matches(expected) === false ? [invalid("spec.selector", showInternal("j", selector), "`selector` not auto-generated")] : []),
+    ...Object.entries(expected).flatMap(([key, value]) =>
+      validateHasLabel(labels, key, value, "spec.template.metadata"),
+    ),
+    ...(compileSelector(selector)?.matches(expected) === false
+      ? [invalid("spec.selector", showInternal("j", selector), "`selector` not auto-generated")]
+      : []),
   ];
 }

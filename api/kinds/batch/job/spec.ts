@@ -1,13 +1,16 @@
-/** The spec of a Job, and of a CronJob's template. Source: pkg/apis/batch/validation validateJobSpec, ValidateJobSpec. */
+/**
+ * The spec of a Job, and of a CronJob's template. Source: pkg/apis/batch/validation validateJobSpec, ValidateJobSpec.
+ */
+
+import { type FieldError, invalid, notSupported, quote, required, tooLong } from "../../../machinery/field.js";
+import { byteLength, isDomainPrefixedPath } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { validatePodTemplateSpec } from "../../core/pod/spec.js";
 import { compileSelector, templateEqual, validateTemplateLabels } from "../../core/podtemplate/workload.js";
-import { type FieldError, invalid, notSupported, quote, required, tooLong } from "../../../machinery/field.js";
 import type { JobSpec } from "../../schema/api/batch.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { type LabelSelector, validateLabelSelector, validateNonnegative } from "../../validation/metadata.js";
-import { byteLength, isDomainPrefixedPath } from "../../../machinery/names.js";
 import { validatePodFailurePolicy, validatePodReplacementPolicy, validateSuccessPolicy } from "./policies.js";
 
 /** These limits keep completedIndexes and failedIndexes small enough to store. */
@@ -19,7 +22,8 @@ const MAX_MANAGED_BY = 63;
 const COMPLETION_MODES = ["NonIndexed", "Indexed"];
 const RESTART_POLICIES = ["OnFailure", "Never"];
 
-const nonnegative = (value: number | undefined, path: string): FieldError[] => (value === undefined ? [] : validateNonnegative(value, path));
+const nonnegative = (value: number | undefined, path: string): FieldError[] =>
+  value === undefined ? [] : validateNonnegative(value, path);
 
 const atMost = (value: number | undefined, max: number, path: string, detail: string): FieldError[] =>
   value !== undefined && value > max ? [invalid(path, value, `must be less than or equal to ${detail}`)] : [];
@@ -29,12 +33,16 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
   const out = [
     ...(completions === undefined ? [required(`${path}.completions`, "when completion mode is Indexed")] : []),
     ...atMost(parallelism, MAX_INDEXED, `${path}.parallelism`, `${MAX_INDEXED} when completion mode is Indexed`),
-    ...(completions === undefined ? [] : atMost(maxFailedIndexes, completions, `${path}.maxFailedIndexes`, "completions")),
+    ...(completions === undefined
+      ? []
+      : atMost(maxFailedIndexes, completions, `${path}.maxFailedIndexes`, "completions")),
     ...atMost(maxFailedIndexes, MAX_INDEXED, `${path}.maxFailedIndexes`, String(MAX_INDEXED)),
   ];
-  if (completions === undefined || completions <= MANY_COMPLETIONS || spec.backoffLimitPerIndex === undefined) return out;
+  if (completions === undefined || completions <= MANY_COMPLETIONS || spec.backoffLimitPerIndex === undefined)
+    return out;
   const bound = `${MAX_WITH_MANY_COMPLETIONS} when completions are above ${MANY_COMPLETIONS} and used with backoff limit per index`;
-  if (maxFailedIndexes === undefined) out.push(required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${MANY_COMPLETIONS}`));
+  if (maxFailedIndexes === undefined)
+    out.push(required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${MANY_COMPLETIONS}`));
   return [
     ...out,
     ...atMost(parallelism, MAX_WITH_MANY_COMPLETIONS, `${path}.parallelism`, bound),
@@ -45,20 +53,25 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
 function validateCompletionMode(spec: JobSpec, path: string): FieldError[] {
   const mode = spec.completionMode;
   const out: FieldError[] = [];
-  if (mode !== undefined && !COMPLETION_MODES.includes(mode)) out.push(notSupported(`${path}.completionMode`, mode, COMPLETION_MODES));
+  if (mode !== undefined && !COMPLETION_MODES.includes(mode))
+    out.push(notSupported(`${path}.completionMode`, mode, COMPLETION_MODES));
   if (mode === "Indexed") return [...out, ...validateIndexed(spec, path)];
   if (mode !== undefined && mode !== "NonIndexed") return out;
   for (const field of ["backoffLimitPerIndex", "maxFailedIndexes"] as const)
-    if (spec[field] !== undefined) out.push(invalid(`${path}.${field}`, spec[field], "requires indexed completion mode"));
+    if (spec[field] !== undefined)
+      out.push(invalid(`${path}.${field}`, spec[field], "requires indexed completion mode"));
   return out;
 }
 
 /** Pods of a Job must end; defaulting has set a missing policy to "Always", which is refused. */
 function validateRestartPolicy(spec: JobSpec, path: string): FieldError[] {
   const policy = spec.template?.spec?.restartPolicy ?? "";
-  if (policy === "Always" || policy === "") return [required(path, `valid values: ${RESTART_POLICIES.map(quote).join(", ")}`)];
+  if (policy === "Always" || policy === "")
+    return [required(path, `valid values: ${RESTART_POLICIES.map(quote).join(", ")}`)];
   if (!RESTART_POLICIES.includes(policy)) return [notSupported(path, policy, RESTART_POLICIES)];
-  return spec.podFailurePolicy && policy !== "Never" ? [invalid(path, policy, 'only "Never" is supported when podFailurePolicy is specified')] : [];
+  return spec.podFailurePolicy && policy !== "Never"
+    ? [invalid(path, policy, 'only "Never" is supported when podFailurePolicy is specified')]
+    : [];
 }
 
 /** Validates everything except the selector, which a CronJob's template does not have. `path` is the spec's. */
@@ -81,7 +94,13 @@ export function validateJobTemplateParts(spec: JobSpec, path: string, options: P
   out.push(...validateCompletionMode(spec, path));
   if (spec.podFailurePolicy) out.push(...validatePodFailurePolicy(spec, `${path}.podFailurePolicy`));
   if (spec.successPolicy && (spec.completionMode ?? "NonIndexed") !== "Indexed")
-    out.push(invalid(`${path}.successPolicy`, showInternal("SuccessPolicy", spec.successPolicy), "requires indexed completion mode"));
+    out.push(
+      invalid(
+        `${path}.successPolicy`,
+        showInternal("SuccessPolicy", spec.successPolicy),
+        "requires indexed completion mode",
+      ),
+    );
   else if (spec.successPolicy) out.push(...validateSuccessPolicy(spec, `${path}.successPolicy`));
   return [
     ...out,
@@ -104,6 +123,9 @@ export function validateJobSpec(spec: JobSpec, path: string, options: PodValidat
 
 /** Whether two specs are semantically equal; a pointer to zero differs from a missing one. */
 export const jobSpecEqual = (a: JobSpec | undefined, b: JobSpec | undefined): boolean =>
-  semanticEqual({ ...a, template: undefined, selector: undefined }, { ...b, template: undefined, selector: undefined }) &&
+  semanticEqual(
+    { ...a, template: undefined, selector: undefined },
+    { ...b, template: undefined, selector: undefined },
+  ) &&
   internalEqual("j", a?.selector, b?.selector) &&
   templateEqual(a?.template, b?.template);

@@ -1,9 +1,11 @@
 /**
- * Validates changes of a Job's status. Most rules apply only when their fields change, so that a status that already breaks a rule can still be updated.
- * Sources: pkg/registry/batch/job getStatusValidationOptions, pkg/apis/batch/validation validateJobStatus, ValidateJobStatusUpdate.
+ * Validates changes of a Job's status. Most rules apply only when their fields change, so that a status that already
+ * breaks a rule can still be updated. Sources: pkg/registry/batch/job getStatusValidationOptions,
+ * pkg/apis/batch/validation validateJobStatus, ValidateJobStatusUpdate.
  */
-import { showInternal } from "../../core/pod/internal.js";
+
 import { duplicate, type FieldError, invalid, invalidWithoutValue, required } from "../../../machinery/field.js";
+import { showInternal } from "../../core/pod/internal.js";
 import type { KubeObject } from "../../object.js";
 import type { JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
@@ -40,7 +42,8 @@ function validateIndexesFormat(text: string, completions: number): string | unde
 
 /** The parts of the status that the write changes. */
 function changesOf(status: JobStatus, old: JobStatus) {
-  const condition = (type: string): boolean => isConditionTrue(status.conditions, type) !== isConditionTrue(old.conditions, type);
+  const condition = (type: string): boolean =>
+    isConditionTrue(status.conditions, type) !== isConditionTrue(old.conditions, type);
   return {
     finished: isJobFinished(status.conditions) !== isJobFinished(old.conditions),
     complete: condition("Complete"),
@@ -65,8 +68,15 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
   const complete = isConditionTrue(status.conditions, "Complete");
   if (changed.complete || changed.completionTime) {
     if (status.completionTime && !complete)
-      out.push(invalid("status.completionTime", status.completionTime, "cannot set completionTime when there is no Complete=True condition"));
-    if (!status.completionTime && complete) out.push(required("status.completionTime", "completionTime is required for Complete jobs"));
+      out.push(
+        invalid(
+          "status.completionTime",
+          status.completionTime,
+          "cannot set completionTime when there is no Complete=True condition",
+        ),
+      );
+    if (!status.completionTime && complete)
+      out.push(required("status.completionTime", "completionTime is required for Complete jobs"));
   }
   const [start, end] = [time(status.startTime), time(status.completionTime)];
   if ((changed.startTime || changed.completionTime) && start !== undefined && end !== undefined && end < start)
@@ -77,14 +87,19 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
 function validateFinished(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
   const out: FieldError[] = [];
   const active = status.active ?? 0;
-  if ((changed.finished || changed.active) && active > 0) out.push(invalid("status.active", active, "active>0 is invalid for finished job"));
+  if ((changed.finished || changed.active) && active > 0)
+    out.push(invalid("status.active", active, "active>0 is invalid for finished job"));
   const suspendedWithNothingToDo = spec.suspend === true && spec.completions === 0;
   if ((changed.finished || changed.startTime) && !suspendedWithNothingToDo && !status.startTime)
     out.push(required("status.startTime", "startTime is required for finished job"));
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   if ((changed.finished || changed.uncounted) && succeeded.length + failed.length > 0)
     out.push(
-      invalid("status.uncountedTerminatedPods", showInternal("UncountedTerminatedPods", status.uncountedTerminatedPods), "must be empty for finished job"),
+      invalid(
+        "status.uncountedTerminatedPods",
+        showInternal("UncountedTerminatedPods", status.uncountedTerminatedPods),
+        "must be empty for finished job",
+      ),
     );
   return out;
 }
@@ -95,33 +110,60 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
   const { completedIndexes = "", failedIndexes } = status;
   if (changed.completedIndexes && completions !== undefined) {
     const fault = validateIndexesFormat(completedIndexes, completions);
-    if (fault) out.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${fault}`));
+    if (fault)
+      out.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${fault}`));
   }
-  if (changed.failedIndexes && completions !== undefined && spec.backoffLimitPerIndex !== undefined && failedIndexes !== undefined) {
+  if (
+    changed.failedIndexes &&
+    completions !== undefined &&
+    spec.backoffLimitPerIndex !== undefined &&
+    failedIndexes !== undefined
+  ) {
     const fault = validateIndexesFormat(failedIndexes, completions);
     if (fault) out.push(invalid("status.failedIndexes", failedIndexes, `error parsing failedIndexes: ${fault}`));
   }
   if (changed.completedIndexes && completedIndexes !== "" && spec.completionMode !== "Indexed")
-    out.push(invalid("status.completedIndexes", completedIndexes, "cannot set non-empty completedIndexes when non-indexed completion mode"));
+    out.push(
+      invalid(
+        "status.completedIndexes",
+        completedIndexes,
+        "cannot set non-empty completedIndexes when non-indexed completion mode",
+      ),
+    );
   if (changed.failedIndexes && spec.backoffLimitPerIndex === undefined && failedIndexes !== undefined)
-    out.push(invalid("status.failedIndexes", failedIndexes, "cannot set non-null failedIndexes when backoffLimitPerIndex is null"));
+    out.push(
+      invalid(
+        "status.failedIndexes",
+        failedIndexes,
+        "cannot set non-null failedIndexes when backoffLimitPerIndex is null",
+      ),
+    );
   if ((changed.failedIndexes || changed.completedIndexes) && completions !== undefined && failedIndexes !== undefined) {
     const index = overlapAt(completedIndexes, failedIndexes, completions);
-    if (index !== undefined) out.push(invalid("status.failedIndexes", failedIndexes, `failedIndexes and completedIndexes overlap at index: ${index}`));
+    if (index !== undefined)
+      out.push(
+        invalid("status.failedIndexes", failedIndexes, `failedIndexes and completedIndexes overlap at index: ${index}`),
+      );
   }
   return out;
 }
 
 function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
   const is = (type: string): boolean => isConditionTrue(status.conditions, type);
-  const [complete, failed, failureTarget, successCriteriaMet] = [is("Complete"), is("Failed"), is("FailureTarget"), is("SuccessCriteriaMet")];
+  const [complete, failed, failureTarget, successCriteriaMet] = [
+    is("Complete"),
+    is("Failed"),
+    is("FailureTarget"),
+    is("SuccessCriteriaMet"),
+  ];
   const out = [
     ...validateCounters(status as Record<string, unknown>, ["active", "succeeded", "failed"]),
     ...(status.ready === undefined ? [] : validateNonnegative(status.ready, "status.ready")),
     ...(status.terminating === undefined ? [] : validateNonnegative(status.terminating, "status.terminating")),
     ...validateUncounted(status.uncountedTerminatedPods),
   ];
-  if ((changed.complete || changed.failed) && complete && failed) out.push(conditions("cannot set Complete=True and Failed=true conditions"));
+  if ((changed.complete || changed.failed) && complete && failed)
+    out.push(conditions("cannot set Complete=True and Failed=true conditions"));
   if ((changed.complete || changed.failureTarget) && complete && failureTarget)
     out.push(conditions("cannot set Complete=True and FailureTarget=true conditions"));
   out.push(...validateTimes(status, changed));
@@ -135,8 +177,10 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
     out.push(invalid("status.terminating", status.terminating, "terminating>0 is invalid for finished job"));
   if ((changed.ready || changed.active) && status.ready !== undefined && status.ready > (status.active ?? 0))
     out.push(invalid("status.ready", status.ready, "cannot set more ready pods than active"));
-  if (successCriteriaMet && failed) out.push(conditions("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
-  if (successCriteriaMet && failureTarget) out.push(conditions("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"));
+  if (successCriteriaMet && failed)
+    out.push(conditions("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
+  if (successCriteriaMet && failureTarget)
+    out.push(conditions("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"));
   if (spec.successPolicy && !successCriteriaMet && complete)
     out.push(conditions("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"));
   return out;
@@ -146,12 +190,17 @@ export function validateJobStatusUpdate(job: KubeObject, oldJob: KubeObject): Fi
   const spec = job.spec as JobSpec;
   const [status, old]: [JobStatus, JobStatus] = [job.status ?? {}, oldJob.status ?? {}];
   const changed = changesOf(status, old);
-  const out = [...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata), ...validateStatus(spec, status, changed)];
+  const out = [
+    ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
+    ...validateStatus(spec, status, changed),
+  ];
   for (const type of ["Failed", "Complete", "FailureTarget"])
     if (isConditionTrue(old.conditions, type) && !isConditionTrue(status.conditions, type))
       out.push(conditions(`cannot disable the terminal ${type}=True condition`));
   const decreased = (field: "failed" | "succeeded"): FieldError[] =>
-    (status[field] ?? 0) < (old[field] ?? 0) ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)] : [];
+    (status[field] ?? 0) < (old[field] ?? 0)
+      ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)]
+      : [];
   out.push(...decreased("failed"));
   // An Indexed Job can be scaled down when its completions equal its parallelism.
   if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism) out.push(...decreased("succeeded"));
@@ -160,7 +209,10 @@ export function validateJobStatusUpdate(job: KubeObject, oldJob: KubeObject): Fi
   const resumes = isConditionTrue(old.conditions, "Suspended") && isConditionFalse(status.conditions, "Suspended");
   if (changed.startTime && !resumes && old.startTime && !spec.suspend)
     out.push(invalid("status.startTime", status.startTime, "field is immutable for unsuspended job once set"));
-  if (isConditionTrue(old.conditions, "SuccessCriteriaMet") && !isConditionTrue(status.conditions, "SuccessCriteriaMet"))
+  if (
+    isConditionTrue(old.conditions, "SuccessCriteriaMet") &&
+    !isConditionTrue(status.conditions, "SuccessCriteriaMet")
+  )
     out.push(conditions("cannot disable the SuccessCriteriaMet=True condition"));
   if (
     isConditionTrue(old.conditions, "Complete") &&

@@ -1,8 +1,10 @@
 /** Source: pkg/apis/batch/validation ValidateJob, ValidateJobUpdate; pkg/registry/batch/job validationOptionsForJob. */
+
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateEqual, templateOptions, validateImmutableSelector } from "../../core/podtemplate/workload.js";
-import { type FieldError, invalid } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
 import type { JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import type { Container, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
@@ -10,11 +12,10 @@ import {
   FIELD_IS_IMMUTABLE,
   selectorHasInvalidLabelValue,
   validateImmutableField,
+  validateImmutableType,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
-  validateImmutableType,
 } from "../../validation/metadata.js";
-import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { isConditionTrue } from "./conditions.js";
 import { CONTROLLER_UID, JOB_NAME, validateGeneratedSelector } from "./selector.js";
 import { validateJobSpec } from "./spec.js";
@@ -32,28 +33,41 @@ function optionsFor(old?: KubeObject): JobValidationOptions {
   const { status = {} as JobStatus, spec } = old;
   const labels = spec?.template?.metadata?.labels ?? {};
   return {
-    pod: { ...pod, allowInvalidLabelValueInSelector: pod.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(spec?.selector) },
+    pod: {
+      ...pod,
+      allowInvalidLabelValueInSelector:
+        pod.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(spec?.selector),
+    },
     requirePrefixedLabels: JOB_NAME in labels && CONTROLLER_UID in labels,
-    mutableTemplate: spec?.suspend === true && (!status.startTime || isConditionTrue(status.conditions, "Suspended")) && (status.active ?? 0) === 0,
+    mutableTemplate:
+      spec?.suspend === true &&
+      (!status.startTime || isConditionTrue(status.conditions, "Suspended")) &&
+      (status.active ?? 0) === 0,
   };
 }
 
 function validate(job: KubeObject, options: JobValidationOptions): FieldError[] {
   const spec = job.spec as JobSpec;
-  const out = [...validateGeneratedSelector(job, options.requirePrefixedLabels), ...validateJobSpec(spec, "spec", options.pod)];
+  const out = [
+    ...validateGeneratedSelector(job, options.requirePrefixedLabels),
+    ...validateJobSpec(spec, "spec", options.pod),
+  ];
   if (spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0) {
     // The controller appends the index to the hostname of each pod.
     const { name = "" } = job.metadata;
     const hostname = `${name}-${(spec.completions as number) - 1}`;
-    if (isDNS1123Label(hostname).length > 0) out.push(invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${hostname}`));
+    if (isDNS1123Label(hostname).length > 0)
+      out.push(invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${hostname}`));
   }
   return out;
 }
 
 /** The number of completions cannot change, except together with the parallelism of an Indexed Job. */
 function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
-  if (spec.completionMode !== "Indexed") return validateImmutableField(spec.completions, old.completions, "spec.completions");
-  if (spec.completions === undefined || spec.completions === old.completions || spec.completions === spec.parallelism) return [];
+  if (spec.completionMode !== "Indexed")
+    return validateImmutableField(spec.completions, old.completions, "spec.completions");
+  if (spec.completions === undefined || spec.completions === old.completions || spec.completions === spec.parallelism)
+    return [];
   return [invalid("spec.completions", spec.completions, "can only be modified in tandem with spec.parallelism")];
 }
 
@@ -69,7 +83,11 @@ function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): Pod
       : undefined;
   return {
     ...old,
-    metadata: { ...old.metadata, annotations: template.metadata?.annotations, labels: template.metadata?.labels } as PodTemplateSpec["metadata"],
+    metadata: {
+      ...old.metadata,
+      annotations: template.metadata?.annotations,
+      labels: template.metadata?.labels,
+    } as PodTemplateSpec["metadata"],
     spec: {
       ...rest,
       ...(affinity ? { affinity } : {}),
@@ -81,13 +99,20 @@ function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): Pod
 }
 
 /** The containers with the resources of the new containers that have the same name and index. */
-const withNewResources = (old: readonly Container[] | undefined, next: readonly Container[] | undefined): readonly Container[] | undefined =>
-  old?.length === next?.length ? old?.map((c, i) => (next?.[i]?.name === c.name ? { ...c, resources: next[i].resources } : c)) : old;
+const withNewResources = (
+  old: readonly Container[] | undefined,
+  next: readonly Container[] | undefined,
+): readonly Container[] | undefined =>
+  old?.length === next?.length
+    ? old?.map((c, i) => (next?.[i]?.name === c.name ? { ...c, resources: next[i].resources } : c))
+    : old;
 
 function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean): FieldError[] {
   if (!mutable) {
     const { template } = spec;
-    return templateEqual(template, old.template) ? [] : [invalid("spec.template", showInternal("PodTemplateSpec", template), FIELD_IS_IMMUTABLE)];
+    return templateEqual(template, old.template)
+      ? []
+      : [invalid("spec.template", showInternal("PodTemplateSpec", template), FIELD_IS_IMMUTABLE)];
   }
   const pod = spec.template.spec as PodSpec;
   const before = withNewScheduling(old.template, spec.template).spec as PodSpec;
@@ -96,7 +121,9 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean): 
     containers: withNewResources(before.containers as Container[], pod.containers as Container[]),
     initContainers: withNewResources(before.initContainers, pod.initContainers),
   };
-  return internalEqual("PodSpec", pod, allowed) ? [] : [invalid("spec.template.spec", showInternal("PodSpec", pod), FIELD_IS_IMMUTABLE)];
+  return internalEqual("PodSpec", pod, allowed)
+    ? []
+    : [invalid("spec.template.spec", showInternal("PodSpec", pod), FIELD_IS_IMMUTABLE)];
 }
 
 const immutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>

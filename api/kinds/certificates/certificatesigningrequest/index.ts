@@ -1,8 +1,9 @@
 /** CertificateSigningRequest. Source: pkg/registry/certificates/certificates. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind, PrepareContext, ViewSubresource } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import type { CertificateSigningRequestCondition } from "../../schema/api/certificates.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { keepStatus, statusView, VIEW_VERBS } from "../../status.js";
 import { formatTime } from "../../time.js";
 import { certificateSigningRequestPrinter } from "./printer.js";
@@ -11,7 +12,9 @@ import { validateCertificateSigningRequest, validateCertificateSigningRequestUpd
 type SigningCondition = Partial<CertificateSigningRequestCondition>;
 const conditionsOf = (object: KubeObject): SigningCondition[] => object.status?.conditions ?? [];
 
-/** The API server fills in the time of conditions that a client adds without one. Source: populateConditionTimestamps. */
+/**
+ * The API server fills in the time of conditions that a client adds without one. Source: populateConditionTimestamps.
+ */
 function populateTimestamps(object: KubeObject, old: KubeObject, { now }: PrepareContext): void {
   for (const c of conditionsOf(object)) {
     c.lastUpdateTime ??= formatTime(now);
@@ -21,7 +24,10 @@ function populateTimestamps(object: KubeObject, old: KubeObject, { now }: Prepar
   }
 }
 
-/** Existing approval conditions stay unchanged. When conditions were added or removed, validation reports it. Source: preserveConditionInstances. */
+/**
+ * Existing approval conditions stay unchanged. When conditions were added or removed, validation reports it. Source:
+ * preserveConditionInstances.
+ */
 function preserve(object: KubeObject, old: KubeObject, type: string): void {
   const kept = conditionsOf(old).filter((c) => c.type === type);
   const conditions = conditionsOf(object);
@@ -65,7 +71,8 @@ export const certificateSigningRequest: Kind = {
     if (user) spec.username = user;
     if (uid) spec.uid = uid;
     if (groups?.length) spec.groups = [...groups];
-    if (extra && Object.keys(extra).length) spec.extra = Object.fromEntries(Object.entries(extra).map(([key, values]) => [key, [...values]]));
+    if (extra && Object.keys(extra).length)
+      spec.extra = Object.fromEntries(Object.entries(extra).map(([key, values]) => [key, [...values]]));
     object.spec = spec;
     object.status = {};
   },

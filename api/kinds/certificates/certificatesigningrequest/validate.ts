@@ -1,17 +1,25 @@
 /**
- * Validation of CertificateSigningRequests. Source: pkg/apis/certificates/validation. Upstream tolerates some errors for objects of older API versions; mockube
- * serves no such version, so it does not.
+ * Validation of CertificateSigningRequests. Source: pkg/apis/certificates/validation. Upstream tolerates some errors
+ * for objects of older API versions; mockube serves no such version, so it does not.
  */
 import { X509Certificate } from "node:crypto";
-import { duplicate, type FieldError, forbidden, invalid, notSupported, quote, required } from "../../../machinery/field.js";
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  quote,
+  required,
+} from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
 import type { CertificateSigningRequestCondition } from "../../schema/api/certificates.v1.js";
+import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateSignerName } from "../../validation/signer-name.js";
 import { DerReader } from "../der.js";
 import { pemBlocks } from "../pem.js";
 import { checkSignature, parseCertificateRequest, RequestError } from "../request.js";
-import { validateOneOf } from "../../validation/core.js";
 
 /** Sorted, because the error lists them. */
 const USAGES = [
@@ -45,7 +53,8 @@ const CONDITIONS = "status.conditions";
 /** Final conditions: each is either absent or true. */
 const FINAL = ["Approved", "Denied", "Failed"];
 
-const conditionsOf = (object: KubeObject): readonly Partial<CertificateSigningRequestCondition>[] => object.status?.conditions ?? [];
+const conditionsOf = (object: KubeObject): readonly Partial<CertificateSigningRequestCondition>[] =>
+  object.status?.conditions ?? [];
 const count = (object: KubeObject, type: string): number => conditionsOf(object).filter((c) => c.type === type).length;
 
 export function validateCertificateSigningRequest(object: KubeObject): FieldError[] {
@@ -55,16 +64,24 @@ export function validateCertificateSigningRequest(object: KubeObject): FieldErro
   if (fault) out.push(invalid("spec.request", request, fault));
   const list: readonly string[] = usages ?? [];
   if (list.length === 0) out.push(required("spec.usages"));
-  for (const [i, usage] of list.entries()) if (!USAGES.includes(usage)) out.push(notSupported(`spec.usages[${i}]`, usage, USAGES));
+  for (const [i, usage] of list.entries())
+    if (!USAGES.includes(usage)) out.push(notSupported(`spec.usages[${i}]`, usage, USAGES));
   const seen = new Set<string>();
   for (const [i, usage] of list.entries()) {
     if (seen.has(usage)) out.push(duplicate(`spec.usages[${i}]`, usage));
     seen.add(usage);
   }
-  if (signerName === LEGACY_SIGNER) out.push(invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version"));
+  if (signerName === LEGACY_SIGNER)
+    out.push(invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version"));
   else out.push(...validateSignerName(signerName, "spec.signerName"));
   if (typeof expirationSeconds === "number" && expirationSeconds < MIN_SECONDS)
-    out.push(invalid("spec.expirationSeconds", expirationSeconds, "may not specify a duration less than 600 seconds (10 minutes)"));
+    out.push(
+      invalid(
+        "spec.expirationSeconds",
+        expirationSeconds,
+        "may not specify a duration less than 600 seconds (10 minutes)",
+      ),
+    );
   return [...out, ...validateConditions(conditionsOf(object))];
 }
 
@@ -87,7 +104,8 @@ function validateConditions(conditions: readonly Partial<CertificateSigningReque
     const allowed = FINAL.includes(type) ? ["True"] : ["False", "True", "Unknown"];
     out.push(...validateOneOf(status, allowed, `${path}.status`));
     const other = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : undefined;
-    if (other && seen.has(other)) out.push(invalid(CONDITIONS, type, "Approved and Denied conditions are mutually exclusive"));
+    if (other && seen.has(other))
+      out.push(invalid(CONDITIONS, type, "Approved and Denied conditions are mutually exclusive"));
     if (seen.has(type)) out.push(duplicate(`${path}.type`, type));
     seen.add(type);
   }
@@ -118,20 +136,31 @@ interface MaySet {
   readonly certificate?: boolean;
 }
 
-export function validateCertificateSigningRequestUpdate(object: KubeObject, old: KubeObject, may: MaySet): FieldError[] {
-  const out = [...validateKubeObjectMeta(object.metadata, false, () => []), ...validateCertificateSigningRequest(object)];
+export function validateCertificateSigningRequestUpdate(
+  object: KubeObject,
+  old: KubeObject,
+  may: MaySet,
+): FieldError[] {
+  const out = [
+    ...validateKubeObjectMeta(object.metadata, false, () => []),
+    ...validateCertificateSigningRequest(object),
+  ];
   const [certificate, before]: readonly string[] = [object.status?.certificate ?? "", old.status?.certificate ?? ""];
   // an unchanged certificate is not validated again
   const fault = certificate === before ? undefined : validateCertificate(certificate);
   if (fault) out.push(invalid("status.certificate", "<certificate data>", fault));
-  for (const type of FINAL) if (count(object, type) < count(old, type)) out.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
+  for (const type of FINAL)
+    if (count(object, type) < count(old, type))
+      out.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
   // they cannot have changed: without the right to set them, preserveConditionInstances restored the old ones
   if (!may.approval)
     for (const type of ["Approved", "Denied"])
-      if (count(object, type) > count(old, type)) out.push(forbidden(CONDITIONS, `updates may not add a condition of type "${type}"`));
+      if (count(object, type) > count(old, type))
+        out.push(forbidden(CONDITIONS, `updates may not add a condition of type "${type}"`));
   if (certificate !== before) {
     if (!may.certificate) out.push(forbidden("status.certificate", "updates may not set certificate content"));
-    else if (before !== "") out.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
+    else if (before !== "")
+      out.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
   }
   return [...out, ...validateKubeObjectMetaUpdate(object.metadata, old.metadata)];
 }

@@ -1,20 +1,22 @@
 /** Lease of coordination.k8s.io/v1. Sources: pkg/registry/coordination/lease, pkg/apis/coordination/validation. */
 import { type FieldError, invalid } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { validateNonnegative, validateObjectMetaUpdate } from "../../validation/metadata.js";
 
 /** Coordinated leader election is off, so its fields are dropped unless they are stored already. */
 function dropElection(object: KubeObject, old?: KubeObject): void {
-  for (const field of ["strategy", "preferredHolder"]) if (object.spec && (old?.spec?.[field] ?? null) === null) delete object.spec[field];
+  for (const field of ["strategy", "preferredHolder"])
+    if (object.spec && (old?.spec?.[field] ?? null) === null) delete object.spec[field];
 }
 
 function validate(object: KubeObject): FieldError[] {
   const { leaseDurationSeconds: duration, leaseTransitions: transitions } = object.spec ?? {};
   const out: FieldError[] = [];
-  if (typeof duration === "number" && duration <= 0) out.push(invalid("spec.leaseDurationSeconds", duration, "must be greater than 0"));
+  if (typeof duration === "number" && duration <= 0)
+    out.push(invalid("spec.leaseDurationSeconds", duration, "must be greater than 0"));
   if (typeof transitions === "number") out.push(...validateNonnegative(transitions, "spec.leaseTransitions"));
   return out;
 }

@@ -1,10 +1,11 @@
 /**
- * Binding of core/v1: posted, never stored. It assigns a pod to a node, as the pod's own subresource `binding` does. Source: pkg/registry/core/pod/storage
- * LegacyBindingREST.
+ * Binding of core/v1: posted, never stored. It assigns a pod to a node, as the pod's own subresource `binding` does.
+ * Source: pkg/registry/core/pod/storage LegacyBindingREST.
  */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 
 export const binding: Kind = {
   ...builtInKind("v1", "Binding"),

@@ -1,7 +1,11 @@
-/** ComponentStatus of core/v1: computed for each request. Sources: pkg/registry/core/componentstatus, pkg/printers/internalversion printComponentStatus. */
+/**
+ * ComponentStatus of core/v1: computed for each request. Sources: pkg/registry/core/componentstatus,
+ * pkg/printers/internalversion printComponentStatus.
+ */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 
 export const componentStatus: Kind = {
   ...builtInKind("v1", "ComponentStatus"),

@@ -1,12 +1,12 @@
 /** ConfigMap. Sources: pkg/apis/core/validation ValidateConfigMap(Update), pkg/registry/core/configmap. */
 import { type FieldError, forbidden, invalid, tooLong } from "../../../machinery/field.js";
+import { byteLength, isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { byteLength, isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
 
 const COLUMNS = [
   column(
@@ -30,7 +30,8 @@ function validate(object: KubeObject): FieldError[] {
   let size = 0;
   for (const key of Object.keys(data)) {
     for (const text of isConfigMapKey(key)) out.push(invalid(`data[${key}]`, key, text));
-    if (isBinary && Object.hasOwn(binary, key)) out.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
+    if (isBinary && Object.hasOwn(binary, key))
+      out.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
     size += byteLength(data[key] ?? "");
   }
   for (const [key, value] of Object.entries(binary)) {
@@ -46,7 +47,8 @@ function validate(object: KubeObject): FieldError[] {
 export function validateImmutableData(object: KubeObject, old: KubeObject, fields: readonly string[]): FieldError[] {
   if (old.immutable !== true) return [];
   const out = object.immutable === true ? [] : [forbidden("immutable", IMMUTABLE)];
-  for (const field of fields) if (!semanticEqual(object[field] ?? {}, old[field] ?? {})) out.push(forbidden(field, IMMUTABLE));
+  for (const field of fields)
+    if (!semanticEqual(object[field] ?? {}, old[field] ?? {})) out.push(forbidden(field, IMMUTABLE));
   return out;
 }
 

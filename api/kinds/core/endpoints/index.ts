@@ -1,15 +1,22 @@
 /** Endpoints. Sources: pkg/registry/core/endpoint, pkg/apis/core/validation ValidateEndpoints. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
+import { isValidPortNum, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../schema/api/core.v1.js";
-import { builtInKind } from "../../builtin.js";
-import { PROTOCOLS, validateDNS1123Label, validateEndpointIP, validateQualifiedName, validateDNS1123Subdomain, validateOneOf } from "../../validation/core.js";
+import {
+  PROTOCOLS,
+  validateDNS1123Label,
+  validateDNS1123Subdomain,
+  validateEndpointIP,
+  validateOneOf,
+  validateQualifiedName,
+} from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
-import { isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { isValidPortNum, nameIsDNSSubdomain } from "../../../machinery/names.js";
 
 const COLUMNS = [
   column(
@@ -25,7 +32,8 @@ const subsetsOf = (object: KubeObject): EndpointSubset[] => object.subsets ?? []
 function validateAddress(address: EndpointAddress, path: string): FieldError[] {
   const out = isValidIPForLegacyField(`${path}.ip`, address.ip ?? "", true);
   if (address.hostname) out.push(...validateDNS1123Label(address.hostname, `${path}.hostname`));
-  if (address.nodeName !== undefined && address.nodeName !== null) out.push(...validateDNS1123Subdomain(address.nodeName, `${path}.nodeName`));
+  if (address.nodeName !== undefined && address.nodeName !== null)
+    out.push(...validateDNS1123Subdomain(address.nodeName, `${path}.nodeName`));
   return [...out, ...validateEndpointIP(address.ip ?? "", `${path}.ip`)];
 }
 
@@ -35,7 +43,8 @@ function validatePort(port: EndpointPort, requireName: boolean, path: string): F
   else if (requireName) out.push(required(`${path}.name`));
   for (const text of isValidPortNum(port.port ?? 0)) out.push(invalid(`${path}.port`, port.port ?? 0, text));
   out.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
-  if (port.appProtocol !== undefined && port.appProtocol !== null) out.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
+  if (port.appProtocol !== undefined && port.appProtocol !== null)
+    out.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
   return out;
 }
 
@@ -44,7 +53,9 @@ function validateSubsets(subsets: readonly EndpointSubset[]): FieldError[] {
     const path = `subsets[${i}]`;
     const { addresses = [], notReadyAddresses = [], ports = [] } = subset;
     return [
-      ...(addresses.length + notReadyAddresses.length === 0 ? [required(path, "must specify `addresses` or `notReadyAddresses`")] : []),
+      ...(addresses.length + notReadyAddresses.length === 0
+        ? [required(path, "must specify `addresses` or `notReadyAddresses`")]
+        : []),
       ...addresses.flatMap((a, j) => validateAddress(a, `${path}.addresses[${j}]`)),
       ...notReadyAddresses.flatMap((a, j) => validateAddress(a, `${path}.notReadyAddresses[${j}]`)),
       ...ports.flatMap((p, j) => validatePort(p, ports.length > 1, `${path}.ports[${j}]`)),
@@ -62,7 +73,9 @@ function warnings(object: KubeObject): string[] {
   if (object.metadata.labels?.["endpoints.kubernetes.io/managed-by"] === "endpoint-controller") return [];
   return subsetsOf(object).flatMap((subset, i) => [
     ...(subset.addresses ?? []).flatMap((a, j) => warningsForIP(`subsets[${i}].addresses[${j}].ip`, a.ip)),
-    ...(subset.notReadyAddresses ?? []).flatMap((a, j) => warningsForIP(`subsets[${i}].notReadyAddresses[${j}].ip`, a.ip)),
+    ...(subset.notReadyAddresses ?? []).flatMap((a, j) =>
+      warningsForIP(`subsets[${i}].notReadyAddresses[${j}].ip`, a.ip),
+    ),
   ]);
 }
 
@@ -87,7 +100,8 @@ export const endpoints: Kind = {
   storagePath: "services/endpoints",
   listKind: "EndpointsList",
   defaults(object) {
-    for (const subset of subsetsOf(object)) for (const port of subset.ports ?? []) if (!port.protocol) port.protocol = "TCP";
+    for (const subset of subsetsOf(object))
+      for (const port of subset.ports ?? []) if (!port.protocol) port.protocol = "TCP";
   },
   validate: (object) => validate(object),
   validateUpdate: (object, old) => [

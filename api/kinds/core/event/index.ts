@@ -1,9 +1,10 @@
 /** Event of core/v1. Sources: pkg/registry/core/event, pkg/apis/core/validation/events.go. */
+
+import { nameIsPathSegment } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { column, NAME_COLUMN, printer, translateTimestampSince } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
-import { nameIsPathSegment } from "../../../machinery/names.js";
 import { validateLegacyEvent } from "./validate.js";
 
 const COLUMNS = [
@@ -21,9 +22,19 @@ const COLUMNS = [
     'If referring to a piece of an object instead of an entire object, this string should contain a valid JSON/Go field access statement, such as desiredState.manifest.containers[2]. For example, if the object reference is to a container within a pod, this would take on a value like: "spec.containers{name}" (where "name" refers to the name of the container that triggered the event) or if no container name is specified "spec.containers[2]" (container with index 2 in this pod). This syntax is chosen only to have some well-defined way of referencing a part of an object.',
     true,
   ),
-  column("Source", "string", "The component reporting this event. Should be a short machine understandable string.", true),
+  column(
+    "Source",
+    "string",
+    "The component reporting this event. Should be a short machine understandable string.",
+    true,
+  ),
   column("Message", "string", "A human-readable description of the status of this operation."),
-  column("First Seen", "string", "The time at which the event was first recorded. (Time of server receipt is in TypeMeta.)", true),
+  column(
+    "First Seen",
+    "string",
+    "The time at which the event was first recorded. (Time of server receipt is in TypeMeta.)",
+    true,
+  ),
   column("Count", "string", "The number of times this event has occurred.", true),
   { ...NAME_COLUMN, priority: 1 },
 ];
@@ -33,7 +44,9 @@ const involved =
   (o: KubeObject): string =>
     o.involvedObject?.[field] ?? "";
 
-/** Field selectors of Events, the same in both groups. `source` falls back to the reporting controller of events.k8s.io. */
+/**
+ * Field selectors of Events, the same in both groups. `source` falls back to the reporting controller of events.k8s.io.
+ */
 export const EVENT_FIELDS: Kind["selectable"] = {
   "involvedObject.kind": involved("kind"),
   "involvedObject.namespace": involved("namespace"),

@@ -1,14 +1,17 @@
 /** Source: pkg/apis/core/validation/events.go: the lenient rules of core/v1. events.k8s.io/v1 has further rules. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { byteLength, isDNS1123Subdomain } from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import { validateQualifiedName } from "../../validation/core.js";
-import { byteLength, isDNS1123Subdomain } from "../../../machinery/names.js";
 
 const LIMIT = 128;
 const NOTE_LIMIT = 1024;
 
 /** `component` names the reporter's field, which differs between the two groups. */
-export function validateLegacyEvent(event: KubeObject, component: "reportingComponent" | "reportingController"): FieldError[] {
+export function validateLegacyEvent(
+  event: KubeObject,
+  component: "reportingComponent" | "reportingController",
+): FieldError[] {
   const out: FieldError[] = [];
   const namespace = event.metadata.namespace ?? "";
   const involved: string = event.involvedObject?.namespace ?? "";

@@ -1,17 +1,21 @@
 /** LimitRange. Sources: pkg/registry/core/limitrange, pkg/apis/core. */
+
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
+import type { WritableResourceList } from "../../resource-list.js";
 import type { LimitRangeItem } from "../../schema/api/core.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { validateKubeObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { roundAmounts } from "../pod/resources.js";
 import { validateLimitRange } from "./validate.js";
-import type { WritableResourceList } from "../../resource-list.js";
 
-/** Missing container limits follow from the other fields: default from max, defaultRequest from default, then from min. */
+/**
+ * Missing container limits follow from the other fields: default from max, defaultRequest from default, then from min.
+ */
 function defaultItem(item: LimitRangeItem): void {
-  for (const list of [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio]) roundAmounts(list as WritableResourceList | undefined);
+  for (const list of [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio])
+    roundAmounts(list as WritableResourceList | undefined);
   if (item.type !== "Container") return;
   const given: WritableResourceList = (item.default as WritableResourceList | undefined) ?? {};
   const limits: WritableResourceList = { ...(item.max as WritableResourceList | undefined), ...given };
@@ -33,7 +37,10 @@ export const limitRange: Kind = {
   },
   namelessGetsUid: true,
   validate: validateLimitRange,
-  validateUpdate: (object) => [...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain), ...validateLimitRange(object)],
+  validateUpdate: (object) => [
+    ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
+    ...validateLimitRange(object),
+  ],
   allowCreateOnUpdate: true,
   printer: DEFAULT_PRINTER,
 };

@@ -1,11 +1,11 @@
 /** Source: pkg/apis/core/validation ValidateLimitRange. */
 import { duplicate, type FieldError, forbidden, invalid, required, typed } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
+import { isQualifiedName } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity, quantityMilliValue, quantityValue } from "../../../machinery/quantity.js";
+import type { KubeObject } from "../../object.js";
 import { sortedAmounts, type WritableResourceList } from "../../resource-list.js";
 import type { LimitRangeItem } from "../../schema/api/core.v1.js";
-import { isQualifiedName } from "../../../machinery/names.js";
-import { validateContainerResourceName, validateResourceName, isOvercommitAllowed } from "../pod/resources.js";
+import { isOvercommitAllowed, validateContainerResourceName, validateResourceName } from "../pod/resources.js";
 
 const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
 /** Go's MaxInt64 / 1000: smaller quantities can be compared in thousandths. */
@@ -31,21 +31,46 @@ function validateResource(
   const { [name]: ratio } = lists.maxLimitRequestRatio;
   const out: FieldError[] = [];
   const show = (q: string): string => canonicalQuantity(q);
-  const above = (a: string | undefined, b: string | undefined): boolean => a !== undefined && b !== undefined && compareQuantity(a, b) > 0;
+  const above = (a: string | undefined, b: string | undefined): boolean =>
+    a !== undefined && b !== undefined && compareQuantity(a, b) > 0;
   const add = (list: string, value: string, detail: string): void => {
     out.push(invalid(`${path}.${list}[${name}]`, show(value), detail));
   };
-  if (above(min, max)) add("min", min as string, `min value ${show(min as string)} is greater than max value ${show(max as string)}`);
+  if (above(min, max))
+    add("min", min as string, `min value ${show(min as string)} is greater than max value ${show(max as string)}`);
   if (above(min, request))
-    add("defaultRequest", request as string, `min value ${show(min as string)} is greater than default request value ${show(request as string)}`);
+    add(
+      "defaultRequest",
+      request as string,
+      `min value ${show(min as string)} is greater than default request value ${show(request as string)}`,
+    );
   if (above(request, max))
-    add("defaultRequest", request as string, `default request value ${show(request as string)} is greater than max value ${show(max as string)}`);
+    add(
+      "defaultRequest",
+      request as string,
+      `default request value ${show(request as string)} is greater than max value ${show(max as string)}`,
+    );
   if (above(request, limit))
-    add("defaultRequest", request as string, `default request value ${show(request as string)} is greater than default limit value ${show(limit as string)}`);
+    add(
+      "defaultRequest",
+      request as string,
+      `default request value ${show(request as string)} is greater than default limit value ${show(limit as string)}`,
+    );
   // The error shows the two bounds, not the default, as upstream does.
-  if (above(min, limit)) add("default", min as string, `min value ${show(min as string)} is greater than default value ${show(limit as string)}`);
-  if (above(limit, max)) add("default", max as string, `default value ${show(limit as string)} is greater than max value ${show(max as string)}`);
-  if (ratio !== undefined && compareQuantity(ratio, "1") < 0) add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
+  if (above(min, limit))
+    add(
+      "default",
+      min as string,
+      `min value ${show(min as string)} is greater than default value ${show(limit as string)}`,
+    );
+  if (above(limit, max))
+    add(
+      "default",
+      max as string,
+      `default value ${show(limit as string)} is greater than max value ${show(max as string)}`,
+    );
+  if (ratio !== undefined && compareQuantity(ratio, "1") < 0)
+    add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
   if (ratio !== undefined && min !== undefined && max !== undefined) {
     const fine = [ratio, min, max].every((q) => quantityValue(q) < MAX_MILLI);
     const of = fine ? quantityMilliValue : quantityValue;
@@ -53,8 +78,17 @@ function validateResource(
     if ((fine ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > bound)
       add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${bound.toFixed(6)}`);
   }
-  if (!isOvercommitAllowed(name) && limit !== undefined && request !== undefined && compareQuantity(limit, request) !== 0)
-    add("defaultRequest", request, `default value ${show(limit)} must equal to defaultRequest value ${show(request)} in ${name}`);
+  if (
+    !isOvercommitAllowed(name) &&
+    limit !== undefined &&
+    request !== undefined &&
+    compareQuantity(limit, request) !== 0
+  )
+    add(
+      "defaultRequest",
+      request,
+      `default value ${show(limit)} must equal to defaultRequest value ${show(request)} in ${name}`,
+    );
   return out;
 }
 
@@ -72,7 +106,8 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
     return list;
   };
   const refuse = (field: "default" | "defaultRequest"): WritableResourceList => {
-    if (Object.keys(item[field] ?? {}).length > 0) out.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
+    if (Object.keys(item[field] ?? {}).length > 0)
+      out.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
     return {};
   };
   const max = take("max");
@@ -80,7 +115,9 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
   const limits = item.type === "Pod" ? refuse("default") : take("default");
   const requests = item.type === "Pod" ? refuse("defaultRequest") : take("defaultRequest");
   if (item.type === "PersistentVolumeClaim" && min.storage === undefined && max.storage === undefined)
-    out.push(required(`${path}.limits`, "either minimum or maximum storage value is required, but neither was provided"));
+    out.push(
+      required(`${path}.limits`, "either minimum or maximum storage value is required, but neither was provided"),
+    );
   const ratios = take("maxLimitRequestRatio");
   const lists = { min, max, default: limits, defaultRequest: requests, maxLimitRequestRatio: ratios };
   return [...out, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];

@@ -1,12 +1,17 @@
 /** Namespace. Sources: pkg/registry/core/namespace, pkg/apis/core/validation ValidateNamespace and its updates. */
 import { type FieldError, invalid } from "../../../machinery/field.js";
+import { nameIsDNSLabel } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
-import { validateFinalizerName, validateKubeFinalizerName, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { nameIsDNSLabel } from "../../../machinery/names.js";
+import {
+  validateFinalizerName,
+  validateKubeFinalizerName,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+} from "../../validation/metadata.js";
 
 const NAME_LABEL = "kubernetes.io/metadata.name";
 
@@ -23,9 +28,13 @@ function defaults(object: KubeObject): void {
   if (!object.status.phase) object.status.phase = "Active";
 }
 
-const finalizerErrors = (name: string, path: string): FieldError[] => [...validateFinalizerName(name, path), ...validateKubeFinalizerName(name, path)];
+const finalizerErrors = (name: string, path: string): FieldError[] => [
+  ...validateFinalizerName(name, path),
+  ...validateKubeFinalizerName(name, path),
+];
 
-const validate = (object: KubeObject): FieldError[] => (object.spec?.finalizers ?? []).flatMap((name: string) => finalizerErrors(name, "spec.finalizers"));
+const validate = (object: KubeObject): FieldError[] =>
+  (object.spec?.finalizers ?? []).flatMap((name: string) => finalizerErrors(name, "spec.finalizers"));
 
 export const namespace: Kind = {
   ...builtInKind("v1", "Namespace"),
@@ -61,8 +70,10 @@ export const namespace: Kind = {
       const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
       const phase = object.status?.phase ?? "";
       const deleting = object.metadata.deletionTimestamp !== undefined;
-      if (!deleting && phase !== "Active") out.push(invalid("status.Phase", phase, "may only be 'Active' if `deletionTimestamp` is empty"));
-      if (deleting && phase !== "Terminating") out.push(invalid("status.Phase", phase, "may only be 'Terminating' if `deletionTimestamp` is not empty"));
+      if (!deleting && phase !== "Active")
+        out.push(invalid("status.Phase", phase, "may only be 'Active' if `deletionTimestamp` is empty"));
+      if (deleting && phase !== "Terminating")
+        out.push(invalid("status.Phase", phase, "may only be 'Terminating' if `deletionTimestamp` is not empty"));
       return out;
     },
   }),
@@ -78,9 +89,13 @@ export const namespace: Kind = {
       },
       validateUpdate: (object, old) => [
         ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-        ...(object.spec?.finalizers ?? []).flatMap((name: string, i: number) => finalizerErrors(name, `spec.finalizers[${i}]`)),
+        ...(object.spec?.finalizers ?? []).flatMap((name: string, i: number) =>
+          finalizerErrors(name, `spec.finalizers[${i}]`),
+        ),
       ],
     },
   ],
-  printer: objectPrinter([column("Status", "string", "The status of the namespace"), AGE_COLUMN], (o) => [o.status?.phase ?? ""]),
+  printer: objectPrinter([column("Status", "string", "The status of the namespace"), AGE_COLUMN], (o) => [
+    o.status?.phase ?? "",
+  ]),
 };

@@ -13,11 +13,15 @@ type AnnotationFields = Readonly<Record<string, unknown>>;
 function lowered(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(lowered);
   if (!value || typeof value !== "object") return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key.charAt(0).toLowerCase() + key.slice(1), lowered(item)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [key.charAt(0).toLowerCase() + key.slice(1), lowered(item)]),
+  );
 }
 
-const isFields = (value: unknown): value is AnnotationFields => typeof value === "object" && value !== null && !Array.isArray(value);
-const word = (value: unknown): string => (Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value);
+const isFields = (value: unknown): value is AnnotationFields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+const word = (value: unknown): string =>
+  Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
 const mismatch = (value: unknown, where: string): string => `json: cannot unmarshal ${word(value)} into Go ${where}`;
 
 /** The taints in the annotation, or the error in its text. */
@@ -29,7 +33,8 @@ function taintsOf(text: string): Taint[] | string {
     if (item !== null && !isFields(item)) return mismatch(item, "value of type core.Taint");
     const { key = "", value = "", effect = "" } = item ?? {};
     for (const [name, one] of Object.entries({ Key: key, Value: value, Effect: effect }))
-      if (typeof one !== "string") return mismatch(one, `struct field Taint.${name} of type ${name === "Effect" ? "core.TaintEffect" : "string"}`);
+      if (typeof one !== "string")
+        return mismatch(one, `struct field Taint.${name} of type ${name === "Effect" ? "core.TaintEffect" : "string"}`);
     out.push({ key: key as string, value: value as string, effect: effect as string });
   }
   return out;
@@ -41,12 +46,15 @@ function validateAvoidPods(text: string): FieldError[] {
   const problem = goJSONError(text, "object", "v1.AvoidPods");
   if (problem) return refuse(problem);
   const entries = ((lowered(JSON.parse(text)) ?? {}) as AnnotationFields).preferAvoidPods ?? [];
-  if (!Array.isArray(entries)) return refuse(mismatch(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"));
+  if (!Array.isArray(entries))
+    return refuse(mismatch(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"));
   return entries.flatMap((entry: unknown, i) => {
     const at = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
     const signature = isFields(entry) && isFields(entry.podSignature) ? entry.podSignature : {};
     if (!isFields(signature.podController)) return [required(at)];
-    return signature.podController.controller === false ? [invalid(`${at}.PodController.Controller`, false, "must point to a controller")] : [];
+    return signature.podController.controller === false
+      ? [invalid(`${at}.PodController.Controller`, false, "must point to a controller")]
+      : [];
   });
 }
 

@@ -1,9 +1,10 @@
 /** Node. Sources: pkg/registry/core/node, pkg/apis/core. */
+
+import { warningsForCIDR } from "../../../machinery/ip.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
-import { warningsForCIDR } from "../../../machinery/ip.js";
 import { roundAmounts } from "../pod/resources.js";
 import { nodePrinter } from "./printer.js";
 import { validateNode, validateNodeChange, validateNodeUpdate } from "./validate.js";
@@ -21,7 +22,10 @@ function warnings(object: KubeObject): string[] {
   const out: string[] = [];
   if (spec.configSource) out.push("spec.configSource: the feature is removed");
   if (spec.externalID) out.push("spec.externalID: this field is deprecated, and is unused by Kubernetes");
-  return [...out, ...(spec.podCIDRs ?? []).flatMap((cidr: string, i: number) => warningsForCIDR(`spec.podCIDRs[${i}]`, cidr))];
+  return [
+    ...out,
+    ...(spec.podCIDRs ?? []).flatMap((cidr: string, i: number) => warningsForCIDR(`spec.podCIDRs[${i}]`, cidr)),
+  ];
 }
 
 export const node: Kind = {
@@ -32,7 +36,8 @@ export const node: Kind = {
   defaults(object) {
     joinPodCIDRs(object);
     for (const list of [object.status?.capacity, object.status?.allocatable]) roundAmounts(list);
-    if (object.status?.capacity && !object.status.allocatable) object.status.allocatable = { ...object.status.capacity };
+    if (object.status?.capacity && !object.status.allocatable)
+      object.status.allocatable = { ...object.status.capacity };
   },
   // A kubelet registers its node with a status, so creates keep it.
   prepareForCreate(object) {

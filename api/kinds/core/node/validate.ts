@@ -1,15 +1,15 @@
 /** Source: pkg/apis/core/validation ValidateNode, ValidateNodeUpdate. */
 import { duplicate, type FieldError, forbidden, internal, invalid, quote } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
-import type { NodeAddress, Taint } from "../../schema/api/core.v1.js";
 import { isIPv6String, isValidCIDRForLegacyField, parseCIDRSloppy } from "../../../machinery/ip.js";
-import { validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateLabelName } from "../../validation/metadata.js";
 import { byteLength, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import type { KubeObject } from "../../object.js";
+import { sortedAmounts } from "../../resource-list.js";
+import type { NodeAddress, Taint } from "../../schema/api/core.v1.js";
+import { validateOneOf } from "../../validation/core.js";
+import { validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateLabelName } from "../../validation/metadata.js";
 import { showInternal } from "../pod/internal.js";
 import { validateAmount } from "../pod/resources.js";
 import { validateNodeAnnotations } from "./annotations.js";
-import { validateOneOf } from "../../validation/core.js";
-import { sortedAmounts } from "../../resource-list.js";
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
@@ -35,7 +35,9 @@ function validateTaints(taints: readonly Taint[], list = "metadata.taints"): Fie
 
 function validateAmounts(object: KubeObject): FieldError[] {
   return ["capacity", "allocatable"].flatMap((list) =>
-    sortedAmounts(object.status?.[list]).flatMap(([name, quantity]) => validateAmount(name, quantity, `status.${list}.${name}`)),
+    sortedAmounts(object.status?.[list]).flatMap(([name, quantity]) =>
+      validateAmount(name, quantity, `status.${list}.${name}`),
+    ),
   );
 }
 
@@ -44,7 +46,8 @@ function validateDeclaredFeatures(features: readonly string[]): FieldError[] {
   const out: FieldError[] = [];
   for (const [i, feature] of features.entries()) {
     const path = `status.declaredFeatures[${i}]`;
-    if (byteLength(feature) > 253) out.push(invalid(path, feature, `invalid feature name ${quote(feature)}: must be no more than 253 characters`));
+    if (byteLength(feature) > 253)
+      out.push(invalid(path, feature, `invalid feature name ${quote(feature)}: must be no more than 253 characters`));
     else if (!FEATURE.test(feature)) {
       const text = `invalid feature name ${quote(feature)}: must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes`;
       out.push(invalid(path, feature, text));
@@ -52,7 +55,8 @@ function validateDeclaredFeatures(features: readonly string[]): FieldError[] {
     const next = features[i + 1];
     if (next === undefined) continue;
     if (next === feature) out.push(duplicate(`status.declaredFeatures[${i + 1}]`, next));
-    else if (feature > next) out.push(invalid(`status.declaredFeatures[${i + 1}]`, next, "list must be sorted alphabetically"));
+    else if (feature > next)
+      out.push(invalid(`status.declaredFeatures[${i + 1}]`, next, "list must be sorted alphabetically"));
   }
   return out;
 }
@@ -66,7 +70,8 @@ export function validateNode(object: KubeObject): FieldError[] {
     ...validateAmounts(object),
   ];
   const swap = object.status?.nodeInfo?.swap?.capacity;
-  if (swap !== undefined && swap <= 0) out.push(invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero"));
+  if (swap !== undefined && swap <= 0)
+    out.push(invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero"));
   out.push(...validateDeclaredFeatures(object.status?.declaredFeatures ?? []));
   const cidrs = podCIDRsOf(object);
   for (const [i, cidr] of cidrs.entries()) out.push(...isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
@@ -94,17 +99,21 @@ export function validateNodeChange(object: KubeObject, old: KubeObject): FieldEr
   const seen = new Set<string>();
   for (const [i, entry] of ((object.status?.addresses ?? []) as NodeAddress[]).entries()) {
     const key = `${entry.type}/${entry.address}`;
-    if (seen.has(key)) out.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
+    if (seen.has(key))
+      out.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
     seen.add(key);
   }
   const before = podCIDRsOf(old);
   const after = podCIDRsOf(object);
-  const changes = before.length === 0 ? 0 : before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;
-  for (let n = 0; n < changes; n++) out.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
+  const changes =
+    before.length === 0 ? 0 : before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;
+  for (let n = 0; n < changes; n++)
+    out.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
   if (old.spec?.providerID && old.spec.providerID !== object.spec?.providerID)
     out.push(forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'));
   out.push(...validateTaints(object.spec?.taints ?? []));
-  if ((object.spec?.externalID ?? "") !== (old.spec?.externalID ?? "")) out.push(forbidden("spec.externalID", "may not be updated"));
+  if ((object.spec?.externalID ?? "") !== (old.spec?.externalID ?? ""))
+    out.push(forbidden("spec.externalID", "may not be updated"));
   return out;
 }
 

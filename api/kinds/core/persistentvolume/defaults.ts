@@ -1,7 +1,7 @@
 /** Source: pkg/apis/core/v1 SetDefaults_PersistentVolume and the declared defaults of its sources. */
 import type { KubeObject } from "../../object.js";
-import { roundAmounts } from "../pod/resources.js";
 import { defaultSharedSources } from "../pod/defaults.js";
+import { roundAmounts } from "../pod/resources.js";
 
 export function persistentVolumeDefaults(object: KubeObject): void {
   object.status ??= {};

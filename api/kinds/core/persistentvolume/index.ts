@@ -1,15 +1,20 @@
 /** PersistentVolume. Sources: pkg/registry/core/persistentvolume, pkg/api/persistentvolume, pkg/apis/core. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { NodeSelectorTerm } from "../../schema/api/core.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
+import { formatTime } from "../../time.js";
 import { warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
 import { accessModesText, STORAGE_CLASS_ANNOTATION, storageClassOf } from "../storage.js";
 import { persistentVolumeDefaults } from "./defaults.js";
-import { validatePersistentVolume, validatePersistentVolumeStatusUpdate, validatePersistentVolumeUpdate } from "./validate.js";
-import { formatTime } from "../../time.js";
+import {
+  validatePersistentVolume,
+  validatePersistentVolumeStatusUpdate,
+  validatePersistentVolumeUpdate,
+} from "./validate.js";
 
 const COLUMNS = [
   column(
@@ -39,7 +44,11 @@ const COLUMNS = [
   ),
   column("StorageClass", "string", "StorageClass of the pv"),
   column("VolumeAttributesClass", "string", "VolumeAttributesClass of the pv"),
-  column("Reason", "string", "reason is a brief CamelCase string that describes any failure and is meant for machine parsing and tidy display in the CLI."),
+  column(
+    "Reason",
+    "string",
+    "reason is a brief CamelCase string that describes any failure and is meant for machine parsing and tidy display in the CLI.",
+  ),
   AGE_COLUMN,
   column(
     "VolumeMode",
@@ -68,9 +77,15 @@ function warnings(object: KubeObject): string[] {
     .filter(([key]) => object.metadata.annotations?.[key] !== undefined)
     .map(([key, text]) => `metadata.annotations[${key}]: ${text}`);
   if (spec.persistentVolumeReclaimPolicy === "Recycle")
-    out.push("spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.");
+    out.push(
+      "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.",
+    );
   const terms: NodeSelectorTerm[] = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
-  out.push(...terms.flatMap((term, i) => warningsForNodeSelectorTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`)));
+  out.push(
+    ...terms.flatMap((term, i) =>
+      warningsForNodeSelectorTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`),
+    ),
+  );
   return [...out, ...PLUGINS.filter(([field]) => spec[field]).map(([, shown, text]) => `spec.${shown}: ${text}`)];
 }
 

@@ -1,8 +1,9 @@
 /**
- * The volume sources of a PersistentVolume, which must have exactly one. Source: pkg/apis/core/validation ValidatePersistentVolumeSpec and the functions that
- * it calls.
+ * The volume sources of a PersistentVolume, which must have exactly one. Source: pkg/apis/core/validation
+ * ValidatePersistentVolumeSpec and the functions that it calls.
  */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
+import { byteLength, inclusiveRange, nameIsDNSLabel } from "../../../machinery/names.js";
 import type {
   AzureFilePersistentVolumeSource,
   CinderPersistentVolumeSource,
@@ -14,7 +15,6 @@ import type {
   Volume,
 } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain } from "../../validation/core.js";
-import { byteLength, inclusiveRange, nameIsDNSLabel } from "../../../machinery/names.js";
 import { validatePathNoBacksteps } from "../pod/paths.js";
 import { PLAIN_SOURCES, validateCSIDriverName } from "../pod/volume-sources.js";
 
@@ -30,11 +30,18 @@ function secretReference(ref: SecretReference, path: string): FieldError[] {
 }
 
 function csi(source: CSIPersistentVolumeSource, path: string): FieldError[] {
-  const refs = ["controllerPublishSecretRef", "controllerExpandSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"] as const;
+  const refs = [
+    "controllerPublishSecretRef",
+    "controllerExpandSecretRef",
+    "nodePublishSecretRef",
+    "nodeExpandSecretRef",
+  ] as const;
   return [
     ...validateCSIDriverName(source.driver, `${path}.driver`),
     ...need(source.volumeHandle, `${path}.volumeHandle`),
-    ...refs.flatMap((name) => (source[name] ? secretReference(source[name] as SecretReference, `${path}.${name}`) : [])),
+    ...refs.flatMap((name) =>
+      source[name] ? secretReference(source[name] as SecretReference, `${path}.${name}`) : [],
+    ),
   ];
 }
 
@@ -51,13 +58,15 @@ function iscsi(source: ISCSIPersistentVolumeSource, name: string, path: string):
   const out = need(source.targetPortal, `${path}.targetPortal`);
   const initiator = source.initiatorName ?? undefined;
   if (initiator !== undefined && byteLength(`${name}:${source.targetPortal ?? ""}`) > 64) {
-    const text = "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
+    const text =
+      "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
     out.push(invalid(`${path}.targetportal`, source.targetPortal, text));
   }
   out.push(...(source.iqn ? iscsiName(source.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]));
   const lun = source.lun ?? 0;
   if (lun < 0 || lun > 255) out.push(invalid(`${path}.lun`, lun, inclusiveRange(0, 255)));
-  if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef) out.push(required(`${path}.secretRef`));
+  if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
+    out.push(required(`${path}.secretRef`));
   if (source.secretRef) out.push(...need(source.secretRef.name, `${path}.secretRef.name`));
   return initiator === undefined ? out : [...out, ...iscsiName(initiator, `${path}.initiatorname`)];
 }
@@ -66,13 +75,21 @@ function glusterfs(source: GlusterfsPersistentVolumeSource, path: string): Field
   const out = [...need(source.endpoints, `${path}.endpoints`), ...need(source.path, `${path}.path`)];
   const namespace = source.endpointsNamespace ?? undefined;
   const at = `${path}.endpointsNamespace`;
-  if (namespace === "") return [...out, invalid(at, "", "if the endpointnamespace is set, it must be a valid namespace name")];
-  return namespace === undefined ? out : [...out, ...nameIsDNSLabel(namespace, false).map((text) => invalid(at, namespace, text))];
+  if (namespace === "")
+    return [...out, invalid(at, "", "if the endpointnamespace is set, it must be a valid namespace name")];
+  return namespace === undefined
+    ? out
+    : [...out, ...nameIsDNSLabel(namespace, false).map((text) => invalid(at, namespace, text))];
 }
 
 const cinder = (source: CinderPersistentVolumeSource, path: string): FieldError[] => [
   ...need(source.volumeID, `${path}.volumeID`),
-  ...(source.secretRef ? [...need(source.secretRef.name, `${path}.secretRef.name`), ...need(source.secretRef.namespace, `${path}.secretRef.namespace`)] : []),
+  ...(source.secretRef
+    ? [
+        ...need(source.secretRef.name, `${path}.secretRef.name`),
+        ...need(source.secretRef.namespace, `${path}.secretRef.namespace`),
+      ]
+    : []),
 ];
 
 const azureFile = (source: AzureFilePersistentVolumeSource, path: string): FieldError[] => [
@@ -83,9 +100,16 @@ const azureFile = (source: AzureFilePersistentVolumeSource, path: string): Field
 
 function storageos(source: NonNullable<PartialVolumeSpec["storageos"]>, path: string): FieldError[] {
   return [
-    ...(source.volumeName ? validateDNS1123Label(source.volumeName, `${path}.volumeName`) : [required(`${path}.volumeName`)]),
+    ...(source.volumeName
+      ? validateDNS1123Label(source.volumeName, `${path}.volumeName`)
+      : [required(`${path}.volumeName`)]),
     ...(source.volumeNamespace ? validateDNS1123Label(source.volumeNamespace, `${path}.volumeNamespace`) : []),
-    ...(source.secretRef ? [...need(source.secretRef.name, `${path}.secretRef.name`), ...need(source.secretRef.namespace, `${path}.secretRef.namespace`)] : []),
+    ...(source.secretRef
+      ? [
+          ...need(source.secretRef.name, `${path}.secretRef.name`),
+          ...need(source.secretRef.namespace, `${path}.secretRef.namespace`),
+        ]
+      : []),
   ];
 }
 
@@ -132,7 +156,10 @@ const SOURCES: readonly VolumeSourceRule[] = [
       return s.nodeAffinity ? out : [...out, required(`${root}.nodeAffinity`, "Local volume requires node affinity")];
     },
   },
-  { field: "storageos", check: (s, _, at) => storageos(s.storageos as NonNullable<PartialVolumeSpec["storageos"]>, at) },
+  {
+    field: "storageos",
+    check: (s, _, at) => storageos(s.storageos as NonNullable<PartialVolumeSpec["storageos"]>, at),
+  },
   { field: "csi", check: (s, _, at) => csi(s.csi as CSIPersistentVolumeSource, at) },
 ];
 
@@ -146,7 +173,8 @@ export function validateSources(spec: PartialVolumeSpec, name: string, root = "s
   for (const source of SOURCES) {
     if (!spec[source.field]) continue;
     // Upstream never reports a flex volume as an additional source.
-    if (count > 0 && source.field !== "flexVolume") out.push(forbidden(`${root}.${source.extra ?? source.field}`, "may not specify more than 1 volume type"));
+    if (count > 0 && source.field !== "flexVolume")
+      out.push(forbidden(`${root}.${source.extra ?? source.field}`, "may not specify more than 1 volume type"));
     else {
       count++;
       out.push(...source.check(spec, name, `${root}.${source.path ?? source.field}`, root));

@@ -1,13 +1,19 @@
 /** Source: pkg/apis/core/validation ValidatePersistentVolume(Update), pkg/volume/validation. */
-import { goJson } from "../../../machinery/go-json.js";
+
 import { posix } from "node:path";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
+import { goJson } from "../../../machinery/go-json.js";
+import { isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity, int64Value } from "../../../machinery/quantity.js";
+import type { KubeObject } from "../../object.js";
 import type { NodeSelectorTerm, PersistentVolumeSpec, VolumeNodeAffinity } from "../../schema/api/core.v1.js";
 import { validateDNS1123Subdomain } from "../../validation/core.js";
-import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateImmutableType } from "../../validation/metadata.js";
-import { isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import {
+  FIELD_IS_IMMUTABLE,
+  validateImmutableType,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+} from "../../validation/metadata.js";
 import { BETA_TO_GA } from "../../validation/node-labels.js";
 import { unifiedDiff } from "../pod/diff.js";
 import { internal, internalEqual, showInternal } from "../pod/internal.js";
@@ -19,7 +25,18 @@ const RECLAIM_POLICIES = ["Delete", "Recycle", "Retain"];
 const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
 /** Sources that support mount options in the old annotation. */
 const MOUNTABLE = [
-  ...["gcePersistentDisk", "awsElasticBlockStore", "glusterfs", "nfs", "rbd", "quobyte", "iscsi", "cinder", "cephfs", "azureFile"],
+  ...[
+    "gcePersistentDisk",
+    "awsElasticBlockStore",
+    "glusterfs",
+    "nfs",
+    "rbd",
+    "quobyte",
+    "iscsi",
+    "cinder",
+    "cephfs",
+    "azureFile",
+  ],
   ...["vsphereVolume", "azureDisk", "photonPersistentDisk"],
 ];
 
@@ -35,7 +52,8 @@ function validateCapacity(given: Record<string, string> | undefined): FieldError
     const path = `spec.capacity[${name}]`;
     const whole = int64Value(String(q), 0);
     if (whole < 0) out.push(invalid(path, whole, "must be a valid resource quantity"));
-    if (compareQuantity(String(q), "0") <= 0) out.push(invalid(path, canonicalQuantity(String(q)), "must be greater than zero"));
+    if (compareQuantity(String(q), "0") <= 0)
+      out.push(invalid(path, canonicalQuantity(String(q)), "must be greater than zero"));
   }
   return out;
 }
@@ -45,7 +63,10 @@ const hasInvalidValues = (affinity: VolumeNodeAffinity | undefined): boolean =>
     (t.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0)),
   );
 
-function validateNodeAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity | undefined): FieldError[] {
+function validateNodeAffinity(
+  affinity: VolumeNodeAffinity | undefined,
+  old: VolumeNodeAffinity | undefined,
+): FieldError[] {
   if (!affinity) return [];
   if (!affinity.required) return [required("spec.nodeAffinity.required", "must specify required node constraints")];
   return validateNodeSelector(affinity.required, hasInvalidValues(old), "spec.nodeAffinity.required");
@@ -70,19 +91,25 @@ export function validateInlineVolumeSpec(spec: Partial<PersistentVolumeSpec>, pa
     ...(Object.keys(spec.capacity ?? {}).length > 0 ? [never("capacity")] : []),
     ...(spec.csi ? [] : [required(`${path}.csi`, `has to be specified ${inline}`)]),
     ...validateAccessModes(spec.accessModes ?? [], `${path}.accessModes`),
-    ...(policy && policy !== "Retain" ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, `may only be Retain ${inline}`)] : []),
+    ...(policy && policy !== "Retain"
+      ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, `may only be Retain ${inline}`)]
+      : []),
     ...(spec.nodeAffinity ? [never("nodeAffinity")] : []),
     // node affinity does not count here, so a local volume always lacks one
     ...validateSources({ ...spec, nodeAffinity: undefined }, "", path),
     ...(recyclesRoot(spec) ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, RECYCLES_ROOT)] : []),
     ...(spec.storageClassName ? [never("storageClassName")] : []),
-    ...(mode === "Filesystem" ? [] : [forbidden(`${path}.volumeMode`, `may not specify volumeMode other than Filesystem ${inline}`)]),
+    ...(mode === "Filesystem"
+      ? []
+      : [forbidden(`${path}.volumeMode`, `may not specify volumeMode other than Filesystem ${inline}`)]),
   ];
 }
 
 const RECYCLES_ROOT = "may not be 'recycle' for a hostPath mount of '/'";
 const recyclesRoot = (spec: Partial<PersistentVolumeSpec>): boolean =>
-  spec.persistentVolumeReclaimPolicy === "Recycle" && spec.hostPath != null && posix.normalize(spec.hostPath.path || ".") === "/";
+  spec.persistentVolumeReclaimPolicy === "Recycle" &&
+  spec.hostPath != null &&
+  posix.normalize(spec.hostPath.path || ".") === "/";
 
 /** `old` only relaxes rules that the stored object already breaks. */
 function validateSpec(object: KubeObject, old?: KubeObject): FieldError[] {
@@ -90,12 +117,17 @@ function validateSpec(object: KubeObject, old?: KubeObject): FieldError[] {
   const out = validateAccessModes(spec.accessModes ?? [], "spec.accessModes");
   out.push(...validateCapacity(spec.capacity));
   const policy = spec.persistentVolumeReclaimPolicy;
-  if (policy && !RECLAIM_POLICIES.includes(policy)) out.push(notSupported("spec.persistentVolumeReclaimPolicy", policy, RECLAIM_POLICIES));
-  out.push(...validateNodeAffinity(spec.nodeAffinity, old?.spec?.nodeAffinity), ...validateSources(spec, object.metadata.name ?? ""));
+  if (policy && !RECLAIM_POLICIES.includes(policy))
+    out.push(notSupported("spec.persistentVolumeReclaimPolicy", policy, RECLAIM_POLICIES));
+  out.push(
+    ...validateNodeAffinity(spec.nodeAffinity, old?.spec?.nodeAffinity),
+    ...validateSources(spec, object.metadata.name ?? ""),
+  );
   if (recyclesRoot(spec)) out.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
   const className = (value: string, path: string): FieldError[] => validateDNS1123Subdomain(value, path);
   if (spec.storageClassName) out.push(...className(spec.storageClassName, "spec.storageClassName"));
-  if ((spec.volumeMode ?? null) !== null && !VOLUME_MODES.includes(spec.volumeMode)) out.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
+  if ((spec.volumeMode ?? null) !== null && !VOLUME_MODES.includes(spec.volumeMode))
+    out.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
   const attributes = spec.volumeAttributesClassName ?? null;
   if (attributes === null) return out;
   const path = "spec.volumeAttributesClassName";
@@ -104,11 +136,15 @@ function validateSpec(object: KubeObject, old?: KubeObject): FieldError[] {
 }
 
 function validateMountOptions(object: KubeObject): FieldError[] {
-  if (object.metadata.annotations?.[MOUNT_OPTIONS] === undefined || MOUNTABLE.some((source) => object.spec?.[source])) return [];
+  if (object.metadata.annotations?.[MOUNT_OPTIONS] === undefined || MOUNTABLE.some((source) => object.spec?.[source]))
+    return [];
   return [forbidden(`metadata.annotations.${MOUNT_OPTIONS}`, "may not specify mount options for this volume type")];
 }
 
-export const validatePersistentVolume = (object: KubeObject): FieldError[] => [...validateSpec(object), ...validateMountOptions(object)];
+export const validatePersistentVolume = (object: KubeObject): FieldError[] => [
+  ...validateSpec(object),
+  ...validateMountOptions(object),
+];
 
 /** The volume source alone, as Go prints the internal PersistentVolumeSource: all fields in upstream's order. */
 function internalSource(spec: KubeObject["spec"]): Record<string, unknown> {
@@ -143,12 +179,21 @@ export function validatePersistentVolumeUpdate(object: KubeObject, old: KubeObje
   const before = goJson(internalSource(old.spec), " ");
   const after = goJson(internalSource(spec), " ");
   if (before !== after) {
-    out.push(forbidden("spec.persistentvolumesource", `spec.persistentvolumesource is immutable after creation\n${unifiedDiff(before, after)}`));
+    out.push(
+      forbidden(
+        "spec.persistentvolumesource",
+        `spec.persistentvolumesource is immutable after creation\n${unifiedDiff(before, after)}`,
+      ),
+    );
   }
   out.push(...validateImmutableType(spec.volumeMode, old.spec?.volumeMode, "volumeMode"));
   if (old.spec?.nodeAffinity && !sameAffinity(spec.nodeAffinity, old.spec.nodeAffinity))
     out.push(
-      invalid("nodeAffinity", showInternal("VolumeNodeAffinity", spec.nodeAffinity), `${FIELD_IS_IMMUTABLE}, except for updating from beta label to GA`),
+      invalid(
+        "nodeAffinity",
+        showInternal("VolumeNodeAffinity", spec.nodeAffinity),
+        `${FIELD_IS_IMMUTABLE}, except for updating from beta label to GA`,
+      ),
     );
   if ((old.spec?.volumeAttributesClassName ?? null) !== null && (spec.volumeAttributesClassName ?? null) === null)
     out.push(forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden"));

@@ -1,18 +1,23 @@
-/** dataSource and dataSourceRef have the same content in an old and a new form. Source: pkg/api/persistentvolumeclaim/util.go. */
+/**
+ * dataSource and dataSourceRef have the same content in an old and a new form. Source:
+ * pkg/api/persistentvolumeclaim/util.go.
+ */
 import type { PersistentVolumeClaimSpec, TypedObjectReference } from "../../schema/api/core.v1.js";
 
 type PartialClaimSpec = Partial<PersistentVolumeClaimSpec> | undefined;
 
 const isLegacySource = (source: { apiGroup?: string; kind?: string } | undefined): boolean =>
-  (source?.kind === "PersistentVolumeClaim" && !source.apiGroup) || (source?.kind === "VolumeSnapshot" && source.apiGroup === "snapshot.storage.k8s.io");
+  (source?.kind === "PersistentVolumeClaim" && !source.apiGroup) ||
+  (source?.kind === "VolumeSnapshot" && source.apiGroup === "snapshot.storage.k8s.io");
 
 /**
- * Drops references into another namespace (CrossNamespaceVolumeDataSource is off), and data sources of kinds that old servers did not know, unless the stored
- * claim has one already.
+ * Drops references into another namespace (CrossNamespaceVolumeDataSource is off), and data sources of kinds that old
+ * servers did not know, unless the stored claim has one already.
  */
 export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: PartialClaimSpec): void {
   if (!spec) return;
-  if ((spec.dataSourceRef as TypedObjectReference | undefined)?.namespace && !old?.dataSourceRef) delete spec.dataSourceRef;
+  if ((spec.dataSourceRef as TypedObjectReference | undefined)?.namespace && !old?.dataSourceRef)
+    delete spec.dataSourceRef;
   if (old?.dataSource || old?.dataSourceRef || spec.dataSourceRef) return;
   if (!isLegacySource(spec.dataSource)) delete spec.dataSource;
 }
@@ -20,7 +25,10 @@ export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: Par
 /** Fills in the missing form. */
 export function normalizeDataSources(spec: PartialClaimSpec): void {
   if (!spec) return;
-  const { dataSource, dataSourceRef } = spec as { dataSource?: TypedObjectReference; dataSourceRef?: TypedObjectReference };
+  const { dataSource, dataSourceRef } = spec as {
+    dataSource?: TypedObjectReference;
+    dataSourceRef?: TypedObjectReference;
+  };
   if (dataSource && !dataSourceRef) spec.dataSourceRef = { ...dataSource };
   else if (dataSourceRef && !dataSource && !dataSourceRef.namespace) {
     const { namespace: _, ...rest } = dataSourceRef;

@@ -1,14 +1,18 @@
-/** PersistentVolumeClaim. Sources: pkg/registry/core/persistentvolumeclaim, pkg/api/persistentvolumeclaim, pkg/apis/core. */
+/**
+ * PersistentVolumeClaim. Sources: pkg/registry/core/persistentvolumeclaim, pkg/api/persistentvolumeclaim,
+ * pkg/apis/core.
+ */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
 import { roundAmounts } from "../pod/resources.js";
+import { claimSpecWarnings } from "../pod/warnings.js";
 import { accessModesText, STORAGE_CLASS_ANNOTATION, storageClassOf } from "../storage.js";
 import { enforceDataSourceCompatibility, normalizeDataSources } from "./data-source.js";
 import { validateClaim, validateClaimStatusUpdate, validateClaimUpdate } from "./validate.js";
-import { claimSpecWarnings } from "../pod/warnings.js";
 
 const COLUMNS = [
   column("Status", "string", "phase represents the current phase of PersistentVolumeClaim."),
@@ -33,7 +37,9 @@ const COLUMNS = [
 function warnings(object: KubeObject): string[] {
   const out: string[] = [];
   if (object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] !== undefined)
-    out.push(`metadata.annotations[${STORAGE_CLASS_ANNOTATION}]: deprecated since v1.8; use "storageClassName" attribute instead`);
+    out.push(
+      `metadata.annotations[${STORAGE_CLASS_ANNOTATION}]: deprecated since v1.8; use "storageClassName" attribute instead`,
+    );
   return [...out, ...claimSpecWarnings(object.spec, "spec")];
 }
 
@@ -46,7 +52,12 @@ export const persistentVolumeClaim: Kind = {
     if (!object.status.phase) object.status.phase = "Pending";
     object.spec ??= {};
     object.spec.volumeMode ??= "Filesystem";
-    for (const list of [object.spec.resources?.limits, object.spec.resources?.requests, object.status.capacity, object.status.allocatedResources])
+    for (const list of [
+      object.spec.resources?.limits,
+      object.spec.resources?.requests,
+      object.status.capacity,
+      object.status.allocatedResources,
+    ])
       roundAmounts(list);
   },
   prepareForCreate(object) {

@@ -1,19 +1,37 @@
 /** Source: pkg/apis/core/validation ValidatePersistentVolumeClaim and its updates. */
-import { type FieldError, forbidden, invalid, notSupported, required, notSupportedText } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
-import { compareQuantity, int64Value } from "../../../machinery/quantity.js";
-import { validateQualifiedName } from "../../validation/core.js";
-import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateImmutableType } from "../../validation/metadata.js";
+import {
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  notSupportedText,
+  required,
+} from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { compareQuantity, int64Value } from "../../../machinery/quantity.js";
+import type { KubeObject } from "../../object.js";
+import { sortedAmounts } from "../../resource-list.js";
+import { validateQualifiedName } from "../../validation/core.js";
+import {
+  FIELD_IS_IMMUTABLE,
+  validateImmutableType,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+} from "../../validation/metadata.js";
 import { claimOptions, validateClaimSpec } from "../pod/claim.js";
 import { internalDiff, internalEqual } from "../pod/internal.js";
 import { isNativeResource, validateAmount } from "../pod/resources.js";
 import { STORAGE_CLASS_ANNOTATION } from "../storage.js";
-import { sortedAmounts } from "../../resource-list.js";
 
 const SPEC = "PersistentVolumeClaimSpec";
 const STORAGE = "spec.resources.requests.storage";
-const RESIZE_STATUSES = ["ControllerResizeInProgress", "ControllerResizeInfeasible", "NodeResizeInProgress", "NodeResizeInfeasible", "NodeResizePending"];
+const RESIZE_STATUSES = [
+  "ControllerResizeInProgress",
+  "ControllerResizeInfeasible",
+  "NodeResizeInProgress",
+  "NodeResizeInfeasible",
+  "NodeResizePending",
+];
 
 export const validateClaim = (object: KubeObject): FieldError[] => validateClaimSpec(object.spec ?? {}, "spec");
 
@@ -22,18 +40,28 @@ function movesFromAnnotation(object: KubeObject, old: KubeObject): boolean {
   const before = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const after = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const unset = (old.spec?.storageClassName ?? null) === null;
-  return before !== undefined && unset && object.spec?.storageClassName === before && (after === undefined || after === before);
+  return (
+    before !== undefined &&
+    unset &&
+    object.spec?.storageClassName === before &&
+    (after === undefined || after === before)
+  );
 }
 
 /** Whether a claim without a class gets one: the default class may be set later. */
 function getsClass(object: KubeObject, old: KubeObject): boolean {
   const annotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const now = object.spec?.storageClassName ?? null;
-  return now !== null && (old.spec?.storageClassName ?? null) === null && (annotation === undefined || annotation === now);
+  return (
+    now !== null && (old.spec?.storageClassName ?? null) === null && (annotation === undefined || annotation === now)
+  );
 }
 
 /** Both specs without the differences that are allowed: the rest must be equal. */
-function comparable(object: KubeObject, old: KubeObject): { spec: KubeObject["spec"]; before: KubeObject["spec"]; errors: FieldError[] } {
+function comparable(
+  object: KubeObject,
+  old: KubeObject,
+): { spec: KubeObject["spec"]; before: KubeObject["spec"]; errors: FieldError[] } {
   const spec = structuredClone(object.spec ?? {});
   const before = structuredClone(old.spec ?? {});
   const errors: FieldError[] = [];
@@ -55,9 +83,16 @@ function comparable(object: KubeObject, old: KubeObject): { spec: KubeObject["sp
 function validateClassChange(object: KubeObject, old: KubeObject): FieldError[] {
   const path = "spec.volumeAttributesClassName";
   const now = object.spec?.volumeAttributesClassName ?? null;
-  if (now === (old.spec?.volumeAttributesClassName ?? null) || (old.status?.currentVolumeAttributesClassName ?? null) === null) return [];
-  if (now === null) return [forbidden(path, "update to nil is forbidden when status.currentVolumeAttributesClassName is not nil")];
-  return now === "" ? [forbidden(path, "update to empty string is forbidden when status.currentVolumeAttributesClassName is not nil")] : [];
+  if (
+    now === (old.spec?.volumeAttributesClassName ?? null) ||
+    (old.status?.currentVolumeAttributesClassName ?? null) === null
+  )
+    return [];
+  if (now === null)
+    return [forbidden(path, "update to nil is forbidden when status.currentVolumeAttributesClassName is not nil")];
+  return now === ""
+    ? [forbidden(path, "update to empty string is forbidden when status.currentVolumeAttributesClassName is not nil")]
+    : [];
 }
 
 export function validateClaimUpdate(object: KubeObject, old: KubeObject): FieldError[] {
@@ -69,20 +104,29 @@ export function validateClaimUpdate(object: KubeObject, old: KubeObject): FieldE
   const { spec, before, errors } = comparable(object, old);
   out.push(...errors);
   if (!internalEqual(SPEC, spec, before)) {
-    const text = "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
+    const text =
+      "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
     out.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
   }
   const size = (o: KubeObject): string => String(o.spec?.resources?.requests?.storage ?? "0");
   // A smaller request undoes a failed expansion; it cannot be below the volume's capacity.
-  if (compareQuantity(size(object), size(old)) < 0 && compareQuantity(size(object), String(old.status?.capacity?.storage ?? "0")) <= 0)
+  if (
+    compareQuantity(size(object), size(old)) < 0 &&
+    compareQuantity(size(object), String(old.status?.capacity?.storage ?? "0")) <= 0
+  )
     out.push(forbidden(STORAGE, "field can not be less than status.capacity"));
-  return [...out, ...validateImmutableType(object.spec?.volumeMode, old.spec?.volumeMode, "volumeMode"), ...validateClassChange(object, old)];
+  return [
+    ...out,
+    ...validateImmutableType(object.spec?.volumeMode, old.spec?.volumeMode, "volumeMode"),
+    ...validateClassChange(object, old),
+  ];
 }
 
 /** Names of resources in a claim's status: storage, or a qualified name outside of kubernetes.io. */
 function validateResourceKey(name: string, path: string): FieldError[] {
   const out = validateQualifiedName(name, path);
-  if (out.length === 0 && isNativeResource(name) && name !== "storage") out.push(notSupportedText(path, name, ["storage"]));
+  if (out.length === 0 && isNativeResource(name) && name !== "storage")
+    out.push(notSupportedText(path, name, ["storage"]));
   return out;
 }
 
@@ -94,7 +138,8 @@ export function validateClaimStatusUpdate(object: KubeObject, old: KubeObject): 
   if (!object.metadata.resourceVersion) out.push(required("resourceVersion"));
   if (!object.spec?.accessModes?.length) out.push(required("Spec.accessModes"));
   const status = object.status ?? {};
-  for (const [name, quantity] of sortedAmounts(status.capacity)) out.push(...negative(quantity, `status.capacity[${name}]`));
+  for (const [name, quantity] of sortedAmounts(status.capacity))
+    out.push(...negative(quantity, `status.capacity[${name}]`));
   const statuses = "status.allocatedResourceStatuses";
   for (const [name, value] of sortedAmounts(status.allocatedResourceStatuses)) {
     out.push(...validateResourceKey(name, statuses));

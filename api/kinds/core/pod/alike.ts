@@ -1,4 +1,7 @@
-/** Pods of one template have the same spec, apart from the random name of the volume with their token. What checks find in it need not be found again for each. */
+/**
+ * Pods of one template have the same spec, apart from the random name of the volume with their token. What checks find
+ * in it need not be found again for each.
+ */
 import { cloneJson } from "../../../machinery/exact.js";
 import { sameJson } from "../../go-fmt.js";
 import type { KubeObject } from "../../object.js";
@@ -16,11 +19,14 @@ interface KnownSpec {
   readonly token: string | undefined;
 }
 
-/** Undefined if checks look at more than the spec: at annotations, or at the name of the pod, which its own claims have. */
+/**
+ * Undefined if checks look at more than the spec: at annotations, or at the name of the pod, which its own claims have.
+ */
 function specOf({ metadata, spec }: KubeObject): KnownSpec | undefined {
   const { containers, volumes, resourceClaims } = spec as Partial<PodSpec>;
   const parts = (containers?.length ?? 0) + (volumes?.length ?? 0);
-  if (metadata.annotations || resourceClaims || parts > MAX_PARTS || volumes?.some((volume) => volume.ephemeral)) return undefined;
+  if (metadata.annotations || resourceClaims || parts > MAX_PARTS || volumes?.some((volume) => volume.ephemeral))
+    return undefined;
   return { spec, token: volumes?.find(({ name }) => TOKEN_VOLUME.test(name))?.name };
 }
 
@@ -28,7 +34,8 @@ function specOf({ metadata, spec }: KubeObject): KnownSpec | undefined {
 function isAlike(a: unknown, b: unknown, tokenA: string, tokenB: string): boolean {
   if (typeof a === "string") return a === tokenA ? b === tokenB : a === b && b !== tokenB;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
-  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => isAlike(item, b[i], tokenA, tokenB));
+  if (Array.isArray(a))
+    return Array.isArray(b) && a.length === b.length && a.every((item, i) => isAlike(item, b[i], tokenA, tokenB));
   const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
   let count = 0;
   for (const key in left) {
@@ -43,7 +50,10 @@ function isAlike(a: unknown, b: unknown, tokenA: string, tokenB: string): boolea
 const areAlike = (a: KnownSpec, b: KnownSpec): boolean =>
   a.token === undefined || b.token === undefined ? sameJson(a.spec, b.spec) : isAlike(a.spec, b.spec, a.token, b.token);
 
-/** A check that does not run for specs like one in which it has found nothing. It must depend on no other part of the pod, except as `specOf` says. */
+/**
+ * A check that does not run for specs like one in which it has found nothing. It must depend on no other part of the
+ * pod, except as `specOf` says.
+ */
 export function onceForAlike<Finding, More extends readonly unknown[]>(
   check: (pod: KubeObject, ...more: More) => Finding[],
 ): (pod: KubeObject, ...more: More) => Finding[] {

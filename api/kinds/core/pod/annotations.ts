@@ -1,4 +1,7 @@
-/** Annotations of pods that have a meaning, most of them older than the fields that replaced them. Source: pkg/apis/core/validation. */
+/**
+ * Annotations of pods that have a meaning, most of them older than the fields that replaced them. Source:
+ * pkg/apis/core/validation.
+ */
 import { type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { AppArmorProfile, PodSpec, SeccompProfile, Toleration } from "../../schema/api/core.v1.js";
 import { DELETION_COST, isValidDeletionCost, type PodValidationOptions } from "./options.js";
@@ -30,17 +33,26 @@ function validateTolerationsAnnotation(value: string, path: string, options: Pod
 }
 
 /** Source: ValidatePodSpecificAnnotations. `path` is that of the annotations. */
-export function validatePodAnnotations(annotations: PodAnnotations, spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
+export function validatePodAnnotations(
+  annotations: PodAnnotations,
+  spec: PodSpec,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
   const all = annotations ?? {};
   const out: FieldError[] = [];
   if (MIRROR_POD in all && !spec.nodeName)
-    out.push(invalid(`${path}[${MIRROR_POD}]`, all[MIRROR_POD], "must set spec.nodeName if mirror pod annotation is set"));
+    out.push(
+      invalid(`${path}[${MIRROR_POD}]`, all[MIRROR_POD], "must set spec.nodeName if mirror pod annotation is set"),
+    );
   if (all[TOLERATIONS]) out.push(...validateTolerationsAnnotation(all[TOLERATIONS], path, options));
   if (!options.allowInvalidPodDeletionCost && !isValidDeletionCost(all))
     out.push(invalid(`${path}[${DELETION_COST}]`, all[DELETION_COST], "must be a 32bit integer"));
   if (all[SECCOMP_POD] !== undefined) out.push(...validateSeccompValue(all[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
   const keys = Object.keys(all).sort();
-  for (const key of keys) if (key.startsWith(SECCOMP_CONTAINER_PREFIX)) out.push(...validateSeccompValue(all[key] as string, `${path}.${key}`));
+  for (const key of keys)
+    if (key.startsWith(SECCOMP_CONTAINER_PREFIX))
+      out.push(...validateSeccompValue(all[key] as string, `${path}.${key}`));
   let names: Set<string | undefined> | undefined;
   for (const key of keys) {
     if (!key.startsWith(APPARMOR_PREFIX)) continue;
@@ -65,7 +77,8 @@ export function validatePodAnnotationsUpdate(
   const out: FieldError[] = [];
   for (const key of Object.keys(old ?? {}).sort()) {
     if (annotations?.[key] === old?.[key]) continue;
-    if (key.startsWith(APPARMOR_PREFIX)) out.push(forbidden(`${path}[${key}]`, "may not remove or update AppArmor annotations"));
+    if (key.startsWith(APPARMOR_PREFIX))
+      out.push(forbidden(`${path}[${key}]`, "may not remove or update AppArmor annotations"));
     if (key === MIRROR_POD) out.push(forbidden(`${path}[${key}]`, "may not remove or update mirror pod annotation"));
   }
   for (const key of Object.keys(annotations ?? {}).sort()) {
@@ -77,7 +90,12 @@ export function validatePodAnnotationsUpdate(
 }
 
 /** The annotation and the field of a container must have the same profile; `localhost/` introduces a path. */
-function mismatch(annotation: string, field: SeccompProfile | AppArmorProfile, path: string, what: "seccomp" | "apparmor"): FieldError[] {
+function mismatch(
+  annotation: string,
+  field: SeccompProfile | AppArmorProfile,
+  path: string,
+  what: "seccomp" | "apparmor",
+): FieldError[] {
   const type = [forbidden(`${path}.type`, `${what} type in annotation and field must match`)];
   switch (field.type) {
     case "Unconfined":
@@ -100,11 +118,15 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
   if (!annotations) return out;
   const ofPod = annotations[SECCOMP_POD];
   if (spec.securityContext?.seccompProfile && ofPod !== undefined)
-    out.push(...mismatch(ofPod, spec.securityContext.seccompProfile, `${path}.securityContext.seccompProfile`, "seccomp"));
+    out.push(
+      ...mismatch(ofPod, spec.securityContext.seccompProfile, `${path}.securityContext.seccompProfile`, "seccomp"),
+    );
   for (const [c, at] of visitContainers(spec, path)) {
     const annotation = annotations[SECCOMP_CONTAINER_PREFIX + c.name];
     if (c.securityContext?.seccompProfile && annotation !== undefined)
-      out.push(...mismatch(annotation, c.securityContext.seccompProfile, `${at}.securityContext.seccompProfile`, "seccomp"));
+      out.push(
+        ...mismatch(annotation, c.securityContext.seccompProfile, `${at}.securityContext.seccompProfile`, "seccomp"),
+      );
   }
   return out;
 }
@@ -116,12 +138,16 @@ export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec
   for (const [c, at] of visitContainers(spec, path)) {
     const profile = c.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
     const annotation = annotations[APPARMOR_PREFIX + c.name];
-    if (profile && annotation !== undefined) out.push(...mismatch(annotation, profile, `${at}.securityContext.appArmorProfile`, "apparmor"));
+    if (profile && annotation !== undefined)
+      out.push(...mismatch(annotation, profile, `${at}.securityContext.appArmorProfile`, "apparmor"));
   }
   return out;
 }
 
-/** The field that replaces an AppArmor annotation; undefined when the annotation names no profile. Source: podutil.ApparmorFieldForAnnotation. */
+/**
+ * The field that replaces an AppArmor annotation; undefined when the annotation names no profile. Source:
+ * podutil.ApparmorFieldForAnnotation.
+ */
 export function appArmorFromAnnotation(annotation: string): AppArmorProfile | undefined {
   if (annotation === "unconfined") return { type: "Unconfined" };
   if (annotation === "runtime/default") return { type: "RuntimeDefault" };

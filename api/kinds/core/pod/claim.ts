@@ -1,11 +1,14 @@
-/** The spec of a claim template, in ephemeral volumes and StatefulSets. Source: pkg/apis/core/validation ValidatePersistentVolumeClaimSpec. */
+/**
+ * The spec of a claim template, in ephemeral volumes and StatefulSets. Source: pkg/apis/core/validation
+ * ValidatePersistentVolumeClaimSpec.
+ */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import type { PersistentVolumeClaimSpec } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain } from "../../validation/core.js";
 import { type LabelSelector, validateLabelSelector } from "../../validation/metadata.js";
-import { validateAmount } from "./resources.js";
 import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
+import { validateAmount } from "./resources.js";
 
 interface DataReference {
   readonly apiGroup?: string;
@@ -32,7 +35,10 @@ export function claimOptions(old: Partial<PersistentVolumeClaimSpec>): ClaimOpti
 }
 
 function validateReference(ref: DataReference, path: string, anyGroup: boolean): FieldError[] {
-  const out: FieldError[] = [...(ref.name ? [] : [required(`${path}.name`)]), ...(ref.kind ? [] : [required(`${path}.kind`)])];
+  const out: FieldError[] = [
+    ...(ref.name ? [] : [required(`${path}.name`)]),
+    ...(ref.kind ? [] : [required(`${path}.kind`)]),
+  ];
   const group = ref.apiGroup ?? "";
   if (group === "" && ref.kind !== "PersistentVolumeClaim")
     out.push(invalid(path, ref.kind ?? "", "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
@@ -43,28 +49,48 @@ function validateReference(ref: DataReference, path: string, anyGroup: boolean):
 
 /** The group is a pointer: "" differs from a missing one. */
 const sameSource = (a: DataReference, b: DataReference): boolean =>
-  (a.apiGroup ?? null) === (b.apiGroup ?? null) && (a.kind ?? "") === (b.kind ?? "") && (a.name ?? "") === (b.name ?? "");
+  (a.apiGroup ?? null) === (b.apiGroup ?? null) &&
+  (a.kind ?? "") === (b.kind ?? "") &&
+  (a.name ?? "") === (b.name ?? "");
 
-export function validateClaimSpec(spec: Partial<PersistentVolumeClaimSpec>, path: string, options = STRICT): FieldError[] {
+export function validateClaimSpec(
+  spec: Partial<PersistentVolumeClaimSpec>,
+  path: string,
+  options = STRICT,
+): FieldError[] {
   const modes = spec.accessModes ?? [];
-  const out: FieldError[] = modes.length > 0 ? [] : [required(`${path}.accessModes`, "at least 1 access mode is required")];
-  out.push(...validateLabelSelector(spec.selector as LabelSelector, { allowInvalidLabelValueInSelector: options.anyLabelValue }, `${path}.selector`));
-  for (const mode of modes) if (!ACCESS_MODES.includes(mode)) out.push(notSupported(`${path}.accessModes`, mode, ACCESS_MODES));
+  const out: FieldError[] =
+    modes.length > 0 ? [] : [required(`${path}.accessModes`, "at least 1 access mode is required")];
+  out.push(
+    ...validateLabelSelector(
+      spec.selector as LabelSelector,
+      { allowInvalidLabelValueInSelector: options.anyLabelValue },
+      `${path}.selector`,
+    ),
+  );
+  for (const mode of modes)
+    if (!ACCESS_MODES.includes(mode)) out.push(notSupported(`${path}.accessModes`, mode, ACCESS_MODES));
   if (modes.includes("ReadWriteOncePod") && modes.some((m) => m !== "ReadWriteOncePod" && ACCESS_MODES.includes(m)))
     out.push(forbidden(`${path}.accessModes`, "may not use ReadWriteOncePod with other access modes"));
   const storage = spec.resources?.requests?.storage;
   const at = `${path}.resources[storage]`;
   if (storage === undefined) out.push(required(at));
-  else if (compareQuantity(String(storage), "0") <= 0) out.push(invalid(at, canonicalQuantity(String(storage)), "must be greater than zero"));
+  else if (compareQuantity(String(storage), "0") <= 0)
+    out.push(invalid(at, canonicalQuantity(String(storage)), "must be greater than zero"));
   else out.push(...validateAmount("storage", String(storage), at));
   if (spec.storageClassName) out.push(...validateDNS1123Subdomain(spec.storageClassName, `${path}.storageClassName`));
-  if (spec.volumeMode !== undefined && !VOLUME_MODES.includes(spec.volumeMode)) out.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
+  if (spec.volumeMode !== undefined && !VOLUME_MODES.includes(spec.volumeMode))
+    out.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
   const { dataSource, dataSourceRef } = spec as { dataSource?: DataReference; dataSourceRef?: DataReference };
-  if (dataSource) out.push(...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.anyGroup));
+  if (dataSource)
+    out.push(...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.anyGroup));
   if (dataSourceRef) out.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.anyGroup));
   // Upstream's error has a field.Path as the value, which prints as an empty object.
-  if (dataSource && dataSourceRef?.namespace) out.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));
-  else if (dataSource && dataSourceRef && !sameSource(dataSource, dataSourceRef)) out.push(invalid(path, {}, "must match dataSourceRef"));
-  if (spec.volumeAttributesClassName) out.push(...validateDNS1123Subdomain(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`));
+  if (dataSource && dataSourceRef?.namespace)
+    out.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));
+  else if (dataSource && dataSourceRef && !sameSource(dataSource, dataSourceRef))
+    out.push(invalid(path, {}, "must match dataSourceRef"));
+  if (spec.volumeAttributesClassName)
+    out.push(...validateDNS1123Subdomain(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`));
   return out;
 }

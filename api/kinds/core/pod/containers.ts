@@ -1,11 +1,27 @@
 /**
- * Containers, init containers and ephemeral containers. Source: pkg/apis/core/validation validateContainers, validateInitContainers,
- * validateEphemeralContainers.
+ * Containers, init containers and ephemeral containers. Source: pkg/apis/core/validation validateContainers,
+ * validateInitContainers, validateEphemeralContainers.
  */
-import { duplicate, type FieldError, forbidden, invalid, notFound, notSupported, required, tooMany } from "../../../machinery/field.js";
-import type { Container, ContainerPort, ContainerResizePolicy, ContainerRestartRule, EphemeralContainer, PodSpec } from "../../schema/api/core.v1.js";
-import { validateDNS1123Label, PROTOCOLS, validateGiven, validateOneOf } from "../../validation/core.js";
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notFound,
+  notSupported,
+  required,
+  tooMany,
+} from "../../../machinery/field.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
+import type {
+  Container,
+  ContainerPort,
+  ContainerResizePolicy,
+  ContainerRestartRule,
+  EphemeralContainer,
+  PodSpec,
+} from "../../schema/api/core.v1.js";
+import { PROTOCOLS, validateDNS1123Label, validateGiven, validateOneOf } from "../../validation/core.js";
 import { validateEnv, validateEnvFrom } from "./env.js";
 import { validateVolumeDevices, validateVolumeMounts } from "./mounts.js";
 import type { PodValidationOptions } from "./options.js";
@@ -38,7 +54,8 @@ function validateContainerPorts(ports: readonly ContainerPort[] | undefined, pat
       else names.add(port.name);
     }
     out.push(...validateGiven(port.containerPort, isValidPortNum, `${at}.containerPort`));
-    if (port.hostPort) for (const text of isValidPortNum(port.hostPort)) out.push(invalid(`${at}.hostPort`, port.hostPort, text));
+    if (port.hostPort)
+      for (const text of isValidPortNum(port.hostPort)) out.push(invalid(`${at}.hostPort`, port.hostPort, text));
     out.push(...validateOneOf(port.protocol, PROTOCOLS, `${at}.protocol`));
     return out;
   });
@@ -58,9 +75,14 @@ function hostPortConflicts(containers: readonly Container[], path: string): Fiel
   return out;
 }
 
-export const validatePullPolicy = (policy: string | undefined, path: string): FieldError[] => validateOneOf(policy, PULL_POLICIES, path);
+export const validatePullPolicy = (policy: string | undefined, path: string): FieldError[] =>
+  validateOneOf(policy, PULL_POLICIES, path);
 
-function validateResizePolicy(policies: readonly ContainerResizePolicy[] | undefined, path: string, podRestartPolicy: string): FieldError[] {
+function validateResizePolicy(
+  policies: readonly ContainerResizePolicy[] | undefined,
+  path: string,
+  podRestartPolicy: string,
+): FieldError[] {
   const seen = new Set<string>();
   return (policies ?? []).flatMap((p, i) => {
     const out: FieldError[] = [];
@@ -75,12 +97,17 @@ function validateResizePolicy(policies: readonly ContainerResizePolicy[] | undef
   });
 }
 
-function validateRestartRules(policy: string | undefined, rules: readonly ContainerRestartRule[] | undefined, path: string): FieldError[] {
+function validateRestartRules(
+  policy: string | undefined,
+  rules: readonly ContainerRestartRule[] | undefined,
+  path: string,
+): FieldError[] {
   const out: FieldError[] = [];
   if (policy === undefined) {
     if (!rules?.length) return out;
     out.push(required(`${path}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
-  } else if (!RESTART_POLICIES.includes(policy)) out.push(notSupported(`${path}.restartPolicy`, policy, RESTART_POLICIES));
+  } else if (!RESTART_POLICIES.includes(policy))
+    out.push(notSupported(`${path}.restartPolicy`, policy, RESTART_POLICIES));
   if (rules && rules.length > 20) out.push(tooMany(`${path}.restartPolicyRules`, rules.length, 20));
   for (const [i, rule] of (rules ?? []).entries()) {
     const at = `${path}.restartPolicyRules[${i}]`;
@@ -91,7 +118,8 @@ function validateRestartRules(policy: string | undefined, rules: readonly Contai
       continue;
     }
     const { operator = "", values = [] } = rule.exitCodes;
-    if (!["In", "NotIn"].includes(operator)) out.push(notSupported(`${at}.exitCodes.operator`, operator, ["In", "NotIn"]));
+    if (!["In", "NotIn"].includes(operator))
+      out.push(notSupported(`${at}.exitCodes.operator`, operator, ["In", "NotIn"]));
     if (values.length > 255) out.push(tooMany(`${at}.exitCodes.values`, values.length, 255));
   }
   return out;
@@ -112,8 +140,10 @@ function validateContainerCommon(c: Container, path: string, ctx: ContainerConte
   if (c.volumeDevices) addTo(out, validateVolumeDevices(c, ctx.volumes, `${path}.volumeDevices`));
   addTo(out, validatePullPolicy(c.imagePullPolicy, `${path}.imagePullPolicy`));
   if (c.resources) addTo(out, validateContainerResources(c.resources, ctx.claims, `${path}.resources`, ctx.options));
-  if (c.resizePolicy) addTo(out, validateResizePolicy(c.resizePolicy, `${path}.resizePolicy`, ctx.spec.restartPolicy ?? ""));
-  if (c.securityContext) addTo(out, validateSecurityContext(c.securityContext, `${path}.securityContext`, ctx.spec.hostUsers !== false));
+  if (c.resizePolicy)
+    addTo(out, validateResizePolicy(c.resizePolicy, `${path}.resizePolicy`, ctx.spec.restartPolicy ?? ""));
+  if (c.securityContext)
+    addTo(out, validateSecurityContext(c.securityContext, `${path}.securityContext`, ctx.spec.hostUsers !== false));
   return out;
 }
 
@@ -141,7 +171,8 @@ export function validateContainers(path: string, ctx: ContainerContext): FieldEr
     addTo(out, validateContainerCommon(c, at, ctx));
     if (names.has(c.name ?? "")) out.push(duplicate(`${at}.name`, c.name ?? ""));
     names.add(c.name ?? "");
-    if (c.lifecycle) addTo(out, validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${at}.lifecycle`));
+    if (c.lifecycle)
+      addTo(out, validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${at}.lifecycle`));
     addTo(out, validateProbes(c, at));
     addTo(out, validateRestartRules(c.restartPolicy, c.restartPolicyRules, at));
   }
@@ -157,20 +188,31 @@ export function validateInitContainers(path: string, ctx: ContainerContext): Fie
     out.push(...validateContainerCommon(c, at, ctx));
     // Without a restart policy the rules are not validated.
     if (c.restartPolicy !== undefined) out.push(...validateRestartRules(c.restartPolicy, c.restartPolicyRules, at));
-    else if (c.restartPolicyRules?.length) out.push(required(`${at}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
+    else if (c.restartPolicyRules?.length)
+      out.push(required(`${at}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
     if (names.has(c.name ?? "")) out.push(duplicate(`${at}.name`, c.name ?? ""));
     else if (c.name) names.add(c.name);
-    // Init containers run one after the other, so only ports within one container can conflict. Errors name the list's first item.
+    // Init containers run one after the other, so only ports within one container can conflict. Errors name the list's
+    // first item.
     out.push(...hostPortConflicts([c], path));
-    if (isSidecar(c)) out.push(...validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${at}.lifecycle`), ...validateProbes(c, at));
+    if (isSidecar(c))
+      out.push(
+        ...validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${at}.lifecycle`),
+        ...validateProbes(c, at),
+      );
     else {
       for (const field of ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] as const)
-        if (c[field]) out.push(forbidden(`${at}.${field}`, "may not be set for init containers without restartPolicy=Always"));
+        if (c[field])
+          out.push(forbidden(`${at}.${field}`, "may not be set for init containers without restartPolicy=Always"));
       if (!ctx.options.allowExistingRestartContainerForNonSidecarInitContainer)
         for (const [j, p] of (c.resizePolicy ?? []).entries())
           if (p.restartPolicy === "RestartContainer")
             out.push(
-              invalid(`${at}.resizePolicy[${j}].restartPolicy`, p.restartPolicy, "must not be set to 'RestartContainer' for non-sidecar initContainers"),
+              invalid(
+                `${at}.resizePolicy[${j}].restartPolicy`,
+                p.restartPolicy,
+                "must not be set to 'RestartContainer' for non-sidecar initContainers",
+              ),
             );
     }
   }
@@ -208,15 +250,20 @@ export function validateEphemeralContainers(path: string, ctx: ContainerContext)
     out.push(...validateContainerCommon(c, at, ctx), ...validateImageSpaces(c, at));
     if (names.has(c.name ?? "")) out.push(duplicate(`${at}.name`, c.name ?? ""));
     names.add(c.name ?? "");
-    if (c.targetContainerName && !others.has(c.targetContainerName)) out.push(notFound(`${at}.targetContainerName`, c.targetContainerName));
-    for (const field of NOT_FOR_EPHEMERAL) if (isSet(c, field)) out.push(forbidden(`${at}.${field}`, "cannot be set for an Ephemeral Container"));
+    if (c.targetContainerName && !others.has(c.targetContainerName))
+      out.push(notFound(`${at}.targetContainerName`, c.targetContainerName));
+    for (const field of NOT_FOR_EPHEMERAL)
+      if (isSet(c, field)) out.push(forbidden(`${at}.${field}`, "cannot be set for an Ephemeral Container"));
     for (const [j, mount] of (c.volumeMounts ?? []).entries())
       for (const field of ["subPath", "subPathExpr"] as const)
-        if (mount[field]) out.push(forbidden(`${at}.volumeMounts[${j}].${field}`, "cannot be set for an Ephemeral Container"));
+        if (mount[field])
+          out.push(forbidden(`${at}.volumeMounts[${j}].${field}`, "cannot be set for an Ephemeral Container"));
   }
   return out;
 }
 
 /** Only for pods: templates may have such images. */
 export const validateImageSpaces = (c: { image?: string }, path: string): FieldError[] =>
-  c.image && c.image.trim() !== c.image ? [invalid(`${path}.image`, c.image, "must not have leading or trailing whitespace")] : [];
+  c.image && c.image.trim() !== c.image
+    ? [invalid(`${path}.image`, c.image, "must not have leading or trailing whitespace")]
+    : [];

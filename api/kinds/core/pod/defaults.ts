@@ -1,9 +1,18 @@
 /**
- * Defaults of pods and pod templates. Sources: pkg/apis/core/v1/defaults.go and zz_generated.defaults.go; conversion.go for fields with two names
- * (serviceAccount, podIP) and for negative grace periods.
+ * Defaults of pods and pod templates. Sources: pkg/apis/core/v1/defaults.go and zz_generated.defaults.go; conversion.go
+ * for fields with two names (serviceAccount, podIP) and for negative grace periods.
  */
 import type { KubeObject } from "../../object.js";
-import type { Container, EnvVar, HTTPGetAction, Pod, PodSpec, PodTemplateSpec, Probe, Volume } from "../../schema/api/core.v1.js";
+import type {
+  Container,
+  EnvVar,
+  HTTPGetAction,
+  Pod,
+  PodSpec,
+  PodTemplateSpec,
+  Probe,
+  Volume,
+} from "../../schema/api/core.v1.js";
 import { imageTag } from "./image.js";
 import { aggregateContainers } from "./requirements.js";
 import { isHugePageName, isOvercommitAllowed, roundAmounts } from "./resources.js";
@@ -16,7 +25,8 @@ const defaultRequirements = (rr: { limits?: unknown; requests?: unknown } | unde
   roundAmounts(rr?.requests as MutableAmounts);
 };
 
-const pullPolicy = (image: string | undefined): string => (imageTag(image ?? "") === "latest" ? "Always" : "IfNotPresent");
+const pullPolicy = (image: string | undefined): string =>
+  imageTag(image ?? "") === "latest" ? "Always" : "IfNotPresent";
 
 function defaultHTTPGet(http: HTTPGetAction | undefined): void {
   if (!http) return;
@@ -147,7 +157,10 @@ function requestsFromLimits(c: Container): void {
   for (const [name, value] of Object.entries(limits)) c.resources.requests[name] ??= value;
 }
 
-/** Computes missing pod-level requests and limits from those of the containers. Source: defaultHugePagePodLimits, defaultPodRequests. */
+/**
+ * Computes missing pod-level requests and limits from those of the containers. Source: defaultHugePagePodLimits,
+ * defaultPodRequests.
+ */
 function defaultPodLevelResources(spec: PodSpec): void {
   const rr = spec.resources;
   if (!rr) return;
@@ -160,7 +173,8 @@ function defaultPodLevelResources(spec: PodSpec): void {
   if (empty(rr.limits)) return;
   const supported = (name: string): boolean => name === "cpu" || name === "memory" || isHugePageName(name);
   const requests = (rr.requests ?? {}) as MutableAmounts;
-  for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests"))) if (supported(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
+  for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests")))
+    if (supported(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
   for (const [name, limit] of Object.entries(limits)) if (supported(name)) requests[name] ??= limit;
   if (!empty(requests)) rr.requests = requests;
 }
@@ -174,7 +188,8 @@ export function defaultPod(object: KubeObject): void {
   defaultPodLevelResources(spec);
   spec.enableServiceLinks ??= true;
   if (spec.hostNetwork)
-    for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) for (const port of c.ports ?? []) port.hostPort ||= port.containerPort;
+    for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])])
+      for (const port of c.ports ?? []) port.hostPort ||= port.containerPort;
   defaultPodSpec(spec);
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   dropInitContainerAnnotations(object.metadata?.annotations);

@@ -1,6 +1,6 @@
 /**
- * A unified diff as upstream prints it in error messages: Ratcliff-Obershelp matching, three lines of context, no file header. A "popular" line (more than 1%
- * of at least 200 lines) begins no match, which decides what the message shows.
+ * A unified diff as upstream prints it in error messages: Ratcliff-Obershelp matching, three lines of context, no file
+ * header. A "popular" line (more than 1% of at least 200 lines) begins no match, which decides what the message shows.
  */
 
 interface DiffMatch {
@@ -72,7 +72,8 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
   const merged: DiffMatch[] = [];
   for (const m of matches) {
     const last = merged[merged.length - 1];
-    if (last && last.a + last.size === m.a && last.b + last.size === m.b) merged[merged.length - 1] = { ...last, size: last.size + m.size };
+    if (last && last.a + last.size === m.a && last.b + last.size === m.b)
+      merged[merged.length - 1] = { ...last, size: last.size + m.size };
     else merged.push(m);
   }
   merged.push({ a: a.length, b: b.length, size: 0 });
@@ -91,9 +92,17 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
 /** Groups of changes, each with `n` equal lines around it; longer runs of equal lines separate groups. */
 function grouped(codes: OpCode[], n: number): OpCode[][] {
   const first = codes[0];
-  if (first?.[0] === "equal") codes[0] = ["equal", Math.max(first[1], first[2] - n), first[2], Math.max(first[3], first[4] - n), first[4]];
+  if (first?.[0] === "equal")
+    codes[0] = ["equal", Math.max(first[1], first[2] - n), first[2], Math.max(first[3], first[4] - n), first[4]];
   const last = codes[codes.length - 1];
-  if (last?.[0] === "equal") codes[codes.length - 1] = ["equal", last[1], Math.min(last[2], last[1] + n), last[3], Math.min(last[4], last[3] + n)];
+  if (last?.[0] === "equal")
+    codes[codes.length - 1] = [
+      "equal",
+      last[1],
+      Math.min(last[2], last[1] + n),
+      last[3],
+      Math.min(last[4], last[3] + n),
+    ];
   const groups: OpCode[][] = [];
   let group: OpCode[] = [];
   for (const [tag, i1, i2, j1, j2] of codes) {

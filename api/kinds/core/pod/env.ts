@@ -1,5 +1,8 @@
-/** Environment variables and the sources of their values. Source: pkg/apis/core/validation ValidateEnv, ValidateEnvFrom. */
-import { type FieldError, invalid, notFound, required, notSupportedText } from "../../../machinery/field.js";
+/**
+ * Environment variables and the sources of their values. Source: pkg/apis/core/validation ValidateEnv, ValidateEnvFrom.
+ */
+import { type FieldError, invalid, notFound, notSupportedText, required } from "../../../machinery/field.js";
+import { isConfigMapKey, isDNS1123Label, isRelaxedEnvVarName, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { canonicalQuantity } from "../../../machinery/quantity.js";
 import type {
   EnvFromSource,
@@ -11,8 +14,7 @@ import type {
   ResourceFieldSelector,
   Volume,
 } from "../../schema/api/core.v1.js";
-import { validateDNS1123Subdomain, validateQualifiedName, validateGiven } from "../../validation/core.js";
-import { isConfigMapKey, isRelaxedEnvVarName, nameIsDNSSubdomain, isDNS1123Label } from "../../../machinery/names.js";
+import { validateDNS1123Subdomain, validateGiven, validateQualifiedName } from "../../validation/core.js";
 import { validatePathNoBacksteps } from "./paths.js";
 import { visitContainers } from "./visit.js";
 
@@ -29,19 +31,47 @@ const ENV_FIELD_PATHS = [
   "status.podIPs",
 ];
 /** Field paths that a downward API volume may use. */
-export const VOLUME_FIELD_PATHS = ["metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid"];
+export const VOLUME_FIELD_PATHS = [
+  "metadata.annotations",
+  "metadata.labels",
+  "metadata.name",
+  "metadata.namespace",
+  "metadata.uid",
+];
 /** All paths that the downward API can convert; other paths are an error before the lists above are checked. */
-const CONVERTIBLE = new Set([...ENV_FIELD_PATHS, ...VOLUME_FIELD_PATHS, "spec.restartPolicy", "spec.schedulerName", "status.phase"]);
+const CONVERTIBLE = new Set([
+  ...ENV_FIELD_PATHS,
+  ...VOLUME_FIELD_PATHS,
+  "spec.restartPolicy",
+  "spec.schedulerName",
+  "status.phase",
+]);
 
-const CONTAINER_RESOURCES = ["limits.cpu", "limits.ephemeral-storage", "limits.memory", "requests.cpu", "requests.ephemeral-storage", "requests.memory"];
+const CONTAINER_RESOURCES = [
+  "limits.cpu",
+  "limits.ephemeral-storage",
+  "limits.memory",
+  "requests.cpu",
+  "requests.ephemeral-storage",
+  "requests.memory",
+];
 const BYTE_DIVISORS = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
-/** Validates a field path of the downward API; `allowed` is one of the lists above. Both accept subscripts of labels and annotations. */
-export function validateObjectFieldSelector(ref: ObjectFieldSelector, allowed: readonly string[], path: string): FieldError[] {
+/**
+ * Validates a field path of the downward API; `allowed` is one of the lists above. Both accept subscripts of labels and
+ * annotations.
+ */
+export function validateObjectFieldSelector(
+  ref: ObjectFieldSelector,
+  allowed: readonly string[],
+  path: string,
+): FieldError[] {
   if (!ref.apiVersion) return [required(`${path}.apiVersion`)];
   const text = ref.fieldPath ?? "";
   if (text === "") return [required(`${path}.fieldPath`)];
-  const conversion = (why: string): FieldError[] => [invalid(`${path}.fieldPath`, text, `error converting fieldPath: ${why}`)];
+  const conversion = (why: string): FieldError[] => [
+    invalid(`${path}.fieldPath`, text, `error converting fieldPath: ${why}`),
+  ];
   if (ref.apiVersion !== "v1") return conversion(`unsupported pod version: ${ref.apiVersion}`);
   const subscripted = /^(.+?)\['(.*)'\]$/s.exec(text);
   if (subscripted) {
@@ -69,7 +99,9 @@ function validateDivisor(resource: string, divisor: string | undefined, path: st
           ),
         ];
   if (/^(limits|requests)\.cpu$/.test(resource))
-    return value === "1m" || value === "1" ? [] : [invalid(`${path}.divisor`, resource, "only divisor's values 1m and 1 are supported with the cpu resource")];
+    return value === "1m" || value === "1"
+      ? []
+      : [invalid(`${path}.divisor`, resource, "only divisor's values 1m and 1 are supported with the cpu resource")];
   if (/^(limits|requests)\.memory$/.test(resource)) return bytes("memory");
   if (/^(limits|requests)\.ephemeral-storage$/.test(resource)) return bytes("local ephemeral storage");
   return /^(limits|requests)\.hugepages-/.test(resource) ? bytes("hugepages") : [];
@@ -106,12 +138,26 @@ function validateFileKeyRef(ref: FileKeySelector, path: string): FieldError[] {
 function validateValueFrom(source: EnvVarSource, value: string | undefined, path: string): FieldError[] {
   const out: FieldError[] = [];
   if (source.fieldRef) out.push(...validateObjectFieldSelector(source.fieldRef, ENV_FIELD_PATHS, `${path}.fieldRef`));
-  if (source.resourceFieldRef) out.push(...validateResourceFieldSelector(source.resourceFieldRef, `${path}.resourceFieldRef`, false));
+  if (source.resourceFieldRef)
+    out.push(...validateResourceFieldSelector(source.resourceFieldRef, `${path}.resourceFieldRef`, false));
   if (source.configMapKeyRef) out.push(...validateKeySelector(source.configMapKeyRef, `${path}.configMapKeyRef`));
   if (source.secretKeyRef) out.push(...validateKeySelector(source.secretKeyRef, `${path}.secretKeyRef`));
   if (source.fileKeyRef) out.push(...validateFileKeyRef(source.fileKeyRef, `${path}.fileKeyRef`));
-  const count = [source.fieldRef, source.resourceFieldRef, source.configMapKeyRef, source.secretKeyRef, source.fileKeyRef].filter(Boolean).length;
-  if (count === 0) out.push(invalid(path, "", "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`"));
+  const count = [
+    source.fieldRef,
+    source.resourceFieldRef,
+    source.configMapKeyRef,
+    source.secretKeyRef,
+    source.fileKeyRef,
+  ].filter(Boolean).length;
+  if (count === 0)
+    out.push(
+      invalid(
+        path,
+        "",
+        "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`",
+      ),
+    );
   else if (value) out.push(invalid(path, "", "may not be specified when `value` is not empty"));
   else if (count > 1) out.push(invalid(path, "", "may not have more than one field specified at a time"));
   return out;
@@ -130,7 +176,9 @@ export function validateEnv(vars: readonly EnvVar[] | undefined, path: string): 
 export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, path: string): FieldError[] {
   return (sources ?? []).flatMap((source, i) => {
     const at = `${path}[${i}]`;
-    const out: FieldError[] = source.prefix ? isRelaxedEnvVarName(source.prefix).map((text) => invalid(`${at}.prefix`, source.prefix, text)) : [];
+    const out: FieldError[] = source.prefix
+      ? isRelaxedEnvVarName(source.prefix).map((text) => invalid(`${at}.prefix`, source.prefix, text))
+      : [];
     const refs = (["configMapRef", "secretRef"] as const).filter((field) => source[field]);
     for (const field of refs) {
       const name = source[field]?.name ?? "";

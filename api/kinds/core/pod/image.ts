@@ -1,7 +1,10 @@
-/** Image references: the parts that pull policies need. Source: pkg/util/parsers ParseImageName, distribution/reference. */
+/**
+ * Image references: the parts that pull policies need. Source: pkg/util/parsers ParseImageName, distribution/reference.
+ */
 
 const PATH = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
-const DOMAIN = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])(?:\\.(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9]))*";
+const DOMAIN =
+  "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])(?:\\.(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9]))*";
 const HOST = `(?:${DOMAIN}|\\[(?:[a-fA-F0-9:]+)\\])(?::[0-9]+)?`;
 const REFERENCE = new RegExp(
   `^((?:${HOST}/)?${PATH}(?:/${PATH})*)(?::([\\w][\\w.-]{0,127}))?(?:@([A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}))?$`,

@@ -1,6 +1,7 @@
 /** Pod. Sources: pkg/registry/core/pod, api/discovery/api__v1.json. */
-import type { Kind } from "../../kind.js";
+
 import { builtInKind } from "../../builtin.js";
+import type { Kind } from "../../kind.js";
 import { defaultPod } from "./defaults.js";
 import { podPrinter } from "./printer.js";
 import { podStatusView } from "./status.js";
@@ -42,7 +43,14 @@ export const pod: Kind = {
   connect: [
     { name: "attach", kind: "PodAttachOptions", verbs: ["create", "get"] },
     { name: "binding", kind: "Binding", verbs: ["create"] },
-    { name: "eviction", kind: "Eviction", group: "policy", version: "v1", verbs: ["create"], accepts: ["policy/v1beta1"] },
+    {
+      name: "eviction",
+      kind: "Eviction",
+      group: "policy",
+      version: "v1",
+      verbs: ["create"],
+      accepts: ["policy/v1beta1"],
+    },
     { name: "exec", kind: "PodExecOptions", verbs: ["create", "get"] },
     { name: "log", kind: "Pod", verbs: ["get"] },
     { name: "portforward", kind: "PodPortForwardOptions", verbs: ["create", "get"] },

@@ -1,6 +1,6 @@
 /**
- * The fields of kube-apiserver's internal types, in Go's order: some errors print the internal object, so names, order and zero values are part of the API's
- * behaviour. Most internal types have the fields of v1, which the facts know.
+ * The fields of kube-apiserver's internal types, in Go's order: some errors print the internal object, so names, order
+ * and zero values are part of the API's behaviour. Most internal types have the fields of v1, which the facts know.
  */
 import { bareName, mustStruct, structFact, type TypeRef } from "../../schema/index.js";
 
@@ -8,18 +8,20 @@ export interface InternalField {
   readonly go: string;
   readonly json: string;
   /**
-   * s string, n number, b bool, q quantity, i int-or-string, t time, j any JSON unchanged (label selectors in Go's order), r raw JSON, `?x` pointer to a scalar,
-   * `*T` pointer to a struct, `[]x` list, `{}x` map, a bare name is a struct. The field `~` is inlined object metadata.
+   * s string, n number, b bool, q quantity, i int-or-string, t time, j any JSON unchanged (label selectors in Go's
+   * order), r raw JSON, `?x` pointer to a scalar, `*T` pointer to a struct, `[]x` list, `{}x` map, a bare name is a
+   * struct. The field `~` is inlined object metadata.
    */
   readonly type: string;
 }
 
 /**
- * The internal types that differ from v1. One `GoName:jsonName:type` for each field; an empty jsonName is the Go name with a small first letter.
- * Source: pkg/apis/{core,apps,flowcontrol}/types.go of Kubernetes 1.36.3.
+ * The internal types that differ from v1. One `GoName:jsonName:type` for each field; an empty jsonName is the Go name
+ * with a small first letter. Source: pkg/apis/{core,apps,flowcontrol}/types.go of Kubernetes 1.36.3.
  */
 export const INTERNAL_TYPES: Readonly<Record<string, string>> = {
-  LimitedPriorityLevelConfiguration: "NominalConcurrencyShares::n LimitResponse::LimitResponse LendablePercent::?n BorrowingLimitPercent::?n",
+  LimitedPriorityLevelConfiguration:
+    "NominalConcurrencyShares::n LimitResponse::LimitResponse LendablePercent::?n BorrowingLimitPercent::?n",
   PersistentVolumeSpec:
     "Capacity::{}q GCEPersistentDisk:gcePersistentDisk:*GCEPersistentDiskVolumeSource AWSElasticBlockStore:awsElasticBlockStore:*AWSElasticBlockStoreVolumeSource HostPath::*HostPathVolumeSource Glusterfs::*GlusterfsPersistentVolumeSource NFS:nfs:*NFSVolumeSource RBD:rbd:*RBDPersistentVolumeSource Quobyte::*QuobyteVolumeSource ISCSI:iscsi:*ISCSIPersistentVolumeSource FlexVolume::*FlexPersistentVolumeSource Cinder::*CinderPersistentVolumeSource CephFS:cephfs:*CephFSPersistentVolumeSource FC:fc:*FCVolumeSource Flocker::*FlockerVolumeSource AzureFile::*AzureFilePersistentVolumeSource VsphereVolume::*VsphereVirtualDiskVolumeSource AzureDisk::*AzureDiskVolumeSource PhotonPersistentDisk::*PhotonPersistentDiskVolumeSource PortworxVolume::*PortworxVolumeSource ScaleIO::*ScaleIOPersistentVolumeSource Local::*LocalVolumeSource StorageOS:storageos:*StorageOSPersistentVolumeSource CSI:csi:*CSIPersistentVolumeSource AccessModes::[]s ClaimRef::*ObjectReference PersistentVolumeReclaimPolicy::s StorageClassName::s MountOptions::[]s VolumeMode::?s NodeAffinity::*VolumeNodeAffinity VolumeAttributesClassName::?s",
   PodSecurityContext:
@@ -35,7 +37,14 @@ export const INTERNAL_TYPES: Readonly<Record<string, string>> = {
 };
 
 const GROUPS = ["core", "apps", "batch", "flowcontrol", "policy", "resource"];
-const SCALARS: Readonly<Record<string, string>> = { string: "s", bool: "b", Quantity: "q", IntOrString: "i", Time: "t", RawExtension: "r" };
+const SCALARS: Readonly<Record<string, string>> = {
+  string: "s",
+  bool: "b",
+  Quantity: "q",
+  IntOrString: "i",
+  Time: "t",
+  RawExtension: "r",
+};
 
 function typeOf(ref: TypeRef, pointer = false): string {
   if (ref.k === "list") return `[]${typeOf(ref.of)}`;

@@ -3,11 +3,13 @@ import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import type { KubeObject } from "../../object.js";
-import { fieldsOf as schemaFields, OBJECT_META } from "../../schema/index.js";
+import { OBJECT_META, fieldsOf as schemaFields } from "../../schema/index.js";
 import { unifiedDiff } from "./diff.js";
 import { type InternalField, internalFields } from "./internal-types.js";
 
-/** A part of a spec that the strict decoder has checked: its fields have the right types, and any of them may be absent. */
+/**
+ * A part of a spec that the strict decoder has checked: its fields have the right types, and any of them may be absent.
+ */
 type LooseObject = KubeObject[string];
 
 const parsed = new Map<string, readonly InternalField[]>();
@@ -34,7 +36,10 @@ function typesOf(type: string): ReadonlyMap<string, string> {
   return found;
 }
 
-/** Host namespaces and `hostUsers` are in the spec of the API, but in the security context of the internal type. Source: pkg/apis/core/v1/conversion.go. */
+/**
+ * Host namespaces and `hostUsers` are in the spec of the API, but in the security context of the internal type. Source:
+ * pkg/apis/core/v1/conversion.go.
+ */
 function internalPodSpec(spec: LooseObject): LooseObject {
   const { hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers, ...rest } = spec;
   return {
@@ -45,9 +50,11 @@ function internalPodSpec(spec: LooseObject): LooseObject {
 }
 
 function labelSelector(selector: LooseObject): LooseObject {
-  if (!selector || typeof selector !== "object" || !("matchLabels" in selector || "matchExpressions" in selector)) return selector;
+  if (!selector || typeof selector !== "object" || !("matchLabels" in selector || "matchExpressions" in selector))
+    return selector;
   const out: Record<string, unknown> = {};
-  if (selector.matchLabels && Object.keys(selector.matchLabels).length > 0) out.matchLabels = sortedMap(selector.matchLabels, (v) => v);
+  if (selector.matchLabels && Object.keys(selector.matchLabels).length > 0)
+    out.matchLabels = sortedMap(selector.matchLabels, (v) => v);
   if (selector.matchExpressions?.length)
     out.matchExpressions = selector.matchExpressions.map((e: LooseObject) => ({
       key: e.key ?? "",
@@ -65,9 +72,14 @@ const sortedMap = (map: Record<string, unknown>, f: (v: unknown) => unknown): Re
   );
 
 function convert(type: string, value: LooseObject): unknown {
-  if (type.startsWith("[]")) return value === undefined || value === null ? null : value.map((item: LooseObject) => convert(type.slice(2), item));
-  if (type.startsWith("{}")) return value === undefined || value === null ? null : sortedMap(value, (v) => convert(type.slice(2), v));
-  if (type.startsWith("?") || type.startsWith("*")) return value === undefined || value === null ? null : convert(type.slice(1), value);
+  if (type.startsWith("[]"))
+    return value === undefined || value === null
+      ? null
+      : value.map((item: LooseObject) => convert(type.slice(2), item));
+  if (type.startsWith("{}"))
+    return value === undefined || value === null ? null : sortedMap(value, (v) => convert(type.slice(2), v));
+  if (type.startsWith("?") || type.startsWith("*"))
+    return value === undefined || value === null ? null : convert(type.slice(1), value);
   switch (type) {
     case "s":
       return value ?? "";
@@ -94,13 +106,18 @@ function inlinedMetadata(meta: LooseObject): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of schemaFields(OBJECT_META).keys()) {
     const value = meta?.[field] ?? "";
-    const empty = value === "" || (value === 0 && field === "generation") || (typeof value === "object" && Object.keys(value).length === 0);
+    const empty =
+      value === "" ||
+      (value === 0 && field === "generation") ||
+      (typeof value === "object" && Object.keys(value).length === 0);
     if (!empty) out[field] = field === "labels" || field === "annotations" ? sortedMap(value, (v) => v) : value;
   }
   return out;
 }
 
-/** The object as Go prints its internal struct: all fields with Go's names and order, and zero values for unset ones. */
+/**
+ * The object as Go prints its internal struct: all fields with Go's names and order, and zero values for unset ones.
+ */
 export function internal(type: string, value: LooseObject): Record<string, unknown> {
   const source = type === "PodSpec" ? internalPodSpec(value) : value;
   const out: Record<string, unknown> = {};
@@ -115,7 +132,10 @@ export function internal(type: string, value: LooseObject): Record<string, unkno
 export const showInternal = (type: string, value: LooseObject): PrintedValue =>
   new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value)));
 
-/** The diff in Forbidden errors: a unified diff of both internal forms, indented by one, with three lines of context. Source: apimachinery util/diff. */
+/**
+ * The diff in Forbidden errors: a unified diff of both internal forms, indented by one, with three lines of context.
+ * Source: apimachinery util/diff.
+ */
 export const internalDiff = (type: string, old: LooseObject, value: LooseObject): string =>
   unifiedDiff(goJson(convert(type, old), " "), goJson(convert(type, value), " "));
 
@@ -144,14 +164,17 @@ function equal(type: string, a: LooseObject, b: LooseObject): boolean {
   if (types.has("~") && goJson(left.metadata ?? {}) !== goJson(right.metadata ?? {})) return false;
   // only fields that are set in one of them can differ: a volume has one of thirty sources
   for (const name in left) if (differs(types.get(name), left[name], right[name])) return false;
-  for (const name in right) if (left[name] === undefined && differs(types.get(name), undefined, right[name])) return false;
+  for (const name in right)
+    if (left[name] === undefined && differs(types.get(name), undefined, right[name])) return false;
   return true;
 }
 
-const differs = (type: string | undefined, a: LooseObject, b: LooseObject): boolean => a !== b && type !== undefined && type !== "" && !equal(type, a, b);
+const differs = (type: string | undefined, a: LooseObject, b: LooseObject): boolean =>
+  a !== b && type !== undefined && type !== "" && !equal(type, a, b);
 
 /**
- * Semantic equality as apiequality.Semantic.DeepEqual of the internal form: missing and empty lists and maps are equal, quantities compare by value, but a set
- * pointer differs from an unset one. `type` is a name in the table or a type in its notation (`[]Container`, `*Affinity`).
+ * Semantic equality as apiequality.Semantic.DeepEqual of the internal form: missing and empty lists and maps are equal,
+ * quantities compare by value, but a set pointer differs from an unset one. `type` is a name in the table or a type in
+ * its notation (`[]Container`, `*Affinity`).
  */
 export const internalEqual = (type: string, a: LooseObject, b: LooseObject): boolean => equal(type, a, b);

@@ -1,4 +1,7 @@
-/** Volume mounts and block devices of one container. Source: pkg/apis/core/validation ValidateVolumeMounts, ValidateVolumeDevices. */
+/**
+ * Volume mounts and block devices of one container. Source: pkg/apis/core/validation ValidateVolumeMounts,
+ * ValidateVolumeDevices.
+ */
 import { type FieldError, forbidden, invalid, notFound, notSupported, required } from "../../../machinery/field.js";
 import type { Container, VolumeMount } from "../../schema/api/core.v1.js";
 import { validateLocalDescendingPath, validatePathNoBacksteps } from "./paths.js";
@@ -7,21 +10,27 @@ import type { VolumesByName } from "./volumes.js";
 const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
 const RECURSIVE_READ_ONLY = ["Disabled", "Enabled", "IfPossible"];
 
-/** `path` is the list's: for sub paths, propagation and recursive read-only, upstream's errors name the list, not the item. */
+/**
+ * `path` is the list's: for sub paths, propagation and recursive read-only, upstream's errors name the list, not the
+ * item.
+ */
 function validateMountModes(mount: VolumeMount, privileged: boolean, path: string): FieldError[] {
   const out: FieldError[] = [];
   const propagation = mount.mountPropagation;
   if (propagation !== undefined) {
     const at = `${path}.mountPropagation`;
     if (!PROPAGATIONS.includes(propagation)) out.push(notSupported(at, propagation, PROPAGATIONS));
-    if (propagation === "Bidirectional" && !privileged) out.push(forbidden(at, "Bidirectional mount propagation is available only to privileged containers"));
+    if (propagation === "Bidirectional" && !privileged)
+      out.push(forbidden(at, "Bidirectional mount propagation is available only to privileged containers"));
   }
   const recursive = mount.recursiveReadOnly;
   const at = `${path}.recursiveReadOnly`;
   if (recursive === "Enabled" || recursive === "IfPossible") {
     if (!mount.readOnly) out.push(forbidden(at, "may only be specified when readOnly is true"));
-    if (propagation !== undefined && propagation !== "None") out.push(forbidden(at, "may only be specified when mountPropagation is None or not specified"));
-  } else if (recursive !== undefined && recursive !== "Disabled") out.push(notSupported(at, recursive, RECURSIVE_READ_ONLY));
+    if (propagation !== undefined && propagation !== "None")
+      out.push(forbidden(at, "may only be specified when mountPropagation is None or not specified"));
+  } else if (recursive !== undefined && recursive !== "Disabled")
+    out.push(notSupported(at, recursive, RECURSIVE_READ_ONLY));
   return out;
 }
 
@@ -39,10 +48,12 @@ export function validateVolumeMounts(c: Container, volumes: VolumesByName, path:
     if (seen.has(mountPath)) out.push(invalid(`${at}.mountPath`, mountPath, "must be unique"));
     seen.add(mountPath);
     if (devices?.has(name)) out.push(invalid(`${at}.name`, name, "must not already exist in volumeDevices"));
-    if (devicePaths?.has(mountPath)) out.push(invalid(`${at}.mountPath`, mountPath, "must not already exist as a path in volumeDevices"));
+    if (devicePaths?.has(mountPath))
+      out.push(invalid(`${at}.mountPath`, mountPath, "must not already exist as a path in volumeDevices"));
     if (mount.subPath) out.push(...validateLocalDescendingPath(mount.subPath, `${path}.subPath`));
     if (mount.subPathExpr) {
-      if (mount.subPath) out.push(invalid(`${at}.subPathExpr`, mount.subPathExpr, "subPathExpr and subPath are mutually exclusive"));
+      if (mount.subPath)
+        out.push(invalid(`${at}.subPathExpr`, mount.subPathExpr, "subPathExpr and subPath are mutually exclusive"));
       out.push(...validateLocalDescendingPath(mount.subPathExpr, `${path}.subPathExpr`));
     }
     if (mount.mountPropagation !== undefined || mount.recursiveReadOnly !== undefined)
@@ -64,14 +75,22 @@ export function validateVolumeDevices(c: Container, volumes: VolumesByName, path
     if (name === "") out.push(required(`${at}.name`));
     if (names.has(name)) out.push(invalid(`${at}.name`, name, "must be unique"));
     if (volume && !volume.persistentVolumeClaim && !volume.ephemeral)
-      out.push(invalid(`${at}.name`, name, "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode"));
+      out.push(
+        invalid(
+          `${at}.name`,
+          name,
+          "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode",
+        ),
+      );
     if (!volume) out.push(notFound(`${at}.name`, name));
     if (devicePath === "") out.push(required(`${at}.devicePath`));
     if (paths.has(devicePath)) out.push(invalid(`${at}.devicePath`, devicePath, "must be unique"));
-    if (validatePathNoBacksteps(devicePath, "").length > 0) out.push(invalid(`${at}.devicePath`, devicePath, "can not contain backsteps ('..')"));
+    if (validatePathNoBacksteps(devicePath, "").length > 0)
+      out.push(invalid(`${at}.devicePath`, devicePath, "can not contain backsteps ('..')"));
     else paths.add(devicePath);
     if (mounts.has(name)) out.push(invalid(`${at}.name`, name, "must not already exist in volumeMounts"));
-    if (mountPaths.has(devicePath)) out.push(invalid(`${at}.devicePath`, devicePath, "must not already exist as a path in volumeMounts"));
+    if (mountPaths.has(devicePath))
+      out.push(invalid(`${at}.devicePath`, devicePath, "must not already exist as a path in volumeMounts"));
     if (name !== "") names.add(name);
     return out;
   });

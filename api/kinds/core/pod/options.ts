@@ -2,10 +2,11 @@
  * Options that let a pod spec keep values of the stored one that newer rules forbid.
  * Source: pkg/api/pod/util.go GetValidationOptionsFromPodSpecAndMeta, with the default feature gates of 1.36.
  */
+
+import { isValidLabelValue } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type { Affinity, PodAffinityTerm, PodSpec } from "../../schema/api/core.v1.js";
 import { validateLabelSelector } from "../../validation/metadata.js";
-import { isValidLabelValue } from "../../../machinery/names.js";
 import { isHugePageDivisible, isHugePageName } from "./resources.js";
 import { validateMatchLabelKeys } from "./scheduling.js";
 import { isSidecar, visitContainers } from "./visit.js";
@@ -14,7 +15,10 @@ export type PodValidationOptions = Readonly<ReturnType<typeof podValidationOptio
 
 export const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
-/** Whether the deletion cost is a decimal int32 without plus sign and leading zeros. Source: helper.GetDeletionCostFromPodAnnotations. */
+/**
+ * Whether the deletion cost is a decimal int32 without plus sign and leading zeros. Source:
+ * helper.GetDeletionCostFromPodAnnotations.
+ */
 export function isValidDeletionCost(annotations: Readonly<Record<string, string>> | undefined): boolean {
   const value = annotations?.[DELETION_COST];
   if (value === undefined) return true;
@@ -26,14 +30,20 @@ export function isValidDeletionCost(annotations: Readonly<Record<string, string>
 const affinityTerms = (affinity: Affinity | undefined) =>
   [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((a) => [
     ...(a?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
-    ...(a?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((t): Partial<PodAffinityTerm> => t.podAffinityTerm ?? {}),
+    ...(a?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
+      (t): Partial<PodAffinityTerm> => t.podAffinityTerm ?? {},
+    ),
   ]);
 
-/** A pod that uses the host's network or IPC namespace may not set sysctls of that namespace. Source: ValidateHostSysctl. */
+/**
+ * A pod that uses the host's network or IPC namespace may not set sysctls of that namespace. Source:
+ * ValidateHostSysctl.
+ */
 export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" | "hostIPC" | undefined {
   const sysctl = name.replace(/\//g, ".");
   const ipc =
-    ["kernel.sem", "kernel.shmall", "kernel.shmmax", "kernel.shmmni", "kernel.shm_rmid_forced"].includes(sysctl) || /^(kernel\.msg|fs\.mqueue\.)/.test(sysctl);
+    ["kernel.sem", "kernel.shmall", "kernel.shmmax", "kernel.shmmni", "kernel.shm_rmid_forced"].includes(sysctl) ||
+    /^(kernel\.msg|fs\.mqueue\.)/.test(sysctl);
   if (spec.hostNetwork && !ipc && sysctl.startsWith("net.")) return "hostNetwork";
   return spec.hostIPC && ipc ? "hostIPC" : undefined;
 }
@@ -44,7 +54,10 @@ const usesVolumeDevicesWithUserNamespace = (spec: PodSpec): boolean =>
 function usesIndivisibleHugePages(spec: PodSpec): boolean {
   const bad = (list: Readonly<Record<string, string>> | undefined) =>
     Object.entries(list ?? {}).some(([name, value]) => isHugePageName(name) && !isHugePageDivisible(name, value));
-  return visitContainers(spec, "").some(([c]) => bad(c.resources?.limits) || bad(c.resources?.requests)) || bad(spec.overhead);
+  return (
+    visitContainers(spec, "").some(([c]) => bad(c.resources?.limits) || bad(c.resources?.requests)) ||
+    bad(spec.overhead)
+  );
 }
 
 /** Options for validating `spec`; `old` is the stored spec on updates. `resourceIsPod` is false for templates. */
@@ -57,17 +70,27 @@ export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldM
     resourceIsPod,
     allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
     allowInvalidLabelValueInSelector: terms.some(
-      (t) => validateLabelSelector(t.labelSelector as never, strict, "").length + validateLabelSelector(t.namespaceSelector as never, strict, "").length > 0,
+      (t) =>
+        validateLabelSelector(t.labelSelector as never, strict, "").length +
+          validateLabelSelector(t.namespaceSelector as never, strict, "").length >
+        0,
     ),
-    allowInvalidLabelValueInRequiredNodeAffinity: (old?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []).some(
-      (t) => (t.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0)),
+    allowInvalidLabelValueInRequiredNodeAffinity: (
+      old?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
+    ).some((t) =>
+      (t.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0)),
     ),
-    allowInvalidTopologySpreadConstraintLabelSelector: spread.some((c) => validateLabelSelector(c.labelSelector as never, strict, "").length > 0),
+    allowInvalidTopologySpreadConstraintLabelSelector: spread.some(
+      (c) => validateLabelSelector(c.labelSelector as never, strict, "").length > 0,
+    ),
     allowIndivisibleHugePagesValues: old !== undefined && usesIndivisibleHugePages(old),
     allowNonLocalProjectedTokenPath: (old?.volumes ?? []).some((v) =>
       (v.projected?.sources ?? []).some((s) => {
         const path = s.serviceAccountToken?.path ?? "";
-        return s.serviceAccountToken !== undefined && (path.startsWith("/") || path.split("/").includes("..") || path.startsWith(".."));
+        return (
+          s.serviceAccountToken !== undefined &&
+          (path.startsWith("/") || path.split("/").includes("..") || path.startsWith(".."))
+        );
       }),
     ),
     allowNamespacedSysctlsForHostNetAndHostIPC: (old?.securityContext?.sysctls ?? []).some(
@@ -76,10 +99,14 @@ export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldM
     allowOnlyRecursiveSELinuxChangePolicy: old?.securityContext?.seLinuxChangePolicy === undefined,
     allowUserNamespacesHostNetworkSupport: old?.hostUsers === false && old.hostNetwork === true,
     allowUserNamespacesWithVolumeDevices: old !== undefined && usesVolumeDevicesWithUserNamespace(old),
-    allowTaintTolerationComparisonOperators: (old?.tolerations ?? []).some((t) => t.operator === "Lt" || t.operator === "Gt"),
+    allowTaintTolerationComparisonOperators: (old?.tolerations ?? []).some(
+      (t) => t.operator === "Lt" || t.operator === "Gt",
+    ),
     allowExistingRestartContainerForNonSidecarInitContainer: (old?.initContainers ?? []).some(
       (c) => !isSidecar(c) && (c.resizePolicy ?? []).some((p) => p.restartPolicy === "RestartContainer"),
     ),
-    oldPodViolatesMatchLabelKeysValidation: spread.some((c) => validateMatchLabelKeys("", c.matchLabelKeys, undefined, c.labelSelector as never).length > 0),
+    oldPodViolatesMatchLabelKeysValidation: spread.some(
+      (c) => validateMatchLabelKeys("", c.matchLabelKeys, undefined, c.labelSelector as never).length > 0,
+    ),
   };
 }

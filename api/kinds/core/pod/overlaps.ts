@@ -1,4 +1,7 @@
-/** Finds files of one volume that overwrite each other. Source: pkg/api/pod/warnings.go warningsForOverlappingVirtualPaths. */
+/**
+ * Finds files of one volume that overwrite each other. Source: pkg/api/pod/warnings.go
+ * warningsForOverlappingVirtualPaths.
+ */
 import { quote } from "../../../machinery/field.js";
 import type { Volume, VolumeProjection } from "../../schema/api/core.v1.js";
 
@@ -21,8 +24,8 @@ const ENOUGH = 4096;
 type OverlapPair = readonly [later: number, earlier: number];
 
 /**
- * Pairs of paths of which one equals or contains the other, up to a limit. In sorted order a path comes directly before the paths below it, so a short stack
- * holds the current parents.
+ * Pairs of paths of which one equals or contains the other, up to a limit. In sorted order a path comes directly before
+ * the paths below it, so a short stack holds the current parents.
  */
 function overlapping(paths: readonly string[]): OverlapPair[] {
   const sorted = paths.map((path, place) => ({ place, path: `${path}/` })).filter(({ path }) => path !== "/");
@@ -54,31 +57,40 @@ function overlapping(paths: readonly string[]): OverlapPair[] {
 
 /** The text "a with b" for each pair. */
 const overlaps = (paths: readonly PathAndSource[]): string[] =>
-  overlapping(paths.map(({ path }) => path)).map(([later, earlier]) => `${show(paths[later] as PathAndSource)} with ${show(paths[earlier] as PathAndSource)}`);
+  overlapping(paths.map(({ path }) => path)).map(
+    ([later, earlier]) => `${show(paths[later] as PathAndSource)} with ${show(paths[earlier] as PathAndSource)}`,
+  );
 
 const itemPaths = (items: readonly { path?: string }[] | undefined, source: string): PathAndSource[] =>
   (items ?? []).map((item) => ({ path: trimmed(item.path), source }));
 
 function projectionPaths(source: VolumeProjection): PathAndSource[] {
-  if (source.configMap?.items) return itemPaths(source.configMap.items, `ConfigMap ${quote(source.configMap.name ?? "")}`);
+  if (source.configMap?.items)
+    return itemPaths(source.configMap.items, `ConfigMap ${quote(source.configMap.name ?? "")}`);
   if (source.secret?.items) return itemPaths(source.secret.items, `Secret ${quote(source.secret.name ?? "")}`);
   if (source.downwardAPI?.items) return itemPaths(source.downwardAPI.items, "DownwardAPI");
-  return source.serviceAccountToken ? [{ path: trimmed(source.serviceAccountToken.path), source: "ServiceAccountToken" }] : [];
+  return source.serviceAccountToken
+    ? [{ path: trimmed(source.serviceAccountToken.path), source: "ServiceAccountToken" }]
+    : [];
 }
 
-const isEmpty = (source: VolumeProjection): boolean => Object.values(source).every((v) => v === undefined || v === null);
+const isEmpty = (source: VolumeProjection): boolean =>
+  Object.values(source).every((v) => v === undefined || v === null);
 
 export function overlappingPathWarnings(volumes: readonly Volume[] | undefined): string[] {
   return (volumes ?? []).flatMap((v) => {
     const warn = (what: string, bodies: readonly string[]): string[] =>
       bodies.map((body) => `volume ${quote(v.name ?? "")} (${what}): overlapping paths: ${body}`);
     const out: string[] = [];
-    if (v.configMap?.items) out.push(...warn(`ConfigMap ${quote(v.configMap.name ?? "")}`, overlaps(itemPaths(v.configMap.items, ""))));
-    if (v.secret?.items) out.push(...warn(`Secret ${quote(v.secret.secretName ?? "")}`, overlaps(itemPaths(v.secret.items, ""))));
+    if (v.configMap?.items)
+      out.push(...warn(`ConfigMap ${quote(v.configMap.name ?? "")}`, overlaps(itemPaths(v.configMap.items, ""))));
+    if (v.secret?.items)
+      out.push(...warn(`Secret ${quote(v.secret.secretName ?? "")}`, overlaps(itemPaths(v.secret.items, ""))));
     if (v.downwardAPI?.items) out.push(...warn("DownwardAPI", overlaps(itemPaths(v.downwardAPI.items, ""))));
     if (v.projected) {
       const sources = v.projected.sources ?? [];
-      for (const source of sources) if (isEmpty(source)) out.push(`volume ${quote(v.name ?? "")} (Projected) has no sources provided`);
+      for (const source of sources)
+        if (isEmpty(source)) out.push(`volume ${quote(v.name ?? "")} (Projected) has no sources provided`);
       out.push(...warn("Projected", overlaps(sources.flatMap(projectionPaths))));
     }
     return out;

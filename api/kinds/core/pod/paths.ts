@@ -6,7 +6,10 @@ export function validatePathNoBacksteps(target: string, path: string): FieldErro
 }
 
 export function validateLocalDescendingPath(target: string, path: string): FieldError[] {
-  return [...(target.startsWith("/") ? [invalid(path, target, "must be a relative path")] : []), ...validatePathNoBacksteps(target, path)];
+  return [
+    ...(target.startsWith("/") ? [invalid(path, target, "must be a relative path")] : []),
+    ...validatePathNoBacksteps(target, path),
+  ];
 }
 
 /** Like the rule above; names that begin with `..` are also forbidden, because the kubelet uses them. */

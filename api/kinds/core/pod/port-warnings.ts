@@ -27,8 +27,11 @@ class PortIndex {
 
   /** The earlier ports that conflict with this one, in their order. */
   rivals({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
-    const names = hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
-    return names.flatMap((name) => this.lists.get(`${containerPort}/${protocol} ${name}`) ?? []).sort((a, b) => a.order - b.order);
+    const names =
+      hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
+    return names
+      .flatMap((name) => this.lists.get(`${containerPort}/${protocol} ${name}`) ?? [])
+      .sort((a, b) => a.order - b.order);
   }
 
   add(at: string, port: ContainerPort): void {

@@ -17,7 +17,11 @@ const columns = [
   NAME_COLUMN,
   column("Ready", "string", "The aggregate readiness state of this pod for accepting traffic."),
   column("Status", "string", "The aggregate status of the containers in this pod."),
-  column("Restarts", "string", "The number of times the containers in this pod have been restarted and when the last container in this pod has restarted."),
+  column(
+    "Restarts",
+    "string",
+    "The number of times the containers in this pod have been restarted and when the last container in this pod has restarted.",
+  ),
   AGE_COLUMN,
   column("IP", "string", POD_IP, true),
   column("Node", "string", NODE_NAME, true),
@@ -36,15 +40,25 @@ class Restarts {
   }
 }
 
-const isTrue = (status: PodStatus, type: string): boolean => (status.conditions ?? []).some((c) => c.type === type && c.status === "True");
+const isTrue = (status: PodStatus, type: string): boolean =>
+  (status.conditions ?? []).some((c) => c.type === type && c.status === "True");
 
 function ended(state: NonNullable<ContainerState["terminated"]>): string {
   if (state.reason) return state.reason;
   return state.signal ? `Signal:${state.signal}` : `ExitCode:${state.exitCode ?? 0}`;
 }
 
-/** The status of the first init container that is not done, as `Init:…`; sidecars before it count too. Undefined when all are done. */
-function initReason(pod: Pod, status: PodStatus, all: Restarts, sidecars: Restarts, ready: { count: number }): string | undefined {
+/**
+ * The status of the first init container that is not done, as `Init:…`; sidecars before it count too. Undefined when
+ * all are done.
+ */
+function initReason(
+  pod: Pod,
+  status: PodStatus,
+  all: Restarts,
+  sidecars: Restarts,
+  ready: { count: number },
+): string | undefined {
   const specs = new Map((pod.spec.initContainers ?? []).map((c) => [c.name, c]));
   for (const [i, c] of (status.initContainerStatuses ?? []).entries()) {
     const sidecar = isSidecar(specs.get(c.name));
@@ -88,17 +102,23 @@ function containersReason(status: PodStatus, start: string, restarts: Restarts, 
 function gates(pod: Pod, status: PodStatus): string {
   const all = pod.spec.readinessGates ?? [];
   if (all.length === 0) return "<none>";
-  const met = all.filter((g) => (status.conditions ?? []).find((c) => c.type === g.conditionType)?.status === "True").length;
+  const met = all.filter(
+    (g) => (status.conditions ?? []).find((c) => c.type === g.conditionType)?.status === "True",
+  ).length;
   return `${met}/${all.length}`;
 }
 
 /** The cells of a pod in the table. Pure: the age of restarts counts from `ctx.now`. */
-export function podSummary(object: KubeObject, ctx: PrintContext): { readonly ready: string; readonly status: string; readonly restarts: string } {
+export function podSummary(
+  object: KubeObject,
+  ctx: PrintContext,
+): { readonly ready: string; readonly status: string; readonly restarts: string } {
   const pod = object as unknown as Pod;
   const status = pod.status ?? {};
   const phase = status.phase ?? "";
   let reason = status.reason || phase;
-  if ((status.conditions ?? []).some((c) => c.type === "PodScheduled" && c.reason === "SchedulingGated")) reason = "SchedulingGated";
+  if ((status.conditions ?? []).some((c) => c.type === "PodScheduled" && c.reason === "SchedulingGated"))
+    reason = "SchedulingGated";
   const total = (pod.spec.containers?.length ?? 0) + (pod.spec.initContainers ?? []).filter(isSidecar).length;
   const ready = { count: 0 };
   let restarts = new Restarts();
@@ -113,12 +133,15 @@ export function podSummary(object: KubeObject, ctx: PrintContext): { readonly re
     if (status.reason === "NodeLost") reason = "Unknown";
     else if (phase !== "Failed" && phase !== "Succeeded") reason = "Terminating";
   }
-  const since = restarts.count !== 0 && restarts.last ? ` (${translateTimestampSince(ctx.now, restarts.last)} ago)` : "";
+  const since =
+    restarts.count !== 0 && restarts.last ? ` (${translateTimestampSince(ctx.now, restarts.last)} ago)` : "";
   return { ready: `${ready.count}/${total}`, status: reason, restarts: `${restarts.count}${since}` };
 }
 
 const FINISHED: Readonly<Record<string, readonly object[]>> = {
-  Succeeded: [{ type: "Completed", status: "True", reason: "Succeeded", message: "The pod has completed successfully." }],
+  Succeeded: [
+    { type: "Completed", status: "True", reason: "Succeeded", message: "The pod has completed successfully." },
+  ],
   Failed: [{ type: "Completed", status: "True", reason: "Failed", message: "The pod failed." }],
 };
 

@@ -1,22 +1,33 @@
-/** Probes and lifecycle handlers. Source: pkg/apis/core/validation validateHandler, validateProbe, validateLifecycle. */
+/**
+ * Probes and lifecycle handlers. Source: pkg/apis/core/validation validateHandler, validateProbe, validateLifecycle.
+ */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
-import type { HTTPGetAction, Lifecycle, LifecycleHandler, Probe } from "../../schema/api/core.v1.js";
-import { validateNonnegative } from "../../validation/metadata.js";
 import { isHTTPHeaderName } from "../../../machinery/names.js";
+import type { HTTPGetAction, Lifecycle, LifecycleHandler, Probe } from "../../schema/api/core.v1.js";
 import { validatePortNumOrName } from "../../validation/core.js";
+import { validateNonnegative } from "../../validation/metadata.js";
 
 function validateHTTPGet(http: HTTPGetAction, path: string): FieldError[] {
   const out: FieldError[] = [];
   if (!http.path) out.push(required(`${path}.path`));
   out.push(...validatePortNumOrName(http.port ?? 0, `${path}.port`));
-  if (http.scheme !== "HTTP" && http.scheme !== "HTTPS") out.push(notSupported(`${path}.scheme`, http.scheme ?? "", ["HTTP", "HTTPS"]));
+  if (http.scheme !== "HTTP" && http.scheme !== "HTTPS")
+    out.push(notSupported(`${path}.scheme`, http.scheme ?? "", ["HTTP", "HTTPS"]));
   for (const header of http.httpHeaders ?? [])
-    for (const text of isHTTPHeaderName(header.name ?? "")) out.push(invalid(`${path}.httpHeaders`, header.name ?? "", text));
+    for (const text of isHTTPHeaderName(header.name ?? ""))
+      out.push(invalid(`${path}.httpHeaders`, header.name ?? "", text));
   return out;
 }
 
-/** Exactly one handler is allowed; the first in upstream's order is validated, the others are forbidden. `grace` is the pod's grace period, for sleep. */
-function validateHandler(handler: Partial<LifecycleHandler> & Pick<Probe, "grpc">, grace: number | undefined, path: string): FieldError[] {
+/**
+ * Exactly one handler is allowed; the first in upstream's order is validated, the others are forbidden. `grace` is the
+ * pod's grace period, for sleep.
+ */
+function validateHandler(
+  handler: Partial<LifecycleHandler> & Pick<Probe, "grpc">,
+  grace: number | undefined,
+  path: string,
+): FieldError[] {
   const rules: [field: "exec" | "httpGet" | "tcpSocket" | "grpc" | "sleep", check: (at: string) => FieldError[]][] = [
     ["exec", (at) => (handler.exec?.command?.length ? [] : [required(`${at}.command`)])],
     ["httpGet", (at) => validateHTTPGet(handler.httpGet as HTTPGetAction, at)],
@@ -46,17 +57,30 @@ export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: s
   const at = `${path}.${kind}`;
   // Probes have no sleep handler, so they need no grace period.
   const out = validateHandler(probe, undefined, at);
-  for (const field of ["initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold"] as const)
+  for (const field of [
+    "initialDelaySeconds",
+    "timeoutSeconds",
+    "periodSeconds",
+    "successThreshold",
+    "failureThreshold",
+  ] as const)
     out.push(...validateNonnegative(probe[field] ?? 0, `${at}.${field}`));
   const grace = probe.terminationGracePeriodSeconds;
-  if (grace !== undefined && grace <= 0) out.push(invalid(`${at}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
+  if (grace !== undefined && grace <= 0)
+    out.push(invalid(`${at}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
   if (kind === "readinessProbe") {
-    if (grace !== undefined) out.push(invalid(`${at}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
-  } else if ((probe.successThreshold ?? 0) !== 1) out.push(invalid(`${at}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
+    if (grace !== undefined)
+      out.push(invalid(`${at}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
+  } else if ((probe.successThreshold ?? 0) !== 1)
+    out.push(invalid(`${at}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
   return out;
 }
 
-export function validateLifecycle(lifecycle: Lifecycle | undefined, grace: number | undefined, path: string): FieldError[] {
+export function validateLifecycle(
+  lifecycle: Lifecycle | undefined,
+  grace: number | undefined,
+  path: string,
+): FieldError[] {
   if (!lifecycle) return [];
   return [
     ...(lifecycle.postStart ? validateHandler(lifecycle.postStart, grace, `${path}.postStart`) : []),

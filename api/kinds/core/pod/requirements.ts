@@ -1,23 +1,32 @@
-/** The total resources of a pod. Source: component-helpers/resource PodRequests, PodLimits and the functions that they call. */
-import type { KubeObject } from "../../object.js";
+/**
+ * The total resources of a pod. Source: component-helpers/resource PodRequests, PodLimits and the functions that they
+ * call.
+ */
+
 import { isZeroQuantity } from "../../../machinery/quantity.js";
+import type { KubeObject } from "../../object.js";
 import { addLists, maxLists, type ResourceList, type SomeList } from "../../resource-list.js";
 import type { Container, ContainerStatus, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { isSidecar } from "./visit.js";
 
 type ResourceField = "requests" | "limits";
 
-const isPodLevelResource = (name: string): boolean => name === "cpu" || name === "memory" || name.startsWith("hugepages-");
+const isPodLevelResource = (name: string): boolean =>
+  name === "cpu" || name === "memory" || name.startsWith("hugepages-");
 
 /** Whether the pod itself has requests or limits, not only its containers. Source: IsPodLevelResourcesSet. */
 export const hasPodLevelResources = (spec: PodSpec): boolean =>
   [spec.resources?.requests, spec.resources?.limits].some((list) => Object.keys(list ?? {}).some(isPodLevelResource));
 
 /**
- * The total of a pod's containers: the sum of regular containers and sidecars, or the highest init container with the sidecars before it, if that is more.
- * Source: AggregateContainerRequests, AggregateContainerLimits.
+ * The total of a pod's containers: the sum of regular containers and sidecars, or the highest init container with the
+ * sidecars before it, if that is more. Source: AggregateContainerRequests, AggregateContainerLimits.
  */
-export function aggregateContainers(spec: PodSpec, field: ResourceField, of: (c: Container) => SomeList = (c) => c.resources?.[field]): ResourceList {
+export function aggregateContainers(
+  spec: PodSpec,
+  field: ResourceField,
+  of: (c: Container) => SomeList = (c) => c.resources?.[field],
+): ResourceList {
   let total: ResourceList = {};
   for (const c of spec.containers ?? []) total = addLists(total, of(c));
   let sidecars: ResourceList = {};
@@ -58,7 +67,10 @@ const onlyLasting =
   (c) =>
     (spec.initContainers ?? []).includes(c) && !isSidecar(c) ? c.resources?.[field] : of(c);
 
-/** The pod's requests or limits: pod-level values replace those of containers, and overhead is added. `useStatus` includes resizes that are in progress. */
+/**
+ * The pod's requests or limits: pod-level values replace those of containers, and overhead is added. `useStatus`
+ * includes resizes that are in progress.
+ */
 export function podRequirements(pod: KubeObject, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   const of = useStatus ? onlyLasting(spec, field, inFlight(pod.status, field)) : undefined;
@@ -66,7 +78,9 @@ export function podRequirements(pod: KubeObject, field: ResourceField, useStatus
   const own = spec.resources?.[field] ?? {};
   for (const [name, amount] of Object.entries(own)) if (isPodLevelResource(name)) total[name] = String(amount);
   // Overhead is added to every request, but only to existing limits.
-  const overhead = Object.entries(spec.overhead ?? {}).filter(([name]) => field === "requests" || (total[name] !== undefined && !isZeroQuantity(total[name])));
+  const overhead = Object.entries(spec.overhead ?? {}).filter(
+    ([name]) => field === "requests" || (total[name] !== undefined && !isZeroQuantity(total[name])),
+  );
   if (overhead.length > 0) total = { ...addLists(total, Object.fromEntries(overhead)) };
   return total;
 }

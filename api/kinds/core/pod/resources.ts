@@ -1,10 +1,29 @@
-/** Resource requests and limits: names, quantities, container totals, QoS. Source: pkg/apis/core/validation, helper, qos; component-helpers/resource. */
-import { duplicate, type FieldError, forbidden, invalid, notFound, notSupported, required, typed } from "../../../machinery/field.js";
-import { canonicalQuantity, compareQuantity, formatQuantity, int64Value, inUnits, parseQuantity } from "../../../machinery/quantity.js";
+/**
+ * Resource requests and limits: names, quantities, container totals, QoS. Source: pkg/apis/core/validation, helper,
+ * qos; component-helpers/resource.
+ */
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notFound,
+  notSupported,
+  required,
+  typed,
+} from "../../../machinery/field.js";
+import { IS_NEGATIVE, isQualifiedName } from "../../../machinery/names.js";
+import {
+  canonicalQuantity,
+  compareQuantity,
+  formatQuantity,
+  int64Value,
+  inUnits,
+  parseQuantity,
+} from "../../../machinery/quantity.js";
 import { addLists, amountOf, sortedAmounts as entries } from "../../resource-list.js";
 import type { PodSpec, ResourceClaim, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
-import { IS_NEGATIVE, isQualifiedName } from "../../../machinery/names.js";
 import type { PodValidationOptions } from "./options.js";
 import { aggregateContainers } from "./requirements.js";
 
@@ -14,7 +33,15 @@ type ResourceAmounts = Readonly<Record<string, string>>;
 const HUGE_PAGES = "hugepages-";
 /** Resources that count objects. */
 const COUNTED = new Set([
-  ...["pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps", "persistentvolumeclaims"],
+  ...[
+    "pods",
+    "resourcequotas",
+    "services",
+    "replicationcontrollers",
+    "secrets",
+    "configmaps",
+    "persistentvolumeclaims",
+  ],
   ...["services.nodeports", "services.loadbalancers"],
 ]);
 const STANDARD = new Set([
@@ -29,16 +56,21 @@ export const isNativeResource = (name: string): boolean => !name.includes("/") |
 export const isOvercommitAllowed = (name: string): boolean => isNativeResource(name) && !isHugePageName(name);
 export const isExtendedResource = (name: string): boolean =>
   !isNativeResource(name) && !name.startsWith("requests.") && isQualifiedName(`requests.${name}`).length === 0;
-export const isStandardResource = (name: string): boolean => STANDARD.has(name) || isHugePageName(name) || name.startsWith("requests.hugepages-");
+export const isStandardResource = (name: string): boolean =>
+  STANDARD.has(name) || isHugePageName(name) || name.startsWith("requests.hugepages-");
 export const isCountedResource = (name: string): boolean => COUNTED.has(name);
 const isIntegerResource = (name: string): boolean => isCountedResource(name) || isExtendedResource(name);
-const isContainerResource = (name: string): boolean => ["cpu", "memory", "ephemeral-storage"].includes(name) || isHugePageName(name);
+const isContainerResource = (name: string): boolean =>
+  ["cpu", "memory", "ephemeral-storage"].includes(name) || isHugePageName(name);
 const isPodLevelResource = (name: string): boolean => ["cpu", "memory"].includes(name) || isHugePageName(name);
 
 export const isNegativeAmount = (quantity: string): boolean => compareQuantity(String(quantity), "0") < 0;
 const isPositive = (quantity: string): boolean => compareQuantity(quantity, "0") > 0;
 
-/** Rounds a quantity up to a multiple of 10^scale, away from zero; a value that needs no rounding keeps its text. Source: Quantity.RoundUp. */
+/**
+ * Rounds a quantity up to a multiple of 10^scale, away from zero; a value that needs no rounding keeps its text.
+ * Source: Quantity.RoundUp.
+ */
 export function roundUpAmount(text: string, scale: number): string {
   const q = parseQuantity(text);
   return q.scale >= scale ? text : formatQuantity({ unscaled: inUnits(q, scale), scale, format: q.format });
@@ -46,10 +78,14 @@ export function roundUpAmount(text: string, scale: number): string {
 
 /** Rounds quantities up to thousandths, the stored precision, in place. Source: SetDefaults_ResourceList. */
 export function roundAmounts(list: Record<string, string> | null | undefined): void {
-  for (const [name, text] of Object.entries(list ?? {})) (list as Record<string, string>)[name] = roundUpAmount(String(text), -3);
+  for (const [name, text] of Object.entries(list ?? {}))
+    (list as Record<string, string>)[name] = roundUpAmount(String(text), -3);
 }
 
-/** Whether a quantity is a whole number. Upstream computes in thousandths and 64 bits, so "9000Ti" is not. Source: Quantity.MilliValue. */
+/**
+ * Whether a quantity is a whole number. Upstream computes in thousandths and 64 bits, so "9000Ti" is not. Source:
+ * Quantity.MilliValue.
+ */
 export function isWholeAmount(quantity: string): boolean {
   const text = String(quantity);
   return /^-?\d{1,15}$/.test(text) || int64Value(text, -3) % 1000n === 0n;
@@ -78,7 +114,8 @@ export function validateContainerResourceName(name: string, path: string): Field
   const out = validateResourceName(name, path);
   if (!name.includes("/")) {
     if (!isContainerResource(name)) out.push(invalid(path, typed(name), "must be a standard resource for containers"));
-  } else if (!isNativeResource(name) && !isExtendedResource(name)) out.push(invalid(path, typed(name), "doesn't follow extended resource name standard"));
+  } else if (!isNativeResource(name) && !isExtendedResource(name))
+    out.push(invalid(path, typed(name), "doesn't follow extended resource name standard"));
   return out;
 }
 
@@ -91,11 +128,16 @@ function validatePodResourceName(name: string, path: string): FieldError[] {
 /** Source: ValidateResourceQuantityValue: not negative, and a whole number for countable resources. */
 export function validateAmount(name: string, quantity: string, path: string): FieldError[] {
   const out = isNegativeAmount(quantity) ? [invalid(path, canonicalQuantity(quantity), IS_NEGATIVE)] : [];
-  if (isIntegerResource(name) && !isWholeAmount(quantity)) out.push(invalid(path, canonicalQuantity(quantity), "must be an integer"));
+  if (isIntegerResource(name) && !isWholeAmount(quantity))
+    out.push(invalid(path, canonicalQuantity(quantity), "must be an integer"));
   return out;
 }
 
-function validateClaimNames(claims: readonly ResourceClaim[] | undefined, podClaims: ReadonlySet<string>, path: string): FieldError[] {
+function validateClaimNames(
+  claims: readonly ResourceClaim[] | undefined,
+  podClaims: ReadonlySet<string>,
+  path: string,
+): FieldError[] {
   const out: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, claim] of (claims ?? []).entries()) {
@@ -110,7 +152,8 @@ function validateClaimNames(claims: readonly ResourceClaim[] | undefined, podCla
       const key = claim.request ? `${name}/${claim.request}` : name;
       if (claim.request) out.push(...validateDNS1123Label(claim.request, `${at}.request`));
       if (seen.has(key)) out.push(duplicate(at, key));
-      else if (!claim.request) for (const other of seen) if (other.startsWith(`${name}/`)) out.push(duplicate(at, name));
+      else if (!claim.request)
+        for (const other of seen) if (other.startsWith(`${name}/`)) out.push(duplicate(at, name));
       seen.add(key);
     }
     if (!podClaims.has(name)) {
@@ -134,7 +177,13 @@ function validateRequirements(
   const limits = (rr.limits ?? {}) as ResourceAmounts;
   const hugePages = (name: string, quantity: string, at: string): void => {
     if (isHugePageName(name) && !allowIndivisible && !isHugePageDivisible(name, quantity))
-      out.push(invalid(at, canonicalQuantity(quantity), `${canonicalQuantity(quantity)} is not positive integer multiple of ${name}`));
+      out.push(
+        invalid(
+          at,
+          canonicalQuantity(quantity),
+          `${canonicalQuantity(quantity)} is not positive integer multiple of ${name}`,
+        ),
+      );
   };
   for (const [name, quantity] of entries(limits)) {
     const at = `${path}.limits[${name}]`;
@@ -148,13 +197,17 @@ function validateRequirements(
     if (limit !== undefined) {
       const order = compareQuantity(quantity, limit);
       const shown = `${name} limit of ${canonicalQuantity(limit)}`;
-      if (order !== 0 && !isOvercommitAllowed(name)) out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${shown}`));
-      else if (order > 0) out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${shown}`));
-    } else if (!isOvercommitAllowed(name)) out.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
+      if (order !== 0 && !isOvercommitAllowed(name))
+        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${shown}`));
+      else if (order > 0)
+        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${shown}`));
+    } else if (!isOvercommitAllowed(name))
+      out.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
     hugePages(name, quantity, at);
   }
   const names = [...Object.keys(limits), ...Object.keys(rr.requests ?? {})];
-  if (names.some(isHugePageName) && !names.includes("cpu") && !names.includes("memory")) out.push(forbidden(path, "HugePages require cpu or memory"));
+  if (names.some(isHugePageName) && !names.includes("cpu") && !names.includes("memory"))
+    out.push(forbidden(path, "HugePages require cpu or memory"));
   return [...out, ...validateClaimNames(rr.claims, podClaims, `${path}.claims`)];
 }
 
@@ -163,19 +216,47 @@ export const validateContainerResources = (
   podClaims: ReadonlySet<string>,
   path: string,
   options: Pick<PodValidationOptions, "allowIndivisibleHugePagesValues">,
-): FieldError[] => validateRequirements(rr ?? {}, validateContainerResourceName, podClaims, path, options.allowIndivisibleHugePagesValues);
+): FieldError[] =>
+  validateRequirements(
+    rr ?? {},
+    validateContainerResourceName,
+    podClaims,
+    path,
+    options.allowIndivisibleHugePagesValues,
+  );
 
 /** Validates overhead like limits; RuntimeClass uses this too. */
-export const validateOverhead = (overhead: ResourceAmounts | undefined, path: string, allowIndivisibleHugePages = false): FieldError[] =>
-  overhead ? validateRequirements({ limits: { ...overhead } }, validateContainerResourceName, new Set(), path, allowIndivisibleHugePages) : [];
+export const validateOverhead = (
+  overhead: ResourceAmounts | undefined,
+  path: string,
+  allowIndivisibleHugePages = false,
+): FieldError[] =>
+  overhead
+    ? validateRequirements(
+        { limits: { ...overhead } },
+        validateContainerResourceName,
+        new Set(),
+        path,
+        allowIndivisibleHugePages,
+      )
+    : [];
 
 /** Validates `spec.resources`: names, quantities, and whether the containers fit in. */
-export function validatePodResources(spec: PodSpec, podClaims: ReadonlySet<string>, path: string, options: PodValidationOptions): FieldError[] {
+export function validatePodResources(
+  spec: PodSpec,
+  podClaims: ReadonlySet<string>,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
   const rr = spec.resources;
   if (!rr) return [];
   if (spec.os?.name === "windows") return [forbidden(path, "may not be set for a windows pod")];
-  const out: FieldError[] = rr.claims ? [forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level")] : [];
-  out.push(...validateRequirements(rr, validatePodResourceName, podClaims, path, options.allowIndivisibleHugePagesValues));
+  const out: FieldError[] = rr.claims
+    ? [forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level")]
+    : [];
+  out.push(
+    ...validateRequirements(rr, validatePodResourceName, podClaims, path, options.allowIndivisibleHugePagesValues),
+  );
   for (const [name, sum] of entries(aggregateContainers(spec, "requests"))) {
     const own = amountOf(rr.requests as ResourceAmounts, name);
     if (own !== undefined && compareQuantity(sum, own) > 0)
@@ -191,7 +272,11 @@ export function validatePodResources(spec: PodSpec, podClaims: ReadonlySet<strin
     const own = amountOf(rr.limits as ResourceAmounts, name);
     if (isHugePageName(name) && own !== undefined && compareQuantity(sum, own) > 0)
       out.push(
-        invalid(`${path}.limits[${name}]`, canonicalQuantity(own), `must be greater than or equal to aggregate container limits of ${canonicalQuantity(sum)}`),
+        invalid(
+          `${path}.limits[${name}]`,
+          canonicalQuantity(own),
+          `must be greater than or equal to aggregate container limits of ${canonicalQuantity(sum)}`,
+        ),
       );
   }
   for (const [i, c] of (spec.containers ?? []).entries())
@@ -212,7 +297,9 @@ export function validatePodResources(spec: PodSpec, podClaims: ReadonlySet<strin
 /** A pod's quality-of-service class. Source: pkg/apis/core/helper/qos ComputePodQOS. */
 export function podQOS(spec: PodSpec): "BestEffort" | "Burstable" | "Guaranteed" {
   const compute = (list: ResourceAmounts | undefined): Record<string, string> =>
-    Object.fromEntries(entries(list).filter(([name, quantity]) => ["cpu", "memory"].includes(name) && isPositive(quantity)));
+    Object.fromEntries(
+      entries(list).filter(([name, quantity]) => ["cpu", "memory"].includes(name) && isPositive(quantity)),
+    );
   let requests: ResourceAmounts = {};
   let limits: ResourceAmounts = {};
   let guaranteed = true;
@@ -233,6 +320,8 @@ export function podQOS(spec: PodSpec): "BestEffort" | "Burstable" | "Guaranteed"
     }
   const names = Object.keys(requests);
   if (names.length === 0 && Object.keys(limits).length === 0) return "BestEffort";
-  const matched = names.every((name) => limits[name] !== undefined && compareQuantity(limits[name], requests[name] as string) === 0);
+  const matched = names.every(
+    (name) => limits[name] !== undefined && compareQuantity(limits[name], requests[name] as string) === 0,
+  );
   return guaranteed && matched && names.length === Object.keys(limits).length ? "Guaranteed" : "Burstable";
 }

@@ -1,5 +1,19 @@
-/** The scheduling constraints of a pod: node selectors, affinity, tolerations, topology spread. Source: pkg/apis/core/validation. */
-import { duplicate, type FieldError, forbidden, invalid, notSupported, quote, required, typed } from "../../../machinery/field.js";
+/**
+ * The scheduling constraints of a pod: node selectors, affinity, tolerations, topology spread. Source:
+ * pkg/apis/core/validation.
+ */
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  quote,
+  required,
+  typed,
+} from "../../../machinery/field.js";
+import { repeats } from "../../../machinery/lists.js";
+import { isValidLabelValue } from "../../../machinery/names.js";
 import type {
   Affinity,
   NodeAffinity,
@@ -14,52 +28,67 @@ import type {
 } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain, validateQualifiedName } from "../../validation/core.js";
 import { type LabelSelector, validateLabelName, validateLabelSelector } from "../../validation/metadata.js";
-import { isValidLabelValue } from "../../../machinery/names.js";
 import type { PodValidationOptions } from "./options.js";
-import { repeats } from "../../../machinery/lists.js";
 
 const OUT_OF_RANGE = "must be in the range 1-100";
 
-function validateNodeSelectorRequirement(rq: NodeSelectorRequirement, allowInvalidValues: boolean, path: string): FieldError[] {
+function validateNodeSelectorRequirement(
+  rq: NodeSelectorRequirement,
+  allowInvalidValues: boolean,
+  path: string,
+): FieldError[] {
   const out: FieldError[] = [];
   const values = rq.values ?? [];
   switch (rq.operator) {
     case "In":
     case "NotIn":
-      if (values.length === 0) out.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+      if (values.length === 0)
+        out.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
       break;
     case "Exists":
     case "DoesNotExist":
-      if (values.length > 0) out.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+      if (values.length > 0)
+        out.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
       break;
     case "Gt":
     case "Lt":
-      if (values.length !== 1) out.push(required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
+      if (values.length !== 1)
+        out.push(required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
       break;
     default:
       out.push(invalid(`${path}.operator`, typed(rq.operator), "not a valid selector operator"));
   }
   out.push(...validateLabelName(rq.key ?? "", `${path}.key`));
   if (!allowInvalidValues)
-    for (const [i, value] of values.entries()) for (const text of isValidLabelValue(value)) out.push(invalid(`${path}.values[${i}]`, value, text));
+    for (const [i, value] of values.entries())
+      for (const text of isValidLabelValue(value)) out.push(invalid(`${path}.values[${i}]`, value, text));
   return out;
 }
 
 function validateNodeFieldSelectorRequirement(rq: NodeSelectorRequirement, path: string): FieldError[] {
   const out: FieldError[] = [];
   if (rq.operator === "In" || rq.operator === "NotIn") {
-    if (rq.values?.length !== 1) out.push(required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector"));
+    if (rq.values?.length !== 1)
+      out.push(
+        required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector"),
+      );
   } else out.push(invalid(`${path}.operator`, typed(rq.operator), "not a valid selector operator"));
   if (rq.key !== "metadata.name") out.push(invalid(`${path}.key`, rq.key ?? "", "not a valid field selector key"));
-  else for (const [i, value] of (rq.values ?? []).entries()) out.push(...validateDNS1123Subdomain(value, `${path}.values[${i}]`));
+  else
+    for (const [i, value] of (rq.values ?? []).entries())
+      out.push(...validateDNS1123Subdomain(value, `${path}.values[${i}]`));
   return out;
 }
 
 /** Validates one term of a node selector; label values only without `allowInvalidValues`. */
 function validateNodeSelectorTerm(term: NodeSelectorTerm, allowInvalidValues: boolean, path: string): FieldError[] {
   return [
-    ...(term.matchExpressions ?? []).flatMap((rq, i) => validateNodeSelectorRequirement(rq, allowInvalidValues, `${path}.matchExpressions[${i}]`)),
-    ...(term.matchFields ?? []).flatMap((rq, i) => validateNodeFieldSelectorRequirement(rq, `${path}.matchFields[${i}]`)),
+    ...(term.matchExpressions ?? []).flatMap((rq, i) =>
+      validateNodeSelectorRequirement(rq, allowInvalidValues, `${path}.matchExpressions[${i}]`),
+    ),
+    ...(term.matchFields ?? []).flatMap((rq, i) =>
+      validateNodeFieldSelectorRequirement(rq, `${path}.matchFields[${i}]`),
+    ),
   ];
 }
 
@@ -67,14 +96,22 @@ function validateNodeSelectorTerm(term: NodeSelectorTerm, allowInvalidValues: bo
 export function validateNodeSelector(selector: NodeSelector, allowInvalidValues: boolean, path: string): FieldError[] {
   const terms = selector.nodeSelectorTerms ?? [];
   if (terms.length === 0) return [required(`${path}.nodeSelectorTerms`, "must have at least one node selector term")];
-  return terms.flatMap((term, i) => validateNodeSelectorTerm(term, allowInvalidValues, `${path}.nodeSelectorTerms[${i}]`));
+  return terms.flatMap((term, i) =>
+    validateNodeSelectorTerm(term, allowInvalidValues, `${path}.nodeSelectorTerms[${i}]`),
+  );
 }
 
 function validateNodeAffinity(na: NodeAffinity, options: PodValidationOptions, path: string): FieldError[] {
   const out: FieldError[] = [];
   const needed = na.requiredDuringSchedulingIgnoredDuringExecution;
   if (needed)
-    out.push(...validateNodeSelector(needed, options.allowInvalidLabelValueInRequiredNodeAffinity, `${path}.requiredDuringSchedulingIgnoredDuringExecution`));
+    out.push(
+      ...validateNodeSelector(
+        needed,
+        options.allowInvalidLabelValueInRequiredNodeAffinity,
+        `${path}.requiredDuringSchedulingIgnoredDuringExecution`,
+      ),
+    );
   for (const [i, term] of (na.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
     const at = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = term.weight ?? 0;
@@ -84,40 +121,59 @@ function validateNodeAffinity(na: NodeAffinity, options: PodValidationOptions, p
   return out;
 }
 
-function validateLabelKeys(path: string, keys: readonly string[] | undefined, selector: LabelSelector | undefined): FieldError[] {
+function validateLabelKeys(
+  path: string,
+  keys: readonly string[] | undefined,
+  selector: LabelSelector | undefined,
+): FieldError[] {
   if (!keys?.length) return [];
   if (!selector) return [forbidden(path, "must not be specified when labelSelector is not set")];
   return keys.flatMap((key, i) => validateLabelName(key, `${path}[${i}]`));
 }
 
-/** Source: ValidateMatchLabelKeysAndMismatchLabelKeys: the selector may not already contain keys that the server merges into it. */
+/**
+ * Source: ValidateMatchLabelKeysAndMismatchLabelKeys: the selector may not already contain keys that the server merges
+ * into it.
+ */
 export function validateMatchLabelKeys(
   path: string,
   match: readonly string[] | undefined,
   mismatch: readonly string[] | undefined,
   selector: LabelSelector | undefined,
 ): FieldError[] {
-  const out = [...validateLabelKeys(`${path}.matchLabelKeys`, match, selector), ...validateLabelKeys(`${path}.mismatchLabelKeys`, mismatch, selector)];
+  const out = [
+    ...validateLabelKeys(`${path}.matchLabelKeys`, match, selector),
+    ...validateLabelKeys(`${path}.mismatchLabelKeys`, mismatch, selector),
+  ];
   if (selector) {
     const seen = new Set(Object.keys(selector.matchLabels ?? {}));
     const places = new Map(match?.map((key, i) => [key, i]));
     for (const { key } of selector.matchExpressions ?? []) {
       const i = places.get(key);
-      if (i !== undefined && seen.has(key)) out.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
+      if (i !== undefined && seen.has(key))
+        out.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
       seen.add(key);
     }
   }
   const others = new Set(mismatch);
   for (const [i, key] of (match ?? []).entries())
-    if (others.has(key)) out.push(invalid(`${path}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
+    if (others.has(key))
+      out.push(invalid(`${path}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
   return out;
 }
 
 /** The older rule, for pods that were stored before the server merged the keys. */
-function validateMatchLabelKeysInTopologySpread(path: string, keys: readonly string[] | undefined, selector: LabelSelector | undefined): FieldError[] {
+function validateMatchLabelKeysInTopologySpread(
+  path: string,
+  keys: readonly string[] | undefined,
+  selector: LabelSelector | undefined,
+): FieldError[] {
   if (!keys?.length) return [];
   const out: FieldError[] = selector ? [] : [forbidden(path, "must not be specified when labelSelector is not set")];
-  const inSelector = new Set([...Object.keys(selector?.matchLabels ?? {}), ...(selector?.matchExpressions ?? []).map((e) => e.key)]);
+  const inSelector = new Set([
+    ...Object.keys(selector?.matchLabels ?? {}),
+    ...(selector?.matchExpressions ?? []).map((e) => e.key),
+  ]);
   for (const [i, key] of keys.entries()) {
     out.push(...validateLabelName(key, `${path}[${i}]`));
     if (inSelector.has(key)) out.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
@@ -132,7 +188,9 @@ function validatePodAffinityTerm(term: PodAffinityTerm, options: PodValidationOp
     ...validateLabelSelector(term.namespaceSelector as LabelSelector, selectorOptions, `${path}.namespaceSelector`),
   ];
   for (const name of term.namespaces ?? []) out.push(...validateDNS1123Label(name, `${path}.namespace`));
-  out.push(...validateMatchLabelKeys(path, term.matchLabelKeys, term.mismatchLabelKeys, term.labelSelector as LabelSelector));
+  out.push(
+    ...validateMatchLabelKeys(path, term.matchLabelKeys, term.mismatchLabelKeys, term.labelSelector as LabelSelector),
+  );
   const key = term.topologyKey ?? "";
   if (key === "") out.push(required(`${path}.topologyKey`, "can not be empty"));
   return [...out, ...validateLabelName(key, `${path}.topologyKey`)];
@@ -146,17 +204,25 @@ function validatePodAffinity(affinity: PodAffinity, options: PodValidationOption
     const at = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = weighted.weight ?? 0;
     if (weight <= 0 || weight > 100) out.push(invalid(`${at}.weight`, weight, OUT_OF_RANGE));
-    out.push(...validatePodAffinityTerm(weighted.podAffinityTerm ?? ({} as PodAffinityTerm), options, `${at}.podAffinityTerm`));
+    out.push(
+      ...validatePodAffinityTerm(weighted.podAffinityTerm ?? ({} as PodAffinityTerm), options, `${at}.podAffinityTerm`),
+    );
   }
   return out;
 }
 
-export function validateAffinity(affinity: Affinity | undefined, options: PodValidationOptions, path: string): FieldError[] {
+export function validateAffinity(
+  affinity: Affinity | undefined,
+  options: PodValidationOptions,
+  path: string,
+): FieldError[] {
   if (!affinity) return [];
   return [
     ...(affinity.nodeAffinity ? validateNodeAffinity(affinity.nodeAffinity, options, `${path}.nodeAffinity`) : []),
     ...(affinity.podAffinity ? validatePodAffinity(affinity.podAffinity, options, `${path}.podAffinity`) : []),
-    ...(affinity.podAntiAffinity ? validatePodAffinity(affinity.podAntiAffinity, options, `${path}.podAntiAffinity`) : []),
+    ...(affinity.podAntiAffinity
+      ? validatePodAffinity(affinity.podAntiAffinity, options, `${path}.podAntiAffinity`)
+      : []),
   ];
 }
 
@@ -169,7 +235,8 @@ function decimalInteger(value: string): string[] {
   if (value === "") out.push("must be non-empty");
   else if (!/^(0|-?[1-9]\d*)$/.test(value)) out.push("must be a valid decimal integer in canonical form");
   if (!/^[+-]?\d+$/.test(value)) out.push(`strconv.ParseInt: parsing ${quote(value)}: invalid syntax`);
-  else if (BigInt.asIntN(64, BigInt(value)) !== BigInt(value)) out.push(`strconv.ParseInt: parsing ${quote(value)}: value out of range`);
+  else if (BigInt.asIntN(64, BigInt(value)) !== BigInt(value))
+    out.push(`strconv.ParseInt: parsing ${quote(value)}: value out of range`);
   return out;
 }
 
@@ -185,7 +252,13 @@ export function validateTolerations(
     const [key, operator, value, effect] = [t.key ?? "", t.operator ?? "", t.value ?? "", t.effect ?? ""];
     if (key) out.push(...validateLabelName(key, `${at}.key`));
     else if (operator !== "Exists")
-      out.push(invalid(`${at}.operator`, operator, 'operator must be Exists when `key` is empty, which means "match all values and all keys"'));
+      out.push(
+        invalid(
+          `${at}.operator`,
+          operator,
+          'operator must be Exists when `key` is empty, which means "match all values and all keys"',
+        ),
+      );
     if (t.tolerationSeconds !== undefined && effect !== "NoExecute")
       out.push(invalid(`${at}.effect`, typed(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"));
     switch (operator) {
@@ -200,19 +273,22 @@ export function validateTolerations(
         break;
       case "Lt":
       case "Gt":
-        if (!options.allowTaintTolerationComparisonOperators) out.push(notSupported(`${at}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
+        if (!options.allowTaintTolerationComparisonOperators)
+          out.push(notSupported(`${at}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
         else for (const text of decimalInteger(value)) out.push(invalid(`${at}.value`, value, text));
         break;
       default:
         out.push(notSupported(`${at}.operator`, operator, ["Equal", "Exists"]));
     }
-    if (effect && !(TAINT_EFFECTS as readonly string[]).includes(effect)) out.push(notSupported(`${at}.effect`, effect, TAINT_EFFECTS));
+    if (effect && !(TAINT_EFFECTS as readonly string[]).includes(effect))
+      out.push(notSupported(`${at}.effect`, effect, TAINT_EFFECTS));
     return out;
   });
 }
 
 /** The identity of a toleration: all fields except tolerationSeconds. */
-export const tolerationText = ({ key = "", operator = "", value = "", effect = "" }: Toleration): string => JSON.stringify([key, operator, value, effect]);
+export const tolerationText = ({ key = "", operator = "", value = "", effect = "" }: Toleration): string =>
+  JSON.stringify([key, operator, value, effect]);
 
 /** An update may only add tolerations and change tolerationSeconds. */
 export function validateOnlyAddedTolerations(
@@ -222,7 +298,8 @@ export function validateOnlyAddedTolerations(
   options: PodValidationOptions,
 ): FieldError[] {
   const there = new Set((next ?? []).map(tolerationText));
-  if ((old ?? []).some((o) => !there.has(tolerationText(o)))) return [forbidden(path, "existing toleration can not be modified except its tolerationSeconds")];
+  if ((old ?? []).some((o) => !there.has(tolerationText(o))))
+    return [forbidden(path, "existing toleration can not be modified except its tolerationSeconds")];
   return validateTolerations(next, path, options);
 }
 
@@ -236,7 +313,9 @@ export function validateTopologySpreadConstraints(
   options: PodValidationOptions,
 ): FieldError[] {
   // the error names the first of two equal constraints
-  const isRepeated = repeats((constraints ?? []).map((c) => JSON.stringify([c.topologyKey ?? "", c.whenUnsatisfiable ?? ""])).reverse()).toReversed();
+  const isRepeated = repeats(
+    (constraints ?? []).map((c) => JSON.stringify([c.topologyKey ?? "", c.whenUnsatisfiable ?? ""])).reverse(),
+  ).toReversed();
   return (constraints ?? []).flatMap((c, i) => {
     const at = `${path}[${i}]`;
     const out: FieldError[] = [];
@@ -248,14 +327,23 @@ export function validateTopologySpreadConstraints(
     if (c.minDomains !== undefined) {
       if (c.minDomains <= 0) out.push(invalid(`${at}.minDomains`, c.minDomains, NOT_POSITIVE));
       if (action !== "DoNotSchedule")
-        out.push(invalid(`${at}.minDomains`, c.minDomains, `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`));
+        out.push(
+          invalid(
+            `${at}.minDomains`,
+            c.minDomains,
+            `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`,
+          ),
+        );
     }
     for (const field of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const)
-      if (c[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(c[field])) out.push(notSupported(`${at}.${field}`, c[field], NODE_INCLUSION_POLICIES));
+      if (c[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(c[field]))
+        out.push(notSupported(`${at}.${field}`, c[field], NODE_INCLUSION_POLICIES));
     const selector = c.labelSelector as LabelSelector | undefined;
-    if (options.oldPodViolatesMatchLabelKeysValidation) out.push(...validateMatchLabelKeysInTopologySpread(`${at}.matchLabelKeys`, c.matchLabelKeys, selector));
+    if (options.oldPodViolatesMatchLabelKeysValidation)
+      out.push(...validateMatchLabelKeysInTopologySpread(`${at}.matchLabelKeys`, c.matchLabelKeys, selector));
     else out.push(...validateMatchLabelKeys(at, c.matchLabelKeys, undefined, selector));
-    if (!options.allowInvalidTopologySpreadConstraintLabelSelector) out.push(...validateLabelSelector(selector, {}, `${at}.labelSelector`));
+    if (!options.allowInvalidTopologySpreadConstraintLabelSelector)
+      out.push(...validateLabelSelector(selector, {}, `${at}.labelSelector`));
     return out;
   });
 }
@@ -272,9 +360,15 @@ export function validateSchedulingGates(gates: PodSpec["schedulingGates"], path:
 }
 
 /** An update may only remove scheduling gates; the error lists the added ones. */
-export function validateOnlyDeletedSchedulingGates(next: PodSpec["schedulingGates"], old: PodSpec["schedulingGates"], path: string): FieldError[] {
+export function validateOnlyDeletedSchedulingGates(
+  next: PodSpec["schedulingGates"],
+  old: PodSpec["schedulingGates"],
+  path: string,
+): FieldError[] {
   const known = new Set((old ?? []).map((g) => g.name ?? ""));
   const added = new Map<string, number>();
   for (const [i, gate] of (next ?? []).entries()) if (!known.has(gate.name ?? "")) added.set(gate.name ?? "", i);
-  return [...added].map(([name, i]) => forbidden(`${path}[${i}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`));
+  return [...added].map(([name, i]) =>
+    forbidden(`${path}[${i}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`),
+  );
 }

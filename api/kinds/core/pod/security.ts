@@ -1,7 +1,25 @@
-/** Security contexts of pods and containers, and the fields that an operating system does not support. Source: pkg/apis/core/validation. */
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required, tooLong, typed } from "../../../machinery/field.js";
-import type { AppArmorProfile, PodSpec, SeccompProfile, SecurityContext, WindowsSecurityContextOptions } from "../../schema/api/core.v1.js";
+/**
+ * Security contexts of pods and containers, and the fields that an operating system does not support. Source:
+ * pkg/apis/core/validation.
+ */
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  required,
+  tooLong,
+  typed,
+} from "../../../machinery/field.js";
 import { byteLength, isDNS1123Subdomain, isValidGroupID, isValidUserID } from "../../../machinery/names.js";
+import type {
+  AppArmorProfile,
+  PodSpec,
+  SeccompProfile,
+  SecurityContext,
+  WindowsSecurityContextOptions,
+} from "../../schema/api/core.v1.js";
 import { showInternal } from "./internal.js";
 import { hostSysctlConflict, type PodValidationOptions } from "./options.js";
 import { validateLocalDescendingPath } from "./paths.js";
@@ -9,7 +27,8 @@ import { visitContainers } from "./visit.js";
 
 const PROFILE_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
 const SYSCTL = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
-const SYSCTL_TEXT = "must have at most 253 characters and match regex ^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
+const SYSCTL_TEXT =
+  "must have at most 253 characters and match regex ^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
 
 const ids = (path: string, value: number | undefined, rule: (n: number) => string[]): FieldError[] =>
   value === undefined ? [] : rule(value).map((text) => invalid(path, value, text));
@@ -58,7 +77,8 @@ export function validateAppArmorProfile(profile: AppArmorProfile | undefined, pa
 }
 
 const NETBIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
-const WINDOWS_DNS = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
+const WINDOWS_DNS =
+  /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
 
 function windowsUserFindings(name: string): string[] {
   if (name === "") return ["runAsUserName cannot be an empty string"];
@@ -74,7 +94,8 @@ function windowsUserFindings(name: string): string[] {
   if (user === "") out.push("runAsUserName's User cannot be empty");
   else if (byteLength(user) > 104) out.push("runAsUserName's User length must not be longer than 104 characters");
   if (/^[. ]+$/.test(user)) out.push("runAsUserName's User cannot contain only periods or spaces");
-  if (/["/\\:;|=,+*?<>@[\]]/.test(user)) out.push("runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");
+  if (/["/\\:;|=,+*?<>@[\]]/.test(user))
+    out.push("runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");
   return out;
 }
 
@@ -82,28 +103,48 @@ function validateWindowsOptions(options: WindowsSecurityContextOptions | undefin
   if (!options) return [];
   const out: FieldError[] = [];
   const { gmsaCredentialSpecName: specName, gmsaCredentialSpec: spec, runAsUserName: user } = options;
-  if (specName !== undefined) for (const text of isDNS1123Subdomain(specName)) out.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), text));
-  if (spec === "") out.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec cannot be an empty string"));
+  if (specName !== undefined)
+    for (const text of isDNS1123Subdomain(specName))
+      out.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), text));
+  if (spec === "")
+    out.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec cannot be an empty string"));
   else if (spec !== undefined && byteLength(spec) > 65536)
     out.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec size must be under 64 KiB"));
-  if (user !== undefined) for (const text of windowsUserFindings(user)) out.push(invalid(`${path}.runAsUserName`, typed(user), text));
+  if (user !== undefined)
+    for (const text of windowsUserFindings(user)) out.push(invalid(`${path}.runAsUserName`, typed(user), text));
   return out;
 }
 
-/** Validates a container's security context. `hostUsers` is false when the pod has its own user namespace. Privileged containers are allowed. */
-export function validateSecurityContext(sc: SecurityContext | undefined, path: string, hostUsers: boolean): FieldError[] {
+/**
+ * Validates a container's security context. `hostUsers` is false when the pod has its own user namespace. Privileged
+ * containers are allowed.
+ */
+export function validateSecurityContext(
+  sc: SecurityContext | undefined,
+  path: string,
+  hostUsers: boolean,
+): FieldError[] {
   if (!sc) return [];
-  const out = [...ids(`${path}.runAsUser`, sc.runAsUser, isValidUserID), ...ids(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID)];
+  const out = [
+    ...ids(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
+    ...ids(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
+  ];
   if (sc.procMount !== undefined) {
-    if (!["Default", "Unmasked"].includes(sc.procMount)) out.push(notSupported(`${path}.procMount`, sc.procMount, ["Default", "Unmasked"]));
-    if (hostUsers && sc.procMount === "Unmasked") out.push(invalid(`${path}.procMount`, sc.procMount, "`hostUsers` must be false to use `Unmasked`"));
+    if (!["Default", "Unmasked"].includes(sc.procMount))
+      out.push(notSupported(`${path}.procMount`, sc.procMount, ["Default", "Unmasked"]));
+    if (hostUsers && sc.procMount === "Unmasked")
+      out.push(invalid(`${path}.procMount`, sc.procMount, "`hostUsers` must be false to use `Unmasked`"));
   }
   out.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
   if (sc.allowPrivilegeEscalation === false) {
     const shown = showInternal("SecurityContext", sc);
-    if (sc.privileged) out.push(invalid(path, shown, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
+    if (sc.privileged)
+      out.push(invalid(path, shown, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
     for (const cap of sc.capabilities?.add ?? [])
-      if (cap === "CAP_SYS_ADMIN") out.push(invalid(path, shown, "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN"));
+      if (cap === "CAP_SYS_ADMIN")
+        out.push(
+          invalid(path, shown, "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN"),
+        );
   }
   out.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
   return [...out, ...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`)];
@@ -135,16 +176,29 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
     ...(sc.supplementalGroups ?? []).flatMap((gid, i) => ids(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID)),
   ];
   if (spec.hostPID && spec.shareProcessNamespace)
-    out.push(invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled"));
+    out.push(
+      invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled"),
+    );
   out.push(...validateSysctls(spec, `${path}.sysctls`, options));
-  const oneOf = (field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy", supported: readonly string[]): FieldError[] =>
-    sc[field] === undefined || supported.includes(sc[field]) ? [] : [notSupported(`${path}.${field}`, sc[field], supported)];
+  const oneOf = (
+    field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy",
+    supported: readonly string[],
+  ): FieldError[] =>
+    sc[field] === undefined || supported.includes(sc[field])
+      ? []
+      : [notSupported(`${path}.${field}`, sc[field], supported)];
   out.push(...oneOf("fsGroupChangePolicy", ["Always", "OnRootMismatch"]));
   out.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
   out.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
   out.push(...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`));
   out.push(...oneOf("supplementalGroupsPolicy", ["Merge", "Strict"]));
-  return [...out, ...oneOf("seLinuxChangePolicy", options.allowOnlyRecursiveSELinuxChangePolicy ? ["Recursive"] : ["MountOption", "Recursive"])];
+  return [
+    ...out,
+    ...oneOf(
+      "seLinuxChangePolicy",
+      options.allowOnlyRecursiveSELinuxChangePolicy ? ["Recursive"] : ["MountOption", "Recursive"],
+    ),
+  ];
 }
 
 /** In a Windows host-process pod every container must be one, and the pod must use the host's network. */
@@ -156,13 +210,28 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
   for (const [c, at] of containers) {
     const own = c.securityContext?.windowsOptions?.hostProcess;
     if (ofPod !== undefined && own !== undefined && ofPod !== own)
-      out.push(invalid(`${at}.securityContext.windowsOptions.hostProcess`, own, `pod hostProcess value must be identical if both are specified, was ${ofPod}`));
+      out.push(
+        invalid(
+          `${at}.securityContext.windowsOptions.hostProcess`,
+          own,
+          `pod hostProcess value must be identical if both are specified, was ${ofPod}`,
+        ),
+      );
     if (own ?? ofPod) count++;
   }
   if (count === 0) return out;
   if (count !== visitContainers(spec, path).length)
-    out.push(invalid(path, "", "If pod contains any hostProcess containers then all containers must be HostProcess containers"));
-  if (!spec.hostNetwork) out.push(invalid(`${path}.hostNetwork`, false, "hostNetwork must be true if pod contains any hostProcess containers"));
+    out.push(
+      invalid(
+        path,
+        "",
+        "If pod contains any hostProcess containers then all containers must be HostProcess containers",
+      ),
+    );
+  if (!spec.hostNetwork)
+    out.push(
+      invalid(`${path}.hostNetwork`, false, "hostNetwork must be true if pod contains any hostProcess containers"),
+    );
   return out;
 }
 
@@ -171,11 +240,13 @@ export function validateHostUsers(spec: PodSpec, path: string, options: PodValid
   if (spec.hostUsers !== false) return [];
   const text = "when `hostUsers` is false";
   const out: FieldError[] = [];
-  if (spec.hostNetwork && !options.allowUserNamespacesHostNetworkSupport) out.push(forbidden(`${path}.hostNetwork`, text));
+  if (spec.hostNetwork && !options.allowUserNamespacesHostNetworkSupport)
+    out.push(forbidden(`${path}.hostNetwork`, text));
   if (spec.hostPID) out.push(forbidden(`${path}.HostPID`, text));
   if (spec.hostIPC) out.push(forbidden(`${path}.HostIPC`, text));
   if (!options.allowUserNamespacesWithVolumeDevices)
-    for (const [c, at] of visitContainers(spec, path)) if (c.volumeDevices?.length) out.push(forbidden(`${at}.volumeDevices`, text));
+    for (const [c, at] of visitContainers(spec, path))
+      if (c.volumeDevices?.length) out.push(forbidden(`${at}.volumeDevices`, text));
   return out;
 }
 
@@ -218,16 +289,21 @@ export function validateOS(spec: PodSpec, path: string): FieldError[] {
   if (name === "linux") {
     const text = "windows options cannot be set for a linux pod";
     const out = spec.securityContext?.windowsOptions ? [forbidden(`${path}.securityContext.windowsOptions`, text)] : [];
-    for (const [c, at] of visitContainers(spec, path)) if (c.securityContext?.windowsOptions) out.push(forbidden(`${at}.securityContext.windowsOptions`, text));
+    for (const [c, at] of visitContainers(spec, path))
+      if (c.securityContext?.windowsOptions) out.push(forbidden(`${at}.securityContext.windowsOptions`, text));
     return out;
   }
   if (name !== "windows") return [notSupported(`${path}.os`, name, ["linux", "windows"])];
   const out: FieldError[] = [];
   for (const field of POD_FIELDS_NOT_ON_WINDOWS) {
-    const holder = (field.startsWith("securityContext.") ? (spec.securityContext ?? {}) : spec) as Record<string, unknown>;
+    const holder = (field.startsWith("securityContext.") ? (spec.securityContext ?? {}) : spec) as Record<
+      string,
+      unknown
+    >;
     const key = field.slice(field.lastIndexOf(".") + 1);
     const value = holder[key];
-    // hostPID and hostIPC are plain booleans in the internal type, and sysctls count when not empty; other fields count when present.
+    // hostPID and hostIPC are plain booleans in the internal type, and sysctls count when not empty; other fields count
+    // when present.
     const set =
       key === "hostPID" || key === "hostIPC"
         ? value === true
@@ -238,6 +314,7 @@ export function validateOS(spec: PodSpec, path: string): FieldError[] {
   }
   for (const [c, at] of visitContainers(spec, path))
     for (const field of CONTAINER_FIELDS_NOT_ON_WINDOWS)
-      if (c.securityContext?.[field] !== undefined) out.push(forbidden(`${at}.securityContext.${field}`, NOT_ON_WINDOWS));
+      if (c.securityContext?.[field] !== undefined)
+        out.push(forbidden(`${at}.securityContext.${field}`, NOT_ON_WINDOWS));
   return out;
 }

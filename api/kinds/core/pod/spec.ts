@@ -1,31 +1,54 @@
-/** Pod specs and pod templates as a whole. Source: pkg/apis/core/validation ValidatePodSpec, ValidatePodTemplateSpec. */
+/**
+ * Pod specs and pod templates as a whole. Source: pkg/apis/core/validation ValidatePodSpec, ValidatePodTemplateSpec.
+ */
 import { duplicate, type FieldError, forbidden, invalid, required, tooLong } from "../../../machinery/field.js";
+import { isValidIPForLegacyField } from "../../../machinery/ip.js";
+import { byteLength, inclusiveRange, isDNS1123SubdomainWithUnderscore } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type { PodDNSConfig, PodResourceClaim, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
-import { isValidIPForLegacyField } from "../../../machinery/ip.js";
-import { validateDNS1123Subdomain, validateQualifiedName, validateDNS1123Label, validateOneOf } from "../../validation/core.js";
+import {
+  validateDNS1123Label,
+  validateDNS1123Subdomain,
+  validateOneOf,
+  validateQualifiedName,
+} from "../../validation/core.js";
 import { validateAnnotations, validateLabels } from "../../validation/metadata.js";
-import { byteLength, inclusiveRange, isDNS1123SubdomainWithUnderscore } from "../../../machinery/names.js";
 import { MIRROR_POD, validateAppArmorMatch, validatePodAnnotations, validateSeccompMatch } from "./annotations.js";
-import { type ContainerContext, validateContainers, validateEphemeralContainers, validateInitContainers } from "./containers.js";
+import {
+  type ContainerContext,
+  validateContainers,
+  validateEphemeralContainers,
+  validateInitContainers,
+} from "./containers.js";
 import { validateFileKeyRefVolumes } from "./env.js";
 import { showInternal } from "./internal.js";
 import type { PodValidationOptions } from "./options.js";
 import { validateOverhead, validatePodResources } from "./resources.js";
-import { validateAffinity, validateSchedulingGates, validateTolerations, validateTopologySpreadConstraints } from "./scheduling.js";
+import {
+  validateAffinity,
+  validateSchedulingGates,
+  validateTolerations,
+  validateTopologySpreadConstraints,
+} from "./scheduling.js";
 import { validateHostUsers, validateOS, validatePodSecurityContext, validateWindowsHostProcess } from "./security.js";
 import { validateVolumes } from "./volumes.js";
 
 const MAX_INT32 = 2147483647;
 const DNS_POLICIES = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
 
-const named = (value: string | undefined, path: string): FieldError[] => (value ? validateDNS1123Subdomain(value, path) : []);
+const named = (value: string | undefined, path: string): FieldError[] =>
+  value ? validateDNS1123Subdomain(value, path) : [];
 
-function validateResourceClaims(claims: readonly PodResourceClaim[] | undefined, meta: ObjectMeta | undefined, path: string): FieldError[] {
+function validateResourceClaims(
+  claims: readonly PodResourceClaim[] | undefined,
+  meta: ObjectMeta | undefined,
+  path: string,
+): FieldError[] {
   const seen = new Set<string>();
   return (claims ?? []).flatMap((claim, i) => {
     // Go's root path has no name.
-    if (meta?.annotations && MIRROR_POD in meta.annotations) return [forbidden("", "static pods do not support resource claims")];
+    if (meta?.annotations && MIRROR_POD in meta.annotations)
+      return [forbidden("", "static pods do not support resource claims")];
     const at = `${path}[${i}]`;
     const out: FieldError[] = [];
     if (!claim.name) out.push(required(`${at}.name`));
@@ -35,8 +58,11 @@ function validateResourceClaims(claims: readonly PodResourceClaim[] | undefined,
     const { resourceClaimName: direct, resourceClaimTemplateName: template } = claim;
     const shown = showInternal("PodResourceClaim", claim);
     if (direct !== undefined && template !== undefined)
-      out.push(invalid(at, shown, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified"));
-    if (direct === undefined && template === undefined) out.push(invalid(at, shown, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
+      out.push(
+        invalid(at, shown, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified"),
+      );
+    if (direct === undefined && template === undefined)
+      out.push(invalid(at, shown, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
     if (direct !== undefined) out.push(...validateDNS1123Subdomain(direct, `${at}.resourceClaimName`));
     if (template !== undefined) out.push(...validateDNS1123Subdomain(template, `${at}.resourceClaimTemplateName`));
     return out;
@@ -46,22 +72,36 @@ function validateResourceClaims(claims: readonly PodResourceClaim[] | undefined,
 function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | undefined, path: string): FieldError[] {
   if (policy === "None") {
     if (!config) return [required(path, "must provide `dnsConfig` when `dnsPolicy` is None")];
-    if (!config.nameservers?.length) return [required(`${path}.nameservers`, "must provide at least one DNS nameserver when `dnsPolicy` is None")];
+    if (!config.nameservers?.length)
+      return [required(`${path}.nameservers`, "must provide at least one DNS nameserver when `dnsPolicy` is None")];
   }
   if (!config) return [];
-  const { nameservers = [], searches = [], options = [] } = config as { nameservers?: string[]; searches?: string[]; options?: { name?: string }[] };
+  const {
+    nameservers = [],
+    searches = [],
+    options = [],
+  } = config as { nameservers?: string[]; searches?: string[]; options?: { name?: string }[] };
   const out: FieldError[] = [];
-  if (nameservers.length > 3) out.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
-  for (const [i, ns] of nameservers.entries()) out.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, ns, true));
+  if (nameservers.length > 3)
+    out.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
+  for (const [i, ns] of nameservers.entries())
+    out.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, ns, true));
   if (searches.length > 32) out.push(invalid(`${path}.searches`, searches, "must not have more than 32 search paths"));
   if (byteLength(searches.join(" ")) > 2048)
-    out.push(invalid(`${path}.searches`, searches, "must not have more than 2048 characters (including spaces) in the search list"));
+    out.push(
+      invalid(
+        `${path}.searches`,
+        searches,
+        "must not have more than 2048 characters (including spaces) in the search list",
+      ),
+    );
   for (const [i, search] of searches.entries()) {
     if (search === ".") continue;
     const bare = search.endsWith(".") ? search.slice(0, -1) : search;
     for (const text of isDNS1123SubdomainWithUnderscore(bare)) out.push(invalid(`${path}.searches[${i}]`, bare, text));
   }
-  for (const [i, option] of options.entries()) if (!option.name) out.push(required(`${path}.options[${i}]`, "must not be empty"));
+  for (const [i, option] of options.entries())
+    if (!option.name) out.push(required(`${path}.options[${i}]`, "must not be empty"));
   return out;
 }
 
@@ -72,7 +112,13 @@ function validateHostNetworkPorts(spec: PodSpec, path: string, options: PodValid
     (c.ports ?? []).flatMap((port, j) => {
       const hostPort = port.hostPort ?? 0;
       return (options.resourceIsPod || hostPort !== 0) && hostPort !== (port.containerPort ?? 0)
-        ? [invalid(`${path}.containers[${i}].ports[${j}].hostPort`, hostPort, "must match `containerPort` when `hostNetwork` is true")]
+        ? [
+            invalid(
+              `${path}.containers[${i}].ports[${j}].hostPort`,
+              hostPort,
+              "must match `containerPort` when `hostNetwork` is true",
+            ),
+          ]
         : [];
     }),
   );
@@ -91,7 +137,12 @@ function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
 }
 
 /** `meta` is the pod's own, absent for templates. Findings are in upstream's order. */
-export function validatePodSpec(spec: PodSpec, meta: ObjectMeta | undefined, path: string, options: PodValidationOptions): FieldError[] {
+export function validatePodSpec(
+  spec: PodSpec,
+  meta: ObjectMeta | undefined,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
   const [volumes, volumeErrors] = validateVolumes(spec.volumes, meta, `${path}.volumes`, options);
   const claims = new Set((spec.resourceClaims ?? []).map((c) => c.name).filter(Boolean));
   const ctx: ContainerContext = { spec, volumes, claims, options };
@@ -110,7 +161,9 @@ export function validatePodSpec(spec: PodSpec, meta: ObjectMeta | undefined, pat
     ...validatePodSecurityContext(spec, `${path}.securityContext`, options),
     ...validateAffinity(spec.affinity, options, `${path}.affinity`),
     ...validateDNSConfig(spec.dnsConfig, spec.dnsPolicy, `${path}.dnsConfig`),
-    ...(spec.readinessGates ?? []).flatMap((gate, i) => validateQualifiedName(gate.conditionType ?? "", `${path}.readinessGates[${i}].conditionType`)),
+    ...(spec.readinessGates ?? []).flatMap((gate, i) =>
+      validateQualifiedName(gate.conditionType ?? "", `${path}.readinessGates[${i}].conditionType`),
+    ),
     ...validateSchedulingGates(spec.schedulingGates, `${path}.schedulingGates`),
     ...validateTopologySpreadConstraints(spec.topologySpreadConstraints, `${path}.topologySpreadConstraints`, options),
     ...validateWindowsHostProcess(spec, path),
@@ -127,19 +180,31 @@ export function validatePodSpec(spec: PodSpec, meta: ObjectMeta | undefined, pat
   out.push(...validateTolerations(spec.tolerations, `${path}.tolerations`, options));
   for (const [i, alias] of (spec.hostAliases ?? []).entries()) {
     out.push(...isValidIPForLegacyField(`${path}.hostAliases[${i}].ip`, alias.ip ?? "", true));
-    for (const [j, host] of (alias.hostnames ?? []).entries()) out.push(...validateDNS1123Subdomain(host, `${path}.hostAliases[${i}].hostnames[${j}]`));
+    for (const [j, host] of (alias.hostnames ?? []).entries())
+      out.push(...validateDNS1123Subdomain(host, `${path}.hostAliases[${i}].hostnames[${j}]`));
   }
   out.push(...named(spec.priorityClassName, `${path}.priorityClassName`));
   const runtimeClass = spec.runtimeClassName;
   if (runtimeClass !== undefined) out.push(...validateDNS1123Subdomain(runtimeClass, `${path}.runtimeClassName`));
-  if (spec.preemptionPolicy !== undefined) out.push(...validateOneOf(spec.preemptionPolicy, ["PreemptLowerPriority", "Never"], `${path}.preemptionPolicy`));
-  out.push(...validateOverhead(spec.overhead as Record<string, string>, `${path}.overhead`, options.allowIndivisibleHugePagesValues));
+  if (spec.preemptionPolicy !== undefined)
+    out.push(...validateOneOf(spec.preemptionPolicy, ["PreemptLowerPriority", "Never"], `${path}.preemptionPolicy`));
+  out.push(
+    ...validateOverhead(
+      spec.overhead as Record<string, string>,
+      `${path}.overhead`,
+      options.allowIndivisibleHugePagesValues,
+    ),
+  );
   out.push(...validateOS(spec, path));
   return [...out, ...validateFileKeyRefVolumes(spec, path)];
 }
 
 /** Validates a pod template's labels, annotations and spec; ephemeral containers are not allowed in it. */
-export function validatePodTemplateSpec(template: PodTemplateSpec, path: string, options: PodValidationOptions): FieldError[] {
+export function validatePodTemplateSpec(
+  template: PodTemplateSpec,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
   const meta = (template.metadata ?? {}) as ObjectMeta;
   const spec = template.spec ?? ({ containers: [] } as unknown as PodSpec);
   return [
@@ -149,6 +214,8 @@ export function validatePodTemplateSpec(template: PodTemplateSpec, path: string,
     ...validatePodSpec(spec, undefined, `${path}.spec`, options),
     ...validateSeccompMatch(meta.annotations, spec, `${path}.spec`),
     ...validateAppArmorMatch(meta.annotations, spec, `${path}.spec`),
-    ...(spec.ephemeralContainers?.length ? [forbidden(`${path}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template")] : []),
+    ...(spec.ephemeralContainers?.length
+      ? [forbidden(`${path}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template")]
+      : []),
   ];
 }

@@ -1,17 +1,41 @@
 /** `pods/status`. Source: pkg/registry/core/pod podStatusStrategy, pkg/apis/core/validation ValidatePodStatusUpdate. */
-import { duplicate, type FieldError, forbidden, internal, invalid, notSupported, required, tooLong, typed } from "../../../machinery/field.js";
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  internal,
+  invalid,
+  notSupported,
+  required,
+  tooLong,
+  typed,
+} from "../../../machinery/field.js";
+import { isIPv4String, isIPv6String, isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
+import {
+  byteLength,
+  isDNS1123Subdomain,
+  isValidGroupID,
+  isValidUserID,
+  nameIsDNSSubdomain,
+} from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
-import { isIPv4String, isIPv6String, isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
-import { validateDNS1123Label, validateDNS1123Subdomain, validateQualifiedName, validateGiven } from "../../validation/core.js";
-import { validateKubeObjectMetaUpdate, validateImmutableType } from "../../validation/metadata.js";
-import { byteLength, isValidGroupID, isValidUserID, nameIsDNSSubdomain, isDNS1123Subdomain } from "../../../machinery/names.js";
+import {
+  validateDNS1123Label,
+  validateDNS1123Subdomain,
+  validateGiven,
+  validateQualifiedName,
+} from "../../validation/core.js";
+import { validateImmutableType, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validatePodAnnotationsUpdate } from "./annotations.js";
 import { showInternal } from "./internal.js";
 import { podValidationOptions } from "./options.js";
 
-/** If a client omits observedGeneration, the stored value stays: the pod's own, and those of conditions (matched by type, in order). */
+/**
+ * If a client omits observedGeneration, the stored value stays: the pod's own, and those of conditions (matched by
+ * type, in order).
+ */
 function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration;
   const byType = new Map<string, (number | undefined)[]>();
@@ -55,7 +79,10 @@ function byPolicy(policy: string | undefined, exitCode: number): boolean | undef
   return policy === "Never" ? false : undefined;
 }
 
-/** The container's restart rules come first, then its policy, then the pod's. Source: pkg/api/v1/pod ContainerShouldRestart. */
+/**
+ * The container's restart rules come first, then its policy, then the pod's. Source: pkg/api/v1/pod
+ * ContainerShouldRestart.
+ */
 function restartsAfter(c: Container, spec: PodSpec, exitCode: number): boolean {
   if (c.restartPolicy !== undefined) {
     const rule = (c.restartPolicyRules ?? []).find(({ exitCodes }) => {
@@ -69,9 +96,14 @@ function restartsAfter(c: Container, spec: PodSpec, exitCode: number): boolean {
   return byPolicy(spec.restartPolicy, exitCode) ?? true;
 }
 
-/** Whether the exit of one container may restart the whole pod. Source: pkg/api/v1/pod/util.go AllContainersCouldRestart. */
+/**
+ * Whether the exit of one container may restart the whole pod. Source: pkg/api/v1/pod/util.go
+ * AllContainersCouldRestart.
+ */
 export const couldRestartAll = (spec: PodSpec): boolean =>
-  [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some((c) => c.restartPolicyRules?.some((rule) => rule.action === "RestartAllContainers"));
+  [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some((c) =>
+    c.restartPolicyRules?.some((rule) => rule.action === "RestartAllContainers"),
+  );
 
 /** A terminated container stays terminated, unless its restart policy lets it start again. */
 function validateTransitions(
@@ -94,7 +126,12 @@ function validateTransitions(
   });
 }
 
-function validateIPs(ips: readonly { ip?: string }[] | undefined, old: readonly { ip?: string }[] | undefined, path: string, type: string): FieldError[] {
+function validateIPs(
+  ips: readonly { ip?: string }[] | undefined,
+  old: readonly { ip?: string }[] | undefined,
+  path: string,
+  type: string,
+): FieldError[] {
   const known = (old ?? []).map((o) => o.ip ?? "");
   const out = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, known));
   if (ips && ips.length > 1) {
@@ -102,7 +139,8 @@ function validateIPs(ips: readonly { ip?: string }[] | undefined, old: readonly 
     const bad = all.findIndex((ip) => !isIPv4String(ip) && !isIPv6String(ip));
     if (bad >= 0) out.push(internal(path, `failed to check for dual stack with error:invalid IP[${bad}]: ${all[bad]}`));
     const dual = bad < 0 && all.some(isIPv4String) && all.some(isIPv6String);
-    if (!dual || ips.length > 2) out.push(invalid(path, showInternal(`[]${type}`, ips), "may specify no more than one IP for each IP family"));
+    if (!dual || ips.length > 2)
+      out.push(invalid(path, showInternal(`[]${type}`, ips), "may specify no more than one IP for each IP family"));
   }
   return out;
 }
@@ -116,14 +154,20 @@ function validateUsers(statuses: readonly ContainerStatus[] | undefined, path: s
     return [
       ...isValidUserID(linux.uid ?? 0).map((text) => invalid(`${at}.uid`, linux.uid ?? 0, text)),
       ...isValidGroupID(linux.gid ?? 0).map((text) => invalid(`${at}.gid`, linux.gid ?? 0, text)),
-      ...(linux.supplementalGroups ?? []).flatMap((gid, g) => isValidGroupID(gid).map((text) => invalid(`${at}.supplementalGroups[${g}]`, gid, text))),
+      ...(linux.supplementalGroups ?? []).flatMap((gid, g) =>
+        isValidGroupID(gid).map((text) => invalid(`${at}.supplementalGroups[${g}]`, gid, text)),
+      ),
     ];
   });
 }
 
 const HEALTH = ["Healthy", "Unhealthy", "Unknown"];
 
-function validateAllocated(statuses: readonly ContainerStatus[] | undefined, path: string, containers: readonly Container[] | undefined): FieldError[] {
+function validateAllocated(
+  statuses: readonly ContainerStatus[] | undefined,
+  path: string,
+  containers: readonly Container[] | undefined,
+): FieldError[] {
   const out: FieldError[] = [];
   for (const [i, status] of (statuses ?? []).entries())
     for (const [j, allocated] of (status.allocatedResourcesStatus ?? []).entries()) {
@@ -133,7 +177,9 @@ function validateAllocated(statuses: readonly ContainerStatus[] | undefined, pat
       if (container) {
         const claim = name.startsWith("claim:");
         const known = claim
-          ? (container.resources?.claims ?? []).some((c) => name === `claim:${c.name}${c.request ? `/${c.request}` : ""}`)
+          ? (container.resources?.claims ?? []).some(
+              (c) => name === `claim:${c.name}${c.request ? `/${c.request}` : ""}`,
+            )
           : Object.keys(container.resources?.requests ?? {}).includes(name);
         const text = claim
           ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
@@ -155,8 +201,12 @@ function validateAllocated(statuses: readonly ContainerStatus[] | undefined, pat
 
 function validateConditions(status: PodStatus): FieldError[] {
   return (status.conditions ?? []).flatMap((c, i) => [
-    ...((c.observedGeneration ?? 0) < 0 ? [invalid(`status.conditions[${i}].observedGeneration`, c.observedGeneration, "must be a non-negative integer")] : []),
-    ...(["PodScheduled", "Ready", "Initialized"].includes(c.type) ? [] : validateQualifiedName(c.type ?? "", `status.conditions[${i}].Type`)),
+    ...((c.observedGeneration ?? 0) < 0
+      ? [invalid(`status.conditions[${i}].observedGeneration`, c.observedGeneration, "must be a non-negative integer")]
+      : []),
+    ...(["PodScheduled", "Ready", "Initialized"].includes(c.type)
+      ? []
+      : validateQualifiedName(c.type ?? "", `status.conditions[${i}].Type`)),
   ]);
 }
 
@@ -170,7 +220,8 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
     if (seen.has(s.name ?? "")) out.push(duplicate(`${at}.name`, s.name ?? ""));
     seen.add(s.name ?? "");
     if (s.resourceClaimName !== undefined)
-      for (const text of nameIsDNSSubdomain(s.resourceClaimName, false)) out.push(invalid(`${at}.resourceClaimName`, typed(s.resourceClaimName), text));
+      for (const text of nameIsDNSSubdomain(s.resourceClaimName, false))
+        out.push(invalid(`${at}.resourceClaimName`, typed(s.resourceClaimName), text));
   }
   const extended = status.extendedResourceClaimStatus;
   if (!extended) return out;
@@ -180,9 +231,17 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   const triples = new Set<string>();
   for (const [i, m] of mappings.entries()) {
     const at = `${path}.requestMappings[${i}]`;
-    const c = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])].findLast((x) => (x.name ?? "") === (m.containerName ?? ""));
+    const c = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])].findLast(
+      (x) => (x.name ?? "") === (m.containerName ?? ""),
+    );
     if (!c)
-      out.push(invalid(`${at}.containerName`, m.containerName ?? "", "must match the name of an entry in spec.initContainers.name or spec.containers.name"));
+      out.push(
+        invalid(
+          `${at}.containerName`,
+          m.containerName ?? "",
+          "must match the name of an entry in spec.initContainers.name or spec.containers.name",
+        ),
+      );
     else if (!Object.keys(c.resources?.requests ?? {}).includes(m.resourceName ?? ""))
       out.push(
         invalid(
@@ -194,7 +253,8 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
     out.push(...validateDNS1123Label(m.requestName ?? "", `${path}.requestName`));
     const triple = [m.containerName, m.resourceName, m.requestName].map((part) => part ?? "").join("/");
     if (triples.has(triple))
-      for (const field of ["containerName", "resourceName", "requestName"] as const) out.push(duplicate(`${at}.${field}`, m[field] ?? ""));
+      for (const field of ["containerName", "resourceName", "requestName"] as const)
+        out.push(duplicate(`${at}.${field}`, m[field] ?? ""));
     triples.add(triple);
   }
   out.push(...validateGiven(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
@@ -209,25 +269,52 @@ function validateStatusUpdate(object: KubeObject, oldObject: KubeObject): FieldE
   const options = podValidationOptions(true, old.spec, oldObject.metadata);
   const out = [
     ...validateKubeObjectMetaUpdate(object.metadata, oldObject.metadata),
-    ...validatePodAnnotationsUpdate(object.metadata.annotations, oldObject.metadata.annotations, pod.spec, "metadata.annotations", options),
+    ...validatePodAnnotationsUpdate(
+      object.metadata.annotations,
+      oldObject.metadata.annotations,
+      pod.spec,
+      "metadata.annotations",
+      options,
+    ),
     ...validateConditions(status),
   ];
   const nominated = status.nominatedNodeName ?? "";
   if (nominated && nominated !== (before.nominatedNodeName ?? "")) {
     out.push(...validateDNS1123Subdomain(nominated, "status.nominatedNodeName"));
-    if (old.spec.nodeName) out.push(forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node"));
+    if (old.spec.nodeName)
+      out.push(forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node"));
   }
-  if ((status.observedGeneration ?? 0) < 0) out.push(invalid("status.observedGeneration", status.observedGeneration, "must be a non-negative integer"));
+  if ((status.observedGeneration ?? 0) < 0)
+    out.push(invalid("status.observedGeneration", status.observedGeneration, "must be a non-negative integer"));
   out.push(
     ...validateImmutableType(status.qosClass ?? "", before.qosClass ?? "", "status.qosClass"),
-    ...validateTransitions(status.containerStatuses, before.containerStatuses, "status.containerStatuses", old.spec.containers, old.spec),
-    ...validateTransitions(status.initContainerStatuses, before.initContainerStatuses, "status.initContainerStatuses", old.spec.initContainers, old.spec),
-    ...validateTransitions(status.ephemeralContainerStatuses, before.ephemeralContainerStatuses, "status.ephemeralContainerStatuses", undefined, undefined),
+    ...validateTransitions(
+      status.containerStatuses,
+      before.containerStatuses,
+      "status.containerStatuses",
+      old.spec.containers,
+      old.spec,
+    ),
+    ...validateTransitions(
+      status.initContainerStatuses,
+      before.initContainerStatuses,
+      "status.initContainerStatuses",
+      old.spec.initContainers,
+      old.spec,
+    ),
+    ...validateTransitions(
+      status.ephemeralContainerStatuses,
+      before.ephemeralContainerStatuses,
+      "status.ephemeralContainerStatuses",
+      undefined,
+      undefined,
+    ),
     ...validateClaimStatuses(pod, status),
     ...validateIPs(status.podIPs, before.podIPs, "status.podIPs", "PodIP"),
   );
   const hostIP = status.hostIPs?.[0]?.ip ?? "";
-  if (status.hostIPs?.length && (status.hostIP ?? "") !== hostIP) out.push(invalid("status.hostIPs[0].ip", hostIP, "must be equal to `hostIP`"));
+  if (status.hostIPs?.length && (status.hostIP ?? "") !== hostIP)
+    out.push(invalid("status.hostIPs[0].ip", hostIP, "must be equal to `hostIP`"));
   out.push(...validateIPs(status.hostIPs, before.hostIPs, "status.hostIPs", "HostIP"));
   const windows = pod.spec.os?.name === "windows";
   for (const field of ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const)
@@ -238,7 +325,12 @@ function validateStatusUpdate(object: KubeObject, oldObject: KubeObject): FieldE
   );
   for (const [i, c] of (status.ephemeralContainerStatuses ?? []).entries())
     if (c.allocatedResourcesStatus?.length)
-      out.push(forbidden(`status.ephemeralContainerStatuses[${i}].allocatedResourcesStatus`, "must not be specified in container status"));
+      out.push(
+        forbidden(
+          `status.ephemeralContainerStatuses[${i}].allocatedResourcesStatus`,
+          "must not be specified in container status",
+        ),
+      );
   return out;
 }
 

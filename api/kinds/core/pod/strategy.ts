@@ -1,24 +1,29 @@
-/** How the server prepares a pod before it is stored. Source: pkg/registry/core/pod strategy.go, pkg/api/pod dropDisabledFields. */
+/**
+ * How the server prepares a pod before it is stored. Source: pkg/registry/core/pod strategy.go, pkg/api/pod
+ * dropDisabledFields.
+ */
 import type { GracefulDeletion, PrepareContext } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
-import type { Container, Pod, PodAffinityTerm, PodSpec, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
 import { lacks, NEWEST } from "../../releases/index.js";
+import type { Container, Pod, PodAffinityTerm, PodSpec, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
+import { formatTime } from "../../time.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation } from "./annotations.js";
 import { internalEqual } from "./internal.js";
 import { podQOS } from "./resources.js";
 import { validateAppArmorProfile } from "./security.js";
 import { visitContainers } from "./visit.js";
-import { formatTime } from "../../time.js";
 
 const projections = (spec: PodSpec) => (spec.volumes ?? []).flatMap((v) => v.projected?.sources ?? []);
 const projects = (spec: PodSpec | undefined, what: "clusterTrustBundle" | "podCertificate"): boolean =>
   spec?.volumes?.some((v) => v.projected?.sources?.some((source) => source[what])) === true;
 const lifecycles = ({ initContainers, containers, ephemeralContainers }: Partial<PodSpec> = {}): Container[] =>
-  [initContainers, containers, ephemeralContainers as Container[] | undefined].flatMap((some) => some?.filter((c) => c.lifecycle) ?? []);
+  [initContainers, containers, ephemeralContainers as Container[] | undefined].flatMap(
+    (some) => some?.filter((c) => c.lifecycle) ?? [],
+  );
 
 /**
- * Drops fields whose feature gates are off by default in 1.36, unless the stored spec uses them: projected trust bundles and pod certificates, container stop
- * signals, scheduling groups. For pods and templates.
+ * Drops fields whose feature gates are off by default in 1.36, unless the stored spec uses them: projected trust
+ * bundles and pod certificates, container stop signals, scheduling groups. For pods and templates.
  */
 export function dropDisabledPodFields(spec: PodSpec, old: PodSpec | undefined): void {
   for (const field of ["clusterTrustBundle", "podCertificate"] as const)
@@ -53,7 +58,11 @@ function mergeLabelKeys(term: Selecting, labels: Readonly<Record<string, string>
 }
 
 /** Converts AppArmor annotations to fields, unless the fields are set. Source: applyAppArmorVersionSkew. */
-function applyAppArmorAnnotations(pod: Pod, annotations: Readonly<Record<string, string>> | undefined, warn?: PrepareContext["warn"]): void {
+function applyAppArmorAnnotations(
+  pod: Pod,
+  annotations: Readonly<Record<string, string>> | undefined,
+  warn?: PrepareContext["warn"],
+): void {
   if (!annotations || pod.spec.os?.name === "windows") return;
   for (const [c] of visitContainers(pod.spec, "")) {
     const key = APPARMOR_PREFIX + c.name;
@@ -86,8 +95,10 @@ export function preparePodForCreate(object: KubeObject, ctx: Pick<PrepareContext
       },
     ] as unknown as NonNullable<typeof pod.status.conditions>;
   for (const affinity of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
-    for (const t of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []) mergeLabelKeys(t.podAffinityTerm ?? {}, object.metadata.labels);
-    for (const t of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) mergeLabelKeys(t, object.metadata.labels);
+    for (const t of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
+      mergeLabelKeys(t.podAffinityTerm ?? {}, object.metadata.labels);
+    for (const t of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+      mergeLabelKeys(t, object.metadata.labels);
   }
   if (!lacks(ctx.release ?? NEWEST, "MatchLabelKeysInPodTopologySpreadSelectorMerge"))
     for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, object.metadata.labels);
@@ -100,9 +111,13 @@ export function preparePodForUpdate(object: KubeObject, old: KubeObject): void {
 }
 
 /** Every change of the spec raises the generation, through any subresource. */
-export const podSpecChanged = (object: KubeObject, old: KubeObject): boolean => !internalEqual("PodSpec", object.spec, old.spec);
+export const podSpecChanged = (object: KubeObject, old: KubeObject): boolean =>
+  !internalEqual("PodSpec", object.spec, old.spec);
 
-/** A pod without a node, or one that has ended, is deleted at once: no kubelet has to stop it. Negative periods mean one second. */
+/**
+ * A pod without a node, or one that has ended, is deleted at once: no kubelet has to stop it. Negative periods mean one
+ * second.
+ */
 export const podDeletion: GracefulDeletion = {
   gracePeriod(object, requested) {
     if (!object.spec?.nodeName) return 0;

@@ -1,11 +1,16 @@
 /** Validation of creates and updates of pods. Source: pkg/apis/core/validation ValidatePodCreate, ValidatePodUpdate. */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
+import { inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { onceForAlike } from "./alike.js";
-import { validateAppArmorMatch, validatePodAnnotations, validatePodAnnotationsUpdate, validateSeccompMatch } from "./annotations.js";
+import {
+  validateAppArmorMatch,
+  validatePodAnnotations,
+  validatePodAnnotationsUpdate,
+  validateSeccompMatch,
+} from "./annotations.js";
 import { validateImageSpaces } from "./containers.js";
 import { internalDiff, internalEqual, showInternal } from "./internal.js";
 import { type PodValidationOptions, podValidationOptions } from "./options.js";
@@ -25,14 +30,23 @@ const MAX_INT32 = 2147483647;
 function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError[] {
   const meta = pod.metadata as KubeObject["metadata"];
   const spec = pod.spec;
-  const out = [...validatePodAnnotations(meta.annotations, spec, "metadata.annotations", options), ...validatePodSpec(spec, meta, "spec", options)];
+  const out = [
+    ...validatePodAnnotations(meta.annotations, spec, "metadata.annotations", options),
+    ...validatePodSpec(spec, meta, "spec", options),
+  ];
   if (!spec.serviceAccountName)
     for (const [i, volume] of (spec.volumes ?? []).entries())
       for (const [j, source] of (volume.projected?.sources ?? []).entries())
         if (source.serviceAccountToken)
-          out.push(forbidden(`spec.volumes[${i}].projected.sources[${j}].serviceAccountToken`, "must not be specified when serviceAccountName is not set"));
+          out.push(
+            forbidden(
+              `spec.volumes[${i}].projected.sources[${j}].serviceAccountToken`,
+              "must not be specified when serviceAccountName is not set",
+            ),
+          );
   for (const field of ["containers", "initContainers"] as const)
-    for (const [i, c] of (spec[field] ?? []).entries()) for (const error of validateImageSpaces(c, `spec.${field}[${i}]`)) out.push(error);
+    for (const [i, c] of (spec[field] ?? []).entries())
+      for (const error of validateImageSpaces(c, `spec.${field}[${i}]`)) out.push(error);
   return out;
 }
 
@@ -41,9 +55,14 @@ export const validatePod = onceForAlike((object): FieldError[] => {
   const spec = pod.spec;
   const out = validatePodContent(pod, podValidationOptions(true));
   if (spec.ephemeralContainers?.length) out.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
-  if (spec.nodeName && spec.schedulingGates?.length) out.push(forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
+  if (spec.nodeName && spec.schedulingGates?.length)
+    out.push(forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
   const annotations = object.metadata.annotations;
-  return [...out, ...validateSeccompMatch(annotations, spec, "spec"), ...validateAppArmorMatch(annotations, spec, "spec")];
+  return [
+    ...out,
+    ...validateSeccompMatch(annotations, spec, "spec"),
+    ...validateAppArmorMatch(annotations, spec, "spec"),
+  ];
 });
 
 /** On updates of pods upstream validates metadata twice, so findings on labels and names repeat. */
@@ -52,16 +71,27 @@ export const validatePodAgain = (object: KubeObject, options: PodValidationOptio
   ...validatePodContent(object as unknown as Pod, options),
 ];
 
-function validateContainerUpdates(next: readonly Container[] | undefined, old: readonly Container[] | undefined, path: string): [FieldError[], stop: boolean] {
-  if ((next?.length ?? 0) !== (old?.length ?? 0)) return [[forbidden(path, "pod updates may not add or remove containers")], true];
-  return [(next ?? []).flatMap((c, i) => (c.image ? validateImageSpaces(c, `${path}[${i}]`) : [required(`${path}[${i}].image`)])), false];
+function validateContainerUpdates(
+  next: readonly Container[] | undefined,
+  old: readonly Container[] | undefined,
+  path: string,
+): [FieldError[], stop: boolean] {
+  if ((next?.length ?? 0) !== (old?.length ?? 0))
+    return [[forbidden(path, "pod updates may not add or remove containers")], true];
+  return [
+    (next ?? []).flatMap((c, i) =>
+      c.image ? validateImageSpaces(c, `${path}[${i}]`) : [required(`${path}[${i}].image`)],
+    ),
+    false,
+  ];
 }
 
 function onlyAdditions(next: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const [oldExpressions, oldFields] = [old.matchExpressions ?? [], old.matchFields ?? []];
   const [expressions, fields] = [next.matchExpressions ?? [], next.matchFields ?? []];
   if (oldExpressions.length === 0 && oldFields.length === 0) return expressions.length === 0 && fields.length === 0;
-  const grew = (a: unknown[], b: unknown[]) => a.length >= b.length && internalEqual("[]NodeSelectorRequirement", a.slice(0, b.length), b);
+  const grew = (a: unknown[], b: unknown[]) =>
+    a.length >= b.length && internalEqual("[]NodeSelectorRequirement", a.slice(0, b.length), b);
   return grew(expressions, oldExpressions) && grew(fields, oldFields);
 }
 
@@ -71,17 +101,29 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
   const oldTerms = old.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms ?? [];
   const terms = next?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   if (oldTerms.length > 0 && oldTerms.length !== (terms?.length ?? 0))
-    return [invalid(path, showInternal("[]NodeSelectorTerm", terms), "no additions/deletions to non-empty NodeSelectorTerms list are allowed")];
+    return [
+      invalid(
+        path,
+        showInternal("[]NodeSelectorTerm", terms),
+        "no additions/deletions to non-empty NodeSelectorTerms list are allowed",
+      ),
+    ];
   return oldTerms.flatMap((term, i) =>
     onlyAdditions(terms?.[i] ?? {}, term)
       ? []
-      : [invalid(`${path}[${i}]`, showInternal("NodeSelectorTerm", terms?.[i]), "only additions are allowed (no mutations or deletions)")],
+      : [
+          invalid(
+            `${path}[${i}]`,
+            showInternal("NodeSelectorTerm", terms?.[i]),
+            "only additions are allowed (no mutations or deletions)",
+          ),
+        ],
   );
 }
 
 /**
- * A pod with scheduling gates may also narrow its node selector and required node affinity. Reverts these changes in `munged`, so that the general comparison
- * ignores them.
+ * A pod with scheduling gates may also narrow its node selector and required node affinity. Reverts these changes in
+ * `munged`, so that the general comparison ignores them.
  */
 function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   const out: FieldError[] = [];
@@ -89,7 +131,11 @@ function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
     const selector = munged.nodeSelector ?? {};
     if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => selector[key] !== value))
       out.push(
-        invalid("spec.nodeSelector", showInternal("{}s", munged.nodeSelector), "only additions to spec.nodeSelector are allowed (no mutations or deletions)"),
+        invalid(
+          "spec.nodeSelector",
+          showInternal("{}s", munged.nodeSelector),
+          "only additions to spec.nodeSelector are allowed (no mutations or deletions)",
+        ),
       );
     munged.nodeSelector = old.nodeSelector;
   }
@@ -98,7 +144,8 @@ function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   if (!internalEqual("*NodeAffinity", before, after)) {
     out.push(...validateNodeAffinityMutation(after, before));
     if (!munged.affinity) munged.affinity = { nodeAffinity: before };
-    else if (!old.affinity && !munged.affinity.podAffinity && !munged.affinity.podAntiAffinity) munged.affinity = undefined;
+    else if (!old.affinity && !munged.affinity.podAffinity && !munged.affinity.podAntiAffinity)
+      munged.affinity = undefined;
     else munged.affinity = { ...munged.affinity, nodeAffinity: before };
   }
   return out;
@@ -120,7 +167,13 @@ function validateChange(object: KubeObject, oldObject: KubeObject): FieldError[]
   const out = [
     ...validateKubeObjectMetaUpdate(object.metadata, oldObject.metadata),
     ...validatePodAgain(object, options),
-    ...validatePodAnnotationsUpdate(object.metadata.annotations, oldObject.metadata.annotations, pod.spec, "metadata.annotations", options),
+    ...validatePodAnnotationsUpdate(
+      object.metadata.annotations,
+      oldObject.metadata.annotations,
+      pod.spec,
+      "metadata.annotations",
+      options,
+    ),
   ];
   for (const field of ["containers", "initContainers"] as const) {
     const [found, stop] = validateContainerUpdates(pod.spec[field], old.spec[field], `spec.${field}`);
@@ -131,8 +184,10 @@ function validateChange(object: KubeObject, oldObject: KubeObject): FieldError[]
   if (deadline !== undefined) {
     const path = "spec.activeDeadlineSeconds";
     if (deadline < 0 || deadline > MAX_INT32) return [...out, invalid(path, deadline, inclusiveRange(0, MAX_INT32))];
-    if (oldDeadline !== undefined && oldDeadline < deadline) return [...out, invalid(path, deadline, "must be less than or equal to previous value")];
-  } else if (oldDeadline !== undefined) out.push(invalid("spec.activeDeadlineSeconds", undefined, "must not update from a positive integer to nil value"));
+    if (oldDeadline !== undefined && oldDeadline < deadline)
+      return [...out, invalid(path, deadline, "must be less than or equal to previous value")];
+  } else if (oldDeadline !== undefined)
+    out.push(invalid("spec.activeDeadlineSeconds", undefined, "must not update from a positive integer to nil value"));
   out.push(
     ...validateOnlyAddedTolerations(pod.spec.tolerations, old.spec.tolerations, "spec.tolerations", options),
     ...validateOnlyDeletedSchedulingGates(pod.spec.schedulingGates, old.spec.schedulingGates, "spec.schedulingGates"),
@@ -152,7 +207,12 @@ function validateChange(object: KubeObject, oldObject: KubeObject): FieldError[]
     munged.terminationGracePeriodSeconds = old.spec.terminationGracePeriodSeconds;
   if (old.spec.schedulingGates?.length) out.push(...validateGatedChanges(munged, old.spec));
   if (!internalEqual("PodSpec", munged, old.spec))
-    out.push(forbidden("spec", `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, munged)}`));
+    out.push(
+      forbidden(
+        "spec",
+        `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, munged)}`,
+      ),
+    );
   return out;
 }
 

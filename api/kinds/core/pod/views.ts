@@ -1,4 +1,6 @@
-/** `pods/ephemeralcontainers` and `pods/resize`. Source: pkg/registry/core/pod strategy.go, pkg/apis/core/validation. */
+/**
+ * `pods/ephemeralcontainers` and `pods/resize`. Source: pkg/registry/core/pod strategy.go, pkg/apis/core/validation.
+ */
 import { type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { ViewSubresource } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
@@ -32,16 +34,24 @@ export const ephemeralContainersView: ViewSubresource = {
     const old = oldObject as unknown as Pod;
     const options = podValidationOptions(true, old.spec, oldObject.metadata);
     // Go's root path has no name.
-    if (MIRROR_POD in (oldObject.metadata.annotations ?? {})) return [forbidden("", "static pods do not support ephemeral containers")];
+    if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
+      return [forbidden("", "static pods do not support ephemeral containers")];
     const out = [
       ...validateKubeObjectMetaUpdate(object.metadata, oldObject.metadata),
       ...validatePodAgain(object, options),
-      ...validatePodAnnotationsUpdate(object.metadata.annotations, oldObject.metadata.annotations, pod.spec, "metadata.annotations", options),
+      ...validatePodAnnotationsUpdate(
+        object.metadata.annotations,
+        oldObject.metadata.annotations,
+        pod.spec,
+        "metadata.annotations",
+        options,
+      ),
     ];
     for (const before of old.spec.ephemeralContainers ?? []) {
       const after = (pod.spec.ephemeralContainers ?? []).findLast((c) => c.name === before.name);
       const name = quote(before.name ?? "");
-      if (!after) out.push(forbidden("spec.ephemeralContainers", `existing ephemeral containers ${name} may not be removed\n`));
+      if (!after)
+        out.push(forbidden("spec.ephemeralContainers", `existing ephemeral containers ${name} may not be removed\n`));
       else if (!internalEqual("EphemeralContainer", before, after))
         out.push(
           forbidden(
@@ -54,8 +64,14 @@ export const ephemeralContainersView: ViewSubresource = {
   },
 };
 
-/** Resources and resize policies from the request, all other fields as stored; undefined when containers were reordered, which validation reports. */
-function resizable(next: readonly Container[] | undefined, old: readonly Container[] | undefined): Container[] | undefined {
+/**
+ * Resources and resize policies from the request, all other fields as stored; undefined when containers were reordered,
+ * which validation reports.
+ */
+function resizable(
+  next: readonly Container[] | undefined,
+  old: readonly Container[] | undefined,
+): Container[] | undefined {
   if ((next ?? []).some((c, i) => c.name !== old?.[i]?.name)) return undefined;
   return old?.map((c, i) => {
     const { resources, resizePolicy, ...rest } = c;
@@ -72,11 +88,13 @@ function prepareResize(object: KubeObject, old: KubeObject): void {
   const spec = object.spec as PodSpec;
   const stored = old.spec as PodSpec;
   const sameCount =
-    (spec.containers?.length ?? 0) === (stored.containers?.length ?? 0) && (spec.initContainers?.length ?? 0) === (stored.initContainers?.length ?? 0);
+    (spec.containers?.length ?? 0) === (stored.containers?.length ?? 0) &&
+    (spec.initContainers?.length ?? 0) === (stored.initContainers?.length ?? 0);
   // When the number of containers changed, validation gets the request unchanged.
   if (sameCount) {
     const next: PodSpec = { ...stored, containers: resizable(spec.containers, stored.containers) ?? spec.containers };
-    if (stored.initContainers) next.initContainers = resizable(spec.initContainers, stored.initContainers) ?? spec.initContainers;
+    if (stored.initContainers)
+      next.initContainers = resizable(spec.initContainers, stored.initContainers) ?? spec.initContainers;
     if (spec.resources) next.resources = spec.resources;
     else delete next.resources;
     object.spec = next;
@@ -88,16 +106,24 @@ function prepareResize(object: KubeObject, old: KubeObject): void {
 
 type OptionalAmounts = Readonly<Record<string, string>> | undefined;
 
-const removed = (next: OptionalAmounts, old: OptionalAmounts): boolean => Object.keys(old ?? {}).some((name) => amountOf(next, name) === undefined);
+const removed = (next: OptionalAmounts, old: OptionalAmounts): boolean =>
+  Object.keys(old ?? {}).some((name) => amountOf(next, name) === undefined);
 
 /** The list with the old cpu and memory: remaining differences are not allowed. */
 function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Record<string, string> {
   const { cpu, memory, ...rest } = next ?? {};
-  return { ...rest, ...(old?.cpu === undefined ? {} : { cpu: old.cpu }), ...(old?.memory === undefined ? {} : { memory: old.memory }) };
+  return {
+    ...rest,
+    ...(old?.cpu === undefined ? {} : { cpu: old.cpu }),
+    ...(old?.memory === undefined ? {} : { memory: old.memory }),
+  };
 }
 
 /** Claims are left out: upstream rebuilds the requirements from limits and requests only. */
-const mungedRequirements = (next: ResourceRequirements | undefined, old: ResourceRequirements | undefined): ResourceRequirements =>
+const mungedRequirements = (
+  next: ResourceRequirements | undefined,
+  old: ResourceRequirements | undefined,
+): ResourceRequirements =>
   ({
     limits: withOldCPUAndMemory(next?.limits as OptionalAmounts, old?.limits as OptionalAmounts),
     requests: withOldCPUAndMemory(next?.requests as OptionalAmounts, old?.requests as OptionalAmounts),
@@ -106,9 +132,12 @@ const mungedRequirements = (next: ResourceRequirements | undefined, old: Resourc
 function validateOrder(pod: Pod, old: Pod): FieldError[] {
   return (["containers", "initContainers"] as const).flatMap((field) => {
     const [next, before] = [pod.spec[field] ?? [], old.spec[field] ?? []];
-    if (next.length !== before.length) return [forbidden(`spec.${field}`, `${field} may not be added or removed on resize`)];
+    if (next.length !== before.length)
+      return [forbidden(`spec.${field}`, `${field} may not be added or removed on resize`)];
     return before.flatMap((c, i) =>
-      next[i]?.name === c.name ? [] : [forbidden(`spec.${field}[${i}].name`, `${field} may not be renamed or reordered on resize`)],
+      next[i]?.name === c.name
+        ? []
+        : [forbidden(`spec.${field}[${i}].name`, `${field} may not be renamed or reordered on resize`)],
     );
   });
 }
@@ -118,7 +147,8 @@ function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
   if (before && !next) return [forbidden("spec.resources", "pod-level resources cannot be removed")];
   const out: FieldError[] = [];
   for (const field of ["requests", "limits"] as const)
-    if (before && removed(next?.[field], before[field])) out.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
+    if (before && removed(next?.[field], before[field]))
+      out.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
   const munged = { ...mungedRequirements(next, before), claims: next?.claims };
   const empty = Object.keys(munged.limits ?? {}).length + Object.keys(munged.requests ?? {}).length === 0;
   if (!internalEqual("*ResourceRequirements", before === undefined && empty ? undefined : munged, before))
@@ -139,7 +169,8 @@ function validateResize(object: KubeObject, oldObject: KubeObject): FieldError[]
     out.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
   const running = (old.status?.containerStatuses ?? []).find((c) => c.state?.running);
   if (running && !running.resources) out.push(forbidden("spec", "Pod running on node without support for resize"));
-  const sized = (spec: PodSpec): boolean => Object.keys(spec.resources?.requests ?? {}).length + Object.keys(spec.resources?.limits ?? {}).length > 0;
+  const sized = (spec: PodSpec): boolean =>
+    Object.keys(spec.resources?.requests ?? {}).length + Object.keys(spec.resources?.limits ?? {}).length > 0;
   if (sized(old.spec) || sized(pod.spec)) out.push(...validatePodLevel(pod, old));
   const order = validateOrder(pod, old);
   if (order.length > 0) return [...out, ...order];
@@ -147,7 +178,8 @@ function validateResize(object: KubeObject, oldObject: KubeObject): FieldError[]
     for (const [i, before] of (old.spec[field] ?? []).entries()) {
       const next = pod.spec[field]?.[i]?.resources;
       for (const list of ["requests", "limits"] as const)
-        if (removed(next?.[list], before.resources?.[list])) out.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
+        if (removed(next?.[list], before.resources?.[list]))
+          out.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
     }
   for (const [i, c] of (pod.spec.containers ?? []).entries()) {
     const before = old.spec.containers[i];
@@ -162,7 +194,9 @@ function validateResize(object: KubeObject, oldObject: KubeObject): FieldError[]
     if (!isSidecar(c) && !internalEqual("Container", c, before))
       for (const policy of c.resizePolicy ?? [])
         if (policy.restartPolicy === "RestartContainer")
-          out.push(forbidden(at, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized"));
+          out.push(
+            forbidden(at, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized"),
+          );
   }
   return out;
 }
@@ -171,7 +205,9 @@ export const resizeView: ViewSubresource = {
   name: "resize",
   verbs: VIEW_VERBS,
   tableless: true,
-  onlyFields: ["containers", "initContainers"].flatMap((list) => ["resources", "resizePolicy"].map((field) => ["spec", list, "*", field])),
+  onlyFields: ["containers", "initContainers"].flatMap((list) =>
+    ["resources", "resizePolicy"].map((field) => ["spec", list, "*", field]),
+  ),
   prepareForUpdate: prepareResize,
   validateUpdate: validateResize,
 };

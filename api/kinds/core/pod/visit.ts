@@ -3,14 +3,19 @@ import type { Container, PodSpec } from "../../schema/api/core.v1.js";
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 
 /**
- * All containers with their field paths, in the order that upstream uses for warnings and cross checks: init, regular, ephemeral. `has` selects containers, so
- * that no paths are made for thousands of others.
+ * All containers with their field paths, in the order that upstream uses for warnings and cross checks: init, regular,
+ * ephemeral. `has` selects containers, so that no paths are made for thousands of others.
  */
-export function visitContainers(spec: PodSpec, path: string, has?: (container: Container) => unknown): [container: Container, path: string][] {
+export function visitContainers(
+  spec: PodSpec,
+  path: string,
+  has?: (container: Container) => unknown,
+): [container: Container, path: string][] {
   const at = path === "" ? "" : `${path}.`;
   const out: [Container, string][] = [];
   for (const list of LISTS)
-    for (const [i, c] of (spec[list] as readonly Container[] | undefined)?.entries() ?? []) if (!has || has(c)) out.push([c, `${at}${list}[${i}]`]);
+    for (const [i, c] of (spec[list] as readonly Container[] | undefined)?.entries() ?? [])
+      if (!has || has(c)) out.push([c, `${at}${list}[${i}]`]);
   return out;
 }
 

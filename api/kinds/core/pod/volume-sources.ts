@@ -1,8 +1,23 @@
-/** Volume sources that only validate a few fields of their own, most of them for removed plugins. Source: pkg/apis/core/validation validate…VolumeSource. */
-import { type FieldError, invalid, notSupported, required, tooLong, notSupportedText } from "../../../machinery/field.js";
-import type { AzureDiskVolumeSource, ISCSIVolumeSource, QuobyteVolumeSource, Volume } from "../../schema/api/core.v1.js";
+/**
+ * Volume sources that only validate a few fields of their own, most of them for removed plugins. Source:
+ * pkg/apis/core/validation validate…VolumeSource.
+ */
+import {
+  type FieldError,
+  invalid,
+  notSupported,
+  notSupportedText,
+  required,
+  tooLong,
+} from "../../../machinery/field.js";
+import { byteLength, inclusiveRange, isDNS1123Label, isDNS1123Subdomain } from "../../../machinery/names.js";
+import type {
+  AzureDiskVolumeSource,
+  ISCSIVolumeSource,
+  QuobyteVolumeSource,
+  Volume,
+} from "../../schema/api/core.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain, validateGiven } from "../../validation/core.js";
-import { byteLength, inclusiveRange, isDNS1123Subdomain, isDNS1123Label } from "../../../machinery/names.js";
 import { validateLocalDescendingPath, validatePathNoBacksteps } from "./paths.js";
 
 type VolumeSourceCheck = (volume: Volume, path: string) => FieldError[];
@@ -11,12 +26,27 @@ const need = (value: unknown, path: string, detail = ""): FieldError[] => (value
 const partition = (n: number | undefined, path: string): FieldError[] =>
   n !== undefined && (n < 0 || n > 255) ? [invalid(path, n, inclusiveRange(1, 255))] : [];
 
-const HOST_PATH_TYPES = ["", "BlockDevice", "CharDevice", "Directory", "DirectoryOrCreate", "File", "FileOrCreate", "Socket"];
+const HOST_PATH_TYPES = [
+  "",
+  "BlockDevice",
+  "CharDevice",
+  "Directory",
+  "DirectoryOrCreate",
+  "File",
+  "FileOrCreate",
+  "Socket",
+];
 
 function iscsiName(name: string, path: string): FieldError[] {
   const kind = name.slice(0, 3);
-  if (!["iqn", "eui", "naa"].includes(kind)) return [invalid(path, name, "must be valid format starting with iqn, eui, or naa")];
-  const format = kind === "iqn" ? /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/ : kind === "eui" ? /^eui.[a-zA-Z0-9]{16}$/ : /^naa.[a-zA-Z0-9]{32}$/;
+  if (!["iqn", "eui", "naa"].includes(kind))
+    return [invalid(path, name, "must be valid format starting with iqn, eui, or naa")];
+  const format =
+    kind === "iqn"
+      ? /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/
+      : kind === "eui"
+        ? /^eui.[a-zA-Z0-9]{16}$/
+        : /^naa.[a-zA-Z0-9]{32}$/;
   return format.test(name) ? [] : [invalid(path, name, "must be valid format")];
 }
 
@@ -36,10 +66,12 @@ const HOST_PORTS = "must be a host:port pair or multiple pairs separated by comm
 function validateQuobyte(q: QuobyteVolumeSource, path: string): FieldError[] {
   const out: FieldError[] = [];
   if (!q.registry) out.push(required(`${path}.registry`, HOST_PORTS));
-  else if (byteLength(q.tenant ?? "") >= 65) out.push(required(`${path}.tenant`, "must be a UUID and may not exceed a length of 64 characters"));
+  else if (byteLength(q.tenant ?? "") >= 65)
+    out.push(required(`${path}.tenant`, "must be a UUID and may not exceed a length of 64 characters"));
   else
     for (const pair of q.registry.split(","))
-      if (!/^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/.test(pair)) out.push(invalid(`${path}.registry`, q.registry, HOST_PORTS));
+      if (!/^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/.test(pair))
+        out.push(invalid(`${path}.registry`, q.registry, HOST_PORTS));
   return [...out, ...need(q.volume, `${path}.volume`)];
 }
 
@@ -48,13 +80,22 @@ function validateAzureDisk(disk: AzureDiskVolumeSource, path: string): FieldErro
   const uri = disk.diskURI ?? "";
   const modes = ["None", "ReadOnly", "ReadWrite"];
   const kinds = ["Dedicated", "Managed", "Shared"];
-  if (disk.cachingMode !== undefined && !modes.includes(disk.cachingMode)) out.push(notSupported(`${path}.cachingMode`, disk.cachingMode, modes));
+  if (disk.cachingMode !== undefined && !modes.includes(disk.cachingMode))
+    out.push(notSupported(`${path}.cachingMode`, disk.cachingMode, modes));
   if (disk.kind === undefined) return out;
   if (!kinds.includes(disk.kind)) out.push(notSupported(`${path}.kind`, disk.kind, kinds));
   if (disk.kind === "Managed" && !uri.startsWith("/subscriptions/"))
-    out.push(notSupportedText(`${path}.diskURI`, uri, ["/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}"]));
+    out.push(
+      notSupportedText(`${path}.diskURI`, uri, [
+        "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}",
+      ]),
+    );
   if (disk.kind !== "Managed" && !uri.startsWith("https://"))
-    out.push(notSupportedText(`${path}.diskURI`, uri, ["https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd"]));
+    out.push(
+      notSupportedText(`${path}.diskURI`, uri, [
+        "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd",
+      ]),
+    );
   return out;
 }
 
@@ -62,14 +103,19 @@ function validateAzureDisk(disk: AzureDiskVolumeSource, path: string): FieldErro
 function validateFlexOptions(options: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
   return Object.keys(options ?? {})
     .sort()
-    .filter((key) => /\.(kubernetes\.io|k8s\.io)$/.test(`.${(key.split("/", 2)[0] as string).toLowerCase()}`) && key !== "")
+    .filter(
+      (key) => /\.(kubernetes\.io|k8s\.io)$/.test(`.${(key.split("/", 2)[0] as string).toLowerCase()}`) && key !== "",
+    )
     .map((key) => invalid(`${path}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved"));
 }
 
 /** ValidateCSIDriverName. */
 export function validateCSIDriverName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
-  return [...(byteLength(name) > 63 ? [tooLong(path, 63)] : []), ...isDNS1123Subdomain(name.toLowerCase()).map((text) => invalid(path, name, text))];
+  return [
+    ...(byteLength(name) > 63 ? [tooLong(path, 63)] : []),
+    ...isDNS1123Subdomain(name.toLowerCase()).map((text) => invalid(path, name, text)),
+  ];
 }
 
 /** Checks by JSON field; each gets the volume and the path of its source. */
@@ -80,11 +126,19 @@ export const PLAIN_SOURCES = {
     const type = source.type;
     return [
       ...validatePathNoBacksteps(source.path, `${at}.path`),
-      ...(type !== undefined && type !== null && !HOST_PATH_TYPES.includes(type) ? [notSupported(`${at}.type`, type, HOST_PATH_TYPES)] : []),
+      ...(type !== undefined && type !== null && !HOST_PATH_TYPES.includes(type)
+        ? [notSupported(`${at}.type`, type, HOST_PATH_TYPES)]
+        : []),
     ];
   },
-  gitRepo: (v, at) => [...need(v.gitRepo?.repository, `${at}.repository`), ...validateLocalDescendingPath(v.gitRepo?.directory ?? "", `${at}.directory`)],
-  gcePersistentDisk: (v, at) => [...need(v.gcePersistentDisk?.pdName, `${at}.pdName`), ...partition(v.gcePersistentDisk?.partition, `${at}.partition`)],
+  gitRepo: (v, at) => [
+    ...need(v.gitRepo?.repository, `${at}.repository`),
+    ...validateLocalDescendingPath(v.gitRepo?.directory ?? "", `${at}.directory`),
+  ],
+  gcePersistentDisk: (v, at) => [
+    ...need(v.gcePersistentDisk?.pdName, `${at}.pdName`),
+    ...partition(v.gcePersistentDisk?.partition, `${at}.partition`),
+  ],
   awsElasticBlockStore: (v, at) => [
     ...need(v.awsElasticBlockStore?.volumeID, `${at}.volumeID`),
     ...partition(v.awsElasticBlockStore?.partition, `${at}.partition`),
@@ -103,12 +157,17 @@ export const PLAIN_SOURCES = {
     const { datasetName: name = "", datasetUUID: uuid = "" } = v.flocker ?? {};
     return [
       ...(name || uuid ? [] : [required(at, "one of datasetName and datasetUUID is required")]),
-      ...(name && uuid ? [invalid(at, "resource", "datasetName and datasetUUID can not be specified simultaneously")] : []),
+      ...(name && uuid
+        ? [invalid(at, "resource", "datasetName and datasetUUID can not be specified simultaneously")]
+        : []),
       ...(name.includes("/") ? [invalid(`${at}.datasetName`, name, "must not contain '/'")] : []),
     ];
   },
   rbd: (v, at) => [...need(v.rbd?.monitors?.length, `${at}.monitors`), ...need(v.rbd?.image, `${at}.image`)],
-  cinder: (v, at) => [...need(v.cinder?.volumeID, `${at}.volumeID`), ...(v.cinder?.secretRef ? need(v.cinder.secretRef.name, `${at}.secretRef.name`) : [])],
+  cinder: (v, at) => [
+    ...need(v.cinder?.volumeID, `${at}.volumeID`),
+    ...(v.cinder?.secretRef ? need(v.cinder.secretRef.name, `${at}.secretRef.name`) : []),
+  ],
   cephfs: (v, at) => need(v.cephfs?.monitors?.length, `${at}.monitors`),
   quobyte: (v, at) => validateQuobyte(v.quobyte as QuobyteVolumeSource, at),
   fc: (v, at) => {
@@ -116,14 +175,24 @@ export const PLAIN_SOURCES = {
     const out: FieldError[] = [];
     const wwns = targetWWNs ?? [];
     const ids = wwids ?? [];
-    if (wwns.length === 0 && ids.length === 0) out.push(required(`${at}.targetWWNs`, "must specify either targetWWNs or wwids, but not both"));
-    if (wwns.length > 0 && ids.length > 0) out.push(invalid(`${at}.targetWWNs`, wwns, "targetWWNs and wwids can not be specified simultaneously"));
-    if (wwns.length > 0 && lun === undefined) out.push(required(`${at}.lun`, "lun is required if targetWWNs is specified"));
-    else if (wwns.length > 0 && lun !== undefined && (lun < 0 || lun > 255)) out.push(invalid(`${at}.lun`, lun, inclusiveRange(0, 255)));
+    if (wwns.length === 0 && ids.length === 0)
+      out.push(required(`${at}.targetWWNs`, "must specify either targetWWNs or wwids, but not both"));
+    if (wwns.length > 0 && ids.length > 0)
+      out.push(invalid(`${at}.targetWWNs`, wwns, "targetWWNs and wwids can not be specified simultaneously"));
+    if (wwns.length > 0 && lun === undefined)
+      out.push(required(`${at}.lun`, "lun is required if targetWWNs is specified"));
+    else if (wwns.length > 0 && lun !== undefined && (lun < 0 || lun > 255))
+      out.push(invalid(`${at}.lun`, lun, inclusiveRange(0, 255)));
     return out;
   },
-  flexVolume: (v, at) => [...need(v.flexVolume?.driver, `${at}.driver`), ...validateFlexOptions(v.flexVolume?.options, at)],
-  azureFile: (v, at) => [...need(v.azureFile?.secretName, `${at}.secretName`), ...need(v.azureFile?.shareName, `${at}.shareName`)],
+  flexVolume: (v, at) => [
+    ...need(v.flexVolume?.driver, `${at}.driver`),
+    ...validateFlexOptions(v.flexVolume?.options, at),
+  ],
+  azureFile: (v, at) => [
+    ...need(v.azureFile?.secretName, `${at}.secretName`),
+    ...need(v.azureFile?.shareName, `${at}.shareName`),
+  ],
   vsphereVolume: (v, at) => need(v.vsphereVolume?.volumePath, `${at}.volumePath`),
   photonPersistentDisk: (v, at) => need(v.photonPersistentDisk?.pdID, `${at}.pdID`),
   portworxVolume: (v, at) => need(v.portworxVolume?.volumeID, `${at}.volumeID`),

@@ -1,11 +1,16 @@
 /** A pod's volumes: their names, and exactly one source for each. Source: pkg/apis/core/validation ValidateVolumes. */
 import { duplicate, type FieldError, forbidden, invalid, quote, required } from "../../../machinery/field.js";
+import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
-
-import type { DownwardAPIVolumeFile, EphemeralVolumeSource, KeyToPath, ProjectedVolumeSource, Volume } from "../../schema/api/core.v1.js";
+import type {
+  DownwardAPIVolumeFile,
+  EphemeralVolumeSource,
+  KeyToPath,
+  ProjectedVolumeSource,
+  Volume,
+} from "../../schema/api/core.v1.js";
 import { validateGiven } from "../../validation/core.js";
 import { validateTemplateObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain, isDNS1123Label } from "../../../machinery/names.js";
 import { validateClaimSpec } from "./claim.js";
 import { validatePullPolicy } from "./containers.js";
 import { VOLUME_FIELD_PATHS, validateObjectFieldSelector, validateResourceFieldSelector } from "./env.js";
@@ -40,16 +45,23 @@ function validateDownwardFile(file: DownwardAPIVolumeFile, path: string): FieldE
   out.push(...validateLocalNonReservedPath(file.path ?? "", `${path}.path`));
   if (file.fieldRef) {
     out.push(...validateObjectFieldSelector(file.fieldRef, VOLUME_FIELD_PATHS, `${path}.fieldRef`));
-    if (file.resourceFieldRef) out.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
-  } else if (file.resourceFieldRef) out.push(...validateResourceFieldSelector(file.resourceFieldRef, `${path}.resourceFieldRef`, true));
+    if (file.resourceFieldRef)
+      out.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
+  } else if (file.resourceFieldRef)
+    out.push(...validateResourceFieldSelector(file.resourceFieldRef, `${path}.resourceFieldRef`, true));
   else out.push(required(path, "one of fieldRef and resourceFieldRef is required"));
   return [...out, ...validateMode(file.mode, `${path}.mode`)];
 }
 
 /**
- * Two projected sources may not write the same file. The strategy has dropped cluster trust bundles and pod certificates, because their feature gates are off.
+ * Two projected sources may not write the same file. The strategy has dropped cluster trust bundles and pod
+ * certificates, because their feature gates are off.
  */
-function validateProjected(projected: ProjectedVolumeSource, path: string, options: PodValidationOptions): FieldError[] {
+function validateProjected(
+  projected: ProjectedVolumeSource,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
   const out = validateMode(projected.defaultMode, `${path}.defaultMode`);
   const paths = new Set<string>();
   const claim = (file: string, shown: string): void => {
@@ -85,7 +97,8 @@ function validateProjected(projected: ProjectedVolumeSource, path: string, optio
       if (seconds > 2 ** 32) out.push(invalid(field, seconds, "may not specify a duration larger than 2^32 seconds"));
       // Upstream's error has the volume's path here, not the source's.
       if (!token.path) out.push(required(`${path}.path`));
-      else if (!options.allowNonLocalProjectedTokenPath) out.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
+      else if (!options.allowNonLocalProjectedTokenPath)
+        out.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
     }
     if (count > 1) out.push(forbidden(at, "may not specify more than 1 volume type per source"));
   }
@@ -100,7 +113,10 @@ function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldEr
   return [...out, ...validateClaimSpec(template.spec ?? {}, `${at}.spec`)];
 }
 
-/** The JSON field, the path in errors when it differs from the field, and the path in "more than 1" errors when that differs too. */
+/**
+ * The JSON field, the path in errors when it differs from the field, and the path in "more than 1" errors when that
+ * differs too.
+ */
 type SourceRule = readonly [
   field: keyof Volume & string,
   check: (volume: Volume, path: string, options: PodValidationOptions) => FieldError[],
@@ -195,20 +211,32 @@ function validateSource(volume: Volume, path: string, podName: string, options: 
   for (const [field, check, at = field, forbiddenAt = at] of sourcesOf(volume)) {
     if (count > 0) out.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
     else out.push(...check(volume, `${path}.${at}`, options));
-    if (field === "iscsi" && volume.iscsi?.initiatorName !== undefined && `${name}:${volume.iscsi.targetPortal ?? ""}`.length > 64)
+    if (
+      field === "iscsi" &&
+      volume.iscsi?.initiatorName !== undefined &&
+      `${name}:${volume.iscsi.targetPortal ?? ""}`.length > 64
+    )
       out.push(
-        invalid(`${path}.name`, name, "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified."),
+        invalid(
+          `${path}.name`,
+          name,
+          "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.",
+        ),
       );
     if (field === "ephemeral" && count === 0 && podName && name) {
       const claim = `${podName}-${name}`;
-      for (const text of nameIsDNSSubdomain(claim, false)) out.push(invalid(`${path}.name`, name, `PVC name ${quote(claim)}: ${text}`));
+      for (const text of nameIsDNSSubdomain(claim, false))
+        out.push(invalid(`${path}.name`, name, `PVC name ${quote(claim)}: ${text}`));
     }
     count++;
   }
   return count === 0 ? [required(path, "must specify a volume type")] : out;
 }
 
-/** Validates all volumes, and returns the valid ones by name. `meta` is the pod's; templates have none, because the names of their pods are not known yet. */
+/**
+ * Validates all volumes, and returns the valid ones by name. `meta` is the pod's; templates have none, because the
+ * names of their pods are not known yet.
+ */
 export function validateVolumes(
   volumes: readonly Volume[] | undefined,
   meta: ObjectMeta | undefined,
@@ -218,7 +246,9 @@ export function validateVolumes(
   const out: FieldError[] = [];
   const passed = new Map<string, Volume>();
   const podName = meta?.name ?? "";
-  const made = new Set(podName ? (volumes ?? []).filter((v) => v.ephemeral).map((v) => `${podName}-${v.name ?? ""}`) : []);
+  const made = new Set(
+    podName ? (volumes ?? []).filter((v) => v.ephemeral).map((v) => `${podName}-${v.name ?? ""}`) : [],
+  );
   for (const [i, volume] of (volumes ?? []).entries()) {
     const at = `${path}[${i}]`;
     const name = volume.name ?? "";
@@ -229,7 +259,13 @@ export function validateVolumes(
     else out.push(...found);
     const claim = volume.persistentVolumeClaim?.claimName ?? "";
     if (volume.persistentVolumeClaim && made.has(claim))
-      out.push(invalid(`${at}.persistentVolumeClaim.claimName`, claim, "must not reference a PVC that gets created for an ephemeral volume"));
+      out.push(
+        invalid(
+          `${at}.persistentVolumeClaim.claimName`,
+          claim,
+          "must not reference a PVC that gets created for an ephemeral volume",
+        ),
+      );
   }
   return [passed, out];
 }

@@ -1,10 +1,11 @@
 /** Warnings about accepted pods and templates. Source: pkg/api/pod/warnings.go, pkg/api/node/util.go. */
 import { quote } from "../../../machinery/field.js";
-import type { KubeObject, ObjectMeta } from "../../object.js";
-import { canonicalQuantity } from "../../../machinery/quantity.js";
-import type { Container, EnvVar, PodAffinity, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import { warningsForIP } from "../../../machinery/ip.js";
 import { isDNS1123Label } from "../../../machinery/names.js";
+import { canonicalQuantity } from "../../../machinery/quantity.js";
+import type { KubeObject, ObjectMeta } from "../../object.js";
+import type { Container, EnvVar, PodAffinity, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
+import { deprecatedNodeLabel, warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
 import { onceForAlike } from "./alike.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation, SECCOMP_CONTAINER_PREFIX, SECCOMP_POD } from "./annotations.js";
 import { internalEqual } from "./internal.js";
@@ -12,7 +13,6 @@ import { overlappingPathWarnings } from "./overlaps.js";
 import { portWarnings } from "./port-warnings.js";
 import { isWholeAmount } from "./resources.js";
 import { visitContainers } from "./visit.js";
-import { deprecatedNodeLabel, warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
 
 const DEPRECATED_ANNOTATIONS: readonly (readonly [key: string, message: string])[] = [
   ["scheduler.alpha.kubernetes.io/critical-pod", 'non-functional in v1.16+; use the "priorityClassName" field instead'],
@@ -31,9 +31,14 @@ const DEPRECATED_VOLUMES = [
   ["glusterfs", "glusterfs", "deprecated in v1.25, non-functional in v1.26+"],
 ] as const;
 
-const fractional = (path: string, value: string): string => `${path}: fractional byte value ${quote(canonicalQuantity(value))} is invalid, must be an integer`;
+const fractional = (path: string, value: string): string =>
+  `${path}: fractional byte value ${quote(canonicalQuantity(value))} is invalid, must be an integer`;
 
-function fractionalBytes(list: Readonly<Record<string, string>> | undefined, names: readonly string[], path: string): string[] {
+function fractionalBytes(
+  list: Readonly<Record<string, string>> | undefined,
+  names: readonly string[],
+  path: string,
+): string[] {
   return names.flatMap((name) => {
     const value = list?.[name];
     return value === undefined || isWholeAmount(String(value)) ? [] : [fractional(`${path}[${name}]`, String(value))];
@@ -41,7 +46,10 @@ function fractionalBytes(list: Readonly<Record<string, string>> | undefined, nam
 }
 
 /** Warns about fractional bytes in a claim's storage; for claims and templates. `path` is the spec's. */
-export const claimSpecWarnings = (spec: { resources?: { requests?: object; limits?: object } } | undefined, path: string): string[] => [
+export const claimSpecWarnings = (
+  spec: { resources?: { requests?: object; limits?: object } } | undefined,
+  path: string,
+): string[] => [
   ...fractionalBytes(spec?.resources?.requests as Record<string, string>, ["storage"], `${path}.resources.requests`),
   ...fractionalBytes(spec?.resources?.limits as Record<string, string>, ["storage"], `${path}.resources.limits`),
 ];
@@ -55,13 +63,27 @@ function schedulingWarnings(spec: PodSpec, path: string): string[] {
   const affinity = spec.affinity?.nodeAffinity;
   const at = `${path}.affinity.nodeAffinity`;
   for (const [i, term] of (affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []).entries())
-    out.push(...warningsForNodeSelectorTerm(term, `${at}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`));
+    out.push(
+      ...warningsForNodeSelectorTerm(
+        term,
+        `${at}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`,
+      ),
+    );
   for (const [i, term] of (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries())
-    out.push(...warningsForNodeSelectorTerm(term.preference, `${at}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`, true));
+    out.push(
+      ...warningsForNodeSelectorTerm(
+        term.preference,
+        `${at}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`,
+        true,
+      ),
+    );
   for (const [i, c] of (spec.topologySpreadConstraints ?? []).entries()) {
     const message = deprecatedNodeLabel(c.topologyKey);
     if (message) out.push(`${path}.topologySpreadConstraints[${i}].topologyKey: ${c.topologyKey} is ${message}`);
-    if (!c.labelSelector) out.push(`${path}.topologySpreadConstraints[${i}].labelSelector: a null labelSelector results in matching no pod`);
+    if (!c.labelSelector)
+      out.push(
+        `${path}.topologySpreadConstraints[${i}].labelSelector: a null labelSelector results in matching no pod`,
+      );
   }
   return out;
 }
@@ -73,13 +95,19 @@ function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): s
       t.labelSelector ? [] : [`${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}].labelSelector: ${nothing}`],
     ),
     ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((t, i) =>
-      t.podAffinityTerm?.labelSelector ? [] : [`${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].podAffinityTerm.labelSelector: ${nothing}`],
+      t.podAffinityTerm?.labelSelector
+        ? []
+        : [`${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].podAffinityTerm.labelSelector: ${nothing}`],
     ),
   ];
 }
 
 /** Items whose key an earlier item has already. */
-function repeated<T>(items: readonly T[] | undefined, key: (item: T) => string, text: (i: number, key: string) => string): string[] {
+function repeated<T>(
+  items: readonly T[] | undefined,
+  key: (item: T) => string,
+  text: (i: number, key: string) => string,
+): string[] {
   const seen = new Set<string>();
   return (items ?? []).flatMap((item, i) => {
     const k = key(item);
@@ -101,7 +129,13 @@ function hiddenVariables(env: readonly EnvVar[], at: string): string[] {
   return out;
 }
 
-function containerWarnings(spec: PodSpec, meta: ObjectMeta, path: string, metaPath: string, template: boolean): string[] {
+function containerWarnings(
+  spec: PodSpec,
+  meta: ObjectMeta,
+  path: string,
+  metaPath: string,
+  template: boolean,
+): string[] {
   const out: string[] = [];
   const podProfile = spec.securityContext?.appArmorProfile;
   const bytes = ["memory", "ephemeral-storage"];
@@ -113,7 +147,9 @@ function containerWarnings(spec: PodSpec, meta: ObjectMeta, path: string, metaPa
     const armor = meta.annotations?.[APPARMOR_PREFIX + c.name];
     if (template && !c.securityContext?.appArmorProfile && armor !== undefined)
       if (!podProfile || !internalEqual("*AppArmorProfile", podProfile, appArmorFromAnnotation(armor)))
-        out.push(`${metaPath}.annotations[${APPARMOR_PREFIX + c.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`);
+        out.push(
+          `${metaPath}.annotations[${APPARMOR_PREFIX + c.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`,
+        );
     if (c.resources?.limits || c.resources?.requests)
       for (const name of bytes)
         out.push(
@@ -130,11 +166,20 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
   const path = `${root}spec`;
   const metaPath = `${root}metadata`;
   const out = schedulingWarnings(spec, path);
-  for (const [key, message] of DEPRECATED_ANNOTATIONS) if (meta.annotations?.[key] !== undefined) out.push(`${metaPath}.annotations[${key}]: ${message}`);
+  for (const [key, message] of DEPRECATED_ANNOTATIONS)
+    if (meta.annotations?.[key] !== undefined) out.push(`${metaPath}.annotations[${key}]: ${message}`);
   for (const [i, v] of (spec.volumes ?? []).entries()) {
-    for (const [field, name, message] of DEPRECATED_VOLUMES) if (v[field]) out.push(`${path}.volumes[${i}].${name}: ${message}`);
-    if (v.ephemeral) out.push(...claimSpecWarnings(v.ephemeral.volumeClaimTemplate?.spec, `${path}.volumes[${i}].ephemeral.volumeClaimTemplate.spec`));
-    for (const field of ["cephfs", "rbd"] as const) if (v[field]) out.push(`${path}.volumes[${i}].${field}: deprecated in v1.28, non-functional in v1.31+`);
+    for (const [field, name, message] of DEPRECATED_VOLUMES)
+      if (v[field]) out.push(`${path}.volumes[${i}].${name}: ${message}`);
+    if (v.ephemeral)
+      out.push(
+        ...claimSpecWarnings(
+          v.ephemeral.volumeClaimTemplate?.spec,
+          `${path}.volumes[${i}].ephemeral.volumeClaimTemplate.spec`,
+        ),
+      );
+    for (const field of ["cephfs", "rbd"] as const)
+      if (v[field]) out.push(`${path}.volumes[${i}].${field}: deprecated in v1.28, non-functional in v1.31+`);
   }
   out.push(
     ...overlappingPathWarnings(spec.volumes),
@@ -148,20 +193,28 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
       (s) => s.name ?? "",
       (i, name) => `${path}.imagePullSecrets[${i}].name: duplicate name ${quote(name)}`,
     ),
-    ...(spec.imagePullSecrets ?? []).flatMap((s, i) => (s.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`])),
+    ...(spec.imagePullSecrets ?? []).flatMap((s, i) =>
+      s.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`],
+    ),
     ...fractionalBytes(spec.overhead as Record<string, string>, ["memory", "ephemeral-storage"], `${path}.overhead`),
   );
   if (!spec.securityContext?.seccompProfile && meta.annotations?.[SECCOMP_POD] !== undefined)
-    out.push(`${metaPath}.annotations[${SECCOMP_POD}]: non-functional in v1.27+; use the "seccompProfile" field instead`);
+    out.push(
+      `${metaPath}.annotations[${SECCOMP_POD}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
+    );
   out.push(...containerWarnings(spec, meta, path, metaPath, root !== ""), ...portWarnings(spec, path));
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0)
-    out.push(`${path}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`);
+    out.push(
+      `${path}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`,
+    );
   out.push(
     ...podAffinityWarnings(spec.affinity?.podAffinity, `${path}.affinity.podAffinity`),
     ...podAffinityWarnings(spec.affinity?.podAntiAffinity, `${path}.affinity.podAntiAffinity`),
   );
-  for (const [i, ns] of (spec.dnsConfig?.nameservers ?? []).entries()) out.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, ns));
-  for (const [i, alias] of (spec.hostAliases ?? []).entries()) out.push(...warningsForIP(`${path}.hostAliases[${i}].ip`, alias.ip ?? ""));
+  for (const [i, ns] of (spec.dnsConfig?.nameservers ?? []).entries())
+    out.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, ns));
+  for (const [i, alias] of (spec.hostAliases ?? []).entries())
+    out.push(...warningsForIP(`${path}.hostAliases[${i}].ip`, alias.ip ?? ""));
   return out;
 }
 

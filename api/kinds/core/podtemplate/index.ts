@@ -1,16 +1,17 @@
 /** PodTemplate. Sources: pkg/registry/core/podtemplate, pkg/apis/core/validation ValidatePodTemplate. */
 import type { FieldError } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { column, containerCells, formatLabels, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
 import { dropDisabledTemplateFields, templateEqual, templateOptions } from "./workload.js";
 
-const validate = (object: KubeObject, old?: KubeObject): FieldError[] => validatePodTemplateSpec(object.template, "template", templateOptions(old?.template));
+const validate = (object: KubeObject, old?: KubeObject): FieldError[] =>
+  validatePodTemplateSpec(object.template, "template", templateOptions(old?.template));
 
 export const podTemplate: Kind = {
   ...builtInKind("v1", "PodTemplate"),
@@ -23,8 +24,14 @@ export const podTemplate: Kind = {
   prepareForUpdate: (object, old) => dropDisabledTemplateFields(object.template, old.template),
   generation: (object, old) => !templateEqual(object.template, old.template),
   validate: (object) => validate(object),
-  validateUpdate: (object, old) => [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validate(object, old)],
-  warnings: (object, old) => (old && object.metadata.generation === old.metadata.generation ? [] : podTemplateWarnings(object.template, "template")),
+  validateUpdate: (object, old) => [
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...validate(object, old),
+  ],
+  warnings: (object, old) =>
+    old && object.metadata.generation === old.metadata.generation
+      ? []
+      : podTemplateWarnings(object.template, "template"),
   returnDeletedObject: true,
   printer: objectPrinter(
     [

@@ -1,21 +1,25 @@
-/** Rules that all workloads with a pod template share. Source: the strategies under pkg/registry/apps and pkg/apis/apps/validation. */
+/**
+ * Rules that all workloads with a pod template share. Source: the strategies under pkg/registry/apps and
+ * pkg/apis/apps/validation.
+ */
 import { type FieldError, forbidden, invalid, notSupported } from "../../../machinery/field.js";
+import { isDNS1123Label } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
 import { labelSelectorAsSelector, type Selector } from "../../labels.js";
 import type { KubeObject, ObjectMeta } from "../../object.js";
 import { containerCells } from "../../printing.js";
 import type { PodTemplateSpec } from "../../schema/api/core.v1.js";
+import { keepStatus } from "../../status.js";
 import { plainEqual, semanticEqual, sortedMap } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, type LabelSelector } from "../../validation/metadata.js";
 import { internalEqual, showInternal } from "../pod/internal.js";
 import { type PodValidationOptions, podValidationOptions } from "../pod/options.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { dropDisabledPodFields } from "../pod/strategy.js";
-import { isDNS1123Label } from "../../../machinery/names.js";
-import { keepStatus } from "../../status.js";
 
 /** Options for a template; `old` is the stored one on updates. Source: GetValidationOptionsFromPodTemplate. */
-export const templateOptions = (old?: PodTemplateSpec): PodValidationOptions => podValidationOptions(false, old?.spec, old?.metadata as ObjectMeta | undefined);
+export const templateOptions = (old?: PodTemplateSpec): PodValidationOptions =>
+  podValidationOptions(false, old?.spec, old?.metadata as ObjectMeta | undefined);
 
 /** Drops fields of disabled feature gates, unless the stored template has them. */
 export function dropDisabledTemplateFields(template: PodTemplateSpec | undefined, old?: PodTemplateSpec): void {
@@ -27,7 +31,10 @@ export const templateEqual = (a: PodTemplateSpec | undefined, b: PodTemplateSpec
   internalEqual("PodSpec", a?.spec, b?.spec) &&
   internalEqual("{}s", a?.metadata?.labels, b?.metadata?.labels) &&
   internalEqual("{}s", a?.metadata?.annotations, b?.metadata?.annotations) &&
-  semanticEqual({ ...a?.metadata, labels: undefined, annotations: undefined }, { ...b?.metadata, labels: undefined, annotations: undefined });
+  semanticEqual(
+    { ...a?.metadata, labels: undefined, annotations: undefined },
+    { ...b?.metadata, labels: undefined, annotations: undefined },
+  );
 
 /** Whether the specs of two workloads are semantically equal; a difference raises the generation. */
 export const workloadSpecEqual = (a: KubeObject, b: KubeObject): boolean => {
@@ -37,7 +44,9 @@ export const workloadSpecEqual = (a: KubeObject, b: KubeObject): boolean => {
 };
 
 /** How new and changed workloads are prepared. `status` is that of a new one. */
-export const workloadStrategy = (status: object): Pick<Kind, "prepareForCreate" | "prepareForUpdate" | "generation"> => ({
+export const workloadStrategy = (
+  status: object,
+): Pick<Kind, "prepareForCreate" | "prepareForUpdate" | "generation"> => ({
   prepareForCreate(object) {
     object.metadata.generation = 1;
     object.status = { ...status };
@@ -50,7 +59,10 @@ export const workloadStrategy = (status: object): Pick<Kind, "prepareForCreate" 
   generation: (object, old) => !workloadSpecEqual(object, old),
 });
 
-/** The compiled selector; undefined when malformed. A missing selector selects nothing, so it does not match the template either. */
+/**
+ * The compiled selector; undefined when malformed. A missing selector selects nothing, so it does not match the
+ * template either.
+ */
 export function compileSelector(selector: LabelSelector | undefined): Selector | undefined {
   try {
     return labelSelectorAsSelector(selector);
@@ -61,16 +73,25 @@ export function compileSelector(selector: LabelSelector | undefined): Selector |
 
 /** Selectors cannot change, because they decide which pods belong to a workload. */
 export const validateImmutableSelector = (object: KubeObject, old: KubeObject): FieldError[] =>
-  internalEqual("j", object.spec?.selector, old.spec?.selector) ? [] : [invalid("spec.selector", showInternal("j", object.spec?.selector), FIELD_IS_IMMUTABLE)];
+  internalEqual("j", object.spec?.selector, old.spec?.selector)
+    ? []
+    : [invalid("spec.selector", showInternal("j", object.spec?.selector), FIELD_IS_IMMUTABLE)];
 
 /** `selector` must match the labels of the template. `path` is the template's. */
-export function validateTemplateLabels(template: PodTemplateSpec | undefined, selector: Selector, path: string): FieldError[] {
+export function validateTemplateLabels(
+  template: PodTemplateSpec | undefined,
+  selector: Selector,
+  path: string,
+): FieldError[] {
   const labels = template?.metadata?.labels as Record<string, string> | undefined;
   if (selector.empty || selector.matches(labels ?? {})) return [];
   return [invalid(`${path}.metadata.labels`, sortedMap(labels), "`selector` does not match template `labels`")];
 }
 
-/** Pods of these workloads run forever: no other restart policy and no deadline are allowed. `path` is the template's, `kind` is the name in the error. */
+/**
+ * Pods of these workloads run forever: no other restart policy and no deadline are allowed. `path` is the template's,
+ * `kind` is the name in the error.
+ */
 export function validateTemplateRuns(template: PodTemplateSpec | undefined, kind: string, path: string): FieldError[] {
   const restart = template?.spec?.restartPolicy ?? "";
   return [
@@ -82,7 +103,12 @@ export function validateTemplateRuns(template: PodTemplateSpec | undefined, kind
 }
 
 /** Source: ValidatePodTemplateSpecForReplicaSet, for Deployments and ReplicaSets. */
-export function validateReplicaTemplate(template: PodTemplateSpec, selector: Selector, path: string, options: PodValidationOptions): FieldError[] {
+export function validateReplicaTemplate(
+  template: PodTemplateSpec,
+  selector: Selector,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
   return [
     ...validateTemplateLabels(template, selector, path),
     ...validatePodTemplateSpec(template, path, options),
@@ -90,25 +116,47 @@ export function validateReplicaTemplate(template: PodTemplateSpec, selector: Sel
   ];
 }
 
-/** No counter may exceed `status.replicas`, and available may not exceed ready (`readyName` is its name in the error). */
-export function validateReplicaCounters(status: Readonly<Record<string, unknown>>, fields: readonly string[], readyName: string): FieldError[] {
+/**
+ * No counter may exceed `status.replicas`, and available may not exceed ready (`readyName` is its name in the error).
+ */
+export function validateReplicaCounters(
+  status: Readonly<Record<string, unknown>>,
+  fields: readonly string[],
+  readyName: string,
+): FieldError[] {
   const n = (field: string): number => Number(status[field] ?? 0);
-  const out = fields.flatMap((field) => (n(field) > n("replicas") ? [invalid(`status.${field}`, n(field), "cannot be greater than status.replicas")] : []));
-  if (n("availableReplicas") > n("readyReplicas")) out.push(invalid("status.availableReplicas", n("availableReplicas"), `cannot be greater than ${readyName}`));
+  const out = fields.flatMap((field) =>
+    n(field) > n("replicas") ? [invalid(`status.${field}`, n(field), "cannot be greater than status.replicas")] : [],
+  );
+  if (n("availableReplicas") > n("readyReplicas"))
+    out.push(invalid("status.availableReplicas", n("availableReplicas"), `cannot be greater than ${readyName}`));
   return out;
 }
 
 /** collisionCount can only grow, because names contain a hash of it. */
-export function validateCollisionCount(status: { collisionCount?: number } | undefined, old: { collisionCount?: number } | undefined): FieldError[] {
+export function validateCollisionCount(
+  status: { collisionCount?: number } | undefined,
+  old: { collisionCount?: number } | undefined,
+): FieldError[] {
   const [next, before] = [status?.collisionCount, old?.collisionCount];
-  return before !== undefined && (next === undefined || next < before) ? [invalid("status.collisionCount", next ?? 0, "cannot be decremented")] : [];
+  return before !== undefined && (next === undefined || next < before)
+    ? [invalid("status.collisionCount", next ?? 0, "cannot be decremented")]
+    : [];
 }
 
-/** Warnings about a workload: about its name when it is new, since its pods use the name as theirs, and about its template when that may have changed. */
-export function workloadWarnings(object: KubeObject, old: KubeObject | undefined, ofTemplate: () => string[]): string[] {
+/**
+ * Warnings about a workload: about its name when it is new, since its pods use the name as theirs, and about its
+ * template when that may have changed.
+ */
+export function workloadWarnings(
+  object: KubeObject,
+  old: KubeObject | undefined,
+  ofTemplate: () => string[],
+): string[] {
   if (old) return object.metadata.generation === old.metadata.generation ? [] : ofTemplate();
   const texts = isDNS1123Label(object.metadata.name ?? "");
-  const name = "metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended";
+  const name =
+    "metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended";
   return [...(texts.length > 0 ? [`${name}: [${texts.join(" ")}]`] : []), ...ofTemplate()];
 }
 

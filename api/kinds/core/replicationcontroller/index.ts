@@ -1,10 +1,22 @@
-/** ReplicationController. Sources: pkg/registry/core/replicationcontroller, pkg/apis/core/validation ValidateReplicationController. */
+/**
+ * ReplicationController. Sources: pkg/registry/core/replicationcontroller, pkg/apis/core/validation
+ * ValidateReplicationController.
+ */
 import { type FieldError, invalid, notFound, required } from "../../../machinery/field.js";
+import { workloadScale } from "../../apps/scale.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { selectorFromSet } from "../../labels.js";
 import type { KubeObject } from "../../object.js";
-import { AGE_COLUMN, column, containerCells, CONTAINERS_COLUMN, formatLabels, IMAGES_COLUMN, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
+import {
+  AGE_COLUMN,
+  CONTAINERS_COLUMN,
+  column,
+  containerCells,
+  formatLabels,
+  IMAGES_COLUMN,
+  objectPrinter,
+} from "../../printing.js";
 import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
@@ -13,14 +25,13 @@ import { internalEqual } from "../pod/internal.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
 import {
-  workloadWarnings,
   templateOptions,
   validateReplicaCounters,
   validateTemplateLabels,
   validateTemplateRuns,
   workloadStrategy,
+  workloadWarnings,
 } from "../podtemplate/workload.js";
-import { workloadScale } from "../../apps/scale.js";
 
 const COLUMNS = [
   column(
@@ -87,7 +98,10 @@ function validateNonConvertible(object: KubeObject, old: KubeObject): FieldError
       const parts = key.startsWith(NON_CONVERTIBLE) ? key.split("/") : [];
       if (parts.length !== 2) return [];
       const [, broken = ""] = parts;
-      if (!broken.includes("selector")) return [{ ...notFound(broken, value), message: `${notFound(broken, value).message}: unknown non-convertible field` }];
+      if (!broken.includes("selector"))
+        return [
+          { ...notFound(broken, value), message: `${notFound(broken, value).message}: unknown non-convertible field` },
+        ];
       const same = internalEqual("{}s", object.spec?.selector, old.spec?.selector);
       return same ? [] : [invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector")];
     });
@@ -108,14 +122,19 @@ export const replicationController: Kind = {
     ...validateNonConvertible(object, old),
   ],
   // Upstream passes the two templates in the wrong order, so it warns about the old one.
-  warnings: (object, old) => workloadWarnings(object, old, () => podTemplateWarnings((old ?? object).spec?.template, "spec.template")),
+  warnings: (object, old) =>
+    workloadWarnings(object, old, () => podTemplateWarnings((old ?? object).spec?.template, "spec.template")),
   defaultPropagation: "orphan",
   selectable: { "status.replicas": (object) => String(object.status?.replicas ?? 0) },
   status: statusView({
     validateUpdate: (object, old) => [
       ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
       ...validateCounters(object.status ?? {}, COUNTERS),
-      ...validateReplicaCounters(object.status ?? {}, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"], "readyReplicas"),
+      ...validateReplicaCounters(
+        object.status ?? {},
+        ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"],
+        "readyReplicas",
+      ),
     ],
   }),
   scale: {

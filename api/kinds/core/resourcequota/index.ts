@@ -1,17 +1,22 @@
 /** ResourceQuota. Sources: pkg/registry/core/resourcequota, pkg/apis/core. */
+
+import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import { amountOf, sortedAmounts } from "../../resource-list.js";
-import { builtInKind } from "../../builtin.js";
-import { statusView, emptyStatus } from "../../status.js";
+import { emptyStatus, statusView } from "../../status.js";
 import { roundAmounts } from "../pod/resources.js";
 import { validateResourceQuota, validateResourceQuotaStatusUpdate, validateResourceQuotaUpdate } from "./validate.js";
 
 const COLUMNS = [
   column("Request", "string", "Request represents a minimum amount of cpu/memory that a container may consume."),
-  column("Limit", "string", "Limits control the maximum amount of cpu/memory that a container may use independent of contention on the node."),
+  column(
+    "Limit",
+    "string",
+    "Limits control the maximum amount of cpu/memory that a container may use independent of contention on the node.",
+  ),
   AGE_COLUMN,
 ];
 
@@ -25,14 +30,19 @@ function warnings(object: KubeObject, old?: KubeObject): string[] {
     const request = hard[requestName];
     const limit = hard[`limits.${name}`];
     if (request === undefined || limit === undefined || compareQuantity(request, limit) <= 0) return [];
-    return [`ResourceQuota ${requestName} (${canonicalQuantity(request)}) should be less than limits.${name} (${canonicalQuantity(limit)})`];
+    return [
+      `ResourceQuota ${requestName} (${canonicalQuantity(request)}) should be less than limits.${name} (${canonicalQuantity(limit)})`,
+    ];
   });
 }
 
 /** `name: used/hard` for all resources, limits separate from the others. */
 function usage(object: KubeObject): [requests: string, limits: string] {
   const used: Record<string, string> = object.status?.used ?? {};
-  const all = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [name, `${name}: ${amountOf(used, name) ?? "0"}/${hard}`]);
+  const all = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [
+    name,
+    `${name}: ${amountOf(used, name) ?? "0"}/${hard}`,
+  ]);
   const isLimit = (name: string): boolean => name.startsWith("limits.");
   const text = (limits: boolean): string =>
     all

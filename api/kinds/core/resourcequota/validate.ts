@@ -1,18 +1,23 @@
 /** Source: pkg/apis/core/validation ValidateResourceQuota and its updates. */
+
+import { type FieldError, invalid, PrintedValue, required, showValue, typed } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
-import { type FieldError, invalid, required, PrintedValue, showValue, typed } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
 import { sortedAmounts, type WritableResourceList } from "../../resource-list.js";
 import type { ResourceQuotaSpec, ScopeSelector } from "../../schema/api/core.v1.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { validateResourceName, validateAmount, isCountedResource } from "../pod/resources.js";
+import { isCountedResource, validateAmount, validateResourceName } from "../pod/resources.js";
 
 type PartialQuotaSpec = Partial<ResourceQuotaSpec>;
 
 const COMPUTE = ["cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"];
 const STORAGE = ["ephemeral-storage", "requests.storage", "requests.ephemeral-storage", "limits.ephemeral-storage"];
 const isQuotaResource = (name: string): boolean =>
-  COMPUTE.includes(name) || isCountedResource(name) || STORAGE.includes(name) || name.startsWith("hugepages-") || name.startsWith("requests.hugepages-");
+  COMPUTE.includes(name) ||
+  isCountedResource(name) ||
+  STORAGE.includes(name) ||
+  name.startsWith("hugepages-") ||
+  name.startsWith("requests.hugepages-");
 
 const POD_SCOPES = ["Terminating", "NotTerminating", "NotBestEffort", "PriorityClass", "CrossNamespacePodAffinity"];
 const SCOPES = [...POD_SCOPES, "BestEffort", "VolumeAttributesClass"];
@@ -32,7 +37,8 @@ function validateList(list: WritableResourceList | undefined, path: string): Fie
   return sortedAmounts(list).flatMap(([name, quantity]) => {
     const at = `${path}[${name}]`;
     const out = validateResourceName(name, at);
-    if (!name.includes("/") && !isQuotaResource(name)) out.push(invalid(at, typed(name), "must be a standard resource for quota"));
+    if (!name.includes("/") && !isQuotaResource(name))
+      out.push(invalid(at, typed(name), "must be a standard resource for quota"));
     return [...out, ...validateAmount(name, quantity, at)];
   });
 }
@@ -40,7 +46,8 @@ function validateList(list: WritableResourceList | undefined, path: string): Fie
 const uncovered = (scope: string, hard: WritableResourceList | undefined): number =>
   sortedAmounts(hard).filter(([name]) => isQuotaResource(name) && !scopeCovers(scope, name)).length;
 
-const conflicts = (scopes: readonly string[]): number => EXCLUSIVE.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
+const conflicts = (scopes: readonly string[]): number =>
+  EXCLUSIVE.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
 
 const times = (n: number, error: FieldError): FieldError[] => new Array<FieldError>(n).fill(error);
 
@@ -50,7 +57,10 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
   return [
     ...scopes.flatMap((scope) => [
       ...(SCOPES.includes(scope) ? [] : [fail("unsupported scope")]),
-      ...times(uncovered(scope, spec.hard as WritableResourceList | undefined), fail("unsupported scope applied to resource")),
+      ...times(
+        uncovered(scope, spec.hard as WritableResourceList | undefined),
+        fail("unsupported scope applied to resource"),
+      ),
     ]),
     ...times(scopes.length > 0 ? conflicts(scopes) : 0, fail("conflicting scopes")),
   ];
@@ -60,7 +70,12 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
 const shownSelector = (selector: ScopeSelector): PrintedValue =>
   new PrintedValue(
     goJson({
-      MatchExpressions: selector.matchExpressions?.map((e) => ({ ScopeName: e.scopeName ?? "", Operator: e.operator ?? "", Values: e.values ?? null })) ?? null,
+      MatchExpressions:
+        selector.matchExpressions?.map((e) => ({
+          ScopeName: e.scopeName ?? "",
+          Operator: e.operator ?? "",
+          Values: e.values ?? null,
+        })) ?? null,
     }),
   );
 
@@ -84,9 +99,22 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
       out.push(invalid(`${path}.operator`, operator, text));
     }
     if (operator === "In" || operator === "NotIn") {
-      if (values.length === 0) out.push(required(`${path}.values`, "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"));
+      if (values.length === 0)
+        out.push(
+          required(
+            `${path}.values`,
+            "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector",
+          ),
+        );
     } else if (operator === "Exists" || operator === "DoesNotExist") {
-      if (values.length > 0) out.push(invalid(`${path}.values`, values, "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector"));
+      if (values.length > 0)
+        out.push(
+          invalid(
+            `${path}.values`,
+            values,
+            "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector",
+          ),
+        );
     } else out.push(invalid(`${path}.operator`, typed(operator), "not a valid selector operator"));
   }
   const clash = conflicts(requirements.map((r) => r.scopeName));
@@ -103,12 +131,16 @@ const validateStatus = (object: KubeObject): FieldError[] => [
   ...validateList(object.status?.used, "status.used"),
 ];
 
-export const validateResourceQuota = (object: KubeObject): FieldError[] => [...validateSpec(object.spec ?? {}), ...validateStatus(object)];
+export const validateResourceQuota = (object: KubeObject): FieldError[] => [
+  ...validateSpec(object.spec ?? {}),
+  ...validateStatus(object),
+];
 
 export function validateResourceQuotaUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const out = [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {})];
   const set = (o: KubeObject): string => goJson([...new Set<string>(o.spec?.scopes ?? [])].sort());
-  if (set(object) !== set(old)) out.push(invalid("spec.scopes", new PrintedValue(showValue(object.spec?.scopes ?? null)), FIELD_IS_IMMUTABLE));
+  if (set(object) !== set(old))
+    out.push(invalid("spec.scopes", new PrintedValue(showValue(object.spec?.scopes ?? null)), FIELD_IS_IMMUTABLE));
   return out;
 }
 

@@ -21,7 +21,8 @@ export function parseBootstrapToken(text: string): BootstrapToken | undefined {
 }
 
 export const bootstrapSecretName = (id: string): string => PREFIX + id;
-export const isBootstrapSecret = ({ type, metadata }: KubeObject): boolean => type === TYPE && metadata.namespace === BOOTSTRAP_NAMESPACE;
+export const isBootstrapSecret = ({ type, metadata }: KubeObject): boolean =>
+  type === TYPE && metadata.namespace === BOOTSTRAP_NAMESPACE;
 
 const textAt = ({ data }: KubeObject, key: string): string => Buffer.from(data?.[key] ?? "", "base64").toString();
 
@@ -36,12 +37,27 @@ export function bootstrapExpiry(secret: KubeObject): number | undefined {
   }
 }
 
-/** The token in a Secret and the groups of its user; undefined if it is not valid for authentication. Source: token/bootstrap AuthenticateToken. */
-export function bootstrapLogin(held: KubeObject, now: number): (BootstrapToken & { readonly groups: readonly string[] }) | undefined {
-  if (!isBootstrapSecret(held) || held.metadata.deletionTimestamp || textAt(held, "usage-bootstrap-authentication") !== "true") return undefined;
+/**
+ * The token in a Secret and the groups of its user; undefined if it is not valid for authentication. Source:
+ * token/bootstrap AuthenticateToken.
+ */
+export function bootstrapLogin(
+  held: KubeObject,
+  now: number,
+): (BootstrapToken & { readonly groups: readonly string[] }) | undefined {
+  if (
+    !isBootstrapSecret(held) ||
+    held.metadata.deletionTimestamp ||
+    textAt(held, "usage-bootstrap-authentication") !== "true"
+  )
+    return undefined;
   if ((bootstrapExpiry(held) ?? Number.POSITIVE_INFINITY) <= now) return undefined;
   const more = textAt(held, "auth-extra-groups");
   const groups = more === "" ? [] : more.split(",");
   if (!groups.every((group) => MORE_GROUPS.test(group))) return undefined;
-  return { id: textAt(held, "token-id"), secret: textAt(held, "token-secret"), groups: [...new Set([GROUP, ...groups])].sort() };
+  return {
+    id: textAt(held, "token-id"),
+    secret: textAt(held, "token-secret"),
+    groups: [...new Set([GROUP, ...groups])].sort(),
+  };
 }

@@ -1,9 +1,9 @@
 /** Secret. Sources: pkg/registry/core/secret, pkg/apis/core/v1 conversion (stringData) and defaults. */
 import { define } from "../../../machinery/exact.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { validateSecret, validateSecretUpdate } from "./validate.js";
 import { tlsPairProblem } from "./warnings.js";
 
@@ -27,7 +27,8 @@ function defaults(object: KubeObject): void {
   const plain: Record<string, string> | undefined = object.stringData;
   if (plain && Object.keys(plain).length > 0) {
     object.data ??= {};
-    for (const [key, value] of Object.entries(plain)) define(object.data, key, Buffer.from(value, "utf8").toString("base64"));
+    for (const [key, value] of Object.entries(plain))
+      define(object.data, key, Buffer.from(value, "utf8").toString("base64"));
   }
   delete object.stringData;
 }
@@ -41,7 +42,8 @@ export const secret: Kind = {
   },
   validate: validateSecret,
   validateUpdate: validateSecretUpdate,
-  warnings: (object) => (object.type === "kubernetes.io/tls" ? tlsPairProblem(object.data?.["tls.crt"], object.data?.["tls.key"]) : []),
+  warnings: (object) =>
+    object.type === "kubernetes.io/tls" ? tlsPairProblem(object.data?.["tls.crt"], object.data?.["tls.key"]) : [],
   selectable: { type: (o) => o.type ?? "" },
   printer: objectPrinter(COLUMNS, (o) => [o.type ?? "", Object.keys(o.data ?? {}).length]),
 };

@@ -1,9 +1,13 @@
 /** Source: pkg/apis/core/validation ValidateSecret, ValidateSecretUpdate. */
 import { type FieldError, invalid, required, tooLong } from "../../../machinery/field.js";
+import { isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import { goJSONError } from "../../validation/go-json-text.js";
-import { validateImmutableType, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import {
+  validateImmutableType,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+} from "../../validation/metadata.js";
 import { MAX_DATA_BYTES, validateImmutableData } from "../configmap/index.js";
 
 const SERVICE_ACCOUNT_NAME = "kubernetes.io/service-account.name";
@@ -20,7 +24,9 @@ function validateType(object: KubeObject): FieldError[] {
   };
   switch (object.type) {
     case "kubernetes.io/service-account-token":
-      return object.metadata.annotations?.[SERVICE_ACCOUNT_NAME] ? [] : [required(`metadata.annotations[${SERVICE_ACCOUNT_NAME}]`)];
+      return object.metadata.annotations?.[SERVICE_ACCOUNT_NAME]
+        ? []
+        : [required(`metadata.annotations[${SERVICE_ACCOUNT_NAME}]`)];
     case "kubernetes.io/dockercfg":
       return json(".dockercfg");
     case "kubernetes.io/dockerconfigjson":

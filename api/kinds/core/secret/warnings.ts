@@ -1,4 +1,7 @@
-/** Warns about a TLS key pair that Go's tls.X509KeyPair refuses. Source: pkg/registry/core/secret warningsForSecret, Go crypto/tls. */
+/**
+ * Warns about a TLS key pair that Go's tls.X509KeyPair refuses. Source: pkg/registry/core/secret warningsForSecret, Go
+ * crypto/tls.
+ */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 import { type PemBlock, pemBlocks } from "../../certificates/pem.js";
 import { validateCertificateStructure } from "./x509.js";
@@ -12,15 +15,22 @@ export function tlsPairProblem(certificate: string | undefined, key: string | un
   if (!cert) {
     if (certs.length === 0) return ["tls: failed to find any PEM data in certificate input"];
     if (certs.length === 1 && certs[0]?.type.endsWith("PRIVATE KEY"))
-      return ["tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched"];
-    return [`tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: ${types(certs)}`];
+      return [
+        "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched",
+      ];
+    return [
+      `tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: ${types(certs)}`,
+    ];
   }
   const keys = pemBlocks(key);
   const found = keys.find(({ type }) => type === "PRIVATE KEY" || type.endsWith(" PRIVATE KEY"));
   if (!found) {
     if (keys.length === 0) return ["tls: failed to find any PEM data in key input"];
-    if (keys.length === 1 && keys[0]?.type === "CERTIFICATE") return ["tls: found a certificate rather than a key in the PEM for the private key"];
-    return [`tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${types(keys)}`];
+    if (keys.length === 1 && keys[0]?.type === "CERTIFICATE")
+      return ["tls: found a certificate rather than a key in the PEM for the private key"];
+    return [
+      `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${types(keys)}`,
+    ];
   }
   const fault = validateCertificateStructure(cert.bytes);
   if (fault !== undefined) return [fault];
@@ -32,7 +42,8 @@ export function tlsPairProblem(certificate: string | undefined, key: string | un
   }
   const own = privateKey(found.bytes);
   if (!own) return ["tls: failed to parse private key"];
-  if (own.asymmetricKeyType !== theirs.asymmetricKeyType) return ["tls: private key type does not match public key type"];
+  if (own.asymmetricKeyType !== theirs.asymmetricKeyType)
+    return ["tls: private key type does not match public key type"];
   return createPublicKey(own).equals(theirs) ? [] : ["tls: private key does not match public key"];
 }
 

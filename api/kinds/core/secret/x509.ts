@@ -30,7 +30,8 @@ function check(der: Buffer): void {
   const serial = take(tbs, INTEGER, "serial number");
   if ((serial[0] ?? 0) > 0x7f) throw new DerError("x509: negative serial number");
   const inner = take(tbs, SEQUENCE, "signature algorithm identifier");
-  if (!inner.equals(take(outer, SEQUENCE, "algorithm identifier"))) throw new DerError("x509: inner and outer signature algorithm identifiers don't match");
+  if (!inner.equals(take(outer, SEQUENCE, "algorithm identifier")))
+    throw new DerError("x509: inner and outer signature algorithm identifiers don't match");
   // upstream also says "issuer" for the subject
   for (const what of ["issuer", "validity", "issuer", "spki"]) take(tbs, SEQUENCE, what);
   if (!input.atEnd) throw new DerError("x509: trailing data");

@@ -1,4 +1,7 @@
-/** clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy. Source: pkg/apis/core/validation ValidateServiceClusterIPsRelatedFields and the update checks. */
+/**
+ * clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy. Source: pkg/apis/core/validation
+ * ValidateServiceClusterIPsRelatedFields and the update checks.
+ */
 import { duplicate, type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import { isIPv6String, isValidIPForLegacyField } from "../../../machinery/ip.js";
 import { isHeadless, type PartialServiceSpec } from "./types.js";
@@ -47,8 +50,10 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
   }
   if (!isHeadless(spec)) {
     for (const [i, ip] of ips.entries()) {
-      if (families[i] === "IPv4" && isIPv6String(ip)) out.push(invalid(`${field}[${i}]`, ip, `expected an IPv4 value as indicated by \`ipFamilies[${i}]\``));
-      if (families[i] === "IPv6" && !isIPv6String(ip)) out.push(invalid(`${field}[${i}]`, ip, `expected an IPv6 value as indicated by \`ipFamilies[${i}]\``));
+      if (families[i] === "IPv4" && isIPv6String(ip))
+        out.push(invalid(`${field}[${i}]`, ip, `expected an IPv4 value as indicated by \`ipFamilies[${i}]\``));
+      if (families[i] === "IPv6" && !isIPv6String(ip))
+        out.push(invalid(`${field}[${i}]`, ip, `expected an IPv6 value as indicated by \`ipFamilies[${i}]\``));
     }
   }
   return out;
@@ -58,7 +63,13 @@ const ONCE = "may not change once set";
 
 function releasedSecondary(spec: PartialServiceSpec, what: string): FieldError[] {
   if (spec.ipFamilyPolicy === "SingleStack") return [];
-  return [invalid("spec.ipFamilyPolicy", spec.ipFamilyPolicy, `must be set to 'SingleStack' when releasing the secondary ${what}`)];
+  return [
+    invalid(
+      "spec.ipFamilyPolicy",
+      spec.ipFamilyPolicy,
+      `must be set to 'SingleStack' when releasing the secondary ${what}`,
+    ),
+  ];
 }
 
 /** An update may add addresses, or release them with SingleStack, but never replace them. */
@@ -66,10 +77,12 @@ export function validateClusterIPsUpdate(old: PartialServiceSpec, spec: PartialS
   if (spec.type === "ExternalName" || old.type === "ExternalName" || (isHeadless(old) && isHeadless(spec))) return [];
   const before = old.clusterIPs ?? [];
   const after = spec.clusterIPs ?? [];
-  if (before.length === after.length) return before.flatMap((ip, i) => (ip === after[i] ? [] : [invalid(`spec.clusterIPs[${i}]`, after, ONCE)]));
+  if (before.length === after.length)
+    return before.flatMap((ip, i) => (ip === after[i] ? [] : [invalid(`spec.clusterIPs[${i}]`, after, ONCE)]));
   const out: FieldError[] = [];
   if (after.length === 0) out.push(invalid("spec.clusterIPs[0]", after, "primary clusterIP can not be unset"));
-  if (before.length > 0 && after.length > 0 && before[0] !== after[0]) out.push(invalid("spec.clusterIPs[0]", after, ONCE));
+  if (before.length > 0 && after.length > 0 && before[0] !== after[0])
+    out.push(invalid("spec.clusterIPs[0]", after, ONCE));
   if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "clusterIP"));
   return out;
 }
@@ -78,11 +91,14 @@ export function validateIPFamiliesUpdate(old: PartialServiceSpec, spec: PartialS
   if (spec.type === "ExternalName" || old.type === "ExternalName" || isHeadless(old) || isHeadless(spec)) return [];
   const before = old.ipFamilies ?? [];
   const after = spec.ipFamilies ?? [];
-  if (before.length === after.length) return before.flatMap((family, i) => (family === after[i] ? [] : [invalid("spec.ipFamilies[0]", after, ONCE)]));
+  if (before.length === after.length)
+    return before.flatMap((family, i) => (family === after[i] ? [] : [invalid("spec.ipFamilies[0]", after, ONCE)]));
   const out: FieldError[] = [];
-  if (before.length > after.length && !spec.clusterIPs?.length) out.push(invalid("spec.ipFamilies[0]", after, "primary ipFamily can not be unset"));
+  if (before.length > after.length && !spec.clusterIPs?.length)
+    out.push(invalid("spec.ipFamilies[0]", after, "primary ipFamily can not be unset"));
   // Upstream's error shows clusterIPs as the value by mistake.
-  if (before.length > 0 && after.length > 0 && before[0] !== after[0]) out.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, ONCE));
+  if (before.length > 0 && after.length > 0 && before[0] !== after[0])
+    out.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, ONCE));
   if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "ipFamily"));
   return out;
 }

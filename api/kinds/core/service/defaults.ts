@@ -15,10 +15,12 @@ export function serviceDefaults(object: KubeObject): void {
   if (!spec.type) spec.type = "ClusterIP";
   for (const port of spec.ports ?? []) {
     if (!port.protocol) port.protocol = "TCP";
-    if (port.targetPort === undefined || port.targetPort === null || port.targetPort === 0 || port.targetPort === "") port.targetPort = port.port ?? 0;
+    if (port.targetPort === undefined || port.targetPort === null || port.targetPort === 0 || port.targetPort === "")
+      port.targetPort = port.port ?? 0;
   }
   if (externallyAccessible(spec) && !spec.externalTrafficPolicy) spec.externalTrafficPolicy = "Cluster";
-  if ((spec.internalTrafficPolicy ?? null) === null && ["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type)) spec.internalTrafficPolicy = "Cluster";
+  if ((spec.internalTrafficPolicy ?? null) === null && ["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type))
+    spec.internalTrafficPolicy = "Cluster";
   if (spec.type !== "LoadBalancer") return;
   spec.allocateLoadBalancerNodePorts ??= true;
   for (const ingress of object.status?.loadBalancer?.ingress ?? []) if (ingress.ip) ingress.ipMode ??= "VIP";

@@ -1,10 +1,10 @@
 /**
- * Chooses the IP families of a Service, before addresses are allocated, on create and on update. Source: pkg/registry/core/service/storage/alloc.go
- * initIPFamilyFields.
+ * Chooses the IP families of a Service, before addresses are allocated, on create and on update. Source:
+ * pkg/registry/core/service/storage/alloc.go initIPFamilyFields.
  */
 import { type FieldError, invalid } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
 import { isIPv4String, isIPv6String } from "../../../machinery/ip.js";
+import type { KubeObject } from "../../object.js";
 import { validateClusterIPFields } from "./cluster-ips.js";
 import { type PartialServiceSpec, sameStrings } from "./types.js";
 
@@ -33,8 +33,12 @@ function unchanged(spec: PartialServiceSpec, before: PartialServiceSpec | undefi
 function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec): FieldError[] {
   if (spec.ipFamilyPolicy !== "SingleStack") {
     return [
-      ...(fewer(spec.clusterIPs, before.clusterIPs) ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary cluster IP")] : []),
-      ...(fewer(spec.ipFamilies, before.ipFamilies) ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary IP family")] : []),
+      ...(fewer(spec.clusterIPs, before.clusterIPs)
+        ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary cluster IP")]
+        : []),
+      ...(fewer(spec.ipFamilies, before.ipFamilies)
+        ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary IP family")]
+        : []),
     ];
   }
   if (sameStrings(before.clusterIPs, spec.clusterIPs)) spec.clusterIPs = spec.clusterIPs?.slice(0, 1);
@@ -43,10 +47,14 @@ function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec):
 }
 
 /**
- * Fills in `ipFamilyPolicy` and `ipFamilies`, in place. `configured` are the cluster's families, the primary one first. Its findings end the request with a
- * 422, without further validation.
+ * Fills in `ipFamilyPolicy` and `ipFamilies`, in place. `configured` are the cluster's families, the primary one first.
+ * Its findings end the request with a 422, without further validation.
  */
-export function initIPFamilies(object: KubeObject, old: KubeObject | undefined, configured: readonly IPFamily[]): FieldError[] {
+export function initIPFamilies(
+  object: KubeObject,
+  old: KubeObject | undefined,
+  configured: readonly IPFamily[],
+): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
   const before: PartialServiceSpec | undefined = old?.spec;
   if (spec.type === "ExternalName" || unchanged(spec, before)) return [];
@@ -57,7 +65,8 @@ export function initIPFamilies(object: KubeObject, old: KubeObject | undefined, 
 
   const out: FieldError[] = before ? releaseSecondary(spec, before) : [];
   if (spec.ipFamilyPolicy === "SingleStack") {
-    const text = (what: string): string => `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
+    const text = (what: string): string =>
+      `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
     if (spec.clusterIPs?.length === 2) out.push(invalid(POLICY, spec.ipFamilyPolicy, text("cluster IPs")));
     if (spec.ipFamilies?.length === 2) out.push(invalid(POLICY, spec.ipFamilyPolicy, text("IP families")));
   }
@@ -72,7 +81,8 @@ export function initIPFamilies(object: KubeObject, old: KubeObject | undefined, 
   if (out.length > 0) return out;
 
   if (headlessWithoutSelector) {
-    // A headless Service without a selector may have both families, whatever the cluster has: its endpoints are not managed by the cluster.
+    // A headless Service without a selector may have both families, whatever the cluster has: its endpoints are not
+    // managed by the cluster.
     if (families.length === 0) families.push(configured[0] as IPFamily);
     if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(other(families[0] as IPFamily));
     spec.ipFamilies = families;
@@ -81,10 +91,12 @@ export function initIPFamilies(object: KubeObject, old: KubeObject | undefined, 
   if (spec.ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
     out.push(invalid(POLICY, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
   for (const [i, family] of families.entries())
-    if (!configured.includes(family)) out.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
+    if (!configured.includes(family))
+      out.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
   if (out.length > 0) return out;
   if (families.length === 0) families.push(configured[0] as IPFamily);
-  if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && configured.length === 2) families.push(other(families[0] as IPFamily));
+  if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && configured.length === 2)
+    families.push(other(families[0] as IPFamily));
   spec.ipFamilies = families;
   return [];
 }

@@ -1,9 +1,10 @@
 /** Service. Sources: pkg/registry/core/service, pkg/apis/core. */
-import type { Kind } from "../../kind.js";
-import { builtInKind } from "../../builtin.js";
-import { statusView } from "../../status.js";
+
 import { warningsForIP } from "../../../machinery/ip.js";
 import { nameIsDNSLabel } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
+import type { Kind } from "../../kind.js";
+import { statusView } from "../../status.js";
 import { serviceDefaults } from "./defaults.js";
 import { servicePrinter } from "./printer.js";
 import { dropTypeDependentFields } from "./strategy.js";

@@ -53,7 +53,9 @@ function externalIP(object: KubeObject): string {
 }
 
 const ports = (list: readonly ServicePort[]): string =>
-  list.map((p) => `${p.port ?? 0}${p.nodePort && p.nodePort > 0 ? `:${p.nodePort}` : ""}/${p.protocol ?? ""}`).join(",");
+  list
+    .map((p) => `${p.port ?? 0}${p.nodePort && p.nodePort > 0 ? `:${p.nodePort}` : ""}/${p.protocol ?? ""}`)
+    .join(",");
 
 export const servicePrinter = objectPrinter(COLUMNS, (o) => [
   o.spec?.type ?? "",

@@ -1,7 +1,8 @@
 /**
- * Prepares a Service between decoding and validation. Allocation (cluster IPs, node ports, families) runs between `normalizeClusterIPs` and the strategy, as
- * upstream allocates in the storage's beginCreate and beginUpdate hooks.
- * Sources: pkg/registry/core/service/strategy.go dropTypeDependentFields, storage/storage.go normalizeClusterIPs, patchAllocatedValues.
+ * Prepares a Service between decoding and validation. Allocation (cluster IPs, node ports, families) runs between
+ * `normalizeClusterIPs` and the strategy, as upstream allocates in the storage's beginCreate and beginUpdate hooks.
+ * Sources: pkg/registry/core/service/strategy.go dropTypeDependentFields, storage/storage.go normalizeClusterIPs,
+ * patchAllocatedValues.
  */
 import type { KubeObject } from "../../object.js";
 import {
@@ -9,15 +10,18 @@ import {
   needsClusterIP,
   needsHealthCheckNodePort,
   needsNodePort,
-  portsOf,
   type PartialServiceSpec,
+  portsOf,
   sameClusterIPs,
   sameStrings,
 } from "./types.js";
 
 const specOf = (object: KubeObject): PartialServiceSpec => object.spec ?? {};
 
-/** Synchronizes clusterIP and clusterIPs where the client's intent is clear. First step of a create; after patchAllocatedValues on updates. */
+/**
+ * Synchronizes clusterIP and clusterIPs where the client's intent is clear. First step of a create; after
+ * patchAllocatedValues on updates.
+ */
 export function normalizeClusterIPs(object: KubeObject, old?: KubeObject): void {
   const spec = specOf(object);
   if (!old) {
@@ -25,7 +29,8 @@ export function normalizeClusterIPs(object: KubeObject, old?: KubeObject): void 
     return;
   }
   const before = specOf(old);
-  if (before.clusterIPs?.length && !spec.clusterIPs?.length && (before.clusterIP ?? "") === (spec.clusterIP ?? "")) spec.clusterIPs = [...before.clusterIPs];
+  if (before.clusterIPs?.length && !spec.clusterIPs?.length && (before.clusterIP ?? "") === (spec.clusterIP ?? ""))
+    spec.clusterIPs = [...before.clusterIPs];
   if ((before.clusterIP ?? "") === (spec.clusterIP ?? "") || !sameStrings(before.clusterIPs, spec.clusterIPs)) return;
   // If only clusterIP changed, the client does not know clusterIPs.
   if (before.clusterIP && !spec.clusterIP) delete spec.clusterIPs;
@@ -49,13 +54,21 @@ export function patchAllocatedValues(object: KubeObject, old: KubeObject): void 
       if (!port.nodePort && had && !used.has(had)) port.nodePort = had;
     }
   }
-  if (needsHealthCheckNodePort(before) && needsHealthCheckNodePort(spec) && !spec.healthCheckNodePort && before.healthCheckNodePort)
+  if (
+    needsHealthCheckNodePort(before) &&
+    needsHealthCheckNodePort(spec) &&
+    !spec.healthCheckNodePort &&
+    before.healthCheckNodePort
+  )
     spec.healthCheckNodePort = before.healthCheckNodePort;
 }
 
 const wantsNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || spec.type === "LoadBalancer";
 
-/** When the type changes, drops fields that the new type does not use. Fields that the client changed as well stay, and validation reports them. */
+/**
+ * When the type changes, drops fields that the new type does not use. Fields that the client changed as well stay, and
+ * validation reports them.
+ */
 export function dropTypeDependentFields(object: KubeObject, old: KubeObject): void {
   const spec = specOf(object);
   const before = specOf(old);
@@ -69,15 +82,25 @@ export function dropTypeDependentFields(object: KubeObject, old: KubeObject): vo
   }
   if (wantsNodePorts(before) && !wantsNodePorts(spec)) {
     const had = new Set(portsOf(before).map((p) => p.nodePort));
-    if (portsOf(spec).every((p) => !p.nodePort || had.has(p.nodePort))) for (const port of portsOf(spec)) delete port.nodePort;
+    if (portsOf(spec).every((p) => !p.nodePort || had.has(p.nodePort)))
+      for (const port of portsOf(spec)) delete port.nodePort;
   }
-  if (needsHealthCheckNodePort(before) && !needsHealthCheckNodePort(spec) && (before.healthCheckNodePort ?? 0) === (spec.healthCheckNodePort ?? 0))
+  if (
+    needsHealthCheckNodePort(before) &&
+    !needsHealthCheckNodePort(spec) &&
+    (before.healthCheckNodePort ?? 0) === (spec.healthCheckNodePort ?? 0)
+  )
     delete spec.healthCheckNodePort;
   if (before.type === "LoadBalancer" && spec.type !== "LoadBalancer") {
-    if (before.allocateLoadBalancerNodePorts === spec.allocateLoadBalancerNodePorts) delete spec.allocateLoadBalancerNodePorts;
+    if (before.allocateLoadBalancerNodePorts === spec.allocateLoadBalancerNodePorts)
+      delete spec.allocateLoadBalancerNodePorts;
     if (before.loadBalancerClass === spec.loadBalancerClass) delete spec.loadBalancerClass;
   }
-  if (externallyAccessible(before) && !externallyAccessible(spec) && before.externalTrafficPolicy === spec.externalTrafficPolicy)
+  if (
+    externallyAccessible(before) &&
+    !externallyAccessible(spec) &&
+    before.externalTrafficPolicy === spec.externalTrafficPolicy
+  )
     delete spec.externalTrafficPolicy;
   if (spec.type !== "LoadBalancer") object.status = { ...object.status, loadBalancer: {} };
 }

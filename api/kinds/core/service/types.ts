@@ -6,16 +6,20 @@ export type PartialServiceSpec = Partial<ServiceSpec>;
 
 /** Whether clients outside the cluster can reach the Service, so that an external traffic policy is allowed. */
 export const externallyAccessible = (spec: PartialServiceSpec): boolean =>
-  spec.type === "LoadBalancer" || spec.type === "NodePort" || (spec.type === "ClusterIP" && (spec.externalIPs?.length ?? 0) > 0);
+  spec.type === "LoadBalancer" ||
+  spec.type === "NodePort" ||
+  (spec.type === "ClusterIP" && (spec.externalIPs?.length ?? 0) > 0);
 
 /** Whether the Service needs a health check node port. */
-export const needsHealthCheckNodePort = (spec: PartialServiceSpec): boolean => spec.type === "LoadBalancer" && spec.externalTrafficPolicy === "Local";
+export const needsHealthCheckNodePort = (spec: PartialServiceSpec): boolean =>
+  spec.type === "LoadBalancer" && spec.externalTrafficPolicy === "Local";
 export const needsClusterIP = (spec: PartialServiceSpec): boolean => spec.type !== "ExternalName";
 /** Whether the Service needs node ports: NodePort always, LoadBalancer unless it disables them. */
 export const needsNodePort = (spec: PartialServiceSpec): boolean =>
   spec.type === "NodePort" || (spec.type === "LoadBalancer" && spec.allocateLoadBalancerNodePorts !== false);
 /** Whether the Service is headless, by clusterIPs, which the strategy has filled in from clusterIP. */
-export const isHeadless = (spec: PartialServiceSpec): boolean => spec.clusterIPs?.length === 1 && spec.clusterIPs[0] === "None";
+export const isHeadless = (spec: PartialServiceSpec): boolean =>
+  spec.clusterIPs?.length === 1 && spec.clusterIPs[0] === "None";
 
 export const portsOf = (spec: PartialServiceSpec): ServicePort[] => spec.ports ?? [];
 export const sameStrings = (a: readonly string[] | undefined, b: readonly string[] | undefined): boolean =>

@@ -1,6 +1,18 @@
 /** Source: pkg/apis/core/validation validateService, ValidateServiceUpdate, ValidateLoadBalancerStatus. */
+
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  notSupportedText,
+  PrintedValue,
+  required,
+} from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required, PrintedValue, notSupportedText } from "../../../machinery/field.js";
+import { isValidCIDRForLegacyField, isValidIPForLegacyField, parseIPSloppy } from "../../../machinery/ip.js";
+import { isValidPortNum } from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import type { LoadBalancerIngress, ServicePort } from "../../schema/api/core.v1.js";
 import {
@@ -8,15 +20,19 @@ import {
   validateDNS1123Label,
   validateDNS1123Subdomain,
   validateEndpointIP,
+  validateOneOf,
   validatePortNumOrName,
   validateQualifiedName,
-  validateOneOf,
 } from "../../validation/core.js";
-import { isValidCIDRForLegacyField, isValidIPForLegacyField, parseIPSloppy } from "../../../machinery/ip.js";
 import { validateKubeObjectMetaUpdate, validateLabels } from "../../validation/metadata.js";
-import { isValidPortNum } from "../../../machinery/names.js";
 import { validateClusterIPFields, validateClusterIPsUpdate, validateIPFamiliesUpdate } from "./cluster-ips.js";
-import { externallyAccessible, isHeadless, needsHealthCheckNodePort, portsOf, type PartialServiceSpec } from "./types.js";
+import {
+  externallyAccessible,
+  isHeadless,
+  needsHealthCheckNodePort,
+  type PartialServiceSpec,
+  portsOf,
+} from "./types.js";
 
 const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 const AFFINITIES = ["ClientIP", "None"];
@@ -39,7 +55,8 @@ function validateType(spec: PartialServiceSpec): FieldError[] {
   if (spec.type !== "ExternalName") return out;
   if (spec.clusterIPs?.length) out.push(forbidden("spec.clusterIPs", "may not be set for ExternalName services"));
   if (spec.ipFamilies?.length) out.push(forbidden("spec.ipFamilies", "may not be set for ExternalName services"));
-  if (isSet(spec.ipFamilyPolicy)) out.push(forbidden("spec.ipFamilyPolicy", "may not be set for ExternalName services"));
+  if (isSet(spec.ipFamilyPolicy))
+    out.push(forbidden("spec.ipFamilyPolicy", "may not be set for ExternalName services"));
   // A trailing dot marks the name as fully qualified.
   const cname = (spec.externalName ?? "").replace(/\.$/, "");
   return [...out, ...(cname ? validateDNS1123Subdomain(cname, "spec.externalName") : [required("spec.externalName")])];
@@ -63,25 +80,36 @@ function validateAffinity(spec: PartialServiceSpec): FieldError[] {
   const config = spec.sessionAffinityConfig;
   const path = "spec.sessionAffinityConfig";
   if (!spec.sessionAffinity) return [required("spec.sessionAffinity")];
-  if (!AFFINITIES.includes(spec.sessionAffinity)) return [notSupported("spec.sessionAffinity", spec.sessionAffinity, AFFINITIES)];
-  if (spec.sessionAffinity === "None") return isSet(config) ? [forbidden(path, "must not be set when session affinity is None")] : [];
+  if (!AFFINITIES.includes(spec.sessionAffinity))
+    return [notSupported("spec.sessionAffinity", spec.sessionAffinity, AFFINITIES)];
+  if (spec.sessionAffinity === "None")
+    return isSet(config) ? [forbidden(path, "must not be set when session affinity is None")] : [];
   const timeout = config?.clientIP?.timeoutSeconds;
   if (!config) return [required(path, "when session affinity type is ClientIP")];
   if (!config.clientIP) return [required(`${path}.clientIP`, "when session affinity type is ClientIP")];
-  if (timeout === undefined || timeout === null) return [required(`${path}.clientIP.timeoutSeconds`, "when session affinity type is ClientIP")];
+  if (timeout === undefined || timeout === null)
+    return [required(`${path}.clientIP.timeoutSeconds`, "when session affinity type is ClientIP")];
   if (timeout > 0 && timeout <= MAX_AFFINITY_SECONDS) return [];
-  return [invalid(`${path}.clientIP.timeoutSeconds`, timeout, `must be greater than 0 and less than ${MAX_AFFINITY_SECONDS}`)];
+  return [
+    invalid(`${path}.clientIP.timeoutSeconds`, timeout, `must be greater than 0 and less than ${MAX_AFFINITY_SECONDS}`),
+  ];
 }
 
-/** The internal ServicePort in the error about a duplicate: only protocol and port are set, with Go's field names and order. */
+/**
+ * The internal ServicePort in the error about a duplicate: only protocol and port are set, with Go's field names and
+ * order.
+ */
 const shownPort = (port: ServicePort): PrintedValue =>
-  new PrintedValue(`{"Name":"","Protocol":${goJson(port.protocol ?? "")},"AppProtocol":null,"Port":${port.port ?? 0},"TargetPort":0,"NodePort":0}`);
+  new PrintedValue(
+    `{"Name":"","Protocol":${goJson(port.protocol ?? "")},"AppProtocol":null,"Port":${port.port ?? 0},"TargetPort":0,"NodePort":0}`,
+  );
 
 function validatePortSet(spec: PartialServiceSpec): FieldError[] {
   const out: FieldError[] = [];
   const ports = portsOf(spec);
   if (spec.type === "ClusterIP")
-    for (const [i, p] of ports.entries()) if (p.nodePort) out.push(forbidden(`spec.ports[${i}].nodePort`, "may not be used when `type` is 'ClusterIP'"));
+    for (const [i, p] of ports.entries())
+      if (p.nodePort) out.push(forbidden(`spec.ports[${i}].nodePort`, "may not be used when `type` is 'ClusterIP'"));
   const nodePorts = new Set<string>();
   for (const [i, p] of ports.entries()) {
     if (!p.nodePort) continue;
@@ -106,7 +134,8 @@ function validateSourceRanges(object: KubeObject, spec: PartialServiceSpec, old:
     const path = "spec.LoadBalancerSourceRanges";
     if (spec.type !== "LoadBalancer") out.push(forbidden(path, ONLY_LOAD_BALANCER));
     const existing = (old?.spec?.loadBalancerSourceRanges ?? []).map((s: string) => s.trim());
-    for (const [i, range] of ranges.entries()) out.push(...isValidCIDRForLegacyField(`${path}[${i}]`, range.trim(), true, existing));
+    for (const [i, range] of ranges.entries())
+      out.push(...isValidCIDRForLegacyField(`${path}[${i}]`, range.trim(), true, existing));
     return out;
   }
   const annotation = object.metadata.annotations?.[SOURCE_RANGES];
@@ -114,17 +143,27 @@ function validateSourceRanges(object: KubeObject, spec: PartialServiceSpec, old:
   const path = `metadata.annotations[${SOURCE_RANGES}]`;
   if (spec.type !== "LoadBalancer") out.push(forbidden(path, ONLY_LOAD_BALANCER));
   if (old && old.metadata.annotations?.[SOURCE_RANGES] === annotation) return out;
-  if (annotation.trim() !== "") for (const range of annotation.trim().split(",")) out.push(...isValidCIDRForLegacyField(path, range.trim(), true));
+  if (annotation.trim() !== "")
+    for (const range of annotation.trim().split(",")) out.push(...isValidCIDRForLegacyField(path, range.trim(), true));
   return out;
 }
 
 function validateLoadBalancerClass(spec: PartialServiceSpec, old?: PartialServiceSpec): FieldError[] {
   const out: FieldError[] = [];
   const path = "spec.loadBalancerClass";
-  if (old?.type === "LoadBalancer" && spec.type === "LoadBalancer" && (old.loadBalancerClass ?? null) !== (spec.loadBalancerClass ?? null))
+  if (
+    old?.type === "LoadBalancer" &&
+    spec.type === "LoadBalancer" &&
+    (old.loadBalancerClass ?? null) !== (spec.loadBalancerClass ?? null)
+  )
     out.push(invalid(path, spec.loadBalancerClass, "may not change once set"));
   if (!isSet(spec.loadBalancerClass)) return out;
-  return [...out, ...(spec.type === "LoadBalancer" ? validateQualifiedName(spec.loadBalancerClass as string, path) : [forbidden(path, ONLY_LOAD_BALANCER)])];
+  return [
+    ...out,
+    ...(spec.type === "LoadBalancer"
+      ? validateQualifiedName(spec.loadBalancerClass as string, path)
+      : [forbidden(path, ONLY_LOAD_BALANCER)]),
+  ];
 }
 
 function validateTraffic(spec: PartialServiceSpec): FieldError[] {
@@ -138,14 +177,18 @@ function validateTraffic(spec: PartialServiceSpec): FieldError[] {
   const check = spec.healthCheckNodePort ?? 0;
   const port = "spec.healthCheckNodePort";
   if (!needsHealthCheckNodePort(spec)) {
-    if (check !== 0) out.push(invalid(port, check, "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'"));
+    if (check !== 0)
+      out.push(
+        invalid(port, check, "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'"),
+      );
   } else if (check === 0) out.push(required(port));
   else for (const text of isValidPortNum(check)) out.push(invalid(port, check, text));
 
   const internal = "spec.internalTrafficPolicy";
   if (!isSet(spec.internalTrafficPolicy)) {
     if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type ?? "")) out.push(required(internal));
-  } else if (!TRAFFIC_POLICIES.includes(spec.internalTrafficPolicy as string)) out.push(notSupported(internal, spec.internalTrafficPolicy, TRAFFIC_POLICIES));
+  } else if (!TRAFFIC_POLICIES.includes(spec.internalTrafficPolicy as string))
+    out.push(notSupported(internal, spec.internalTrafficPolicy, TRAFFIC_POLICIES));
   if (isSet(spec.trafficDistribution) && !TRAFFIC_DISTRIBUTIONS.includes(spec.trafficDistribution as string))
     out.push(notSupportedText("spec.trafficDistribution", spec.trafficDistribution ?? "", TRAFFIC_DISTRIBUTIONS));
   return out;
@@ -157,12 +200,22 @@ export function validateService(object: KubeObject, old?: KubeObject): FieldErro
   const out: FieldError[] = [];
   const { [TOPOLOGY_HINTS]: hints, [TOPOLOGY_MODE]: mode } = object.metadata.annotations ?? {};
   if (mode !== undefined && hints !== undefined && mode !== hints)
-    out.push(invalid(`metadata.annotations[${TOPOLOGY_MODE}]`, mode, `must match annotations[${TOPOLOGY_HINTS}] when both are specified`));
+    out.push(
+      invalid(
+        `metadata.annotations[${TOPOLOGY_MODE}]`,
+        mode,
+        `must match annotations[${TOPOLOGY_HINTS}] when both are specified`,
+      ),
+    );
   out.push(...validateType(spec));
   const names = new Set<string>();
   const ports = portsOf(spec);
   for (const [i, port] of ports.entries()) out.push(...validatePort(port, ports.length > 1, names, `spec.ports[${i}]`));
-  out.push(...validateLabels(spec.selector, "spec.selector"), ...validateAffinity(spec), ...validateClusterIPFields(spec, old?.spec));
+  out.push(
+    ...validateLabels(spec.selector, "spec.selector"),
+    ...validateAffinity(spec),
+    ...validateClusterIPFields(spec, old?.spec),
+  );
   for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
     const path = `spec.externalIPs[${i}]`;
     const found = isValidIPForLegacyField(path, ip, true, old?.spec?.externalIPs ?? []);
@@ -170,8 +223,10 @@ export function validateService(object: KubeObject, old?: KubeObject): FieldErro
   }
   out.push(...validateOneOf(spec.type, TYPES, "spec.type"));
   out.push(...validatePortSet(spec), ...validateSourceRanges(object, spec, old));
-  if (isSet(spec.allocateLoadBalancerNodePorts) && spec.type !== "LoadBalancer") out.push(forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER));
-  if (spec.type === "LoadBalancer" && !isSet(spec.allocateLoadBalancerNodePorts)) out.push(required("allocateLoadBalancerNodePorts"));
+  if (isSet(spec.allocateLoadBalancerNodePorts) && spec.type !== "LoadBalancer")
+    out.push(forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER));
+  if (spec.type === "LoadBalancer" && !isSet(spec.allocateLoadBalancerNodePorts))
+    out.push(required("allocateLoadBalancerNodePorts"));
   return [...out, ...validateLoadBalancerClass(spec), ...validateTraffic(spec)];
 }
 
@@ -184,7 +239,11 @@ export function validateServiceUpdate(object: KubeObject, old: KubeObject): Fiel
     ...validateIPFamiliesUpdate(before, spec),
     ...validateLoadBalancerClass(spec, before),
   ];
-  if (needsHealthCheckNodePort(before) && needsHealthCheckNodePort(spec) && (before.healthCheckNodePort ?? 0) !== (spec.healthCheckNodePort ?? 0))
+  if (
+    needsHealthCheckNodePort(before) &&
+    needsHealthCheckNodePort(spec) &&
+    (before.healthCheckNodePort ?? 0) !== (spec.healthCheckNodePort ?? 0)
+  )
     out.push(forbidden("spec.healthCheckNodePort", "field is immutable"));
   return [...out, ...validateService(object, old)];
 }
@@ -193,7 +252,8 @@ export function validateServiceStatusUpdate(object: KubeObject, old: KubeObject)
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   const ingress: LoadBalancerIngress[] = object.status?.loadBalancer?.ingress ?? [];
   const path = "status.loadBalancer.ingress";
-  if (object.spec?.type !== "LoadBalancer" && ingress.length > 0) return [...out, forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
+  if (object.spec?.type !== "LoadBalancer" && ingress.length > 0)
+    return [...out, forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
   const existing = (old.status?.loadBalancer?.ingress ?? []).flatMap((i: LoadBalancerIngress) => (i.ip ? [i.ip] : []));
   for (const [i, entry] of ingress.entries()) {
     const at = `${path}[${i}]`;
@@ -201,10 +261,12 @@ export function validateServiceStatusUpdate(object: KubeObject, old: KubeObject)
     if (!isSet(entry.ipMode)) {
       if (entry.ip) out.push(required(`${at}.ipMode`, "must be specified when `ip` is set"));
     } else if (!entry.ip) out.push(forbidden(`${at}.ipMode`, "may not be specified when `ip` is not set"));
-    else if (!["Proxy", "VIP"].includes(entry.ipMode as string)) out.push(notSupported(`${at}.ipMode`, entry.ipMode, ["Proxy", "VIP"]));
+    else if (!["Proxy", "VIP"].includes(entry.ipMode as string))
+      out.push(notSupported(`${at}.ipMode`, entry.ipMode, ["Proxy", "VIP"]));
     if (!entry.hostname) continue;
     out.push(...validateDNS1123Subdomain(entry.hostname, `${at}.hostname`));
-    if (parseIPSloppy(entry.hostname)) out.push(invalid(`${at}.hostname`, entry.hostname, "must be a DNS name, not an IP address"));
+    if (parseIPSloppy(entry.hostname))
+      out.push(invalid(`${at}.hostname`, entry.hostname, "must be a DNS name, not an IP address"));
   }
   return out;
 }

@@ -1,6 +1,7 @@
 /** Source: pkg/api/service/warnings.go. */
-import type { KubeObject } from "../../object.js";
+
 import { warningsForCIDR, warningsForIP } from "../../../machinery/ip.js";
+import type { KubeObject } from "../../object.js";
 import type { PartialServiceSpec } from "./types.js";
 
 const TOPOLOGY_HINTS = "service.kubernetes.io/topology-aware-hints";
@@ -10,7 +11,8 @@ export function serviceWarnings(object: KubeObject): string[] {
   const out: string[] = [];
   if (object.metadata.annotations?.[TOPOLOGY_HINTS] !== undefined)
     out.push(`annotation ${TOPOLOGY_HINTS} is deprecated, please use service.kubernetes.io/topology-mode instead`);
-  if (spec.clusterIP && spec.clusterIP !== "None") out.push(...(spec.clusterIPs ?? []).flatMap((ip, i) => warningsForIP(`spec.clusterIPs[${i}]`, ip)));
+  if (spec.clusterIP && spec.clusterIP !== "None")
+    out.push(...(spec.clusterIPs ?? []).flatMap((ip, i) => warningsForIP(`spec.clusterIPs[${i}]`, ip)));
   const headless = spec.type === "ClusterIP" && spec.clusterIP === "None";
   const external = spec.externalIPs ?? [];
   if (headless) {
@@ -22,9 +24,16 @@ export function serviceWarnings(object: KubeObject): string[] {
   if (external.length > 0 && !headless && spec.type !== "ExternalName")
     out.push("spec.externalIPs is deprecated and may no longer be implemented in some clusters");
   if (spec.loadBalancerIP) out.push(...warningsForIP("spec.loadBalancerIP", spec.loadBalancerIP));
-  out.push(...(spec.loadBalancerSourceRanges ?? []).flatMap((cidr, i) => warningsForCIDR(`spec.loadBalancerSourceRanges[${i}]`, cidr)));
-  if (spec.type === "ExternalName" && external.length > 0) out.push('spec.externalIPs is ignored when spec.type is "ExternalName"');
-  if (spec.type !== "ExternalName" && spec.externalName) out.push('spec.externalName is ignored when spec.type is not "ExternalName"');
-  if (spec.trafficDistribution === "PreferClose") out.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
+  out.push(
+    ...(spec.loadBalancerSourceRanges ?? []).flatMap((cidr, i) =>
+      warningsForCIDR(`spec.loadBalancerSourceRanges[${i}]`, cidr),
+    ),
+  );
+  if (spec.type === "ExternalName" && external.length > 0)
+    out.push('spec.externalIPs is ignored when spec.type is "ExternalName"');
+  if (spec.type !== "ExternalName" && spec.externalName)
+    out.push('spec.externalName is ignored when spec.type is not "ExternalName"');
+  if (spec.trafficDistribution === "PreferClose")
+    out.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
   return out;
 }

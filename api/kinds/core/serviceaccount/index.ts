@@ -1,20 +1,23 @@
 /** ServiceAccount. Sources: pkg/registry/core/serviceaccount, pkg/apis/core/validation ValidateServiceAccount. */
+
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { tokenRequest } from "../../authentication/tokenrequest/index.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 
 const ENFORCE_MOUNTABLE = "kubernetes.io/enforce-mountable-secrets";
 
 /** Keeps only the name of each secret reference. */
 function cleanSecretReferences(object: KubeObject): void {
-  if (Array.isArray(object.secrets)) object.secrets = object.secrets.map((ref: { name?: string }) => (ref.name ? { name: ref.name } : {}));
+  if (Array.isArray(object.secrets))
+    object.secrets = object.secrets.map((ref: { name?: string }) => (ref.name ? { name: ref.name } : {}));
 }
 
-const hasEnforce = (object: KubeObject | undefined): boolean => object?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined;
+const hasEnforce = (object: KubeObject | undefined): boolean =>
+  object?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined;
 
 export const serviceAccount: Kind = {
   ...builtInKind("v1", "ServiceAccount"),
@@ -28,9 +31,20 @@ export const serviceAccount: Kind = {
   ],
   warnings: (object, old) =>
     hasEnforce(object) && !hasEnforce(old)
-      ? [`metadata.annotations[${ENFORCE_MOUNTABLE}]: deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets`]
+      ? [
+          `metadata.annotations[${ENFORCE_MOUNTABLE}]: deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets`,
+        ]
       : [],
   returnDeletedObject: true,
-  connect: [{ name: "token", kind: "TokenRequest", group: "authentication.k8s.io", version: "v1", verbs: ["create"], defaults: tokenRequest.defaults }],
+  connect: [
+    {
+      name: "token",
+      kind: "TokenRequest",
+      group: "authentication.k8s.io",
+      version: "v1",
+      verbs: ["create"],
+      defaults: tokenRequest.defaults,
+    },
+  ],
   printer: objectPrinter([AGE_COLUMN], () => []),
 };

@@ -1,13 +1,28 @@
 /** Source: pkg/apis/discovery/validation. */
-import { duplicate, type FieldError, internal, invalid, notSupported, required, tooMany } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
-import type { Endpoint, EndpointHints, EndpointPort } from "../../schema/api/discovery.v1.js";
-import { PROTOCOLS, validateDNS1123Label, validateEndpointIP, validateQualifiedName, validateDNS1123Subdomain, validateOneOf } from "../../validation/core.js";
-import { semanticEqual } from "../../validation/equality.js";
+import {
+  duplicate,
+  type FieldError,
+  internal,
+  invalid,
+  notSupported,
+  required,
+  tooMany,
+} from "../../../machinery/field.js";
 import { isIPv4String, isIPv6String, isValidIP, isValidIPForLegacyField } from "../../../machinery/ip.js";
-import { validateKubeObjectMeta, validateLabels, validateImmutableType } from "../../validation/metadata.js";
 import { isFullyQualifiedDomainName, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { ZONE } from "../../core/node/labels.js";
+import type { KubeObject } from "../../object.js";
+import type { Endpoint, EndpointHints, EndpointPort } from "../../schema/api/discovery.v1.js";
+import {
+  PROTOCOLS,
+  validateDNS1123Label,
+  validateDNS1123Subdomain,
+  validateEndpointIP,
+  validateOneOf,
+  validateQualifiedName,
+} from "../../validation/core.js";
+import { semanticEqual } from "../../validation/equality.js";
+import { validateImmutableType, validateKubeObjectMeta, validateLabels } from "../../validation/metadata.js";
 
 const ADDRESS_TYPES = ["FQDN", "IPv4", "IPv6"];
 const MAX_TOPOLOGY_LABELS = 16;
@@ -22,12 +37,18 @@ function validateAddress(type: string, address: string, list: string, i: number)
     case "IPv4": {
       const found = isValidIPForLegacyField(path, address, true);
       if (found.length > 0) return found;
-      return [...(isIPv4String(address) ? [] : [invalid(list, address, "must be an IPv4 address")]), ...validateEndpointIP(address, path)];
+      return [
+        ...(isIPv4String(address) ? [] : [invalid(list, address, "must be an IPv4 address")]),
+        ...validateEndpointIP(address, path),
+      ];
     }
     case "IPv6": {
       const found = isValidIP(path, address);
       if (found.length > 0) return found;
-      return [...(isIPv6String(address) ? [] : [invalid(list, address, "must be an IPv6 address")]), ...validateEndpointIP(address, path)];
+      return [
+        ...(isIPv6String(address) ? [] : [invalid(list, address, "must be an IPv6 address")]),
+        ...validateEndpointIP(address, path),
+      ];
     }
     case "FQDN":
       return isFullyQualifiedDomainName(path, address);
@@ -36,7 +57,11 @@ function validateAddress(type: string, address: string, list: string, i: number)
   }
 }
 
-function validateNames(entries: readonly { name?: string }[], path: string, rule: (name: string) => string[]): FieldError[] {
+function validateNames(
+  entries: readonly { name?: string }[],
+  path: string,
+  rule: (name: string) => string[],
+): FieldError[] {
   const seen = new Set<string>();
   return entries.flatMap(({ name = "" }, i) => {
     const at = `${path}[${i}].name`;
@@ -60,13 +85,16 @@ function validateEndpoint(endpoint: Endpoint, type: string, path: string): Field
   if (addresses.length === 0) out.push(required(`${path}.addresses`, "must contain at least 1 address"));
   else if (addresses.length > MAX_ADDRESSES) out.push(tooMany(`${path}.addresses`, addresses.length, MAX_ADDRESSES));
   for (const [i, address] of addresses.entries()) out.push(...validateAddress(type, address, `${path}.addresses`, i));
-  if ((endpoint.nodeName ?? null) !== null) out.push(...validateDNS1123Subdomain(endpoint.nodeName as string, `${path}.nodeName`));
+  if ((endpoint.nodeName ?? null) !== null)
+    out.push(...validateDNS1123Subdomain(endpoint.nodeName as string, `${path}.nodeName`));
   const topology = endpoint.deprecatedTopology ?? {};
   const count = Object.keys(topology).length;
   if (count > MAX_TOPOLOGY_LABELS) out.push(tooMany(`${path}.deprecatedTopology`, count, MAX_TOPOLOGY_LABELS));
   out.push(...validateLabels(topology, `${path}.deprecatedTopology`));
-  if (Object.hasOwn(topology, ZONE)) out.push(internal(`${path}.deprecatedTopology[${ZONE}]`, "reserved key was not removed in conversion"));
-  if ((endpoint.hostname ?? null) !== null) out.push(...validateDNS1123Label(endpoint.hostname as string, `${path}.hostname`));
+  if (Object.hasOwn(topology, ZONE))
+    out.push(internal(`${path}.deprecatedTopology[${ZONE}]`, "reserved key was not removed in conversion"));
+  if ((endpoint.hostname ?? null) !== null)
+    out.push(...validateDNS1123Label(endpoint.hostname as string, `${path}.hostname`));
   if (endpoint.hints) out.push(...validateHints(endpoint.hints, `${path}.hints`));
   return out;
 }
@@ -87,8 +115,10 @@ function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
     if (names.has(name)) out.push(duplicate(`${path}.name`, name));
     names.add(name);
     if ((port.protocol ?? null) === null) out.push(required(`${path}.protocol`));
-    else if (!PROTOCOLS.includes(port.protocol as string)) out.push(notSupported(`${path}.protocol`, port.protocol, PROTOCOLS));
-    if ((port.appProtocol ?? null) !== null) out.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
+    else if (!PROTOCOLS.includes(port.protocol as string))
+      out.push(notSupported(`${path}.protocol`, port.protocol, PROTOCOLS));
+    if ((port.appProtocol ?? null) !== null)
+      out.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
     return out;
   });
 }

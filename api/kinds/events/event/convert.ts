@@ -1,4 +1,6 @@
-/** Converts Events between events.k8s.io/v1 and core/v1, the stored version. Source: pkg/apis/events/v1/conversion.go. */
+/**
+ * Converts Events between events.k8s.io/v1 and core/v1, the stored version. Source: pkg/apis/events/v1/conversion.go.
+ */
 import type { KubeObject } from "../../object.js";
 
 /** Names in events.k8s.io → names in core; all other fields have the same name. */

@@ -1,16 +1,21 @@
 /**
- * Event of events.k8s.io/v1: another version of the stored core/v1 Events, with stricter rules. Sources: pkg/registry/core/event,
- * pkg/apis/core/validation/events.go.
+ * Event of events.k8s.io/v1: another version of the stored core/v1 Events, with stricter rules. Sources:
+ * pkg/registry/core/event, pkg/apis/core/validation/events.go.
  */
+
+import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { nameIsDNSSubdomain, nameIsPathSegment } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import { EVENT_FIELDS, event, eventPrinter } from "../../core/event/index.js";
 import { validateLegacyEvent } from "../../core/event/validate.js";
-import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
-import { builtInKind } from "../../builtin.js";
 import { semanticEqual } from "../../validation/equality.js";
-import { validateImmutableField, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain, nameIsPathSegment } from "../../../machinery/names.js";
+import {
+  validateImmutableField,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+} from "../../validation/metadata.js";
 import { eventFromCore, eventToCore } from "./convert.js";
 
 function validateSeries(core: KubeObject): FieldError[] {
@@ -24,13 +29,16 @@ function validateSeries(core: KubeObject): FieldError[] {
 /** Errors use the field names of core: upstream validates the internal object. */
 function validate(object: KubeObject): FieldError[] {
   const core = eventToCore(object);
-  const unset = (field: string, given: boolean): FieldError[] => (given ? [invalid(field, "", "needs to be unset")] : []);
+  const unset = (field: string, given: boolean): FieldError[] =>
+    given ? [invalid(field, "", "needs to be unset")] : [];
   return [
     ...validateLegacyEvent(core, "reportingController"),
     ...validateKubeObjectMeta(core.metadata, true, nameIsDNSSubdomain),
     ...validateSeries(core),
     ...(core.eventTime ? [] : [required("eventTime")]),
-    ...(core.type === "Normal" || core.type === "Warning" ? [] : [invalid("type", "", `has invalid value: ${core.type ?? ""}`)]),
+    ...(core.type === "Normal" || core.type === "Warning"
+      ? []
+      : [invalid("type", "", `has invalid value: ${core.type ?? ""}`)]),
     ...unset("firstTimestamp", Boolean(core.firstTimestamp)),
     ...unset("lastTimestamp", Boolean(core.lastTimestamp)),
     ...unset("count", Boolean(core.count)),
@@ -61,7 +69,14 @@ function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const core = eventToCore(object);
   const before = eventToCore(old);
   const of = (o: KubeObject, field: string): unknown =>
-    o[field] ?? (TEXT.includes(field) ? "" : field === "count" ? 0 : field === "source" || field === "involvedObject" ? {} : undefined);
+    o[field] ??
+    (TEXT.includes(field)
+      ? ""
+      : field === "count"
+        ? 0
+        : field === "source" || field === "involvedObject"
+          ? {}
+          : undefined);
   return [
     ...validateLegacyEvent(core, "reportingController"),
     ...validateKubeObjectMetaUpdate(core.metadata, before.metadata),
@@ -92,5 +107,8 @@ export const eventsEvent: Kind = {
   allowCreateOnUpdate: true,
   uncached: true,
   selectable,
-  printer: eventPrinter && { columns: eventPrinter.columns, row: (object, ctx) => eventPrinter.row(eventToCore(object), ctx) },
+  printer: eventPrinter && {
+    columns: eventPrinter.columns,
+    row: (object, ctx) => eventPrinter.row(eventToCore(object), ctx),
+  },
 };

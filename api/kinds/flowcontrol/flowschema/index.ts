@@ -1,10 +1,11 @@
 /** FlowSchema. Sources: pkg/registry/flowcontrol/flowschema, pkg/apis/flowcontrol/v1/defaults.go. */
-import type { Kind } from "../../kind.js";
+
 import { builtInKind } from "../../builtin.js";
+import type { Kind } from "../../kind.js";
+import { emptyStatus } from "../../status.js";
 import { flowStatus } from "../status.js";
 import { flowSchemaPrinter } from "./printer.js";
 import { validateFlowSchema, validateFlowSchemaUpdate } from "./validate.js";
-import { emptyStatus } from "../../status.js";
 
 export const flowSchema: Kind = {
   ...builtInKind("flowcontrol.apiserver.k8s.io/v1", "FlowSchema"),

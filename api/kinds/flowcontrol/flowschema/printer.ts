@@ -9,7 +9,11 @@ export const flowSchemaPrinter = {
   ...printer(
     [
       NAME_COLUMN,
-      column("PriorityLevel", "string", "`name` is the name of the priority level configuration being referenced Required."),
+      column(
+        "PriorityLevel",
+        "string",
+        "`name` is the name of the priority level configuration being referenced Required.",
+      ),
       column(
         "MatchingPrecedence",
         "string",
@@ -32,5 +36,6 @@ export const flowSchemaPrinter = {
       o.status?.conditions?.find((c: { type?: string }) => c.type === "Dangling")?.status ?? "?",
     ],
   ),
-  order: (a: KubeObject, b: KubeObject): number => precedence(a) - precedence(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
+  order: (a: KubeObject, b: KubeObject): number =>
+    precedence(a) - precedence(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
 };

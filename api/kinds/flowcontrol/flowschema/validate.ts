@@ -1,6 +1,8 @@
 /** Source: pkg/apis/flowcontrol/validation ValidateFlowSchema. */
-import { internalEqual, showInternal } from "../../core/pod/internal.js";
+
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
+import { isDNS1123Label, isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { KubeObject } from "../../object.js";
 import type {
   FlowSchemaSpec,
@@ -11,7 +13,6 @@ import type {
   Subject,
 } from "../../schema/api/flowcontrol.v1.js";
 import { validateKubeObjectMeta } from "../../validation/metadata.js";
-import { isDNS1123Label, isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { MANDATORY_SCHEMAS } from "../bootstrap.js";
 import { validateFlowConditions } from "../status.js";
 
@@ -20,9 +21,16 @@ const METHODS = ["ByNamespace", "ByUser"];
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
 /** A list that must not be empty, and may contain a wildcard only alone. */
-function wildcardList(list: readonly string[] | null | undefined, path: string, none: string, what: string): FieldError[] {
+function wildcardList(
+  list: readonly string[] | null | undefined,
+  path: string,
+  none: string,
+  what: string,
+): FieldError[] {
   if (!list?.length) return [required(path, none)];
-  return list.length > 1 && list.includes("*") ? [invalid(path, list, `if '*' is present, must not specify other ${what}`)] : [];
+  return list.length > 1 && list.includes("*")
+    ? [invalid(path, list, `if '*' is present, must not specify other ${what}`)]
+    : [];
 }
 
 function validateVerbs(verbs: readonly string[] | null | undefined, path: string): FieldError[] {
@@ -45,7 +53,9 @@ function validateServiceAccount(account: ServiceAccountSubject, path: string): F
 const SUBJECT_FIELDS = { ServiceAccount: "serviceAccount", User: "user", Group: "group" } as const;
 
 function validateSubject(subject: Subject, path: string): FieldError[] {
-  const own = Object.hasOwn(SUBJECT_FIELDS, subject.kind ?? "") ? SUBJECT_FIELDS[subject.kind as keyof typeof SUBJECT_FIELDS] : undefined;
+  const own = Object.hasOwn(SUBJECT_FIELDS, subject.kind ?? "")
+    ? SUBJECT_FIELDS[subject.kind as keyof typeof SUBJECT_FIELDS]
+    : undefined;
   if (!own) return [notSupported(`${path}.kind`, subject.kind ?? "", Object.keys(SUBJECT_FIELDS).sort())];
   const at = `${path}.${own}`;
   const value = subject[own];
@@ -54,7 +64,8 @@ function validateSubject(subject: Subject, path: string): FieldError[] {
   else if (own === "serviceAccount") out.push(...validateServiceAccount(value as ServiceAccountSubject, at));
   else if (!value.name) out.push(required(`${at}.name`));
   for (const [kind, field] of Object.entries(SUBJECT_FIELDS))
-    if (field !== own && subject[field]) out.push(forbidden(`${path}.${field}`, `${field} is forbidden when subject kind is not '${kind}'`));
+    if (field !== own && subject[field])
+      out.push(forbidden(`${path}.${field}`, `${field} is forbidden when subject kind is not '${kind}'`));
   return out;
 }
 
@@ -86,18 +97,31 @@ function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): Fie
 function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldError[] {
   const out = [
     ...validateVerbs(rule.verbs, `${path}.verbs`),
-    ...wildcardList(rule.apiGroups, `${path}.apiGroups`, "resource rules must supply at least one api group", "api groups"),
-    ...wildcardList(rule.resources, `${path}.resources`, "resource rules must supply at least one resource", "resources"),
+    ...wildcardList(
+      rule.apiGroups,
+      `${path}.apiGroups`,
+      "resource rules must supply at least one api group",
+      "api groups",
+    ),
+    ...wildcardList(
+      rule.resources,
+      `${path}.resources`,
+      "resource rules must supply at least one resource",
+      "resources",
+    ),
   ];
   const namespaces = rule.namespaces ?? [];
   const at = `${path}.namespaces`;
   if (namespaces.length === 0) {
-    if (!rule.clusterScope) out.push(required(at, "resource rules that are not cluster scoped must supply at least one namespace"));
+    if (!rule.clusterScope)
+      out.push(required(at, "resource rules that are not cluster scoped must supply at least one namespace"));
   } else if (namespaces.includes("*")) out.push(...wildcardList(namespaces, at, "", "namespaces"));
   else
     for (const [i, namespace] of namespaces.entries())
       for (const text of isDNS1123Label(namespace))
-        out.push(invalid(`${at}[${i}]`, namespace, `each member of this list must be '*' or a DNS-1123 label; ${text}`));
+        out.push(
+          invalid(`${at}[${i}]`, namespace, `each member of this list must be '*' or a DNS-1123 label; ${text}`),
+        );
   return out;
 }
 
@@ -122,9 +146,16 @@ function validateSpec(object: KubeObject): FieldError[] {
   const out: FieldError[] = [];
   if (precedence <= 0) out.push(invalid(at, precedence, "must be a positive value"));
   if (precedence > MAX_PRECEDENCE) out.push(invalid(at, precedence, `must not be greater than ${MAX_PRECEDENCE}`));
-  if (precedence === 1 && object.metadata.name !== "exempt") out.push(invalid(at, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
+  if (precedence === 1 && object.metadata.name !== "exempt")
+    out.push(invalid(at, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
   if (spec.distinguisherMethod && !METHODS.includes(spec.distinguisherMethod.type ?? ""))
-    out.push(notSupported("spec.distinguisherMethod.type", showInternal("FlowDistinguisherMethod", spec.distinguisherMethod), METHODS));
+    out.push(
+      notSupported(
+        "spec.distinguisherMethod.type",
+        showInternal("FlowDistinguisherMethod", spec.distinguisherMethod),
+        METHODS,
+      ),
+    );
   const level = spec.priorityLevelConfiguration?.name ?? "";
   const name = "spec.priorityLevelConfiguration.name";
   if (level === "") out.push(required(name, "must reference a priority level"));
@@ -138,7 +169,9 @@ export function validateFlowSchema(object: KubeObject): FieldError[] {
   const out = validateSpec(object);
   const { name = "" } = object.metadata;
   if (Object.hasOwn(MANDATORY_SCHEMAS, name) && !internalEqual("FlowSchemaSpec", object.spec, MANDATORY_SCHEMAS[name]))
-    out.push(invalid("spec", showInternal("FlowSchemaSpec", object.spec), `spec of '${name}' must equal the fixed value`));
+    out.push(
+      invalid("spec", showInternal("FlowSchemaSpec", object.spec), `spec of '${name}' must equal the fixed value`),
+    );
   return [...out, ...validateFlowConditions(object)];
 }
 

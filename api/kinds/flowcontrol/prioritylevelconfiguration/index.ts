@@ -1,11 +1,15 @@
-/** PriorityLevelConfiguration. Sources: pkg/registry/flowcontrol/prioritylevelconfiguration, pkg/apis/flowcontrol/v1/defaults.go. */
+/**
+ * PriorityLevelConfiguration. Sources: pkg/registry/flowcontrol/prioritylevelconfiguration,
+ * pkg/apis/flowcontrol/v1/defaults.go.
+ */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { PriorityLevelConfigurationSpec } from "../../schema/api/flowcontrol.v1.js";
-import { builtInKind } from "../../builtin.js";
+import { emptyStatus } from "../../status.js";
 import { flowStatus } from "../status.js";
 import { priorityLevelPrinter } from "./printer.js";
 import { validatePriorityLevel, validatePriorityLevelUpdate } from "./validate.js";
-import { emptyStatus } from "../../status.js";
 
 export const priorityLevelConfiguration: Kind = {
   ...builtInKind("flowcontrol.apiserver.k8s.io/v1", "PriorityLevelConfiguration"),

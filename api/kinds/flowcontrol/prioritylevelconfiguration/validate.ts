@@ -1,6 +1,8 @@
 /** Source: pkg/apis/flowcontrol/validation ValidatePriorityLevelConfiguration. */
-import { internalEqual, showInternal } from "../../core/pod/internal.js";
+
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { KubeObject } from "../../object.js";
 import type {
   ExemptPriorityLevelConfiguration,
@@ -10,7 +12,6 @@ import type {
   QueuingConfiguration,
 } from "../../schema/api/flowcontrol.v1.js";
 import { validateKubeObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { MANDATORY_LEVELS } from "../bootstrap.js";
 import { validateFlowConditions } from "../status.js";
 
@@ -30,15 +31,24 @@ function validateQueuing(queuing: QueuingConfiguration, path: string): FieldErro
   if (handSize <= 0) out.push(invalid(hand, handSize, "must be positive"));
   else if (handSize > queues) out.push(invalid(hand, handSize, `should not be greater than queues (${queues})`));
   else if (Math.ceil(Math.log2(queues) * handSize) > MAX_ENTROPY_BITS)
-    out.push(invalid(hand, handSize, `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`));
+    out.push(
+      invalid(
+        hand,
+        handSize,
+        `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`,
+      ),
+    );
   return out;
 }
 
 function validateLimitResponse(response: LimitResponse, path: string): FieldError[] {
   const { type = "", queuing } = response;
-  if (type === "Reject") return queuing ? [forbidden(`${path}.queuing`, "must be nil if limited.limitResponse.type is not Limited")] : [];
+  if (type === "Reject")
+    return queuing ? [forbidden(`${path}.queuing`, "must be nil if limited.limitResponse.type is not Limited")] : [];
   if (type === "Queue")
-    return queuing ? validateQueuing(queuing, `${path}.queuing`) : [required(`${path}.queuing`, "must not be empty if limited.limitResponse.type is Limited")];
+    return queuing
+      ? validateQueuing(queuing, `${path}.queuing`)
+      : [required(`${path}.queuing`, "must not be empty if limited.limitResponse.type is Limited")];
   return type === "" ? [required(`${path}.type`)] : [notSupported(`${path}.type`, type, ["Queue", "Reject"])];
 }
 
@@ -46,22 +56,30 @@ function validateLimited(limited: LimitedPriorityLevelConfiguration, path: strin
   const { nominalConcurrencyShares: shares = 0, limitResponse, lendablePercent, borrowingLimitPercent } = limited;
   const out = shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
   out.push(...validateLimitResponse(limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`));
-  if (outsidePercent(lendablePercent)) out.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
+  if (outsidePercent(lendablePercent))
+    out.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
   if (typeof borrowingLimitPercent === "number" && borrowingLimitPercent < 0)
-    out.push(invalid(`${path}.borrowingLimitPercent`, borrowingLimitPercent, "if specified, must be a non-negative integer"));
+    out.push(
+      invalid(`${path}.borrowingLimitPercent`, borrowingLimitPercent, "if specified, must be a non-negative integer"),
+    );
   return out;
 }
 
-function validateExempt({ nominalConcurrencyShares: shares = 0, lendablePercent }: ExemptPriorityLevelConfiguration, path: string): FieldError[] {
+function validateExempt(
+  { nominalConcurrencyShares: shares = 0, lendablePercent }: ExemptPriorityLevelConfiguration,
+  path: string,
+): FieldError[] {
   const out = shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
-  if (outsidePercent(lendablePercent)) out.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
+  if (outsidePercent(lendablePercent))
+    out.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
   return out;
 }
 
 function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): FieldError[] {
   const { type = "", limited, exempt } = spec;
   const out: FieldError[] = [];
-  if ((name === "exempt") !== (type === "Exempt")) out.push(invalid("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'"));
+  if ((name === "exempt") !== (type === "Exempt"))
+    out.push(invalid("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'"));
   if (type === "Exempt") {
     if (limited) out.push(forbidden("spec.limited", "must be nil if the type is not Limited"));
     if (exempt) out.push(...validateExempt(exempt, "spec.exempt"));
@@ -80,13 +98,17 @@ function validateMandatory(object: KubeObject, name: string): FieldError[] {
   const spec = name === "exempt" ? { ...object.spec, exempt: fixed.exempt } : object.spec;
   if (internalEqual("PriorityLevelConfigurationSpec", spec, fixed)) return [];
   const which = name === "exempt" ? "spec of 'exempt' except the 'spec.exempt' field" : `spec of '${name}'`;
-  return [invalid("spec", showInternal("PriorityLevelConfigurationSpec", object.spec), `${which} must equal the fixed value`)];
+  return [
+    invalid("spec", showInternal("PriorityLevelConfigurationSpec", object.spec), `${which} must equal the fixed value`),
+  ];
 }
 
 export function validatePriorityLevel(object: KubeObject): FieldError[] {
   const { name = "", annotations } = object.metadata;
   return [
-    ...(annotations?.[ROUND_TRIP] === undefined ? [] : [forbidden("metadata.annotations", `annotation '${ROUND_TRIP}' is forbidden`)]),
+    ...(annotations?.[ROUND_TRIP] === undefined
+      ? []
+      : [forbidden("metadata.annotations", `annotation '${ROUND_TRIP}' is forbidden`)]),
     ...validateSpec(object.spec ?? {}, name),
     ...validateMandatory(object, name),
     ...validateFlowConditions(object),

@@ -1,11 +1,18 @@
 /** Ingress of networking.k8s.io/v1. Sources: pkg/registry/networking/ingress, pkg/apis/networking. */
-import type { Kind } from "../../kind.js";
+
+import { warningsForIP } from "../../../machinery/ip.js";
 import { builtInKind } from "../../builtin.js";
+import type { Kind } from "../../kind.js";
 import { statusView } from "../../status.js";
 import { plainEqual } from "../../validation/equality.js";
-import { warningsForIP } from "../../../machinery/ip.js";
 import { ingressPrinter } from "./printer.js";
-import { CLASS_ANNOTATION, pointsOf, validateIngress, validateIngressStatusUpdate, validateIngressUpdate } from "./validate.js";
+import {
+  CLASS_ANNOTATION,
+  pointsOf,
+  validateIngress,
+  validateIngressStatusUpdate,
+  validateIngressUpdate,
+} from "./validate.js";
 
 export const ingress: Kind = {
   ...builtInKind("networking.k8s.io/v1", "Ingress"),
@@ -18,13 +25,19 @@ export const ingress: Kind = {
   validate: validateIngress,
   validateUpdate: validateIngressUpdate,
   warnings(object, old) {
-    if (old || object.metadata.annotations?.[CLASS_ANNOTATION] === undefined || (object.spec?.ingressClassName ?? undefined) !== undefined) return [];
+    if (
+      old ||
+      object.metadata.annotations?.[CLASS_ANNOTATION] === undefined ||
+      (object.spec?.ingressClassName ?? undefined) !== undefined
+    )
+      return [];
     return [`annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`];
   },
   generation: (object, old) => !plainEqual(object.spec, old.spec),
   status: statusView({
     validateUpdate: validateIngressStatusUpdate,
-    warningsOnUpdate: (object) => pointsOf(object).flatMap(({ ip }, i) => (ip ? warningsForIP(`status.loadBalancer.ingress[${i}]`, ip) : [])),
+    warningsOnUpdate: (object) =>
+      pointsOf(object).flatMap(({ ip }, i) => (ip ? warningsForIP(`status.loadBalancer.ingress[${i}]`, ip) : [])),
   }),
   printer: ingressPrinter,
 };

@@ -19,7 +19,8 @@ function hosts(object: KubeObject): string {
 }
 
 /** Addresses in order, each once. The server always prints the wide form, so none are cut off. */
-const addresses = (object: KubeObject): string => [...new Set(pointsOf(object).flatMap((point) => point.ip || point.hostname || []))].sort().join(",");
+const addresses = (object: KubeObject): string =>
+  [...new Set(pointsOf(object).flatMap((point) => point.ip || point.hostname || []))].sort().join(",");
 
 export const ingressPrinter = objectPrinter(
   [
@@ -29,5 +30,10 @@ export const ingressPrinter = objectPrinter(
     column("Ports", "string", "Ports of TLS configurations that open"),
     AGE_COLUMN,
   ],
-  (object) => [object.spec?.ingressClassName ?? "<none>", hosts(object), addresses(object), object.spec?.tls?.length ? "80, 443" : "80"],
+  (object) => [
+    object.spec?.ingressClassName ?? "<none>",
+    hosts(object),
+    addresses(object),
+    object.spec?.tls?.length ? "80, 443" : "80",
+  ],
 );

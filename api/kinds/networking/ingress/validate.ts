@@ -1,26 +1,34 @@
 /** Source: pkg/apis/networking/validation ValidateIngressCreate, ValidateIngressUpdate, ValidateIngressStatusUpdate. */
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
-import type { TypedLocalObjectReference } from "../../schema/api/core.v1.js";
-import type { HTTPIngressPath, IngressBackend, IngressLoadBalancerIngress, IngressRule, IngressSpec, IngressTLS } from "../../schema/api/networking.v1.js";
 import { isValidIPForLegacyField, parseIPSloppy } from "../../../machinery/ip.js";
-import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import {
+  isDNS1123Label,
   isDNS1123Subdomain,
   isValidPortName,
   isValidPortNum,
   isWildcardDNS1123Subdomain,
   nameIsDNSSubdomain,
-  isDNS1123Label,
 } from "../../../machinery/names.js";
-import { validatePathSegment, validateDNS1123Subdomain, validateGiven } from "../../validation/core.js";
+import type { KubeObject } from "../../object.js";
+import type { TypedLocalObjectReference } from "../../schema/api/core.v1.js";
+import type {
+  HTTPIngressPath,
+  IngressBackend,
+  IngressLoadBalancerIngress,
+  IngressRule,
+  IngressSpec,
+  IngressTLS,
+} from "../../schema/api/networking.v1.js";
+import { validateDNS1123Subdomain, validateGiven, validatePathSegment } from "../../validation/core.js";
+import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 export const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const BAD_SEQUENCES = ["//", "/./", "/../", "%2f", "%2F"];
 const BAD_SUFFIXES = ["/..", "/."];
 
-const texts = (field: string, value: string, found: readonly string[]): FieldError[] => found.map((text) => invalid(field, value, text));
+const texts = (field: string, value: string, found: readonly string[]): FieldError[] =>
+  found.map((text) => invalid(field, value, text));
 const host = (name: string, field: string): FieldError[] =>
   texts(field, name, name.includes("*") ? isWildcardDNS1123Subdomain(name) : isDNS1123Subdomain(name));
 
@@ -53,7 +61,9 @@ function validatePathText(path: string, type: string, field: string): FieldError
   if (type === "ImplementationSpecific") return path ? relative : [];
   return [
     ...relative,
-    ...BAD_SEQUENCES.filter((bad) => path.includes(bad)).map((bad) => invalid(field, path, `must not contain '${bad}'`)),
+    ...BAD_SEQUENCES.filter((bad) => path.includes(bad)).map((bad) =>
+      invalid(field, path, `must not contain '${bad}'`),
+    ),
     ...BAD_SUFFIXES.filter((bad) => path.endsWith(bad)).map((bad) => invalid(field, path, `cannot end with '${bad}'`)),
   ];
 }
@@ -62,7 +72,9 @@ function validatePath(path: HTTPIngressPath, field: string): FieldError[] {
   const type = path.pathType ?? undefined;
   if (type === undefined) return [required(`${field}.pathType`, "pathType must be specified")];
   return [
-    ...(PATH_TYPES.includes(type) ? validatePathText(path.path ?? "", type, `${field}.path`) : [notSupported(`${field}.pathType`, type, PATH_TYPES)]),
+    ...(PATH_TYPES.includes(type)
+      ? validatePathText(path.path ?? "", type, `${field}.path`)
+      : [notSupported(`${field}.pathType`, type, PATH_TYPES)]),
     ...validateBackend(path.backend, `${field}.backend`),
   ];
 }
@@ -84,7 +96,9 @@ const STRICT: Leniency = { secretNames: false, wildcardRules: false };
 function leniencyOf(old: IngressSpec | undefined): Leniency {
   return {
     secretNames: (old?.tls ?? []).some((tls) => tls.secretName && nameIsDNSSubdomain(tls.secretName, false).length > 0),
-    wildcardRules: (old?.rules ?? []).some((rule) => rule.host?.includes("*") && validateRuleValue(rule, "").length > 0),
+    wildcardRules: (old?.rules ?? []).some(
+      (rule) => rule.host?.includes("*") && validateRuleValue(rule, "").length > 0,
+    ),
   };
 }
 
@@ -107,7 +121,9 @@ function validateSpec(spec: IngressSpec, lenient: Leniency): FieldError[] {
   const { rules = [], tls = [], defaultBackend } = spec;
   const className = spec.ingressClassName ?? undefined;
   return [
-    ...(rules.length === 0 && !defaultBackend ? [invalid("spec", spec.rules ?? null, "either `defaultBackend` or `rules` must be specified")] : []),
+    ...(rules.length === 0 && !defaultBackend
+      ? [invalid("spec", spec.rules ?? null, "either `defaultBackend` or `rules` must be specified")]
+      : []),
     ...(defaultBackend ? validateBackend(defaultBackend, "spec.defaultBackend") : []),
     ...rules.flatMap((rule, i) => validateRule(rule, `spec.rules[${i}]`, lenient)),
     ...tls.flatMap((entry, i) => validateTLS(entry, `spec.tls[${i}]`, lenient)),
@@ -120,7 +136,9 @@ export function validateIngress(object: KubeObject): FieldError[] {
   const annotation = object.metadata.annotations?.[CLASS_ANNOTATION];
   const className = object.spec?.ingressClassName ?? undefined;
   if (annotation !== undefined && className !== undefined && annotation !== className)
-    out.push(invalid(`annotations.${CLASS_ANNOTATION}`, annotation, "must match `ingressClassName` when both are specified"));
+    out.push(
+      invalid(`annotations.${CLASS_ANNOTATION}`, annotation, "must match `ingressClassName` when both are specified"),
+    );
   return out;
 }
 
@@ -131,7 +149,8 @@ export const validateIngressUpdate = (object: KubeObject, old: KubeObject): Fiel
 ];
 
 /** The load balancer's addresses in the status of an Ingress. */
-export const pointsOf = (object: KubeObject): readonly IngressLoadBalancerIngress[] => object.status?.loadBalancer?.ingress ?? [];
+export const pointsOf = (object: KubeObject): readonly IngressLoadBalancerIngress[] =>
+  object.status?.loadBalancer?.ingress ?? [];
 
 export function validateIngressStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const known = pointsOf(old).flatMap((point) => point.ip || []);
@@ -142,7 +161,9 @@ export function validateIngressStatusUpdate(object: KubeObject, old: KubeObject)
       return [
         ...(ip ? isValidIPForLegacyField(`${at}.ip`, ip, true, known) : []),
         ...(hostname ? validateDNS1123Subdomain(hostname, `${at}.hostname`) : []),
-        ...(hostname && parseIPSloppy(hostname) ? [invalid(`${at}.hostname`, hostname, "must be a DNS name, not an IP address")] : []),
+        ...(hostname && parseIPSloppy(hostname)
+          ? [invalid(`${at}.hostname`, hostname, "must be a DNS name, not an IP address")]
+          : []),
       ];
     }),
   ];

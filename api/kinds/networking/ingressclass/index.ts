@@ -1,16 +1,18 @@
 /** IngressClass of networking.k8s.io/v1. Sources: pkg/registry/networking/ingressclass, pkg/apis/networking. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
 import type { IngressClassParametersReference } from "../../schema/api/networking.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { plainEqual } from "../../validation/equality.js";
 import { validateIngressClass, validateIngressClassUpdate } from "./validate.js";
 
 const DEFAULT_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
 
 /** Whether Ingresses without a class get this one. */
-export const isDefaultIngressClass = (object: KubeObject): boolean => object.metadata.annotations?.[DEFAULT_ANNOTATION] === "true";
+export const isDefaultIngressClass = (object: KubeObject): boolean =>
+  object.metadata.annotations?.[DEFAULT_ANNOTATION] === "true";
 
 function parametersText(parameters: IngressClassParametersReference | undefined): string {
   if (!parameters) return "<none>";

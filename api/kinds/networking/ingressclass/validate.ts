@@ -1,10 +1,14 @@
 /** Source: pkg/apis/networking/validation ValidateIngressClass(Update). */
-import { type FieldError, forbidden, required, tooLong, notSupportedText } from "../../../machinery/field.js";
+import { type FieldError, forbidden, notSupportedText, required, tooLong } from "../../../machinery/field.js";
+import { byteLength, isDomainPrefixedPath, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import type { IngressClassParametersReference } from "../../schema/api/networking.v1.js";
-import { validateImmutableField, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { byteLength, isDomainPrefixedPath, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import { validatePathSegment, validateDNS1123Subdomain, validateDNS1123Label } from "../../validation/core.js";
+import { validateDNS1123Label, validateDNS1123Subdomain, validatePathSegment } from "../../validation/core.js";
+import {
+  validateImmutableField,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+} from "../../validation/metadata.js";
 
 const MAX_CONTROLLER = 250;
 const SCOPES = ["Cluster", "Namespace"];
@@ -16,8 +20,11 @@ function validateScope(parameters: IngressClassParametersReference): FieldError[
   const at = `${PATH}.namespace`;
   if (scope === undefined) return [required(`${PATH}.scope`)];
   if (!SCOPES.includes(scope)) return [notSupportedText(`${PATH}.scope`, scope, SCOPES)];
-  if (scope === "Cluster") return namespace === undefined ? [] : [forbidden(at, "`parameters.scope` is set to 'Cluster'")];
-  return namespace === undefined ? [required(at, "`parameters.scope` is set to 'Namespace'")] : validateDNS1123Label(namespace, at);
+  if (scope === "Cluster")
+    return namespace === undefined ? [] : [forbidden(at, "`parameters.scope` is set to 'Cluster'")];
+  return namespace === undefined
+    ? [required(at, "`parameters.scope` is set to 'Namespace'")]
+    : validateDNS1123Label(namespace, at);
 }
 
 function validateParameters(parameters: IngressClassParametersReference | undefined): FieldError[] {

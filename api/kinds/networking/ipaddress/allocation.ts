@@ -1,6 +1,10 @@
-/** IPAddresses of Services: the labels by which the allocator finds its own. Source: pkg/registry/core/service/ipallocator. */
-import type { KubeObject } from "../../object.js";
+/**
+ * IPAddresses of Services: the labels by which the allocator finds its own. Source:
+ * pkg/registry/core/service/ipallocator.
+ */
+
 import { ipText, isIPv6String, parseIPSloppy } from "../../../machinery/ip.js";
+import type { KubeObject } from "../../object.js";
 
 export const FAMILY_LABEL = "ipaddress.kubernetes.io/ip-family";
 const MANAGED_BY_LABEL = "ipaddress.kubernetes.io/managed-by";
@@ -22,7 +26,13 @@ export const addressName = (text: string): string => {
 };
 
 /** The IPAddress that assigns an address to a Service. */
-export const addressObject = (address: string, { metadata: { namespace = "", name = "" } }: KubeObject): KubeObject => ({
-  metadata: { name: addressName(address), labels: { [FAMILY_LABEL]: familyOf(address), [MANAGED_BY_LABEL]: ALLOCATOR } },
+export const addressObject = (
+  address: string,
+  { metadata: { namespace = "", name = "" } }: KubeObject,
+): KubeObject => ({
+  metadata: {
+    name: addressName(address),
+    labels: { [FAMILY_LABEL]: familyOf(address), [MANAGED_BY_LABEL]: ALLOCATOR },
+  },
   spec: { parentRef: { resource: "services", namespace, name } },
 });

@@ -1,15 +1,15 @@
 /** IPAddress of networking.k8s.io/v1. Sources: pkg/registry/networking/ipaddress, pkg/apis/networking. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { canonicalIPTexts } from "../../../machinery/ip.js";
+import type { NameRule } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { age, column, NAME_COLUMN, printer } from "../../printing.js";
 import type { ParentReference } from "../../schema/api/networking.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { validateDNS1123Subdomain, validatePathSegment } from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
-import { canonicalIPTexts } from "../../../machinery/ip.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import type { NameRule } from "../../../machinery/names.js";
 
 /** The name is an address in canonical form. */
 const nameIsAddress: NameRule = (name) => canonicalIPTexts(name);
@@ -32,7 +32,14 @@ function validate(object: KubeObject): FieldError[] {
 
 /** The internal struct, as the error prints it. */
 const internal = (parent: ParentReference | undefined): object | null =>
-  parent ? { Group: parent.group ?? "", Resource: parent.resource ?? "", Namespace: parent.namespace ?? "", Name: parent.name ?? "" } : null;
+  parent
+    ? {
+        Group: parent.group ?? "",
+        Resource: parent.resource ?? "",
+        Namespace: parent.namespace ?? "",
+        Name: parent.name ?? "",
+      }
+    : null;
 
 function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const now = internal(parentOf(object));
@@ -50,7 +57,8 @@ function parentText(parent: ParentReference | undefined): string {
   return `${resource}${parent.namespace ? `/${parent.namespace}` : ""}/${parent.name ?? ""}`;
 }
 
-const PARENT_TEXT = "ParentRef references the resource that an IPAddress is attached to. An IPAddress must reference a parent object.";
+const PARENT_TEXT =
+  "ParentRef references the resource that an IPAddress is attached to. An IPAddress must reference a parent object.";
 
 export const ipAddress: Kind = {
   ...builtInKind("networking.k8s.io/v1", "IPAddress"),
@@ -60,5 +68,9 @@ export const ipAddress: Kind = {
   validate,
   validateUpdate,
   // rows have one cell more than there are columns, as upstream
-  printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_TEXT)], (o, ctx) => [o.metadata.name ?? "", parentText(parentOf(o)), age(o, ctx)]),
+  printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_TEXT)], (o, ctx) => [
+    o.metadata.name ?? "",
+    parentText(parentOf(o)),
+    age(o, ctx),
+  ]),
 };

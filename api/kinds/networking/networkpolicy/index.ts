@@ -1,9 +1,9 @@
 /** NetworkPolicy of networking.k8s.io/v1. Sources: pkg/registry/networking/networkpolicy, pkg/apis/networking. */
 import { builtInKind } from "../../builtin.js";
-import { reflectEqual } from "../../validation/equality.js";
 import type { Kind } from "../../kind.js";
 import { formatLabelSelector } from "../../labels.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { reflectEqual } from "../../validation/equality.js";
 import { networkPolicyWarnings, validateNetworkPolicy, validateNetworkPolicyUpdate } from "./validate.js";
 
 const SELECTOR =
@@ -16,7 +16,8 @@ export const networkPolicy: Kind = {
   defaults(object) {
     object.spec ??= {};
     const { spec } = object;
-    for (const rule of [...(spec.ingress ?? []), ...(spec.egress ?? [])]) for (const port of rule.ports ?? []) port.protocol ??= "TCP";
+    for (const rule of [...(spec.ingress ?? []), ...(spec.egress ?? [])])
+      for (const port of rule.ports ?? []) port.protocol ??= "TCP";
     // a policy without types applies at least to incoming traffic
     if (!spec.policyTypes?.length) spec.policyTypes = spec.egress?.length ? ["Ingress", "Egress"] : ["Ingress"];
   },
@@ -24,5 +25,7 @@ export const networkPolicy: Kind = {
   validateUpdate: validateNetworkPolicyUpdate,
   warnings: networkPolicyWarnings,
   generation: (object, old) => !reflectEqual(object.spec, old.spec),
-  printer: objectPrinter([column("Pod-Selector", "string", SELECTOR), AGE_COLUMN], (o) => [formatLabelSelector(o.spec?.podSelector ?? {})]),
+  printer: objectPrinter([column("Pod-Selector", "string", SELECTOR), AGE_COLUMN], (o) => [
+    formatLabelSelector(o.spec?.podSelector ?? {}),
+  ]),
 };

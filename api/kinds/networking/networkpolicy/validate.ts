@@ -1,10 +1,15 @@
 /** Source: pkg/apis/networking/validation ValidateNetworkPolicy(Update), pkg/registry/networking/networkpolicy. */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
-import type { IPBlock, NetworkPolicyPeer, NetworkPolicyPort, NetworkPolicySpec } from "../../schema/api/networking.v1.js";
 import { cidrContains, isValidCIDRForLegacyField, parseCIDRSloppy, warningsForCIDR } from "../../../machinery/ip.js";
-import { type LabelSelector, validateKubeObjectMetaUpdate, validateLabelSelector } from "../../validation/metadata.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
+import type { KubeObject } from "../../object.js";
+import type {
+  IPBlock,
+  NetworkPolicyPeer,
+  NetworkPolicyPort,
+  NetworkPolicySpec,
+} from "../../schema/api/networking.v1.js";
+import { type LabelSelector, validateKubeObjectMetaUpdate, validateLabelSelector } from "../../validation/metadata.js";
 
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];
 const TYPES = ["Ingress", "Egress"];
@@ -21,13 +26,16 @@ function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
   const protocol = port.protocol ?? undefined;
   const number = port.port ?? undefined;
   const end = port.endPort ?? undefined;
-  if (protocol !== undefined && !PROTOCOLS.includes(protocol)) out.push(notSupported(`${field}.protocol`, protocol, PROTOCOLS));
+  if (protocol !== undefined && !PROTOCOLS.includes(protocol))
+    out.push(notSupported(`${field}.protocol`, protocol, PROTOCOLS));
   if (number === undefined) {
-    if (end !== undefined) out.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is not specified"));
+    if (end !== undefined)
+      out.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is not specified"));
     return out;
   }
   if (typeof number === "string") {
-    if (end !== undefined) out.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is non-numeric"));
+    if (end !== undefined)
+      out.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is non-numeric"));
     return [...out, ...isValidPortName(number).map((text) => invalid(`${field}.port`, number, text))];
   }
   out.push(...isValidPortNum(number).map((text) => invalid(`${field}.port`, number, text)));
@@ -62,7 +70,8 @@ function validatePeer(peer: NetworkPolicyPeer, field: string, options: NetworkPo
     ...(ipBlock ? validateIPBlock(ipBlock, `${field}.ipBlock`, options) : []),
   ];
   if (!podSelector && !namespaceSelector && !ipBlock) return [...out, required(field, "must specify a peer")];
-  if (ipBlock && (podSelector || namespaceSelector)) return [...out, forbidden(field, "may not specify both ipBlock and another peer")];
+  if (ipBlock && (podSelector || namespaceSelector))
+    return [...out, forbidden(field, "may not specify both ipBlock and another peer")];
   return out;
 }
 
@@ -75,23 +84,42 @@ interface NetworkPolicyRule {
 
 /** Ingress rules, then egress rules, each with the path of its peers. */
 const rulesOf = (spec: Partial<NetworkPolicySpec> | undefined): NetworkPolicyRule[] => [
-  ...(spec?.ingress ?? []).map((r, i) => ({ field: `spec.ingress[${i}]`, peersField: `spec.ingress[${i}].from`, ports: r.ports ?? [], peers: r.from ?? [] })),
-  ...(spec?.egress ?? []).map((r, i) => ({ field: `spec.egress[${i}]`, peersField: `spec.egress[${i}].to`, ports: r.ports ?? [], peers: r.to ?? [] })),
+  ...(spec?.ingress ?? []).map((r, i) => ({
+    field: `spec.ingress[${i}]`,
+    peersField: `spec.ingress[${i}].from`,
+    ports: r.ports ?? [],
+    peers: r.from ?? [],
+  })),
+  ...(spec?.egress ?? []).map((r, i) => ({
+    field: `spec.egress[${i}]`,
+    peersField: `spec.egress[${i}].to`,
+    ports: r.ports ?? [],
+    peers: r.to ?? [],
+  })),
 ];
 
 function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyValidationOptions): FieldError[] {
   const selector = (spec.podSelector ?? {}) as LabelSelector;
   const types: readonly string[] = spec.policyTypes ?? [];
-  const out = validateLabelSelector(selector, { allowInvalidLabelValueInSelector: options.labelValues }, "spec.podSelector");
+  const out = validateLabelSelector(
+    selector,
+    { allowInvalidLabelValueInSelector: options.labelValues },
+    "spec.podSelector",
+  );
   for (const { field, peersField, ports, peers } of rulesOf(spec)) {
     out.push(...ports.flatMap((port, i) => validatePort(port, `${field}.ports[${i}]`)));
     out.push(...peers.flatMap((peer, i) => validatePeer(peer, `${peersField}[${i}]`, options)));
   }
-  if (types.length > TYPES.length) return [...out, invalid("spec.policyTypes", types, "may not specify more than two policyTypes")];
-  return [...out, ...types.flatMap((type, i) => (TYPES.includes(type) ? [] : [notSupported(`spec.policyTypes[${i}]`, type, TYPES)]))];
+  if (types.length > TYPES.length)
+    return [...out, invalid("spec.policyTypes", types, "may not specify more than two policyTypes")];
+  return [
+    ...out,
+    ...types.flatMap((type, i) => (TYPES.includes(type) ? [] : [notSupported(`spec.policyTypes[${i}]`, type, TYPES)])),
+  ];
 }
 
-export const validateNetworkPolicy = (object: KubeObject): FieldError[] => validateSpec(object.spec ?? {}, { labelValues: false, cidrs: [] });
+export const validateNetworkPolicy = (object: KubeObject): FieldError[] =>
+  validateSpec(object.spec ?? {}, { labelValues: false, cidrs: [] });
 
 export function validateNetworkPolicyUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const blocks = rulesOf(old.spec).flatMap(({ peers }) => peers.flatMap((peer) => peer.ipBlock ?? []));

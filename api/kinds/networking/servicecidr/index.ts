@@ -1,11 +1,11 @@
 /** ServiceCIDR of networking.k8s.io/v1. Sources: pkg/registry/networking/servicecidr, pkg/apis/networking. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { isValidCIDR, parseCIDRSloppy } from "../../../machinery/ip.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
-import { statusView, FIXED_METADATA } from "../../status.js";
-import { isValidCIDR, parseCIDRSloppy } from "../../../machinery/ip.js";
+import { FIXED_METADATA, statusView } from "../../status.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const PATH = "spec.cidrs";
@@ -26,7 +26,8 @@ function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   const now = cidrsOf(object);
   const was = cidrsOf(old);
-  const fixed = (i: number): FieldError[] => (now[i] === was[i] ? [] : [invalid(`${PATH}[${i}]`, now[i], FIELD_IS_IMMUTABLE)]);
+  const fixed = (i: number): FieldError[] =>
+    now[i] === was[i] ? [] : [invalid(`${PATH}[${i}]`, now[i], FIELD_IS_IMMUTABLE)];
   if (now.length === was.length) return [...out, ...was.flatMap((_, i) => fixed(i))];
   // an update may add a second family
   if (was.length === 1 && now.length === 2) return [...out, ...fixed(0), ...validateCIDRs(now)];
@@ -41,6 +42,9 @@ export const serviceCIDR: Kind = {
   namespaced: false,
   validate: (object) => validateCIDRs(cidrsOf(object)),
   validateUpdate,
-  status: statusView({ ...FIXED_METADATA, validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata) }),
+  status: statusView({
+    ...FIXED_METADATA,
+    validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+  }),
   printer: objectPrinter([column("CIDRs", "string", CIDRS_TEXT), AGE_COLUMN], (o) => [cidrsOf(o).join(",")]),
 };

@@ -1,10 +1,14 @@
-/** The networks of ServiceCIDRs: whether they overlap, and which addresses they contain. Source: pkg/api/servicecidr. */
-import type { KubeObject } from "../../object.js";
+/**
+ * The networks of ServiceCIDRs: whether they overlap, and which addresses they contain. Source: pkg/api/servicecidr.
+ */
+
 import { cidrContains, type ParsedCIDR, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../../../machinery/ip.js";
+import type { KubeObject } from "../../object.js";
 
 const nameOf = (object: KubeObject): string => object.metadata.name ?? "";
 /** The valid networks; validation accepts no others. */
-export const networksOf = (object: KubeObject): ParsedCIDR[] => ((object.spec?.cidrs ?? []) as string[]).flatMap((text) => parseCIDRSloppy(text) ?? []);
+export const networksOf = (object: KubeObject): ParsedCIDR[] =>
+  ((object.spec?.cidrs ?? []) as string[]).flatMap((text) => parseCIDRSloppy(text) ?? []);
 const networkIP = (network: ParsedCIDR): ParsedIP => ({ ...network.ip, bytes: network.network });
 const sameFamily = (a: ParsedCIDR, b: ParsedCIDR): boolean => a.bits === b.bits;
 
@@ -16,7 +20,10 @@ export const overlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
 export const overlapping = (object: KubeObject, all: readonly KubeObject[]): string[] =>
   all.filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => overlap(a, b)))).map(nameOf);
 
-/** Whether a Service can get an address of the network: not the network's own, nor (IPv4) its broadcast address. Source: PrefixContainsIP. */
+/**
+ * Whether a Service can get an address of the network: not the network's own, nor (IPv4) its broadcast address. Source:
+ * PrefixContainsIP.
+ */
 function gives(network: ParsedCIDR, ip: ParsedIP): boolean {
   if ((network.bits === 32) !== ip.is4 || !cidrContains(network, ip)) return false;
   if (network.network.every((byte, i) => byte === ip.bytes[i])) return false;
@@ -29,5 +36,7 @@ function gives(network: ParsedCIDR, ip: ParsedIP): boolean {
 /** Names of the ServiceCIDRs with this address, one for each network that contains it. */
 export function findServiceCIDRsOf(address: string, all: readonly KubeObject[]): string[] {
   const ip = parseIPSloppy(address);
-  return ip ? all.flatMap((object) => networksOf(object).flatMap((network) => (gives(network, ip) ? [nameOf(object)] : []))) : [];
+  return ip
+    ? all.flatMap((object) => networksOf(object).flatMap((network) => (gives(network, ip) ? [nameOf(object)] : [])))
+    : [];
 }

@@ -1,24 +1,31 @@
 /** RuntimeClass of node.k8s.io/v1. Sources: pkg/registry/node/runtimeclass, pkg/apis/node/validation, pkg/api/node. */
+
+import { duplicate, type FieldError, required } from "../../../machinery/field.js";
+import { repeats } from "../../../machinery/lists.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import { showInternal } from "../../core/pod/internal.js";
 import { validateOverhead } from "../../core/pod/resources.js";
 import { tolerationText, validateTolerations } from "../../core/pod/scheduling.js";
-import { duplicate, type FieldError, required } from "../../../machinery/field.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Toleration } from "../../schema/api/core.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { validateDNS1123Label } from "../../validation/core.js";
-import { validateImmutableField, validateLabels, validateObjectMetaUpdate, validateObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import {
+  validateImmutableField,
+  validateLabels,
+  validateObjectMeta,
+  validateObjectMetaUpdate,
+} from "../../validation/metadata.js";
 import { deprecatedNodeLabel } from "../../validation/node-labels.js";
-import { repeats } from "../../../machinery/lists.js";
 
 /** Two tolerations are duplicates when they differ only in tolerationSeconds. */
 function validateSchedulingTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
   const out = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
   const again = repeats(tolerations.map(tolerationText));
-  for (const [i, t] of tolerations.entries()) if (again[i]) out.push(duplicate(`${path}[${i}]`, showInternal("Toleration", t)));
+  for (const [i, t] of tolerations.entries())
+    if (again[i]) out.push(duplicate(`${path}[${i}]`, showInternal("Toleration", t)));
   return out;
 }
 

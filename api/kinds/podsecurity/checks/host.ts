@@ -1,13 +1,15 @@
 /**
- * Checks for a pod's access to its node. Sources: pod-security-admission policy/check_host{Namespaces,PathVolumes,Ports,ProbesAndhostLifecycle}.go,
- * check_windowsHostProcess.go.
+ * Checks for a pod's access to its node. Sources: pod-security-admission
+ * policy/check_host{Namespaces,PathVolumes,Ports,ProbesAndhostLifecycle}.go, check_windowsHostProcess.go.
  */
 import type { Container, HTTPGetAction, TCPSocketAction } from "../../schema/api/core.v1.js";
-import { type PodSecurityCheck, named, namesOf, plural, quoted, sorted, whoOf } from "../pod.js";
+import { named, namesOf, type PodSecurityCheck, plural, quoted, sorted, whoOf } from "../pod.js";
 
 export const hostNamespaces: PodSecurityCheck = ({ spec }) => {
   const shared = (["hostNetwork", "hostPID", "hostIPC"] as const).filter((field) => spec[field]);
-  return shared.length > 0 ? { reason: "host namespaces", detail: shared.map((field) => `${field}=true`).join(", ") } : undefined;
+  return shared.length > 0
+    ? { reason: "host namespaces", detail: shared.map((field) => `${field}=true`).join(", ") }
+    : undefined;
 };
 
 export const hostPathVolumes: PodSecurityCheck = ({ spec }) => {
@@ -20,7 +22,8 @@ const uses = (names: readonly string[], what: string, values: readonly string[])
   `${named("container", names)} ${names.length === 1 ? "uses" : "use"} ${plural(what, values)}`;
 
 export const hostPorts: PodSecurityCheck = ({ containers }) => {
-  const portsOf = ({ ports }: Container): string[] => (ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []));
+  const portsOf = ({ ports }: Container): string[] =>
+    (ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []));
   const bad = containers.filter((container) => portsOf(container).length > 0);
   if (bad.length === 0) return undefined;
   const ports = sorted(bad.flatMap(portsOf));
@@ -39,7 +42,8 @@ function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Con
     if (handler?.httpGet?.host) hosts.push(handler.httpGet.host);
     if (handler?.tcpSocket?.host) hosts.push(handler.tcpSocket.host);
   };
-  for (const handler of [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop]) add(handler);
+  for (const handler of [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop])
+    add(handler);
   return hosts;
 }
 
@@ -53,5 +57,7 @@ export const probeHosts: PodSecurityCheck = ({ containers }) => {
 
 export const windowsHostProcess: PodSecurityCheck = ({ setters }) => {
   const bad = setters.filter(({ context }) => context.windowsOptions?.hostProcess);
-  return bad.length > 0 ? { reason: "hostProcess", detail: `${whoOf(bad)} must not set securityContext.windowsOptions.hostProcess=true` } : undefined;
+  return bad.length > 0
+    ? { reason: "hostProcess", detail: `${whoOf(bad)} must not set securityContext.windowsOptions.hostProcess=true` }
+    : undefined;
 };

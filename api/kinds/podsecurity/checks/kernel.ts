@@ -1,14 +1,28 @@
 /** Checks for kernel settings. Sources: pod-security-admission policy/check_{sysctls,procMount_baseline}.go. */
-import { type PodSecurityCheck, named, namesOf, quoted, sorted } from "../pod.js";
+import { named, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
 
 /** Sysctls that affect only the pod, by the first minor version that allows them. */
 const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]])[] = [
   [
     0,
-    ["kernel.shm_rmid_forced", "net.ipv4.ip_local_port_range", "net.ipv4.tcp_syncookies", "net.ipv4.ping_group_range", "net.ipv4.ip_unprivileged_port_start"],
+    [
+      "kernel.shm_rmid_forced",
+      "net.ipv4.ip_local_port_range",
+      "net.ipv4.tcp_syncookies",
+      "net.ipv4.ping_group_range",
+      "net.ipv4.ip_unprivileged_port_start",
+    ],
   ],
   [27, ["net.ipv4.ip_local_reserved_ports"]],
-  [29, ["net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_fin_timeout", "net.ipv4.tcp_keepalive_intvl", "net.ipv4.tcp_keepalive_probes"]],
+  [
+    29,
+    [
+      "net.ipv4.tcp_keepalive_time",
+      "net.ipv4.tcp_fin_timeout",
+      "net.ipv4.tcp_keepalive_intvl",
+      "net.ipv4.tcp_keepalive_probes",
+    ],
+  ],
   [32, ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"]],
 ];
 
@@ -16,7 +30,9 @@ const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]]
 export function sysctls(version: number): PodSecurityCheck {
   const allowed = SAFE_SYSCTLS.flatMap(([since, names]) => (since <= version ? names : []));
   return ({ spec }) => {
-    const bad = (spec.securityContext?.sysctls ?? []).map(({ name }) => name ?? "").filter((name) => !allowed.includes(name));
+    const bad = (spec.securityContext?.sysctls ?? [])
+      .map(({ name }) => name ?? "")
+      .filter((name) => !allowed.includes(name));
     return bad.length > 0 ? { reason: "forbidden sysctls", detail: bad.join(", ") } : undefined;
   };
 }
@@ -25,5 +41,8 @@ export const procMount: PodSecurityCheck = ({ containers }) => {
   const bad = containers.filter(({ securityContext }) => (securityContext?.procMount ?? "Default") !== "Default");
   if (bad.length === 0) return undefined;
   const types = sorted(bad.map(({ securityContext }) => securityContext?.procMount ?? ""));
-  return { reason: "procMount", detail: `${named("container", namesOf(bad))} must not set securityContext.procMount to ${quoted(types)}` };
+  return {
+    reason: "procMount",
+    detail: `${named("container", namesOf(bad))} must not set securityContext.procMount to ${quoted(types)}`,
+  };
 };

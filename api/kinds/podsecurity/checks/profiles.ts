@@ -3,20 +3,43 @@
  * policy/check_{appArmorProfile,seLinuxOptions,seccompProfile_baseline,seccompProfile_restricted}.go.
  */
 import { quote } from "../../../machinery/field.js";
-import { type PodSecurityCheck, type PodViolation, named, namesOf, plural, quoted, type Setter, sorted, type PodSecuritySubject, whoOf } from "../pod.js";
+import {
+  named,
+  namesOf,
+  type PodSecurityCheck,
+  type PodSecuritySubject,
+  type PodViolation,
+  plural,
+  quoted,
+  type Setter,
+  sorted,
+  whoOf,
+} from "../pod.js";
 
 const isConfined = (type: string | undefined): boolean => type === "RuntimeDefault" || type === "Localhost";
 
 const APPARMOR = "container.apparmor.security.beta.kubernetes.io/";
-const isAllowedAppArmor = (profile: string): boolean => profile === "" || profile === "runtime/default" || profile.startsWith("localhost/");
+const isAllowedAppArmor = (profile: string): boolean =>
+  profile === "" || profile === "runtime/default" || profile.startsWith("localhost/");
 
 export const appArmorProfile: PodSecurityCheck = ({ setters, annotations }) => {
   const bad = setters.filter(({ context }) => context.appArmorProfile && !isConfined(context.appArmorProfile.type));
-  const noted = Object.entries(annotations).filter(([key, value]) => key.startsWith(APPARMOR) && !isAllowedAppArmor(value));
+  const noted = Object.entries(annotations).filter(
+    ([key, value]) => key.startsWith(APPARMOR) && !isAllowedAppArmor(value),
+  );
   if (bad.length + noted.length === 0) return undefined;
-  const who = [...(bad.length > 0 ? [whoOf(bad)] : []), ...(noted.length > 0 ? [plural("annotation", noted)] : [])].join(" and ");
-  const values = [...sorted(bad.map(({ context }) => context.appArmorProfile?.type ?? "")), ...noted.map(([key, value]) => `${key}=${quote(value)}`).sort()];
-  return { reason: plural("forbidden AppArmor profile", values), detail: `${who} must not set AppArmor profile type to ${quoted(values)}` };
+  const who = [
+    ...(bad.length > 0 ? [whoOf(bad)] : []),
+    ...(noted.length > 0 ? [plural("annotation", noted)] : []),
+  ].join(" and ");
+  const values = [
+    ...sorted(bad.map(({ context }) => context.appArmorProfile?.type ?? "")),
+    ...noted.map(([key, value]) => `${key}=${quote(value)}`).sort(),
+  ];
+  return {
+    reason: plural("forbidden AppArmor profile", values),
+    detail: `${who} must not set AppArmor profile type to ${quoted(values)}`,
+  };
 };
 
 export const SELINUX_TYPES = ["container_t", "container_init_t", "container_kvm_t"];
@@ -26,35 +49,51 @@ export const seLinuxOptions =
   ({ setters }) => {
     const typeOf = ({ context }: Setter): string => context.seLinuxOptions?.type ?? "";
     const isBadType = (type: string): boolean => type !== "" && !allowed.includes(type);
-    const bad = setters.filter((setter) => isBadType(typeOf(setter)) || setter.context.seLinuxOptions?.user || setter.context.seLinuxOptions?.role);
+    const bad = setters.filter(
+      (setter) =>
+        isBadType(typeOf(setter)) || setter.context.seLinuxOptions?.user || setter.context.seLinuxOptions?.role,
+    );
     if (bad.length === 0) return undefined;
     const types = sorted(bad.map(typeOf).filter(isBadType));
     const faults = [
       ...(types.length > 0 ? [named("type", types)] : []),
-      ...(["user", "role"] as const).filter((field) => bad.some(({ context }) => context.seLinuxOptions?.[field])).map((field) => `${field} may not be set`),
+      ...(["user", "role"] as const)
+        .filter((field) => bad.some(({ context }) => context.seLinuxOptions?.[field]))
+        .map((field) => `${field} may not be set`),
     ];
-    return { reason: "seLinuxOptions", detail: `${whoOf(bad)} set forbidden securityContext.seLinuxOptions: ${faults.join("; ")}` };
+    return {
+      reason: "seLinuxOptions",
+      detail: `${whoOf(bad)} set forbidden securityContext.seLinuxOptions: ${faults.join("; ")}`,
+    };
   };
 
 const SECCOMP = "seccompProfile";
 const SECCOMP_POD = "seccomp.security.alpha.kubernetes.io/pod";
 const SECCOMP_CONTAINER = "container.seccomp.security.alpha.kubernetes.io/";
-const isAllowedSeccomp = (profile: string): boolean => profile === "runtime/default" || profile === "docker/default" || profile.startsWith("localhost/");
+const isAllowedSeccomp = (profile: string): boolean =>
+  profile === "runtime/default" || profile === "docker/default" || profile.startsWith("localhost/");
 
 /** Before 1.19 seccomp profiles were annotations. */
 export const seccompAnnotations: PodSecurityCheck = ({ containers, annotations }) => {
   const keys = [SECCOMP_POD, ...namesOf(containers).map((name) => SECCOMP_CONTAINER + name)];
   const bad = sorted(
-    keys.filter((key) => annotations[key] !== undefined && !isAllowedSeccomp(annotations[key])).map((key) => `${key}=${quote(annotations[key])}`),
+    keys
+      .filter((key) => annotations[key] !== undefined && !isAllowedSeccomp(annotations[key]))
+      .map((key) => `${key}=${quote(annotations[key])}`),
   );
-  return bad.length > 0 ? { reason: SECCOMP, detail: `forbidden ${plural("annotation", bad)} ${bad.join(", ")}` } : undefined;
+  return bad.length > 0
+    ? { reason: SECCOMP, detail: `forbidden ${plural("annotation", bad)} ${bad.join(", ")}` }
+    : undefined;
 };
 
 export function seccompProfile({ setters }: PodSecuritySubject): PodViolation | undefined {
   const bad = setters.filter(({ context }) => context.seccompProfile && !isConfined(context.seccompProfile.type));
   if (bad.length === 0) return undefined;
   const types = sorted(bad.map(({ context }) => context.seccompProfile?.type ?? ""));
-  return { reason: SECCOMP, detail: `${whoOf(bad)} must not set securityContext.seccompProfile.type to ${quoted(types)}` };
+  return {
+    reason: SECCOMP,
+    detail: `${whoOf(bad)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
+  };
 }
 
 /** Each container needs a profile, its own or the pod's. */

@@ -1,18 +1,27 @@
 /**
- * Checks for privileges. Sources: pod-security-admission policy/check_{privileged,allowPrivilegeEscalation,capabilities_baseline,capabilities_restricted}.go.
+ * Checks for privileges. Sources: pod-security-admission
+ * policy/check_{privileged,allowPrivilegeEscalation,capabilities_baseline,capabilities_restricted}.go.
  */
 import type { Container } from "../../schema/api/core.v1.js";
-import { type PodSecurityCheck, named, namesOf, quoted, sorted } from "../pod.js";
+import { named, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
 
 export const privileged: PodSecurityCheck = ({ containers }) => {
   const bad = containers.filter(({ securityContext }) => securityContext?.privileged);
-  return bad.length > 0 ? { reason: "privileged", detail: `${named("container", namesOf(bad))} must not set securityContext.privileged=true` } : undefined;
+  return bad.length > 0
+    ? {
+        reason: "privileged",
+        detail: `${named("container", namesOf(bad))} must not set securityContext.privileged=true`,
+      }
+    : undefined;
 };
 
 export const privilegeEscalation: PodSecurityCheck = ({ containers }) => {
   const bad = containers.filter(({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false);
   if (bad.length === 0) return undefined;
-  return { reason: "allowPrivilegeEscalation != false", detail: `${named("container", namesOf(bad))} must set securityContext.allowPrivilegeEscalation=false` };
+  return {
+    reason: "allowPrivilegeEscalation != false",
+    detail: `${named("container", namesOf(bad))} must set securityContext.allowPrivilegeEscalation=false`,
+  };
 };
 
 const DEFAULT_CAPABILITIES = [
@@ -33,7 +42,8 @@ const DEFAULT_CAPABILITIES = [
 
 /** A sentence about the containers that add forbidden capabilities. */
 function addedBeyond(containers: readonly Container[], allowed: readonly string[]): string | undefined {
-  const forbiddenOf = ({ securityContext }: Container): string[] => (securityContext?.capabilities?.add ?? []).filter((name) => !allowed.includes(name));
+  const forbiddenOf = ({ securityContext }: Container): string[] =>
+    (securityContext?.capabilities?.add ?? []).filter((name) => !allowed.includes(name));
   const bad = containers.filter((container) => forbiddenOf(container).length > 0);
   if (bad.length === 0) return undefined;
   return `${named("container", namesOf(bad))} must not include ${quoted(sorted(bad.flatMap(forbiddenOf)))} in securityContext.capabilities.add`;
@@ -47,7 +57,9 @@ export const nonDefaultCapabilities: PodSecurityCheck = ({ containers }) => {
 export const unrestrictedCapabilities: PodSecurityCheck = ({ containers }) => {
   const keeping = containers.filter(({ securityContext }) => !securityContext?.capabilities?.drop?.includes("ALL"));
   const details = [
-    keeping.length > 0 ? `${named("container", namesOf(keeping))} must set securityContext.capabilities.drop=["ALL"]` : [],
+    keeping.length > 0
+      ? `${named("container", namesOf(keeping))} must set securityContext.capabilities.drop=["ALL"]`
+      : [],
     addedBeyond(containers, ["NET_BIND_SERVICE"]) ?? [],
   ].flat();
   return details.length > 0 ? { reason: "unrestricted capabilities", detail: details.join("; ") } : undefined;

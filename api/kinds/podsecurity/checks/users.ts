@@ -1,5 +1,7 @@
-/** Checks for the user that containers run as. Sources: pod-security-admission policy/check_{runAsNonRoot,runAsUser}.go. */
-import { type PodSecurityCheck, named, namesOf, whoOf } from "../pod.js";
+/**
+ * Checks for the user that containers run as. Sources: pod-security-admission policy/check_{runAsNonRoot,runAsUser}.go.
+ */
+import { named, namesOf, type PodSecurityCheck, whoOf } from "../pod.js";
 
 export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) => {
   const reason = "runAsNonRoot != true";
@@ -7,7 +9,9 @@ export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) =>
   if (bad.length > 0) return { reason, detail: `${whoOf(bad)} must not set securityContext.runAsNonRoot=false` };
   if (spec.securityContext?.runAsNonRoot) return undefined;
   const silent = containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
-  return silent.length > 0 ? { reason, detail: `pod or ${named("container", namesOf(silent))} must set securityContext.runAsNonRoot=true` } : undefined;
+  return silent.length > 0
+    ? { reason, detail: `pod or ${named("container", namesOf(silent))} must set securityContext.runAsNonRoot=true` }
+    : undefined;
 };
 
 export const runAsRoot: PodSecurityCheck = ({ setters }) => {

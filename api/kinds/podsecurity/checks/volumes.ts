@@ -1,8 +1,18 @@
 /** Source: pod-security-admission policy/check_restrictedVolumes.go. */
 import type { Volume } from "../../schema/api/core.v1.js";
-import { type PodSecurityCheck, named, plural, quoted, sorted } from "../pod.js";
+import { named, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
 
-const ALLOWED = ["configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image", "persistentVolumeClaim", "projected", "secret"] as const;
+const ALLOWED = [
+  "configMap",
+  "csi",
+  "downwardAPI",
+  "emptyDir",
+  "ephemeral",
+  "image",
+  "persistentVolumeClaim",
+  "projected",
+  "secret",
+] as const;
 
 /** A volume has one source beside its name. */
 const typeOf = ({ name: _, ...sources }: Volume): string => Object.keys(sources)[0] ?? "unknown";
@@ -15,5 +25,8 @@ export const restrictedVolumes: PodSecurityCheck = ({ spec }) => {
     "volume",
     bad.map(({ name }) => name),
   )} ${bad.length === 1 ? "uses" : "use"}`;
-  return { reason: "restricted volume types", detail: `${who} ${plural("restricted volume type", types)} ${quoted(types)}` };
+  return {
+    reason: "restricted volume types",
+    detail: `${who} ${plural("restricted volume type", types)} ${quoted(types)}`,
+  };
 };

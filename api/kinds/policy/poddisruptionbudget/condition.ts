@@ -1,4 +1,7 @@
-/** The only condition of a PodDisruptionBudget; the controller and the eviction endpoint both write it. Source: component-helpers apps/poddisruptionbudget. */
+/**
+ * The only condition of a PodDisruptionBudget; the controller and the eviction endpoint both write it. Source:
+ * component-helpers apps/poddisruptionbudget.
+ */
 import type { Condition } from "../../schema/api/meta.v1.js";
 
 export const DISRUPTION_ALLOWED = "DisruptionAllowed";
@@ -7,9 +10,14 @@ type DisruptionCondition = Pick<Condition, "status" | "reason" | "message">;
 
 /** The condition for a number of allowed disruptions. */
 export const disruptionNews = (allowed: number): DisruptionCondition =>
-  allowed > 0 ? { status: "True", reason: "SufficientPods", message: "" } : { status: "False", reason: "InsufficientPods", message: "" };
+  allowed > 0
+    ? { status: "True", reason: "SufficientPods", message: "" }
+    : { status: "False", reason: "InsufficientPods", message: "" };
 
-/** The conditions with the new one; its transition time changes only with its status. Source: apimachinery meta.SetStatusCondition. */
+/**
+ * The conditions with the new one; its transition time changes only with its status. Source: apimachinery
+ * meta.SetStatusCondition.
+ */
 export function withDisruptionCondition(
   conditions: readonly Condition[] | undefined,
   news: DisruptionCondition,

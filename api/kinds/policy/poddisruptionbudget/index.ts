@@ -1,13 +1,22 @@
-/** PodDisruptionBudget. Sources: pkg/registry/policy/poddisruptionbudget, pkg/apis/policy/validation, api/discovery/apis__policy__v1.json. */
-import { internalEqual, showInternal } from "../../core/pod/internal.js";
+/**
+ * PodDisruptionBudget. Sources: pkg/registry/policy/poddisruptionbudget, pkg/apis/policy/validation,
+ * api/discovery/apis__policy__v1.json.
+ */
+
 import { type FieldError, invalid, notSupported } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { PodDisruptionBudgetSpec, PodDisruptionBudgetStatus } from "../../schema/api/policy.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
-import { type Condition, type LabelSelector, validateConditions, validateLabelSelector } from "../../validation/metadata.js";
+import {
+  type Condition,
+  type LabelSelector,
+  validateConditions,
+  validateLabelSelector,
+} from "../../validation/metadata.js";
 import { validateAtMost100Percent, validateCounters, validatePositiveIntOrPercent } from "../../validation/numbers.js";
 
 const EVICTION_POLICIES = ["AlwaysAllow", "IfHealthyBudget"];
@@ -19,7 +28,13 @@ const validateAmount = (value: number | string | undefined, path: string): Field
 function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBudgetSpec): FieldError[] {
   const out: FieldError[] = [];
   if (spec.minAvailable !== undefined && spec.maxUnavailable !== undefined)
-    out.push(invalid("spec", showInternal("PodDisruptionBudgetSpec", spec), "minAvailable and maxUnavailable cannot be both set"));
+    out.push(
+      invalid(
+        "spec",
+        showInternal("PodDisruptionBudgetSpec", spec),
+        "minAvailable and maxUnavailable cannot be both set",
+      ),
+    );
   const selector = (of: PodDisruptionBudgetSpec | undefined) => of?.selector as LabelSelector | undefined;
   const allowInvalidLabelValueInSelector = validateLabelSelector(selector(old), {}, "").length > 0;
   out.push(
@@ -28,7 +43,8 @@ function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBud
     ...validateLabelSelector(selector(spec), { allowInvalidLabelValueInSelector }, "spec.selector"),
   );
   const policy = spec.unhealthyPodEvictionPolicy;
-  if (policy !== undefined && !EVICTION_POLICIES.includes(policy)) out.push(notSupported("spec.unhealthyPodEvictionPolicy", policy, EVICTION_POLICIES));
+  if (policy !== undefined && !EVICTION_POLICIES.includes(policy))
+    out.push(notSupported("spec.unhealthyPodEvictionPolicy", policy, EVICTION_POLICIES));
   return out;
 }
 
@@ -36,7 +52,12 @@ function validateStatusUpdate(object: KubeObject): FieldError[] {
   const status: PodDisruptionBudgetStatus = object.status ?? {};
   return [
     ...validateConditions(status.conditions as Condition[] | undefined, "status.conditions"),
-    ...validateCounters(status as Record<string, unknown>, ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"]),
+    ...validateCounters(status as Record<string, unknown>, [
+      "disruptionsAllowed",
+      "currentHealthy",
+      "desiredHealthy",
+      "expectedPods",
+    ]),
   ];
 }
 
@@ -63,6 +84,10 @@ export const podDisruptionBudget: Kind = {
       column("Allowed Disruptions", "integer", "Calculated number of pods that may be disrupted at this time."),
       AGE_COLUMN,
     ],
-    (object) => [amount(object.spec?.minAvailable), amount(object.spec?.maxUnavailable), object.status?.disruptionsAllowed ?? 0],
+    (object) => [
+      amount(object.spec?.minAvailable),
+      amount(object.spec?.maxUnavailable),
+      object.status?.disruptionsAllowed ?? 0,
+    ],
   ),
 };

@@ -1,20 +1,25 @@
 /** ClusterRole. Sources: pkg/apis/rbac/validation ValidateClusterRole(Update), pkg/registry/rbac/clusterrole. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { labelSelectorAsSelector } from "../../labels.js";
 import type { KubeObject } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
 import type { AggregationRule } from "../../schema/api/rbac.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { type LabelSelector, validateLabelSelector } from "../../validation/metadata.js";
 import { RBAC_KIND, validateAsUpdate, validateRules } from "../common.js";
 
 const PATH = "aggregationRule.clusterRoleSelectors";
 
-function validateAggregation(rule: AggregationRule | undefined, allowInvalidLabelValueInSelector: boolean): FieldError[] {
+function validateAggregation(
+  rule: AggregationRule | undefined,
+  allowInvalidLabelValueInSelector: boolean,
+): FieldError[] {
   if (!rule) return [];
   const selectors = (rule.clusterRoleSelectors ?? []) as readonly LabelSelector[];
-  const out = selectors.length ? [] : [required(PATH, "at least one clusterRoleSelector required if aggregationRule is non-nil")];
+  const out = selectors.length
+    ? []
+    : [required(PATH, "at least one clusterRoleSelector required if aggregationRule is non-nil")];
   for (const [i, selector] of selectors.entries()) {
     out.push(...validateLabelSelector(selector, { allowInvalidLabelValueInSelector }, `${PATH}[${i}]`));
     // the error shows the parsed selector, which is nil
@@ -39,7 +44,9 @@ const validate = (object: KubeObject, allowInvalid = false): FieldError[] => [
 
 /** A stored role with an invalid selector, which older servers accepted, may keep it. */
 const holdsInvalid = (old: KubeObject): boolean =>
-  ((old.aggregationRule?.clusterRoleSelectors ?? []) as LabelSelector[]).some((s) => validateLabelSelector(s, {}, "").length > 0);
+  ((old.aggregationRule?.clusterRoleSelectors ?? []) as LabelSelector[]).some(
+    (s) => validateLabelSelector(s, {}, "").length > 0,
+  );
 
 export const clusterRole: Kind = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "ClusterRole"),

@@ -1,8 +1,11 @@
-/** ClusterRoleBinding. Sources: pkg/apis/rbac/validation ValidateClusterRoleBinding(Update), pkg/registry/rbac/clusterrolebinding. */
+/**
+ * ClusterRoleBinding. Sources: pkg/apis/rbac/validation ValidateClusterRoleBinding(Update),
+ * pkg/registry/rbac/clusterrolebinding.
+ */
 import type { FieldError } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
-import { builtInKind } from "../../builtin.js";
 import { bindingPrinter, defaultBinding, validateBinding, validateRoleRefUnchanged } from "../bindings.js";
 import { RBAC_KIND, validateAsUpdate } from "../common.js";
 

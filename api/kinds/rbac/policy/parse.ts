@@ -1,11 +1,13 @@
 /**
- * The roles and bindings of a new cluster, parsed from the table. Source: plugin/pkg/auth/authorizer/rbac/bootstrappolicy.
+ * The roles and bindings of a new cluster, parsed from the table. Source:
+ * plugin/pkg/auth/authorizer/rbac/bootstrappolicy.
  *
- * A role begins with a line for its name (`namespace/name` for a Role). In this line, `+aggregate-to-x` is a label that adds it to another role, and
- * `<aggregate-to-x` selects the roles that it aggregates. Each further line is a rule: groups (`core` is the legacy one), resources, names in parentheses,
- * verbs. `read` means get, list and watch; `write` means create, delete, deletecollection, patch and update; lists are sorted.
- * A binding is a line with its name, `-> role` if the role has another name, and `= subjects`. Every ClusterRole system:controller:x is bound to the service
- * account x in kube-system.
+ * A role begins with a line for its name (`namespace/name` for a Role). In this line, `+aggregate-to-x` is a label that
+ * adds it to another role, and `<aggregate-to-x` selects the roles that it aggregates. Each further line is a rule:
+ * groups (`core` is the legacy one), resources, names in parentheses, verbs. `read` means get, list and watch; `write`
+ * means create, delete, deletecollection, patch and update; lists are sorted.
+ * A binding is a line with its name, `-> role` if the role has another name, and `= subjects`. Every ClusterRole
+ * system:controller:x is bound to the service account x in kube-system.
  */
 import type { KubeObject } from "../../object.js";
 import type { PolicyRule, Subject } from "../../schema/api/rbac.v1.js";
@@ -16,7 +18,11 @@ const AGGREGATE = `${RBAC_GROUP}/`;
 const CONTROLLER = "system:controller:";
 const READ = ["get", "list", "watch"];
 const WRITE = ["create", "delete", "deletecollection", "patch", "update"];
-const VERBS: Readonly<Record<string, string[]>> = { read: READ, write: WRITE, "read+write": [...READ, ...WRITE].sort() };
+const VERBS: Readonly<Record<string, string[]>> = {
+  read: READ,
+  write: WRITE,
+  "read+write": [...READ, ...WRITE].sort(),
+};
 const GROUPS: Readonly<Record<string, string[]>> = { core: [""], "core,events.k8s.io": ["", "events.k8s.io"] };
 
 /** The annotation of roles that the server keeps up to date. */
@@ -26,12 +32,20 @@ export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 export function bootstrapPolicy(): KubeObject[] {
   const roles = rolesOf(ROLES);
   const controllers = roles.filter((r) => r.kind === "ClusterRole" && r.metadata.name?.startsWith(CONTROLLER));
-  return [...roles, ...lines(BINDINGS).map(bindingOf), ...controllers.map((r) => controllerBinding(r.metadata.name as string))];
+  return [
+    ...roles,
+    ...lines(BINDINGS).map(bindingOf),
+    ...controllers.map((r) => controllerBinding(r.metadata.name as string)),
+  ];
 }
 
 const lines = (text: string): string[] => text.trim().split("\n");
 
-function headOf(title: string, kinds: readonly [cluster: string, namespaced: string], labels: Record<string, string> = {}): KubeObject {
+function headOf(
+  title: string,
+  kinds: readonly [cluster: string, namespaced: string],
+  labels: Record<string, string> = {},
+): KubeObject {
   const slash = title.indexOf("/");
   return {
     kind: slash < 0 ? kinds[0] : kinds[1],
@@ -53,7 +67,8 @@ function rolesOf(table: string): KubeObject[] {
       continue;
     }
     const [title = "", ...marks] = line.split(" ");
-    const named = (mark: string): string[] => marks.filter((m) => m.startsWith(mark)).map((m) => AGGREGATE + m.slice(1));
+    const named = (mark: string): string[] =>
+      marks.filter((m) => m.startsWith(mark)).map((m) => AGGREGATE + m.slice(1));
     const role = headOf(title, ["ClusterRole", "Role"], Object.fromEntries(named("+").map((label) => [label, "true"])));
     role.rules = [];
     const selectors = named("<").map((label) => ({ matchLabels: { [label]: "true" } }));
@@ -73,10 +88,16 @@ function ruleOf(line: string): PolicyRule {
   const apiGroups = listOf(GROUPS, groups, ",");
   const names = line.indexOf("(");
   if (names < 0) return { verbs, apiGroups, resources: line.slice(space + 1, colon).split(",") };
-  return { verbs, apiGroups, resources: line.slice(space + 1, names).split(","), resourceNames: line.slice(names + 1, colon - 1).split(",") };
+  return {
+    verbs,
+    apiGroups,
+    resources: line.slice(space + 1, names).split(","),
+    resourceNames: line.slice(names + 1, colon - 1).split(","),
+  };
 }
 
-const listOf = (words: Readonly<Record<string, string[]>>, text: string, separator: string): string[] => words[text] ?? text.split(separator);
+const listOf = (words: Readonly<Record<string, string[]>>, text: string, separator: string): string[] =>
+  words[text] ?? text.split(separator);
 
 function bindingOf(line: string): KubeObject {
   const [head = "", subjects] = line.split(" = ");
@@ -90,7 +111,11 @@ const controllerBinding = (name: string): KubeObject =>
 function binding(title: string, role: string | undefined, subjects: readonly Subject[]): KubeObject {
   const object = headOf(title, ["ClusterRoleBinding", "RoleBinding"]);
   if (subjects.length) object.subjects = subjects;
-  object.roleRef = { apiGroup: RBAC_GROUP, kind: object.metadata.namespace ? "Role" : "ClusterRole", name: role ?? object.metadata.name };
+  object.roleRef = {
+    apiGroup: RBAC_GROUP,
+    kind: object.metadata.namespace ? "Role" : "ClusterRole",
+    name: role ?? object.metadata.name,
+  };
   return object;
 }
 

@@ -1,4 +1,7 @@
-/** How a role or binding of the bootstrap policy is updated when a server starts again. Source: component-helpers auth/rbac/reconciliation. */
+/**
+ * How a role or binding of the bootstrap policy is updated when a server starts again. Source: component-helpers
+ * auth/rbac/reconciliation.
+ */
 import type { KubeObject } from "../../object.js";
 import type { PolicyRule, Subject } from "../../schema/api/rbac.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
@@ -13,7 +16,9 @@ type Reconciliation =
 
 const NONE: Reconciliation = { action: "none" };
 
-/** Adds missing rules and subjects, and keeps additional ones; an object whose annotation says "false" stays unchanged. */
+/**
+ * Adds missing rules and subjects, and keeps additional ones; an object whose annotation says "false" stays unchanged.
+ */
 export function reconcilePolicy(existing: KubeObject, expected: KubeObject): Reconciliation {
   if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };

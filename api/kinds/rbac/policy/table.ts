@@ -1,4 +1,6 @@
-/** The roles and bindings of a new cluster. scripts/facts/policy.mjs generates this file; parse.ts describes its format. */
+/**
+ * The roles and bindings of a new cluster. scripts/facts/policy.mjs generates this file; parse.ts describes its format.
+ */
 
 export const ROLES = `
 cluster-admin

@@ -1,9 +1,9 @@
 /** Role. Sources: pkg/apis/rbac/validation ValidateRole(Update), pkg/registry/rbac/role. */
 import type { FieldError } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { RBAC_KIND, validateAsUpdate, validateRules } from "../common.js";
 
 const validate = (object: KubeObject): FieldError[] => validateRules(object.rules, true);

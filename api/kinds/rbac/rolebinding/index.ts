@@ -1,8 +1,8 @@
 /** RoleBinding. Sources: pkg/apis/rbac/validation ValidateRoleBinding(Update), pkg/registry/rbac/rolebinding. */
 import type { FieldError } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
-import { builtInKind } from "../../builtin.js";
 import { bindingPrinter, defaultBinding, validateBinding, validateRoleRefUnchanged } from "../bindings.js";
 import { RBAC_KIND, validateAsUpdate } from "../common.js";
 

@@ -1,14 +1,15 @@
 /** DeviceClass. Sources: pkg/registry/resource/deviceclass, pkg/apis/resource/validation. */
-import { isExtendedResource } from "../../core/pod/resources.js";
+
 import { type FieldError, invalid } from "../../../machinery/field.js";
+import { isLongName, type NameRule } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
+import { isExtendedResource } from "../../core/pod/resources.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, objectPrinter } from "../../printing.js";
 import type { DeviceClassSpec } from "../../schema/api/resource.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { isLongName, type NameRule } from "../../../machinery/names.js";
 import { MAX_CONFIGURATIONS } from "../claim-spec.js";
 import { validateSlice } from "../lists.js";
 import { validateConfiguration, validateSelectors } from "../selectors.js";
@@ -20,14 +21,21 @@ function validateSpec(spec: Partial<DeviceClassSpec>, old: Partial<DeviceClassSp
   const stored = old !== undefined && semanticEqual(spec.config, old.config);
   const out = [
     ...validateSelectors(spec.selectors, "spec.selectors"),
-    ...validateSlice(spec.config, MAX_CONFIGURATIONS, (config, path) => validateConfiguration(config, path, stored), "spec.config"),
+    ...validateSlice(
+      spec.config,
+      MAX_CONFIGURATIONS,
+      (config, path) => validateConfiguration(config, path, stored),
+      "spec.config",
+    ),
   ];
   const name = spec.extendedResourceName;
-  if (typeof name === "string" && !isExtendedResource(name)) out.push(invalid("spec.extendedResourceName", name, "must be a valid extended resource name"));
+  if (typeof name === "string" && !isExtendedResource(name))
+    out.push(invalid("spec.extendedResourceName", name, "must be a valid extended resource name"));
   return out;
 }
 
-const validate = (object: KubeObject, old?: KubeObject): FieldError[] => validateSpec(object.spec ?? {}, old && (old.spec ?? {}));
+const validate = (object: KubeObject, old?: KubeObject): FieldError[] =>
+  validateSpec(object.spec ?? {}, old && (old.spec ?? {}));
 
 export const deviceClass: Kind = {
   ...builtInKind("resource.k8s.io/v1", "DeviceClass"),

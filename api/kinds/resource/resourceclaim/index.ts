@@ -1,13 +1,14 @@
 /** ResourceClaim. Sources: pkg/registry/resource/resourceclaim, pkg/apis/resource/validation. */
-import { internalEqual, showInternal } from "../../core/pod/internal.js";
+
 import { invalid } from "../../../machinery/field.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
-import { resetMetadataForStatus, SPEC_AND_METADATA, statusView, emptyStatus } from "../../status.js";
+import { emptyStatus, resetMetadataForStatus, SPEC_AND_METADATA, statusView } from "../../status.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { defaultClaimSpec, defaultTolerations, validateClaimSpec } from "../claim-spec.js";
 import { dropDeallocatedDevices, validateClaimStatusUpdate } from "./status.js";
 
@@ -35,7 +36,9 @@ export const resourceClaim: Kind = {
   validateUpdate: (object, old) => [
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(internalEqual(SPEC, object.spec, old.spec) ? [] : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
+    ...(internalEqual(SPEC, object.spec, old.spec)
+      ? []
+      : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
   ],
   returnDeletedObject: true,
   status: statusView({
@@ -46,5 +49,8 @@ export const resourceClaim: Kind = {
     },
     validateUpdate: validateClaimStatusUpdate,
   }),
-  printer: objectPrinter([column("State", "string", "A summary of the current state (allocated, pending, reserved, etc.)."), AGE_COLUMN], (o) => [state(o)]),
+  printer: objectPrinter(
+    [column("State", "string", "A summary of the current state (allocated, pending, reserved, etc.)."), AGE_COLUMN],
+    (o) => [state(o)],
+  ),
 };

@@ -1,11 +1,24 @@
 /**
- * A claim's status: its allocation, the pods that use it, and the drivers' reports about its devices. Sources: pkg/registry/resource/resourceclaim,
- * pkg/apis/resource/validation.
+ * A claim's status: its allocation, the pods that use it, and the drivers' reports about its devices. Sources:
+ * pkg/registry/resource/resourceclaim, pkg/apis/resource/validation.
  */
+
+import {
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  PrintedValue,
+  quote,
+  required,
+  tooLong,
+  tooMany,
+} from "../../../machinery/field.js";
+import { goJson } from "../../../machinery/go-json.js";
+import { ipText, parseCIDRSloppy } from "../../../machinery/ip.js";
+import { byteLength } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import { validateNodeSelector } from "../../core/pod/scheduling.js";
-import { type FieldError, forbidden, invalid, notSupported, quote, required, PrintedValue, tooLong, tooMany } from "../../../machinery/field.js";
-import { goJson } from "../../../machinery/go-json.js";
 import type { KubeObject } from "../../object.js";
 import type {
   AllocatedDeviceStatus,
@@ -16,10 +29,15 @@ import type {
   ResourceClaimConsumerReference,
   ResourceClaimStatus,
 } from "../../schema/api/resource.v1.js";
-import { ipText, parseCIDRSloppy } from "../../../machinery/ip.js";
 import { FIELD_IS_IMMUTABLE, validateConditions, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { byteLength } from "../../../machinery/names.js";
-import { MAX_CONFIGURATIONS, MAX_REQUESTS, type RequestNames, requestNamesOf, validateRequestReference, validateRequestReferences } from "../claim-spec.js";
+import {
+  MAX_CONFIGURATIONS,
+  MAX_REQUESTS,
+  type RequestNames,
+  requestNamesOf,
+  validateRequestReference,
+  validateRequestReferences,
+} from "../claim-spec.js";
 import { itself, validateSet, validateSlice } from "../lists.js";
 import { validateDriverName, validateLabelLike, validatePoolName, validateUID } from "../names.js";
 import { validateBindingConditions, validateConfiguration, validateRawObject } from "../selectors.js";
@@ -42,7 +60,8 @@ interface DeviceName {
 const deviceID = ({ driver = "", pool = "", device = "", shareID = "" }: DeviceName): string =>
   goJson({ Driver: driver, Pool: pool, Device: device, ShareID: shareID });
 
-const allocatedDevices = (allocation: AllocationResult | undefined): Set<string> => new Set((allocation?.devices?.results ?? []).map(deviceID));
+const allocatedDevices = (allocation: AllocationResult | undefined): Set<string> =>
+  new Set((allocation?.devices?.results ?? []).map(deviceID));
 
 /** Drops the statuses of devices that this update deallocates, so that clients need not know these statuses. */
 export function dropDeallocatedDevices(object: KubeObject, old: KubeObject): void {
@@ -60,7 +79,8 @@ const validateConsumer = (consumer: ResourceClaimConsumerReference, path: string
 /** An address with a prefix length, in canonical form. Source: apimachinery util/validation IsValidInterfaceAddress. */
 function validateInterfaceAddress(value: string, path: string): FieldError[] {
   const cidr = parseCIDRSloppy(value);
-  if (!cidr) return [invalid(path, value, "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)")];
+  if (!cidr)
+    return [invalid(path, value, "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)")];
   const length = cidr.ip.is4 && cidr.prefix > 32 ? cidr.prefix - 96 : cidr.prefix;
   const canonical = `${ipText(cidr.ip)}/${length}`;
   return value === canonical ? [] : [invalid(path, value, `must be in canonical form (${quote(canonical)})`)];
@@ -82,11 +102,14 @@ function validateDevice(device: AllocatedDeviceStatus, path: string, allocated: 
     ...validateLabelLike(device.device, `${path}.device`),
   ];
   if (typeof device.shareID === "string") out.push(...validateUID(device.shareID, `${path}.shareID`));
-  if (!allocated.has(deviceID(device))) out.push(invalid(path, new PrintedValue(deviceID(device)), "must be an allocated device in the claim"));
+  if (!allocated.has(deviceID(device)))
+    out.push(invalid(path, new PrintedValue(deviceID(device)), "must be an allocated device in the claim"));
   const conditions = device.conditions ?? [];
-  if (conditions.length > MAX_DEVICE_CONDITIONS) out.push(tooMany(`${path}.conditions`, conditions.length, MAX_DEVICE_CONDITIONS));
+  if (conditions.length > MAX_DEVICE_CONDITIONS)
+    out.push(tooMany(`${path}.conditions`, conditions.length, MAX_DEVICE_CONDITIONS));
   out.push(...validateConditions(conditions, `${path}.conditions`));
-  if (device.data !== undefined && device.data !== null) out.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA));
+  if (device.data !== undefined && device.data !== null)
+    out.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA));
   return [...out, ...validateNetworkData(device.networkData, `${path}.networkData`)];
 }
 
@@ -101,19 +124,38 @@ function validateResult(result: DeviceRequestAllocationResult, path: string, nam
   ];
 }
 
-function validateAllocatedConfiguration(config: DeviceAllocationConfiguration, path: string, names: RequestNames): FieldError[] {
+function validateAllocatedConfiguration(
+  config: DeviceAllocationConfiguration,
+  path: string,
+  names: RequestNames,
+): FieldError[] {
   const source = config.source ?? "";
   const out: FieldError[] = [];
-  if (!SOURCES.includes(source)) out.push(source ? notSupported(`${path}.source`, source, SOURCES) : required(`${path}.source`));
-  return [...out, ...validateRequestReferences(config.requests, `${path}.requests`, names), ...validateConfiguration(config, path)];
+  if (!SOURCES.includes(source))
+    out.push(source ? notSupported(`${path}.source`, source, SOURCES) : required(`${path}.source`));
+  return [
+    ...out,
+    ...validateRequestReferences(config.requests, `${path}.requests`, names),
+    ...validateConfiguration(config, path),
+  ];
 }
 
 function validateAllocation(allocation: AllocationResult, path: string, names: RequestNames): FieldError[] {
   const { results, config } = allocation.devices ?? {};
   return [
-    ...validateSlice(results, MAX_REQUESTS, (result, at) => validateResult(result, at, names), `${path}.devices.results`),
+    ...validateSlice(
+      results,
+      MAX_REQUESTS,
+      (result, at) => validateResult(result, at, names),
+      `${path}.devices.results`,
+    ),
     // configurations of the class and of the claim
-    ...validateSlice(config, 2 * MAX_CONFIGURATIONS, (item, at) => validateAllocatedConfiguration(item, at, names), `${path}.devices.config`),
+    ...validateSlice(
+      config,
+      2 * MAX_CONFIGURATIONS,
+      (item, at) => validateAllocatedConfiguration(item, at, names),
+      `${path}.devices.config`,
+    ),
     ...(allocation.nodeSelector ? validateNodeSelector(allocation.nodeSelector, false, `${path}.nodeSelector`) : []),
   ];
 }
@@ -121,15 +163,23 @@ function validateAllocation(allocation: AllocationResult, path: string, names: R
 const consumerKey = (consumer: ResourceClaimConsumerReference): string =>
   JSON.stringify([consumer.apiGroup ?? "", consumer.resource ?? "", consumer.name ?? "", consumer.uid ?? ""]);
 
-/** Validates the consumers of a claim: they need an allocation, and a claim that is being deleted accepts no new ones. */
+/**
+ * Validates the consumers of a claim: they need an allocation, and a claim that is being deleted accepts no new ones.
+ */
 function validateReservations(object: KubeObject, old: KubeObject): FieldError[] {
   const consumers: ResourceClaimConsumerReference[] = object.status?.reservedFor ?? [];
   if (consumers.length === 0) return [];
-  if (!object.status?.allocation) return [forbidden("status.reservedFor", "may not be specified when `allocated` is not set")];
+  if (!object.status?.allocation)
+    return [forbidden("status.reservedFor", "may not be specified when `allocated` is not set")];
   if (!object.metadata.deletionTimestamp) return [];
   const known = new Set((old.status?.reservedFor ?? []).map(consumerKey));
   if (consumers.every((consumer) => known.has(consumerKey(consumer)))) return [];
-  return [forbidden("status.reservedFor", "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set")];
+  return [
+    forbidden(
+      "status.reservedFor",
+      "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set",
+    ),
+  ];
 }
 
 export function validateClaimStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
@@ -138,7 +188,13 @@ export function validateClaimStatusUpdate(object: KubeObject, old: KubeObject): 
   const allocated = allocatedDevices(status.allocation);
   const out = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateSet(status.reservedFor, MAX_CONSUMERS, validateConsumer, (consumer) => consumer.uid ?? "", "status.reservedFor"),
+    ...validateSet(
+      status.reservedFor,
+      MAX_CONSUMERS,
+      validateConsumer,
+      (consumer) => consumer.uid ?? "",
+      "status.reservedFor",
+    ),
     ...validateSet(
       status.devices,
       -1,
@@ -150,7 +206,8 @@ export function validateClaimStatusUpdate(object: KubeObject, old: KubeObject): 
   ];
   if (!status.allocation) return out;
   // An allocation cannot change, so it is validated only when it is added: older servers had weaker rules.
-  if (!before.allocation) out.push(...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices)));
+  if (!before.allocation)
+    out.push(...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices)));
   else if (!internalEqual(ALLOCATION, status.allocation, before.allocation))
     out.push(invalid("status.allocation", showInternal(ALLOCATION, status.allocation), FIELD_IS_IMMUTABLE));
   return out;

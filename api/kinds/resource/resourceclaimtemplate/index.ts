@@ -1,12 +1,18 @@
 /** ResourceClaimTemplate. Sources: pkg/registry/resource/resourceclaimtemplate, pkg/apis/resource/validation. */
-import { internalEqual, showInternal } from "../../core/pod/internal.js";
+
 import { type FieldError, invalid } from "../../../machinery/field.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject, ObjectMeta } from "../../object.js";
 import { AGE_COLUMN, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
-import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateTemplateObjectMeta } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import {
+  FIELD_IS_IMMUTABLE,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+  validateTemplateObjectMeta,
+} from "../../validation/metadata.js";
 import { defaultClaimSpec, validateClaimSpec } from "../claim-spec.js";
 
 const SPEC = "ResourceClaimTemplateSpec";
@@ -25,7 +31,9 @@ export const resourceClaimTemplate: Kind = {
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(internalEqual(SPEC, object.spec, old.spec) ? [] : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
+    ...(internalEqual(SPEC, object.spec, old.spec)
+      ? []
+      : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
   ],
   returnDeletedObject: true,
   printer: objectPrinter([AGE_COLUMN], () => []),

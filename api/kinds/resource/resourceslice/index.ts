@@ -1,14 +1,14 @@
 /** ResourceSlice. Sources: pkg/registry/resource/resourceslice, pkg/apis/resource/validation. */
 import { quote } from "../../../machinery/field.js";
-import type { TableColumn, Kind, PrepareContext } from "../../kind.js";
+import { builtInKind } from "../../builtin.js";
+import type { Kind, PrepareContext, TableColumn } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Device } from "../../schema/api/resource.v1.js";
-import { builtInKind } from "../../builtin.js";
+import { formatTime } from "../../time.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateSliceSpec } from "./validate.js";
-import { formatTime } from "../../time.js";
 
 const LISTS = ["ints", "bools", "strings", "versions"] as const;
 
@@ -34,8 +34,8 @@ const COLUMNS: readonly TableColumn[] = [
 const devicesOf = (object: KubeObject): Device[] => object.spec?.devices ?? [];
 
 /**
- * Fields of gates that are off (DRAListTypeAttributes, DRANodeAllocatableResources) go; none can be stored, so none is in use. Taints get their time
- * here and not among the defaults, which know no clock.
+ * Fields of gates that are off (DRAListTypeAttributes, DRANodeAllocatableResources) go; none can be stored, so none is
+ * in use. Taints get their time here and not among the defaults, which know no clock.
  */
 function prepare(object: KubeObject, ctx: PrepareContext): void {
   for (const device of devicesOf(object)) {

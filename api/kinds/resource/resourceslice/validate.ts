@@ -1,7 +1,8 @@
 /** Source: pkg/apis/resource/validation ValidateResourceSlice and its update. */
+
+import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
 import { validateNodeSelector } from "../../core/pod/scheduling.js";
-import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import type { ResourcePool, ResourceSliceSpec } from "../../schema/api/resource.v1.js";
 import { validateImmutableField } from "../../validation/metadata.js";
 import { validateSet } from "../lists.js";
@@ -34,13 +35,20 @@ function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
   if (spec.nodeName) {
     set.push("`nodeName`");
     out.push(...validateNodeName(spec.nodeName, `${path}.nodeName`));
-  } else if (isSet(spec.nodeName)) out.push(invalid(`${path}.nodeName`, "", "must be either unset or set to a non-empty string"));
+  } else if (isSet(spec.nodeName))
+    out.push(invalid(`${path}.nodeName`, "", "must be either unset or set to a non-empty string"));
   if (spec.nodeSelector) {
     set.push("`nodeSelector`");
     out.push(...validateNodeSelector(spec.nodeSelector, false, `${path}.nodeSelector`));
     const terms = spec.nodeSelector.nodeSelectorTerms;
     if (terms?.length !== 1)
-      out.push(invalid(`${path}.nodeSelector.nodeSelectorTerms`, showInternal("[]NodeSelectorTerm", terms), "must have exactly one node selector term"));
+      out.push(
+        invalid(
+          `${path}.nodeSelector.nodeSelectorTerms`,
+          showInternal("[]NodeSelectorTerm", terms),
+          "must have exactly one node selector term",
+        ),
+      );
   }
   for (const field of ["allNodes", "perDeviceNodeSelection"] as const) {
     if (spec[field]) set.push(`\`${field}\``);
@@ -51,7 +59,11 @@ function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
   return out;
 }
 
-export function validateSliceSpec(spec: PartialSliceSpec, old: PartialSliceSpec | undefined, path: string): FieldError[] {
+export function validateSliceSpec(
+  spec: PartialSliceSpec,
+  old: PartialSliceSpec | undefined,
+  path: string,
+): FieldError[] {
   const out = [...validateDriverName(spec.driver, `${path}.driver`), ...validatePool(spec.pool, `${path}.pool`)];
   if (old)
     out.push(
@@ -60,10 +72,15 @@ export function validateSliceSpec(spec: PartialSliceSpec, old: PartialSliceSpec 
       ...validateImmutableField(spec.nodeName, old.nodeName, `${path}.nodeName`),
     );
   out.push(...validateNodes(spec, path));
-  if (isSet(spec.sharedCounters) && isSet(spec.devices)) out.push(invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"));
+  if (isSet(spec.sharedCounters) && isSet(spec.devices))
+    out.push(invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"));
   const devices = spec.devices ?? [];
-  const large = devices.some((device) => (device.taints?.length ?? 0) > 0 || (device.consumesCounters?.length ?? 0) > 0);
-  const stored = new Map((old?.devices ?? []).map((device) => [device.name ?? "", device]).reverse() as [string, (typeof devices)[number]][]);
+  const large = devices.some(
+    (device) => (device.taints?.length ?? 0) > 0 || (device.consumesCounters?.length ?? 0) > 0,
+  );
+  const stored = new Map(
+    (old?.devices ?? []).map((device) => [device.name ?? "", device]).reverse() as [string, (typeof devices)[number]][],
+  );
   const perDevice = spec.perDeviceNodeSelection === true;
   return [
     ...out,
@@ -74,6 +91,12 @@ export function validateSliceSpec(spec: PartialSliceSpec, old: PartialSliceSpec 
       (device) => device.name ?? "",
       `${path}.devices`,
     ),
-    ...validateSet(spec.sharedCounters, MAX_COUNTER_SETS, validateCounterSet, (set) => set.name ?? "", `${path}.sharedCounters`),
+    ...validateSet(
+      spec.sharedCounters,
+      MAX_COUNTER_SETS,
+      validateCounterSet,
+      (set) => set.name ?? "",
+      `${path}.sharedCounters`,
+    ),
   ];
 }

@@ -1,9 +1,12 @@
-/** PriorityClass of scheduling.k8s.io/v1. Sources: pkg/registry/scheduling/priorityclass, pkg/apis/scheduling (v1/helpers.go, validation). */
+/**
+ * PriorityClass of scheduling.k8s.io/v1. Sources: pkg/registry/scheduling/priorityclass, pkg/apis/scheduling
+ * (v1/helpers.go, validation).
+ */
 import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const SYSTEM_PREFIX = "system-";
@@ -11,7 +14,11 @@ const HIGHEST_USER_PRIORITY = 1_000_000_000;
 const SYSTEM_CRITICAL = 2 * HIGHEST_USER_PRIORITY;
 
 /** The classes of every cluster, in the order in which they are created. */
-export const SYSTEM_PRIORITY_CLASSES: readonly { readonly name: string; readonly value: number; readonly description: string }[] = [
+export const SYSTEM_PRIORITY_CLASSES: readonly {
+  readonly name: string;
+  readonly value: number;
+  readonly description: string;
+}[] = [
   {
     name: "system-node-critical",
     value: SYSTEM_CRITICAL + 1000,
@@ -20,12 +27,17 @@ export const SYSTEM_PRIORITY_CLASSES: readonly { readonly name: string; readonly
   {
     name: "system-cluster-critical",
     value: SYSTEM_CRITICAL,
-    description: "Used for system critical pods that must run in the cluster, but can be moved to another node if necessary.",
+    description:
+      "Used for system critical pods that must run in the cluster, but can be moved to another node if necessary.",
   },
 ];
 
 /** Why an object with a reserved name differs from the built-in class of that name; undefined when it does not. */
-function validateSystemPriorityClass({ metadata: { name = "" }, value = 0, globalDefault = false }: KubeObject): string | undefined {
+function validateSystemPriorityClass({
+  metadata: { name = "" },
+  value = 0,
+  globalDefault = false,
+}: KubeObject): string | undefined {
   const known = SYSTEM_PRIORITY_CLASSES.find((c) => c.name === name);
   if (!known) return `${name} is not a known system priority class`;
   if (known.value !== value) return `value of ${name} PriorityClass must be ${known.value}`;
@@ -37,8 +49,15 @@ function validate(object: KubeObject): FieldError[] {
   const { value = 0, preemptionPolicy } = object;
   if (object.metadata.name?.startsWith(SYSTEM_PREFIX)) {
     const fault = validateSystemPriorityClass(object);
-    if (fault) out.push(forbidden("metadata.name", `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${fault}`));
-  } else if (value > HIGHEST_USER_PRIORITY) out.push(forbidden("value", `maximum allowed value of a user defined priority is ${HIGHEST_USER_PRIORITY}`));
+    if (fault)
+      out.push(
+        forbidden(
+          "metadata.name",
+          `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${fault}`,
+        ),
+      );
+  } else if (value > HIGHEST_USER_PRIORITY)
+    out.push(forbidden("value", `maximum allowed value of a user defined priority is ${HIGHEST_USER_PRIORITY}`));
   if (preemptionPolicy === "") out.push(required("preemptionPolicy"));
   else if (preemptionPolicy && preemptionPolicy !== "PreemptLowerPriority" && preemptionPolicy !== "Never")
     out.push(notSupported("preemptionPolicy", preemptionPolicy, ["PreemptLowerPriority", "Never"]));
@@ -48,7 +67,8 @@ function validate(object: KubeObject): FieldError[] {
 function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   if ((object.value ?? 0) !== (old.value ?? 0)) out.push(forbidden("value", "may not be changed in an update."));
-  if (object.preemptionPolicy !== old.preemptionPolicy) out.push(invalid("preemptionPolicy", typed(object.preemptionPolicy), FIELD_IS_IMMUTABLE));
+  if (object.preemptionPolicy !== old.preemptionPolicy)
+    out.push(invalid("preemptionPolicy", typed(object.preemptionPolicy), FIELD_IS_IMMUTABLE));
   return out;
 }
 

@@ -1,9 +1,10 @@
 /** CSIDriver of storage.k8s.io/v1. Sources: pkg/registry/storage/csidriver, pkg/apis/storage. */
+
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { TokenRequest } from "../../schema/api/storage.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateCSIDriver, validateCSIDriverUpdate } from "./validate.js";
 
@@ -44,12 +45,14 @@ const COLUMNS = [
 const RECOMMENDED =
   "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes";
 
-const requestsOf = (object: KubeObject): TokenRequest[] => (object.spec?.tokenRequests ?? []).map((r: TokenRequest) => ({ ...r, audience: r.audience ?? "" }));
+const requestsOf = (object: KubeObject): TokenRequest[] =>
+  (object.spec?.tokenRequests ?? []).map((r: TokenRequest) => ({ ...r, audience: r.audience ?? "" }));
 const comparable = (object: KubeObject): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
 
 /** VolumeLimitScaling is off, so its field is dropped unless it is stored already. */
 function dropDisabled(object: KubeObject, old?: KubeObject): void {
-  if (object.spec && (old?.spec?.preventPodSchedulingIfMissing ?? null) === null) delete object.spec.preventPodSchedulingIfMissing;
+  if (object.spec && (old?.spec?.preventPodSchedulingIfMissing ?? null) === null)
+    delete object.spec.preventPodSchedulingIfMissing;
 }
 
 export const csiDriver: Kind = {
@@ -70,7 +73,8 @@ export const csiDriver: Kind = {
   prepareForUpdate(object, old) {
     dropDisabled(object, old);
     // a new object has no generation: it counts only changes of the spec
-    if (!semanticEqual(comparable(object), comparable(old))) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
+    if (!semanticEqual(comparable(object), comparable(old)))
+      object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
   validate: validateCSIDriver,
   validateUpdate: validateCSIDriverUpdate,

@@ -22,8 +22,11 @@ function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] 
     seen.add(audience);
     const seconds = request.expirationSeconds ?? undefined;
     if (seconds === undefined) return [];
-    if (seconds < MIN_EXPIRATION) return [invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration less than 10 minutes")];
-    return seconds > MAX_EXPIRATION ? [invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration larger than 2^32 seconds")] : [];
+    if (seconds < MIN_EXPIRATION)
+      return [invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration less than 10 minutes")];
+    return seconds > MAX_EXPIRATION
+      ? [invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration larger than 2^32 seconds")]
+      : [];
   });
 }
 
@@ -38,15 +41,25 @@ export function validateCSIDriver(object: KubeObject): FieldError[] {
     ...set(spec.attachRequired, ATTACH),
     ...set(spec.podInfoOnMount, "spec.podInfoOnMount"),
     ...set(spec.storageCapacity, "spec.storageCapacity"),
-    ...(policy === undefined || FS_GROUP_POLICIES.includes(policy) ? [] : [notSupported("spec.fsGroupPolicy", policy, FS_GROUP_POLICIES)]),
+    ...(policy === undefined || FS_GROUP_POLICIES.includes(policy)
+      ? []
+      : [notSupported("spec.fsGroupPolicy", policy, FS_GROUP_POLICIES)]),
     ...validateTokenRequests(requests),
-    ...(spec.volumeLifecycleModes ?? []).flatMap((mode) => (MODES.includes(mode) ? [] : [notSupported("spec.volumeLifecycleModes", mode, MODES)])),
+    ...(spec.volumeLifecycleModes ?? []).flatMap((mode) =>
+      MODES.includes(mode) ? [] : [notSupported("spec.volumeLifecycleModes", mode, MODES)],
+    ),
     ...set(spec.seLinuxMount, "spec.seLinuxMount"),
     ...(period !== undefined && period < MIN_UPDATE_PERIOD
       ? [invalid("spec.nodeAllocatableUpdatePeriodSeconds", period, "must be greater than or equal to 10 seconds")]
       : []),
     ...(inSecrets !== undefined && requests.length === 0
-      ? [invalid("spec.serviceAccountTokenInSecrets", inSecrets, "serviceAccountTokenInSecrets is set but no tokenRequests are specified")]
+      ? [
+          invalid(
+            "spec.serviceAccountTokenInSecrets",
+            inSecrets,
+            "serviceAccountTokenInSecrets is set but no tokenRequests are specified",
+          ),
+        ]
       : []),
   ];
 }
@@ -55,5 +68,9 @@ export const validateCSIDriverUpdate = (object: KubeObject, old: KubeObject): Fi
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateCSIDriver(object),
   ...validateImmutableField(object.spec?.attachRequired, old.spec?.attachRequired, ATTACH),
-  ...validateImmutableField(object.spec?.volumeLifecycleModes, old.spec?.volumeLifecycleModes, "spec.volumeLifecycleModes"),
+  ...validateImmutableField(
+    object.spec?.volumeLifecycleModes,
+    old.spec?.volumeLifecycleModes,
+    "spec.volumeLifecycleModes",
+  ),
 ];

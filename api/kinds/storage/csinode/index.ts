@@ -1,16 +1,17 @@
 /** CSINode of storage.k8s.io/v1. Sources: pkg/registry/storage/csinode, pkg/apis/storage. */
-import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
+
 import { duplicate, type FieldError, invalid, required } from "../../../machinery/field.js";
+import { repeats } from "../../../machinery/lists.js";
+import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
+import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { CSINodeDriver } from "../../schema/api/storage.v1.js";
-import { builtInKind } from "../../builtin.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateNonnegative } from "../../validation/metadata.js";
-import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import { repeats } from "../../../machinery/lists.js";
 
 const MAX_NODE_ID = 256;
 const PATH = "spec.drivers";
@@ -73,7 +74,8 @@ export const csiNode: Kind = {
   validateUpdate,
   allowUnconditionalUpdate: false,
   returnDeletedObject: true,
-  printer: objectPrinter([column("Drivers", "integer", "Drivers indicates the number of CSI drivers registered on the node"), AGE_COLUMN], (o) => [
-    driversOf(o).length,
-  ]),
+  printer: objectPrinter(
+    [column("Drivers", "integer", "Drivers indicates the number of CSI drivers registered on the node"), AGE_COLUMN],
+    (o) => [driversOf(o).length],
+  ),
 };

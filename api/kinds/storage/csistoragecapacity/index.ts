@@ -1,11 +1,13 @@
 /** CSIStorageCapacity of storage.k8s.io/v1. Sources: pkg/registry/storage/csistoragecapacity, pkg/apis/storage. */
-import { showInternal } from "../../core/pod/internal.js";
+
 import { type FieldError, invalid } from "../../../machinery/field.js";
+import { IS_NEGATIVE, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
+import { builtInKind } from "../../builtin.js";
+import { showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
-import { builtInKind } from "../../builtin.js";
 import { semanticEqual } from "../../validation/equality.js";
 import {
   FIELD_IS_IMMUTABLE,
@@ -15,7 +17,6 @@ import {
   validateKubeObjectMetaUpdate,
   validateLabelSelector,
 } from "../../validation/metadata.js";
-import { IS_NEGATIVE, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 
 const topologyOf = (object: KubeObject): LabelSelector | undefined => object.nodeTopology ?? undefined;
@@ -26,7 +27,9 @@ function validateWith(object: KubeObject, options: LabelSelectorOptions): FieldE
   return [
     ...validateLabelSelector(topologyOf(object), options, "nodeTopology"),
     ...nameIsDNSSubdomain(classOf(object), false).map((text) => invalid("storageClassName", classOf(object), text)),
-    ...(capacity !== undefined && compareQuantity(String(capacity), "0") < 0 ? [invalid("capacity", canonicalQuantity(String(capacity)), IS_NEGATIVE)] : []),
+    ...(capacity !== undefined && compareQuantity(String(capacity), "0") < 0
+      ? [invalid("capacity", canonicalQuantity(String(capacity)), IS_NEGATIVE)]
+      : []),
   ];
 }
 
@@ -37,7 +40,9 @@ function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateWith(object, { allowInvalidLabelValueInSelector: loose }),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(semanticEqual(object.nodeTopology, old.nodeTopology) ? [] : [invalid("nodeTopology", showInternal("j", object.nodeTopology), FIELD_IS_IMMUTABLE)]),
+    ...(semanticEqual(object.nodeTopology, old.nodeTopology)
+      ? []
+      : [invalid("nodeTopology", showInternal("j", object.nodeTopology), FIELD_IS_IMMUTABLE)]),
     ...(classOf(object) === classOf(old) ? [] : [invalid("storageClassName", classOf(object), FIELD_IS_IMMUTABLE)]),
   ];
 }

@@ -1,9 +1,10 @@
 /** StorageClass. Sources: pkg/registry/storage/storageclass, pkg/apis/storage. */
+
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
-import { age, AGE_COLUMN, column, NAME_COLUMN, printer } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
 import { storageClassWarnings, validateStorageClass, validateStorageClassUpdate } from "./validate.js";
 
 const COLUMNS = [

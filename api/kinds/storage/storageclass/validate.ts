@@ -1,19 +1,19 @@
 /** Source: pkg/apis/storage/validation ValidateStorageClass(Update), pkg/api/storage. */
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../../machinery/field.js";
+import { repeats } from "../../../machinery/lists.js";
+import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { KubeObject } from "../../object.js";
 import type { TopologySelectorTerm } from "../../schema/api/core.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
+import { sortedMap } from "../../validation/equality.js";
 import {
   validateImmutableField,
+  validateImmutableType,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
   validateLabelName,
-  validateImmutableType,
 } from "../../validation/metadata.js";
-import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { deprecatedNodeLabel } from "../../validation/node-labels.js";
-import { repeats } from "../../../machinery/lists.js";
-import { sortedMap } from "../../validation/equality.js";
 
 const MAX_PARAMETERS = 512;
 const MAX_PARAMETER_BYTES = 256 * 1024;
@@ -43,7 +43,8 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
       if (byKey.has(requirement.key)) out.push(duplicate(`${path}[${j}].key`, requirement.key));
       byKey.set(requirement.key, [...new Set(values)].sort());
     }
-    // Terms are compared as sets. Upstream allocates one empty term for each term of the list, so an empty term equals those.
+    // Terms are compared as sets. Upstream allocates one empty term for each term of the list, so an empty term equals
+    // those.
     const shown = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
     const again = seen.filter((other) => other === shown).length + (byKey.size === 0 ? terms.length : 0);
     for (let n = 0; n < again; n++) out.push(duplicate(path, ""));
@@ -53,11 +54,16 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
 }
 
 /** A driver's name: a qualified name in any case. */
-export const validateProvisioner = (name: string, field: string): FieldError[] => (name ? validateQualifiedName(name.toLowerCase(), field) : [required(field)]);
+export const validateProvisioner = (name: string, field: string): FieldError[] =>
+  name ? validateQualifiedName(name.toLowerCase(), field) : [required(field)];
 
 export function validateStorageClass(object: KubeObject): FieldError[] {
-  const out = [...validateProvisioner(object.provisioner ?? "", "provisioner"), ...validateParameters(object.parameters ?? {})];
-  if (object.reclaimPolicy && !RECLAIM_POLICIES.includes(object.reclaimPolicy)) out.push(notSupported("reclaimPolicy", object.reclaimPolicy, RECLAIM_POLICIES));
+  const out = [
+    ...validateProvisioner(object.provisioner ?? "", "provisioner"),
+    ...validateParameters(object.parameters ?? {}),
+  ];
+  if (object.reclaimPolicy && !RECLAIM_POLICIES.includes(object.reclaimPolicy))
+    out.push(notSupported("reclaimPolicy", object.reclaimPolicy, RECLAIM_POLICIES));
   const mode = object.volumeBindingMode ?? null;
   if (mode === null) out.push(required("volumeBindingMode"));
   else if (!BINDING_MODES.includes(mode)) out.push(notSupported("volumeBindingMode", mode, BINDING_MODES));
@@ -70,7 +76,9 @@ export function validateStorageClassUpdate(object: KubeObject, old: KubeObject):
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateStorageClass(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(parameters.length > 0 ? validateImmutableField(sortedMap(object.parameters), sortedMap(old.parameters), "parameters") : []),
+    ...(parameters.length > 0
+      ? validateImmutableField(sortedMap(object.parameters), sortedMap(old.parameters), "parameters")
+      : []),
     ...validateImmutableField(object.provisioner ?? "", old.provisioner ?? "", "provisioner"),
     ...validateImmutableType(object.reclaimPolicy, old.reclaimPolicy, "reclaimPolicy"),
     ...validateImmutableType(object.volumeBindingMode, old.volumeBindingMode, "volumeBindingMode"),

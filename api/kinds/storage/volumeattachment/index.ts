@@ -1,9 +1,10 @@
 /** VolumeAttachment of storage.k8s.io/v1. Sources: pkg/registry/storage/volumeattachment, pkg/apis/storage. */
+
+import { builtInKind } from "../../builtin.js";
 import { defaultVolumeSource } from "../../core/persistentvolume/defaults.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
-import { statusView, FIXED_METADATA } from "../../status.js";
+import { FIXED_METADATA, statusView } from "../../status.js";
 import { validateVolumeAttachment, validateVolumeAttachmentUpdate } from "./validate.js";
 
 const COLUMNS = [

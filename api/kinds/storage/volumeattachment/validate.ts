@@ -1,14 +1,19 @@
 /** Source: pkg/apis/storage/validation ValidateVolumeAttachment(Update). */
 
+import { type FieldError, forbidden, invalid, required, tooLong } from "../../../machinery/field.js";
+import { byteLength, inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { validateInlineVolumeSpec } from "../../core/persistentvolume/validate.js";
 import { internal, internalEqual } from "../../core/pod/internal.js";
 import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
-import { type FieldError, forbidden, invalid, required, tooLong } from "../../../machinery/field.js";
 import type { KubeObject } from "../../object.js";
-import type { VolumeAttachmentSource, VolumeAttachmentSpec, VolumeAttachmentStatus, VolumeError } from "../../schema/api/storage.v1.js";
+import type {
+  VolumeAttachmentSource,
+  VolumeAttachmentSpec,
+  VolumeAttachmentStatus,
+  VolumeError,
+} from "../../schema/api/storage.v1.js";
 import { validateDNS1123Subdomain } from "../../validation/core.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta } from "../../validation/metadata.js";
-import { byteLength, inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
 
 const MAX_METADATA = 256 * 1024;
 const MAX_MESSAGE = 1024;
@@ -36,7 +41,10 @@ function validateError(error: VolumeError | undefined, field: string): FieldErro
 }
 
 function validateStatus(status: Partial<VolumeAttachmentStatus>): FieldError[] {
-  const size = Object.entries(status.attachmentMetadata ?? {}).reduce((sum, [key, value]) => sum + byteLength(key) + byteLength(value), 0);
+  const size = Object.entries(status.attachmentMetadata ?? {}).reduce(
+    (sum, [key, value]) => sum + byteLength(key) + byteLength(value),
+    0,
+  );
   return [
     ...(size > MAX_METADATA ? [tooLong("status.attachmentMetadata", MAX_METADATA)] : []),
     ...validateError(status.attachError ?? undefined, "status.attachError"),
@@ -62,7 +70,9 @@ const internalSpec = (spec: Partial<VolumeAttachmentSpec>): object => ({
   Attacher: spec.attacher ?? "",
   Source: {
     PersistentVolumeName: spec.source?.persistentVolumeName ?? null,
-    InlineVolumeSpec: spec.source?.inlineVolumeSpec ? internal("PersistentVolumeSpec", spec.source.inlineVolumeSpec) : null,
+    InlineVolumeSpec: spec.source?.inlineVolumeSpec
+      ? internal("PersistentVolumeSpec", spec.source.inlineVolumeSpec)
+      : null,
   },
   NodeName: spec.nodeName ?? "",
 });

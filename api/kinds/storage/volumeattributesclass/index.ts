@@ -1,12 +1,14 @@
-/** VolumeAttributesClass of storage.k8s.io/v1. Sources: pkg/registry/storage/volumeattributesclass, pkg/apis/storage. */
+/**
+ * VolumeAttributesClass of storage.k8s.io/v1. Sources: pkg/registry/storage/volumeattributesclass, pkg/apis/storage.
+ */
 import { type FieldError, forbidden, required } from "../../../machinery/field.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { builtInKind } from "../../builtin.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { validateParameters, validateProvisioner } from "../storageclass/validate.js";
 
 const parametersOf = (object: KubeObject): Record<string, string> => object.parameters ?? {};
@@ -14,13 +16,19 @@ const parametersOf = (object: KubeObject): Record<string, string> => object.para
 const validate = (object: KubeObject): FieldError[] => [
   ...validateProvisioner(object.driverName ?? "", "driverName"),
   ...validateParameters(parametersOf(object)),
-  ...(Object.keys(parametersOf(object)).length === 0 ? [required("parameters", "must contain at least one key/value pair")] : []),
+  ...(Object.keys(parametersOf(object)).length === 0
+    ? [required("parameters", "must contain at least one key/value pair")]
+    : []),
 ];
 
 const validateUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...((object.driverName ?? "") === (old.driverName ?? "") ? [] : [forbidden("driverName", "updates to driverName are forbidden.")]),
-  ...(semanticEqual(parametersOf(object), parametersOf(old)) ? [] : [forbidden("parameters", "updates to parameters are forbidden.")]),
+  ...((object.driverName ?? "") === (old.driverName ?? "")
+    ? []
+    : [forbidden("driverName", "updates to driverName are forbidden.")]),
+  ...(semanticEqual(parametersOf(object), parametersOf(old))
+    ? []
+    : [forbidden("parameters", "updates to parameters are forbidden.")]),
   ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validate(object),
 ];
@@ -32,5 +40,8 @@ export const volumeAttributesClass: Kind = {
   validate,
   validateUpdate,
   returnDeletedObject: true,
-  printer: objectPrinter([column("DriverName", "string", "Name of the CSI driver This field is immutable."), AGE_COLUMN], (o) => [o.driverName ?? ""]),
+  printer: objectPrinter(
+    [column("DriverName", "string", "Name of the CSI driver This field is immutable."), AGE_COLUMN],
+    (o) => [o.driverName ?? ""],
+  ),
 };

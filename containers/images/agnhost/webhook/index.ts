@@ -3,8 +3,8 @@ import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Process } from "../../../program.js";
 import { readFlags } from "../../go/flags.js";
 import { log } from "../../go/log.js";
-import { failed, notFound, createTextResponse } from "../../go/web.js";
-import { type WebHandler, CUT, type WebResponse } from "../../web/http.js";
+import { createTextResponse, failed, notFound } from "../../go/web.js";
+import { CUT, type WebHandler, type WebResponse } from "../../web/http.js";
 import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "../identity.js";
 import { readReview } from "../reviews.js";
 import type { AgnhostCommand } from "../servers.js";
@@ -44,7 +44,12 @@ interface AdmissionReview {
 }
 
 async function reply(process: Process, judge: AgnhostHandler, body: Buffer): Promise<WebResponse> {
-  const review = readReview<AdmissionReview>(body.toString(), "AdmissionReview", REVIEWS, (why) => `Request could not be decoded: ${why}`);
+  const review = readReview<AdmissionReview>(
+    body.toString(),
+    "AdmissionReview",
+    REVIEWS,
+    (why) => `Request could not be decoded: ${why}`,
+  );
   if (typeof review === "string") {
     await log(process, review, "E", "main.go:114");
     return failed(review, 400);
@@ -54,7 +59,9 @@ async function reply(process: Process, judge: AgnhostHandler, body: Buffer): Pro
   if (verdict === "forever") return process.until(new Promise<never>(() => {}));
   // upstream's handler panics, which closes the connection
   if (!verdict) return CUT;
-  return createTextResponse(goJson({ kind, apiVersion, response: { uid: request.uid, ...verdict } }), 200, { "Content-Type": "application/json" });
+  return createTextResponse(goJson({ kind, apiVersion, response: { uid: request.uid, ...verdict } }), 200, {
+    "Content-Type": "application/json",
+  });
 }
 
 export const webhook: AgnhostCommand = async (process, words) => {

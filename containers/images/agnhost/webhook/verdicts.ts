@@ -20,7 +20,13 @@ export interface AdmissionRequest {
 /** Fields in Go's order. */
 export interface AgnhostVerdict {
   readonly allowed: boolean;
-  readonly status?: { readonly metadata: object; readonly status?: string; readonly message?: string; readonly reason?: string; readonly code?: number };
+  readonly status?: {
+    readonly metadata: object;
+    readonly status?: string;
+    readonly message?: string;
+    readonly reason?: string;
+    readonly code?: number;
+  };
   /** Base64. */
   readonly patch?: string;
   readonly patchType?: "JSONPatch";
@@ -33,19 +39,24 @@ const because = (allowed: boolean, message: string): AgnhostVerdict => ({ allowe
 /** An error of the webhook itself. */
 const failed = (message: string): AgnhostVerdict => because(false, message);
 const patched = (text: string | undefined): AgnhostVerdict =>
-  text === undefined ? { allowed: true } : { allowed: true, patch: Buffer.from(text).toString("base64"), patchType: "JSONPatch" };
+  text === undefined
+    ? { allowed: true }
+    : { allowed: true, patch: Buffer.from(text).toString("base64"), patchType: "JSONPatch" };
 
 /** The patch in upstream's own white space. */
-const step = (path: string, value: string, op = "add"): string => `[\n         { "op": "${op}", "path": "${path}", "value": ${value} }\n     ]`;
+const step = (path: string, value: string, op = "add"): string =>
+  `[\n         { "op": "${op}", "path": "${path}", "value": ${value} }\n     ]`;
 const FIRST_LABEL = '[\n         { "op": "add", "path": "/metadata/labels", "value": {"added-label": "yes"}}\n     ]';
 const INIT_CONTAINER =
   '[\n\t\t {"op":"add","path":"/spec/initContainers","value":[{"image":"webhook-added-image","name":"webhook-added-init-container","resources":{}}]}\n\t]';
 const sidecar = (image: string): string =>
   `[\n\t\t{"op":"add", "path":"/spec/containers/-","value":{"image":"${image}","name":"webhook-added-sidecar","resources":{}}}\n\t]`;
 
-const isOf = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean => group === "" && version === "v1" && resource === wanted;
+const isOf = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean =>
+  group === "" && version === "v1" && resource === wanted;
 /** `%v` */
-const formatResource = ({ group, version, resource }: GroupVersionResource): string => `{${group} ${version} ${resource}}`;
+const formatResource = ({ group, version, resource }: GroupVersionResource): string =>
+  `{${group} ${version} ${resource}}`;
 const PODS = "{ v1 pods}";
 const NOTHING = "unexpected end of JSON input";
 
@@ -68,8 +79,10 @@ const byData =
     const data = (operation === "DELETE" ? oldObject : object)?.data ?? {};
     const found = data["webhook-e2e-test"];
     const refused = (reason: string): AgnhostVerdict => ({ allowed: false, status: { metadata: {}, reason } });
-    if (found === "webhook-disallow" && (operation === "CREATE" || operation === "UPDATE")) return refused(`the ${noun} contains unwanted ${unwanted}`);
-    if (found === "webhook-nondeletable" && operation === "DELETE") return refused(`the ${noun} cannot be deleted because it contains unwanted key and value`);
+    if (found === "webhook-disallow" && (operation === "CREATE" || operation === "UPDATE"))
+      return refused(`the ${noun} contains unwanted ${unwanted}`);
+    if (found === "webhook-nondeletable" && operation === "DELETE")
+      return refused(`the ${noun} cannot be deleted because it contains unwanted key and value`);
     return { allowed: true };
   };
 
@@ -94,12 +107,19 @@ const DEFINITIONS = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${
 
 export const definitions: AgnhostRule = ({ resource, object }) => {
   const given = formatResource(resource);
-  if (!DEFINITIONS.includes(given)) return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${given}`);
-  return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow" ? because(false, "the crd contains unwanted label") : { allowed: true };
+  if (!DEFINITIONS.includes(given))
+    return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${given}`);
+  return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow"
+    ? because(false, "the crd contains unwanted label")
+    : { allowed: true };
 };
 
-const containersOf = (object: KubeObject | null | undefined, list = "containers"): readonly { readonly name: string }[] => object?.spec?.[list] ?? [];
-const has = (object: KubeObject | null | undefined, list: string, name: string): boolean => containersOf(object, list).some((one) => one.name === name);
+const containersOf = (
+  object: KubeObject | null | undefined,
+  list = "containers",
+): readonly { readonly name: string }[] => object?.spec?.[list] ?? [];
+const has = (object: KubeObject | null | undefined, list: string, name: string): boolean =>
+  containersOf(object, list).some((one) => one.name === name);
 
 /** `forever`: there is never an answer. */
 export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
@@ -108,7 +128,9 @@ export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
   if (label === "wait-forever") return "forever";
   const faults = [
     ...(label === "webhook-disallow" ? ["the pod contains unwanted label;"] : []),
-    ...containersOf(request.object).flatMap(({ name }) => (name.includes("webhook-disallow") ? ["the pod contains unwanted container name;"] : [])),
+    ...containersOf(request.object).flatMap(({ name }) =>
+      name.includes("webhook-disallow") ? ["the pod contains unwanted container name;"] : [],
+    ),
   ];
   return faults.length > 0 ? because(false, faults.join(" ")) : { allowed: true };
 };
@@ -116,7 +138,9 @@ export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
 export const mutatePods: AgnhostRule = (request) => {
   if (!isOf(request, "pods")) return undefined;
   const { object } = request;
-  const isWanted = object?.metadata?.name === "webhook-to-be-mutated" && !has(object, "initContainers", "webhook-added-init-container");
+  const isWanted =
+    object?.metadata?.name === "webhook-to-be-mutated" &&
+    !has(object, "initContainers", "webhook-added-init-container");
   return patched(isWanted ? INIT_CONTAINER : undefined);
 };
 
@@ -124,7 +148,15 @@ export const addSidecar =
   (image: string): AgnhostRule =>
   (request) => {
     if (image === "")
-      return { allowed: false, status: { metadata: {}, status: "Failure", message: "No image specified by the sidecar-image parameter", code: 500 } };
+      return {
+        allowed: false,
+        status: {
+          metadata: {},
+          status: "Failure",
+          message: "No image specified by the sidecar-image parameter",
+          code: 500,
+        },
+      };
     if (!isOf(request, "pods")) return undefined;
     return patched(has(request.object, "containers", "webhook-added-sidecar") ? undefined : sidecar(image));
   };
@@ -135,5 +167,7 @@ export const attachments: AgnhostRule = (request) => {
   if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}, got ${formatResource(resource)}`);
   if (subResource !== "attach") return failed(`expect subresource to be attach, got ${subResource}`);
   const { stdin, container } = (object ?? {}) as { stdin?: boolean; container?: string };
-  return stdin && container === "container1" ? because(false, "attaching to pod 'to-be-attached-pod' is not allowed") : { allowed: true };
+  return stdin && container === "container1"
+    ? because(false, "attaching to pod 'to-be-attached-pod' is not allowed")
+    : { allowed: true };
 };

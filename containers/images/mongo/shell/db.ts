@@ -1,9 +1,10 @@
 /** `db` with its collections and cursors. */
 import { isDocument, type MongoDocument, type MongoValue, objectId } from "../values.js";
 import { documentOf, ShellObject, type ShellServer } from "./object.js";
-import { ScriptError, type MongoshFunction, type ScriptValue } from "./values.js";
+import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
-const batchOf = ({ cursor }: MongoDocument): readonly MongoDocument[] => (isDocument(cursor) && Array.isArray(cursor.firstBatch) ? cursor.firstBatch : []);
+const batchOf = ({ cursor }: MongoDocument): readonly MongoDocument[] =>
+  isDocument(cursor) && Array.isArray(cursor.firstBatch) ? cursor.firstBatch : [];
 class Cursor extends ShellObject {
   protected readonly title = "cursor";
   private options: MongoDocument = {};
@@ -20,7 +21,8 @@ class Cursor extends ShellObject {
     this.options = { ...this.options, ...option };
     return this;
   }
-  value = async (): Promise<readonly MongoDocument[]> => batchOf(await this.server.ask(this.db, { ...this.query, ...this.options }));
+  value = async (): Promise<readonly MongoDocument[]> =>
+    batchOf(await this.server.ask(this.db, { ...this.query, ...this.options }));
 
   first = async (): Promise<MongoDocument | undefined> => (await this.with({ limit: 1 }).value())[0];
 
@@ -75,7 +77,10 @@ class Collection extends ShellObject {
 
   private async update(q: ScriptValue, u: ScriptValue, options: ScriptValue, multi: boolean): Promise<MongoDocument> {
     const upsert = documentOf(options).upsert === true;
-    const { n, nModified, upserted } = await this.server.ask(this.db, { update: this.name, updates: [{ q: documentOf(q), u: documentOf(u), multi, upsert }] });
+    const { n, nModified, upserted } = await this.server.ask(this.db, {
+      update: this.name,
+      updates: [{ q: documentOf(q), u: documentOf(u), multi, upsert }],
+    });
     const [made] = Array.isArray(upserted) ? upserted : [];
     const count = isDocument(made) ? 1 : 0;
     return {
@@ -92,8 +97,10 @@ class Collection extends ShellObject {
     return { acknowledged: true, deletedCount: n };
   }
 
-  private find = (filter: ScriptValue): Cursor => new Cursor(this.server, this.db, { find: this.name, filter: documentOf(filter) });
-  private count = async (filter: ScriptValue): Promise<MongoValue> => (await this.server.ask(this.db, { count: this.name, query: documentOf(filter) })).n;
+  private find = (filter: ScriptValue): Cursor =>
+    new Cursor(this.server, this.db, { find: this.name, filter: documentOf(filter) });
+  private count = async (filter: ScriptValue): Promise<MongoValue> =>
+    (await this.server.ask(this.db, { count: this.name, query: documentOf(filter) })).n;
   private insertAll = async (documents: ScriptValue): Promise<MongoDocument> => {
     const ids = await this.insert(Array.isArray(documents) ? documents : [documents]);
     return { acknowledged: true, insertedIds: Object.fromEntries(ids.map((id, i) => [String(i), id])) };
@@ -136,7 +143,9 @@ export class MongoshDatabase extends ShellObject {
 
   /** A method of the real `db` that is missing here says so; other names are collections. */
   protected override other(name: string): ScriptValue {
-    return /^(?:create|drop|grant|revoke|update|change|get|set|aggregate|auth|watch|fsync|kill|current)[A-Z]|^(?:aggregate|auth|watch|logout)$/.test(name)
+    return /^(?:create|drop|grant|revoke|update|change|get|set|aggregate|auth|watch|fsync|kill|current)[A-Z]|^(?:aggregate|auth|watch|logout)$/.test(
+      name,
+    )
       ? super.other(name)
       : new Collection(this.server, this.present, name);
   }

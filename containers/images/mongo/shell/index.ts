@@ -71,9 +71,11 @@ class Mongosh implements ShellServer {
     const quit = (code: ScriptValue): never => {
       throw new Quit(Number(code ?? 0));
     };
-    const stringify = (value: ScriptValue, _?: ScriptValue, indent?: ScriptValue): ScriptValue => JSON.stringify(value, undefined, Number(indent ?? 0));
+    const stringify = (value: ScriptValue, _?: ScriptValue, indent?: ScriptValue): ScriptValue =>
+      JSON.stringify(value, undefined, Number(indent ?? 0));
     const globals: Readonly<Record<string, ScriptValue>> = {
-      Date: (given) => date(given === undefined ? this.now() : new Date(typeof given === "number" ? given : String(given)).getTime()),
+      Date: (given) =>
+        date(given === undefined ? this.now() : new Date(typeof given === "number" ? given : String(given)).getTime()),
       EJSON: { stringify },
       ISODate: (given) => date(given === undefined ? this.now() : Date.parse(String(given))),
       JSON: { stringify },
@@ -104,7 +106,8 @@ class Mongosh implements ShellServer {
     throw new ScriptError(`MongoServerError[${String(reply.codeName)}]`, String(reply.errmsg), reply);
   }
 
-  private text = async (value: ScriptValue): Promise<string> => shown(value instanceof ScriptObject ? await value.value() : value);
+  private text = async (value: ScriptValue): Promise<string> =>
+    shown(value instanceof ScriptObject ? await value.value() : value);
 
   /** The part of the shell's own commands that has no brackets. */
   private async command(line: string): Promise<string | undefined> {
@@ -114,7 +117,10 @@ class Mongosh implements ShellServer {
       return `switched to db ${name}`;
     }
     if (word !== "show") return undefined;
-    const { databases, cursor } = await this.ask(this.db, /^(?:dbs|databases)$/.test(name) ? { listDatabases: 1 } : { listCollections: 1 });
+    const { databases, cursor } = await this.ask(
+      this.db,
+      /^(?:dbs|databases)$/.test(name) ? { listDatabases: 1 } : { listCollections: 1 },
+    );
     const found = (databases ?? (cursor as MongoDocument).firstBatch) as readonly MongoDocument[];
     return found.map((one) => String(one.name)).join("\n");
   }
@@ -164,7 +170,9 @@ class Mongosh implements ShellServer {
     await this.lines(async (isOpen) => {
       const { setName, isWritablePrimary, secondary } = await this.client.ask("admin", { hello: 1 });
       const role = isWritablePrimary ? "primary" : secondary ? "secondary" : "other";
-      const line = await editor.read(isOpen ? "... " : `${setName === undefined ? "" : `${String(setName)} [direct: ${role}] `}${this.db}> `);
+      const line = await editor.read(
+        isOpen ? "... " : `${setName === undefined ? "" : `${String(setName)} [direct: ${role}] `}${this.db}> `,
+      );
       if (line === "interrupted") return undefined;
       if (line !== undefined) editor.remember(line);
       return line;
@@ -174,7 +182,10 @@ class Mongosh implements ShellServer {
 
 async function work(process: Process, options: MongoshOptions, client: MongoClient): Promise<number> {
   const shell = new Mongosh(process, client, options);
-  const scripts = [...options.scripts, ...options.files.map((path) => Buffer.from(process.files.read(path)).toString())];
+  const scripts = [
+    ...options.scripts,
+    ...options.files.map((path) => Buffer.from(process.files.read(path)).toString()),
+  ];
   for (const script of scripts) {
     const code = await shell.script(script);
     if (code !== 0) return code;
@@ -194,17 +205,23 @@ export const mongosh =
   async (process) => {
     const options = readMongoshOptions(process.args);
     if (options.asks === "version") return finish(process.stdout, `${version}\n`);
-    if (options.asks) return finish(process.stdout, "  $ mongosh [options] [db address] [file names (ending in .js or .mongodb)]\n");
+    if (options.asks)
+      return finish(process.stdout, "  $ mongosh [options] [db address] [file names (ending in .js or .mongodb)]\n");
     let client: MongoClient | undefined;
     try {
       client = await reach(process, options);
       return await work(process, options, client);
     } catch (error) {
       if (error instanceof Quit) return error.exitCode;
-      if (error instanceof NameError) return finish(process.stderr, `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`, 1);
+      if (error instanceof NameError)
+        return finish(process.stderr, `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`, 1);
       if (error instanceof Unreachable) {
         const code = error.cause instanceof SystemError ? error.cause.code : "";
-        return finish(process.stderr, `MongoNetworkError: connect ${code} ${error.address}:${splitHost(options.hosts[0])[1]}\n`, 1);
+        return finish(
+          process.stderr,
+          `MongoNetworkError: connect ${code} ${error.address}:${splitHost(options.hosts[0])[1]}\n`,
+          1,
+        );
       }
       if (error instanceof MongoNetworkError) return finish(process.stderr, `MongoNetworkError: ${error.message}\n`, 1);
       if (error instanceof SystemError) return finish(process.stderr, `Error: ${error.code}: ${error.message}\n`, 1);

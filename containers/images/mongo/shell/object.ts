@@ -1,5 +1,5 @@
 import { isDocument, type MongoDocument } from "../values.js";
-import { ScriptError, type MongoshFunction, ScriptObject, type ScriptValue } from "./values.js";
+import { type MongoshFunction, ScriptError, ScriptObject, type ScriptValue } from "./values.js";
 
 export interface ShellServer {
   /** The present database. */
@@ -10,7 +10,8 @@ export interface ShellServer {
 }
 
 export const documentOf = (value: ScriptValue): MongoDocument => (isDocument(value) ? (value as MongoDocument) : {});
-const notSimulated = (name: string): ScriptError => new ScriptError("MongoshUnimplementedError", `mockube does not simulate ${name}`);
+const notSimulated = (name: string): ScriptError =>
+  new ScriptError("MongoshUnimplementedError", `mockube does not simulate ${name}`);
 
 /** An object whose properties are functions. */
 export abstract class ShellObject extends ScriptObject {

@@ -24,8 +24,12 @@ export function readMongoshOptions(args: readonly string[]): MongoshOptions {
     if (!name.startsWith("-")) words.push(args[i]);
     else values.set(name, [...(values.get(name) ?? []), value ?? (WITH_VALUE.test(name) ? (args[++i] ?? "") : "")]);
   }
-  const last = (...names: readonly string[]): string | undefined => names.flatMap((name) => values.get(name) ?? []).at(-1);
-  const files = [...words.filter((word) => word.endsWith(".js")), ...["-f", "--file"].flatMap((name) => values.get(name) ?? [])];
+  const last = (...names: readonly string[]): string | undefined =>
+    names.flatMap((name) => values.get(name) ?? []).at(-1);
+  const files = [
+    ...words.filter((word) => word.endsWith(".js")),
+    ...["-f", "--file"].flatMap((name) => values.get(name) ?? []),
+  ];
   const address = words.find((word) => !word.endsWith(".js")) ?? "";
   const [, list, path, query = ""] = /^mongodb:\/\/(?:[^@/]*@)?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/.exec(address) ?? [];
   const [, place = "", name] = /^(?:([^/]*[.:][^/]*)(?:\/(.*))?)$/.exec(address) ?? [undefined, "", address];

@@ -1,9 +1,22 @@
 /** Reads the part of JavaScript that scripts for mongosh use. Nothing of it is run by Node. */
-import { ScriptSyntaxError, type MongoshToken, tokensOf, unescaped } from "./tokens.js";
+import { type MongoshToken, ScriptSyntaxError, tokensOf, unescaped } from "./tokens.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 
-const LEVELS = [["??"], ["||"], ["&&"], ["==", "!=", "===", "!=="], ["<", ">", "<=", ">="], ["+", "-"], ["*", "/", "%"]];
-const WORDS: Readonly<Record<string, boolean | null | undefined>> = { true: true, false: false, null: null, undefined: undefined };
+const LEVELS = [
+  ["??"],
+  ["||"],
+  ["&&"],
+  ["==", "!=", "===", "!=="],
+  ["<", ">", "<=", ">="],
+  ["+", "-"],
+  ["*", "/", "%"],
+];
+const WORDS: Readonly<Record<string, boolean | null | undefined>> = {
+  true: true,
+  false: false,
+  null: null,
+  undefined: undefined,
+};
 /** What starts parts of the language that are not read here. */
 const UNKNOWN = /^(?:do|break|continue|switch|class|async|await|yield|import|export|delete|void|instanceof)$/;
 /** How deep expressions can be. */
@@ -18,7 +31,8 @@ class MongoshParser {
   private get token(): MongoshToken {
     return this.tokens[this.at] ?? { kind: "end", text: "end of the script", isFirst: true };
   }
-  private is = (text: string): boolean => this.token.text === text && (this.token.kind === "sign" || this.token.kind === "name");
+  private is = (text: string): boolean =>
+    this.token.text === text && (this.token.kind === "sign" || this.token.kind === "name");
   private take(text: string): boolean {
     if (!this.is(text)) return false;
     this.at++;
@@ -26,7 +40,10 @@ class MongoshParser {
   }
   private fail(): never {
     const { kind, text } = this.token;
-    throw new ScriptSyntaxError(UNKNOWN.test(text) ? `mockube does not simulate '${text}' in scripts` : `Unexpected token: ${text}`, kind === "end");
+    throw new ScriptSyntaxError(
+      UNKNOWN.test(text) ? `mockube does not simulate '${text}' in scripts` : `Unexpected token: ${text}`,
+      kind === "end",
+    );
   }
   private want(text: string): void {
     if (!this.take(text)) this.fail();
@@ -102,7 +119,10 @@ class MongoshParser {
     }
     if (this.take("throw")) return { kind: "throw", value: this.expression() };
     if (!this.take("return")) return { kind: "expression", value: this.expression() };
-    return { kind: "return", value: this.is(";") || this.is("}") ? { kind: "value", value: undefined } : this.expression() };
+    return {
+      kind: "return",
+      value: this.is(";") || this.is("}") ? { kind: "value", value: undefined } : this.expression(),
+    };
   }
 
   private inBrackets(): ScriptNode {
@@ -119,16 +139,23 @@ class MongoshParser {
     const isTarget = left.kind === "name" || left.kind === "member";
     if (isTarget && this.take("=")) return { kind: "assign", target: left, value: this.expression() };
     for (const sign of ["+", "-"]) {
-      if (isTarget && this.take(`${sign}=`)) return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.expression() } };
+      if (isTarget && this.take(`${sign}=`))
+        return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.expression() } };
       if (isTarget && this.take(sign + sign))
-        return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: { kind: "value", value: 1 } } };
+        return {
+          kind: "assign",
+          target: left,
+          value: { kind: "binary", sign, left, right: { kind: "value", value: 1 } },
+        };
     }
     return left;
   }
 
   /** `x => x.name` and `(x, i) => { return x; }` */
   private arrow(): ScriptNode | undefined {
-    const end = this.is("(") ? this.tokens.findIndex(({ kind, text }, i) => i >= this.at && kind === "sign" && text === ")") : this.at;
+    const end = this.is("(")
+      ? this.tokens.findIndex(({ kind, text }, i) => i >= this.at && kind === "sign" && text === ")")
+      : this.at;
     const next = this.tokens[end + 1];
     if (end < 0 || next?.kind !== "sign" || next.text !== "=>") return undefined;
     const names = this.is("(") ? this.names() : [this.name()];
@@ -177,7 +204,12 @@ class MongoshParser {
     for (;;) {
       const isOptional = this.is("?.");
       if (this.take(".") || this.take("?."))
-        node = { kind: "member", of: node, name: { kind: "value", value: this.name() }, ...(isOptional ? { isOptional } : {}) };
+        node = {
+          kind: "member",
+          of: node,
+          name: { kind: "value", value: this.name() },
+          ...(isOptional ? { isOptional } : {}),
+        };
       else if (this.take("[")) {
         node = { kind: "member", of: node, name: this.expression() };
         this.want("]");
@@ -204,7 +236,8 @@ class MongoshParser {
     if (kind === "text") return { kind: "value", value: text };
     if (kind === "template") return templateOf(text);
     if (kind === "name" && text === "function") return this.plainFunction();
-    if (kind === "name") return Object.hasOwn(WORDS, text) ? { kind: "value", value: WORDS[text] } : { kind: "name", name: text };
+    if (kind === "name")
+      return Object.hasOwn(WORDS, text) ? { kind: "value", value: WORDS[text] } : { kind: "name", name: text };
     if (text === "[") return { kind: "list", items: this.items("]") };
     if (text === "{") return { kind: "object", entries: this.entries() };
     this.at--;
@@ -228,7 +261,10 @@ class MongoshParser {
 function templateOf(text: string): ScriptNode {
   const parts = text
     .split(/\$\{([^}]*)\}/)
-    .map((part, i): ScriptNode => (i % 2 === 0 ? { kind: "value", value: unescaped(part) } : new MongoshParser(tokensOf(part)).expression()));
+    .map(
+      (part, i): ScriptNode =>
+        i % 2 === 0 ? { kind: "value", value: unescaped(part) } : new MongoshParser(tokensOf(part)).expression(),
+    );
   return parts.reduce((left, right) => ({ kind: "binary", sign: "+", left, right }));
 }
 

@@ -1,6 +1,6 @@
 import { isDocument, type MongoDocument } from "../values.js";
 import { documentOf, ShellObject, type ShellServer } from "./object.js";
-import { ScriptError, type MongoshFunction, type ScriptValue } from "./values.js";
+import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
 /** `rs`. Source: mongosh's replica-set.ts. */
 export class ReplicaSetHelper extends ShellObject {
@@ -15,14 +15,21 @@ export class ReplicaSetHelper extends ShellObject {
   private config = async (): Promise<MongoDocument> => documentOf((await this.ask({ replSetGetConfig: 1 })).config);
   private reconfigure = async (config: ScriptValue, options?: ScriptValue): Promise<MongoDocument> => {
     const version = Number((await this.config()).version) + 1;
-    return this.ask({ replSetReconfig: { ...documentOf(config), version }, ...(documentOf(options).force === true ? { force: true } : {}) });
+    return this.ask({
+      replSetReconfig: { ...documentOf(config), version },
+      ...(documentOf(options).force === true ? { force: true } : {}),
+    });
   };
 
   private add = async (member: ScriptValue, isArbiter: boolean): Promise<MongoDocument> => {
     const config = await this.config();
     const members = Array.isArray(config.members) ? config.members.filter(isDocument) : [];
     const _id = Math.max(-1, ...members.map((one) => Number(one._id))) + 1;
-    const added = { _id, ...(typeof member === "string" ? { host: member } : documentOf(member)), ...(isArbiter ? { arbiterOnly: true } : {}) };
+    const added = {
+      _id,
+      ...(typeof member === "string" ? { host: member } : documentOf(member)),
+      ...(isArbiter ? { arbiterOnly: true } : {}),
+    };
     return this.reconfigure({ ...config, members: [...members, added] });
   };
 

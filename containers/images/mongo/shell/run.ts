@@ -1,7 +1,17 @@
 /** Runs scripts for mongosh. */
 import { isDocument } from "../values.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
-import { call, isTrue, member, numberOf, SIGNS, ScriptError, ScriptObject, type ScriptValue, valueToString } from "./values.js";
+import {
+  call,
+  isTrue,
+  member,
+  numberOf,
+  ScriptError,
+  ScriptObject,
+  type ScriptValue,
+  SIGNS,
+  valueToString,
+} from "./values.js";
 
 /** `return` inside a function. */
 interface ReturnedValue {
@@ -14,7 +24,8 @@ type Scope = Map<string, { value: ScriptValue }>;
 const [LONGEST, DEEPEST] = [1_000_000, 500];
 
 function bounded(value: ScriptValue): ScriptValue {
-  if ((typeof value === "string" || Array.isArray(value)) && value.length > LONGEST) throw new ScriptError("RangeError", "Invalid length");
+  if ((typeof value === "string" || Array.isArray(value)) && value.length > LONGEST)
+    throw new ScriptError("RangeError", "Invalid length");
   return value;
 }
 
@@ -41,7 +52,11 @@ export class ScriptRunner {
   }
 
   /** Returns a value when a `return` was reached. */
-  private async statement(one: ScriptStatement, scope: Scope, show: (value: ScriptValue) => void = () => {}): Promise<ReturnedValue | undefined> {
+  private async statement(
+    one: ScriptStatement,
+    scope: Scope,
+    show: (value: ScriptValue) => void = () => {},
+  ): Promise<ReturnedValue | undefined> {
     await this.turn();
     switch (one.kind) {
       case "expression":
@@ -80,7 +95,11 @@ export class ScriptRunner {
         return { value: await this.evaluate(one.value, scope) };
       case "throw": {
         const value = await this.evaluate(one.value, scope);
-        throw new ScriptError("Uncaught", valueToString(isDocument(value) && "message" in value ? value.message : value), isDocument(value) ? value : {});
+        throw new ScriptError(
+          "Uncaught",
+          valueToString(isDocument(value) && "message" in value ? value.message : value),
+          isDocument(value) ? value : {},
+        );
       }
       case "try":
         try {
@@ -152,7 +171,10 @@ export class ScriptRunner {
     }
   }
 
-  private async binary({ sign, left, right }: ScriptNode & { readonly kind: "binary" }, scope: Scope): Promise<ScriptValue> {
+  private async binary(
+    { sign, left, right }: ScriptNode & { readonly kind: "binary" },
+    scope: Scope,
+  ): Promise<ScriptValue> {
     const first = await this.evaluate(left, scope);
     if (sign === "&&") return isTrue(first) ? this.evaluate(right, scope) : first;
     if (sign === "||") return isTrue(first) ? first : this.evaluate(right, scope);
@@ -163,9 +185,15 @@ export class ScriptRunner {
   private async assign(target: ScriptNode, value: ScriptValue, scope: Scope): Promise<ScriptValue> {
     if (target.kind === "member") {
       const of = await this.evaluate(target.of, scope);
-      if (typeof of !== "object" || of === null || of instanceof ScriptObject) throw new ScriptError("TypeError", "Cannot set properties of this value");
+      if (typeof of !== "object" || of === null || of instanceof ScriptObject)
+        throw new ScriptError("TypeError", "Cannot set properties of this value");
       // a plain assignment could change the prototype
-      Object.defineProperty(of, valueToString(await this.evaluate(target.name, scope)), { value, writable: true, enumerable: true, configurable: true });
+      Object.defineProperty(of, valueToString(await this.evaluate(target.name, scope)), {
+        value,
+        writable: true,
+        enumerable: true,
+        configurable: true,
+      });
     } else if (target.kind === "name") {
       const known = scope.get(target.name) ?? this.globals.get(target.name);
       if (known) known.value = value;

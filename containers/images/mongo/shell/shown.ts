@@ -1,4 +1,7 @@
-/** Shows values as mongosh does, which uses Node's `util.inspect`. Source: reduceToSingleString in Node's lib/internal/util/inspect.js. */
+/**
+ * Shows values as mongosh does, which uses Node's `util.inspect`. Source: reduceToSingleString in Node's
+ * lib/internal/util/inspect.js.
+ */
 import { isDocument, specialType } from "../values.js";
 import { ScriptObject, type ScriptValue } from "./values.js";
 
@@ -45,7 +48,8 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   const levels = inside + 1;
   const texts = inner.map(({ text }) => text);
   const width = texts.reduce((sum, { length }) => sum + length + 1, texts.length + indent + open.length + 10);
-  if (inside < LEVELS && width <= WIDTH && !texts.some((text) => text.includes("\n"))) return { text: `${open} ${texts.join(", ")} ${close}`, levels };
+  if (inside < LEVELS && width <= WIDTH && !texts.some((text) => text.includes("\n")))
+    return { text: `${open} ${texts.join(", ")} ${close}`, levels };
   const line = `\n${" ".repeat(indent)}`;
   return { text: `${open}${line}  ${texts.join(`,${line}  `)}${line}${close}`, levels };
 }

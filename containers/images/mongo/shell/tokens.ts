@@ -21,7 +21,8 @@ const TOKEN =
   /(?<space>(?:\s|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*)(?:(?<number>\d+(?:\.\d+)?(?:e[+-]?\d+)?)|(?<text>"(?:[^"\\\n]|\\[\s\S])*"|'(?:[^'\\\n]|\\[\s\S])*')|`(?<template>(?:[^`\\]|\\[\s\S])*)`|(?<name>[\p{L}_$][\p{L}\p{N}_$]*)|(?<sign>=>|\?\.|\?\?|[=!]==?|<=|>=|&&|\|\||\+\+|--|\+=|-=|[-+*/%<>=!?:;,.(){}[\]]))/uy;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };
 
-export const unescaped = (text: string): string => text.replace(/\\([\s\S])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
+export const unescaped = (text: string): string =>
+  text.replace(/\\([\s\S])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
 
 export function tokensOf(text: string): readonly MongoshToken[] {
   const tokens: MongoshToken[] = [];
@@ -34,13 +35,18 @@ export function tokensOf(text: string): readonly MongoshToken[] {
   ) {
     const at = TOKEN.lastIndex;
     const groups = TOKEN.exec(text)?.groups;
-    if (!groups) throw new ScriptSyntaxError(`Unexpected token: ${text.slice(at).trim().slice(0, 20)}`, /^\s*`/.test(text.slice(at)));
+    if (!groups)
+      throw new ScriptSyntaxError(
+        `Unexpected token: ${text.slice(at).trim().slice(0, 20)}`,
+        /^\s*`/.test(text.slice(at)),
+      );
     const { space, number, text: quoted, template, name, sign } = groups;
     const isFirst = space.includes("\n");
     if (number !== undefined) tokens.push({ kind: "number", text: number, isFirst });
     else if (quoted !== undefined) tokens.push({ kind: "text", text: unescaped(quoted.slice(1, -1)), isFirst });
     else if (template !== undefined) tokens.push({ kind: "template", text: template, isFirst });
-    else tokens.push(name === undefined ? { kind: "sign", text: sign, isFirst } : { kind: "name", text: name, isFirst });
+    else
+      tokens.push(name === undefined ? { kind: "sign", text: sign, isFirst } : { kind: "name", text: name, isFirst });
   }
   return tokens;
 }

@@ -20,5 +20,10 @@ export type ScriptStatement =
   | { readonly kind: "while"; readonly test: ScriptNode; readonly body: ScriptStatement; readonly step?: ScriptNode }
   | { readonly kind: "each"; readonly name: string; readonly list: ScriptNode; readonly body: ScriptStatement }
   | { readonly kind: "block"; readonly body: readonly ScriptStatement[] }
-  | { readonly kind: "try"; readonly body: ScriptStatement; readonly name?: string; readonly otherwise?: ScriptStatement }
+  | {
+      readonly kind: "try";
+      readonly body: ScriptStatement;
+      readonly name?: string;
+      readonly otherwise?: ScriptStatement;
+    }
   | { readonly kind: "return" | "throw"; readonly value: ScriptNode };

@@ -54,7 +54,10 @@ type Method = (...args: readonly ScriptValue[]) => ScriptValue | Promise<ScriptV
 
 /** What lists can do in scripts. Each step may ask the server. */
 function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Method>> {
-  const each = async (run: ScriptValue, use: (result: ScriptValue, item: ScriptValue) => boolean = () => true): Promise<undefined> => {
+  const each = async (
+    run: ScriptValue,
+    use: (result: ScriptValue, item: ScriptValue) => boolean = () => true,
+  ): Promise<undefined> => {
     for (const [i, item] of list.entries()) if (!use(await call(run, "callback")(item, i), item)) return undefined;
     return undefined;
   };
@@ -100,29 +103,36 @@ const textMethods = (text: string): Readonly<Record<string, Method>> => ({
 });
 
 export function member(of: ScriptValue, name: string): ScriptValue {
-  if (of === null || of === undefined) throw new ScriptError("TypeError", `Cannot read properties of ${String(of)} (reading '${name}')`);
+  if (of === null || of === undefined)
+    throw new ScriptError("TypeError", `Cannot read properties of ${String(of)} (reading '${name}')`);
   if (of instanceof ScriptObject) return of.get(name);
   if (name === "length" && (typeof of === "string" || Array.isArray(of))) return of.length;
   if (typeof of === "object" && Object.hasOwn(of, name)) return (of as Readonly<Record<string, ScriptValue>>)[name];
-  const methods = typeof of === "string" ? textMethods(of) : Array.isArray(of) ? listMethods(of as readonly ScriptValue[]) : {};
+  const methods =
+    typeof of === "string" ? textMethods(of) : Array.isArray(of) ? listMethods(of as readonly ScriptValue[]) : {};
   if (Object.hasOwn(methods, name)) return methods[name];
   if (name === "toString" || name === "toISOString") return () => valueToString(of);
   if (name === "getTime" && isDocument(of)) return () => Date.parse(valueToString(of));
   return undefined;
 }
 
-export const numberOf = (value: ScriptValue): number => Number(typeof value === "object" ? valueToString(value) : value);
+export const numberOf = (value: ScriptValue): number =>
+  Number(typeof value === "object" ? valueToString(value) : value);
 export const SIGNS: Readonly<Record<string, (left: ScriptValue, right: ScriptValue) => ScriptValue>> = {
   "==": (left, right) =>
-    left === right || (left ?? null) === (right ?? null) || (typeof left !== typeof right && left != null && right != null && valueToString(left) === valueToString(right)),
+    left === right ||
+    (left ?? null) === (right ?? null) ||
+    (typeof left !== typeof right && left != null && right != null && valueToString(left) === valueToString(right)),
   "!=": (left, right) => !SIGNS["=="](left, right),
   "===": (left, right) => left === right,
   "!==": (left, right) => left !== right,
-  "<": (left, right) => (typeof left === "string" && typeof right === "string" ? left < right : numberOf(left) < numberOf(right)),
+  "<": (left, right) =>
+    typeof left === "string" && typeof right === "string" ? left < right : numberOf(left) < numberOf(right),
   ">": (left, right) => SIGNS["<"](right, left),
   "<=": (left, right) => !SIGNS["<"](right, left),
   ">=": (left, right) => !SIGNS["<"](left, right),
-  "+": (left, right) => (typeof left === "number" && typeof right === "number" ? left + right : valueToString(left) + valueToString(right)),
+  "+": (left, right) =>
+    typeof left === "number" && typeof right === "number" ? left + right : valueToString(left) + valueToString(right),
   "-": (left, right) => numberOf(left) - numberOf(right),
   "*": (left, right) => numberOf(left) * numberOf(right),
   "/": (left, right) => numberOf(left) / numberOf(right),

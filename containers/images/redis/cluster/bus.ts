@@ -1,14 +1,17 @@
-/** Connects the nodes of a Redis Cluster, and does what follows from their view: it is written to `nodes.conf`, and a replica follows its master. */
+/**
+ * Connects the nodes of a Redis Cluster, and does what follows from their view: it is written to `nodes.conf`, and a
+ * replica follows its master.
+ */
 import { SystemError } from "../../../errors.js";
-import { acceptConnections } from "../../listener.js";
-import { replaceFile } from "../../write.js";
 import { NextDecision } from "../../decision.js";
+import { acceptConnections } from "../../listener.js";
 import { PeerLinks, type PeerTalk } from "../../peers.js";
+import { replaceFile } from "../../write.js";
 import type { RedisServer } from "../server.js";
 import { newId } from "../stream.js";
+import type { ClusterMessage, RedisNodeFacts } from "./messages.js";
 import { readNodesFile, writeNodesFile } from "./nodes-file.js";
 import { SLOTS } from "./slots.js";
-import type { ClusterMessage, RedisNodeFacts } from "./messages.js";
 import { ClusterView } from "./view.js";
 
 const PORT_STEP = 10_000;
@@ -66,7 +69,8 @@ export class ClusterBus implements PeerTalk {
     this.next = new NextDecision(process, () => this.settle());
     for (const node of stored?.nodes ?? []) {
       if (!node.isMe) this.view.add(node, process.now(), "fail?");
-      for (const [from, to] of node.slots) for (let slot = from; slot <= to; slot++) this.view.slots.give(slot, node.id);
+      for (const [from, to] of node.slots)
+        for (let slot = from; slot <= to; slot++) this.view.slots.give(slot, node.id);
     }
     if (!stored) return;
     this.view.epoch = stored.epoch;
@@ -141,7 +145,10 @@ export class ClusterBus implements PeerTalk {
     for (const { id, host, busPort, isLinked } of view.others) if (!isLinked) links.call(host, busPort, id);
     const message = view.tell();
     // each master tells of its own slots; a node that was away gets those of all
-    const text = JSON.stringify({ ...message, nodes: message.nodes.map((node, i) => (i === 0 ? node : { ...node, slots: undefined })) });
+    const text = JSON.stringify({
+      ...message,
+      nodes: message.nodes.map((node, i) => (i === 0 ? node : { ...node, slots: undefined })),
+    });
     if (text !== this.told) {
       this.told = text;
       links.tellAll();

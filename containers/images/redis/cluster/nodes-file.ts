@@ -1,6 +1,7 @@
 /** `nodes.conf` and `CLUSTER NODES`: a line for each node. Source: clusterGenNodeDescription and clusterLoadConfig. */
-import { shownRange, type SlotRange } from "./slots.js";
+
 import type { RedisNode, RedisNodeFacts } from "./messages.js";
+import { type SlotRange, shownRange } from "./slots.js";
 import type { ClusterView } from "./view.js";
 
 export function describeNode(view: ClusterView, node: RedisNode, now: number): string {
@@ -12,12 +13,26 @@ export function describeNode(view: ClusterView, node: RedisNode, now: number): s
   const epoch = view.nodes.get(main ?? "")?.epoch ?? node.epoch;
   const times = isMe ? "0 0" : isLinked ? `0 ${now}` : `${since} ${since}`;
   const moves = isMe
-    ? [...[...view.migrating].map(([slot, to]) => `[${slot}->-${to}]`), ...[...view.importing].map(([slot, from]) => `[${slot}-<-${from}]`)]
+    ? [
+        ...[...view.migrating].map(([slot, to]) => `[${slot}->-${to}]`),
+        ...[...view.importing].map(([slot, from]) => `[${slot}-<-${from}]`),
+      ]
     : [];
-  return [id, address, flags, main ?? "-", times, epoch, isLinked ? "connected" : "disconnected", ...view.slots.of(id).map(shownRange), ...moves].join(" ");
+  return [
+    id,
+    address,
+    flags,
+    main ?? "-",
+    times,
+    epoch,
+    isLinked ? "connected" : "disconnected",
+    ...view.slots.of(id).map(shownRange),
+    ...moves,
+  ].join(" ");
 }
 
-export const describeNodes = (view: ClusterView, now: number): string => [...view.nodes.values()].map((node) => `${describeNode(view, node, now)}\n`).join("");
+export const describeNodes = (view: ClusterView, now: number): string =>
+  [...view.nodes.values()].map((node) => `${describeNode(view, node, now)}\n`).join("");
 
 export const writeNodesFile = (view: ClusterView, now: number): string =>
   `${describeNodes(view, now)}vars currentEpoch ${view.epoch} lastVoteEpoch ${view.me.vote?.epoch ?? 0}\n`;
@@ -43,7 +58,9 @@ export function readNodesFile(text: string): StoredCluster | undefined {
   for (const line of text.split("\n").filter(Boolean)) {
     const fields = line.trim().split(" ");
     if (fields[0] === "vars") {
-      const vars = new Map(fields.slice(1).flatMap((word, i, all) => (i % 2 === 0 ? [[word, Number(all[i + 1])]] : [])));
+      const vars = new Map(
+        fields.slice(1).flatMap((word, i, all) => (i % 2 === 0 ? [[word, Number(all[i + 1])]] : [])),
+      );
       [epoch, lastVote] = [vars.get("currentEpoch") ?? 0, vars.get("lastVoteEpoch") ?? 0];
       continue;
     }
@@ -54,9 +71,23 @@ export function readNodesFile(text: string): StoredCluster | undefined {
       const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
       return from === undefined ? [] : [[Number(from), Number(to)]];
     });
-    const facts = { id, host, port: Number(port), busPort: Number(busPort), hostname, epoch: Number(own), ...(main === "-" ? {} : { main }) };
+    const facts = {
+      id,
+      host,
+      port: Number(port),
+      busPort: Number(busPort),
+      hostname,
+      epoch: Number(own),
+      ...(main === "-" ? {} : { main }),
+    };
     const words = flags.split(",");
-    nodes.push({ ...facts, isMe: words.includes("myself"), flags: words, slots, moves: ranges.filter((range) => range.startsWith("[")) });
+    nodes.push({
+      ...facts,
+      isMe: words.includes("myself"),
+      flags: words,
+      slots,
+      moves: ranges.filter((range) => range.startsWith("[")),
+    });
   }
   return nodes.some(({ isMe }) => isMe) ? { nodes, epoch, lastVote } : undefined;
 }

@@ -40,9 +40,18 @@ const shardsOf = (view: ClusterView): readonly (readonly RedisNode[])[] => {
 };
 
 export function clusterSlots(view: ClusterView): RedisReply {
-  const shown = ({ host, port, id, hostname }: RedisNode): RedisReply => [host, port, id, hostname === "" ? [] : ["hostname", hostname]];
+  const shown = ({ host, port, id, hostname }: RedisNode): RedisReply => [
+    host,
+    port,
+    id,
+    hostname === "" ? [] : ["hostname", hostname],
+  ];
   const found = shardsOf(view).flatMap(([main, ...replicas]) =>
-    view.slots.of(main.id).map(([from, to]) => ({ from, to, nodes: [main, ...replicas.filter(({ health }) => health !== "fail")].map(shown) })),
+    view.slots.of(main.id).map(([from, to]) => ({
+      from,
+      to,
+      nodes: [main, ...replicas.filter(({ health }) => health !== "fail")].map(shown),
+    })),
   );
   return found.sort((a, b) => a.from - b.from).map(({ from, to, nodes }) => [from, to, ...nodes]);
 }
@@ -55,6 +64,14 @@ export const clusterShards = (view: ClusterView): RedisReply =>
     nodes.map(({ id, port, host, hostname, main, offset, health }) => {
       const name = hostname === "" ? [] : ["hostname", hostname];
       const place = ["id", id, "port", port, "ip", host, "endpoint", host, ...name];
-      return [...place, "role", main ? "replica" : "master", "replication-offset", offset, "health", health === "fail" ? "fail" : "online"];
+      return [
+        ...place,
+        "role",
+        main ? "replica" : "master",
+        "replication-offset",
+        offset,
+        "health",
+        health === "fail" ? "fail" : "online",
+      ];
     }),
   ]);

@@ -1,4 +1,7 @@
-/** Whether a node of a Redis Cluster answers a command itself. Source: getNodeByQuery and clusterRedirectClient in cluster.c. */
+/**
+ * Whether a node of a Redis Cluster answers a command itself. Source: getNodeByQuery and clusterRedirectClient in
+ * cluster.c.
+ */
 import type { RedisCommand } from "../command.js";
 import { slotOf } from "./slots.js";
 import type { ClusterView } from "./view.js";
@@ -7,7 +10,8 @@ const all = (words: readonly string[]): readonly string[] => words;
 const two = (words: readonly string[]): readonly string[] => words.slice(0, 2);
 const pairs = (words: readonly string[]): readonly string[] => words.filter((_, i) => i % 2 === 0);
 const butLast = (words: readonly string[]): readonly string[] => words.slice(0, -1);
-const byName = (names: string, keys: typeof all): [string, typeof all][] => names.split(" ").map((name) => [name, keys]);
+const byName = (names: string, keys: typeof all): [string, typeof all][] =>
+  names.split(" ").map((name) => [name, keys]);
 
 /** Commands with more than one key. */
 const SEVERAL = new Map([
@@ -31,7 +35,10 @@ interface RoutedRequest {
 }
 
 /** The error that sends the client to another node; undefined: this node answers. */
-export function redirection(view: ClusterView, { keys, isWrite, isAsking, isReading, has }: RoutedRequest): string | undefined {
+export function redirection(
+  view: ClusterView,
+  { keys, isWrite, isAsking, isReading, has }: RoutedRequest,
+): string | undefined {
   if (keys.length === 0) return undefined;
   const slot = slotOf(keys[0]);
   const owner = view.ownerOf(slot);
@@ -42,8 +49,11 @@ export function redirection(view: ClusterView, { keys, isWrite, isAsking, isRead
   const target = view.nodes.get(view.migrating.get(slot) ?? "");
   const missing = keys.filter((key) => !has(key)).length;
   if (target && missing > 0)
-    return missing < keys.length ? "TRYAGAIN Multiple keys request during rehashing of slot" : `ASK ${slot} ${target.host}:${target.port}`;
-  if (view.importing.has(slot) && isAsking) return keys.length > 1 && missing > 0 ? "TRYAGAIN Multiple keys request during rehashing of slot" : undefined;
+    return missing < keys.length
+      ? "TRYAGAIN Multiple keys request during rehashing of slot"
+      : `ASK ${slot} ${target.host}:${target.port}`;
+  if (view.importing.has(slot) && isAsking)
+    return keys.length > 1 && missing > 0 ? "TRYAGAIN Multiple keys request during rehashing of slot" : undefined;
   if (owner === me || (isReading && !isWrite && me.main === owner.id)) return undefined;
   return `MOVED ${slot} ${owner.host}:${owner.port}`;
 }

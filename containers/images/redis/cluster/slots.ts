@@ -23,7 +23,8 @@ export const slotOf = (key: string): number => crc16(/^[^{]*\{([^}]+)\}/s.exec(k
 /** `0-5460`; a single slot is one number. */
 export const shownRange = ([from, to]: SlotRange): string => (from === to ? String(from) : `${from}-${to}`);
 
-export const sizeOfRanges = (ranges: readonly SlotRange[]): number => ranges.reduce((sum, [from, to]) => sum + to - from + 1, 0);
+export const sizeOfRanges = (ranges: readonly SlotRange[]): number =>
+  ranges.reduce((sum, [from, to]) => sum + to - from + 1, 0);
 
 /** The ranges of each owner, in order. `owners`: by slot. */
 export function rangesByOwner(owners: readonly (string | undefined)[]): ReadonlyMap<string, readonly SlotRange[]> {

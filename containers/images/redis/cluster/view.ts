@@ -1,9 +1,10 @@
 /**
- * What a node of a Redis Cluster knows of all nodes, and what follows from it: who has which slot, which nodes fail, and when a replica takes the place of its
- * master. Nodes send each other their whole view when it has changed. Source: cluster_legacy.c.
+ * What a node of a Redis Cluster knows of all nodes, and what follows from it: who has which slot, which nodes fail,
+ * and when a replica takes the place of its master. Nodes send each other their whole view when it has changed. Source:
+ * cluster_legacy.c.
  */
 import type { Ballot, ClusterMessage, RedisNode, RedisNodeFacts, RedisNodeReport } from "./messages.js";
-import { SlotOwners, SLOTS, sizeOfRanges } from "./slots.js";
+import { SLOTS, SlotOwners, sizeOfRanges } from "./slots.js";
 
 export interface ClusterRules {
   /** Milliseconds. */
@@ -17,7 +18,15 @@ export interface ClusterRules {
 }
 
 const FORGOTTEN_MS = 60_000;
-const factsOf = ({ id, host, port, busPort, hostname, main, epoch }: RedisNodeFacts): RedisNodeFacts => ({ id, host, port, busPort, hostname, main, epoch });
+const factsOf = ({ id, host, port, busPort, hostname, main, epoch }: RedisNodeFacts): RedisNodeFacts => ({
+  id,
+  host,
+  port,
+  busPort,
+  hostname,
+  main,
+  epoch,
+});
 
 export class ClusterView {
   readonly nodes = new Map<string, RedisNode>();
@@ -110,9 +119,21 @@ export class ClusterView {
     if (known && (known.host !== sender.host || known.port !== sender.port))
       this.rules.log(`Address updated for node ${sender.id} (), now ${sender.host}:${sender.port}`);
     if (!known) this.add(sender, now);
-    else if (known.health === "fail") this.rules.log(`Clear FAIL state for node ${sender.id} ():${sender.main ? "replica" : "master"} is reachable again.`);
+    else if (known.health === "fail")
+      this.rules.log(
+        `Clear FAIL state for node ${sender.id} ():${sender.main ? "replica" : "master"} is reachable again.`,
+      );
     const missing = others.filter(({ health }) => health !== "").map(({ id }) => id);
-    this.change(sender.id, { ...factsOf(sender), health: "", isLinked: true, candidacy, vote, offset, missing, ...(known?.isLinked ? {} : { since: now }) });
+    this.change(sender.id, {
+      ...factsOf(sender),
+      health: "",
+      isLinked: true,
+      candidacy,
+      vote,
+      offset,
+      missing,
+      ...(known?.isLinked ? {} : { since: now }),
+    });
     this.claim(sender);
     for (const report of others) this.learn(report, now);
     // two masters with the same epoch could not settle who has a slot
@@ -182,7 +203,9 @@ export class ClusterView {
     for (const { id, isLinked, since, health } of this.others) {
       if (isLinked || health === "fail" || (health === "" && now < since + timeout)) continue;
       this.change(id, { health: "fail?" });
-      const witnesses = voters.filter((voter) => voter.id === this.myId || (voter.isLinked && voter.missing.includes(id)));
+      const witnesses = voters.filter(
+        (voter) => voter.id === this.myId || (voter.isLinked && voter.missing.includes(id)),
+      );
       if (witnesses.length < quorum) continue;
       log(`Marking node ${id} () as failing (quorum reached).`);
       this.change(id, { health: "fail" });
@@ -203,7 +226,13 @@ export class ClusterView {
       const { me } = this;
       if (!candidacy || me.main || this.slots.of(me.id).length === 0) continue;
       const isDue = candidacy.isForced || this.nodes.get(main ?? "")?.health === "fail";
-      if (!isDue || this.slots.of(main ?? "").length === 0 || candidacy.epoch < this.epoch || candidacy.epoch <= (me.vote?.epoch ?? 0)) continue;
+      if (
+        !isDue ||
+        this.slots.of(main ?? "").length === 0 ||
+        candidacy.epoch < this.epoch ||
+        candidacy.epoch <= (me.vote?.epoch ?? 0)
+      )
+        continue;
       this.rules.log(`Failover auth granted to ${id} () for epoch ${candidacy.epoch}`);
       this.change(me.id, { vote: { epoch: candidacy.epoch, id } });
     }
@@ -217,11 +246,15 @@ export class ClusterView {
   private elect(now: number, quorum: number): void {
     const { main, me, rules } = this;
     const isForced = this.election?.isForced === true;
-    const isDue = main && this.slots.of(main.id).length > 0 && (isForced || (main.health === "fail" && rules.mayReplaceMain));
-    if (!isDue || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs)) this.election = undefined;
+    const isDue =
+      main && this.slots.of(main.id).length > 0 && (isForced || (main.health === "fail" && rules.mayReplaceMain));
+    if (!isDue || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs))
+      this.election = undefined;
     if (!isDue) return;
     if (!this.election) {
-      const rank = this.others.filter((node) => node.main === main.id && node.isLinked && node.offset > me.offset).length;
+      const rank = this.others.filter(
+        (node) => node.main === main.id && node.isLinked && node.offset > me.offset,
+      ).length;
       const wait = 500 + Math.floor(rules.delay() * 500) + rank * 1000;
       this.election = { at: now + wait };
       rules.log(`Start of election delayed for ${wait} milliseconds (rank #${rank}, offset ${me.offset}).`);
@@ -252,8 +285,13 @@ export class ClusterView {
 
   /** When `judge` can come to another result without any news. */
   next(): number {
-    const waits = this.others.filter(({ isLinked, health }) => !isLinked && health === "").map(({ since }) => since + this.rules.timeout);
+    const waits = this.others
+      .filter(({ isLinked, health }) => !isLinked && health === "")
+      .map(({ since }) => since + this.rules.timeout);
     const { election } = this;
-    return Math.min(...waits, election ? election.at + (election.epoch === undefined ? 0 : this.retryMs) : Number.POSITIVE_INFINITY);
+    return Math.min(
+      ...waits,
+      election ? election.at + (election.epoch === undefined ? 0 : this.retryMs) : Number.POSITIVE_INFINITY,
+    );
   }
 }

@@ -1,10 +1,11 @@
 /** The commands of Redis Cluster. Source: clusterCommand in cluster.c, clusterCommandSpecial in cluster_legacy.c. */
-import { type CommandGroup, type RedisCall, syntaxError, whole } from "../command.js";
-import { describeNode, describeNodes } from "../cluster/nodes-file.js";
+
 import type { RedisNode } from "../cluster/messages.js";
+import { describeNode, describeNodes } from "../cluster/nodes-file.js";
 import { clusterInfo, clusterShards, clusterSlots } from "../cluster/reports.js";
-import { slotOf, SLOTS } from "../cluster/slots.js";
+import { SLOTS, slotOf } from "../cluster/slots.js";
 import type { ClusterView } from "../cluster/view.js";
+import { type CommandGroup, type RedisCall, syntaxError, whole } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { newId } from "../stream.js";
 import { migrate, restore } from "./migrate.js";
@@ -27,7 +28,8 @@ function nodeOf(view: ClusterView, id: string, otherwise = `ERR Unknown node ${i
   return node;
 }
 
-const keysIn = ({ db }: RedisCall, number: number): string[] => [...db.entries().keys()].filter((key) => slotOf(key) === number);
+const keysIn = ({ db }: RedisCall, number: number): string[] =>
+  [...db.entries().keys()].filter((key) => slotOf(key) === number);
 
 /** `ADDSLOTS` and `DELSLOTS`. */
 const assign =
@@ -35,7 +37,8 @@ const assign =
   ({ view }, ...words) => {
     const numbers = words.map(slot);
     const name = `${isAdded ? "add" : "del"}slots${isRange ? "range" : ""}`;
-    if (words.length === 0 || (isRange && words.length % 2 === 1)) throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
+    if (words.length === 0 || (isRange && words.length % 2 === 1))
+      throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
     const meant = isRange
       ? numbers.flatMap((from, i) => {
           if (i % 2 === 1) return [];
@@ -46,7 +49,8 @@ const assign =
       : numbers;
     const seen = new Set<number>();
     for (const one of meant) {
-      if (isAdded === (view.ownerOf(one) !== undefined)) throw new RedisError(`ERR Slot ${one} is already ${isAdded ? "busy" : "unassigned"}`);
+      if (isAdded === (view.ownerOf(one) !== undefined))
+        throw new RedisError(`ERR Slot ${one} is already ${isAdded ? "busy" : "unassigned"}`);
       if (seen.has(one)) throw new RedisError(`ERR Slot ${one} specified multiple times`);
       seen.add(one);
     }
@@ -73,7 +77,9 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
   else if (word === "importing") view.importing.set(number, id);
   else {
     if (isOurs && node !== me && keysIn(call, number).length > 0)
-      throw new RedisError(`ERR Can't assign hashslot ${number} to a different node while I still hold keys for this hash slot.`);
+      throw new RedisError(
+        `ERR Can't assign hashslot ${number} to a different node while I still hold keys for this hash slot.`,
+      );
     view.migrating.delete(number);
     view.slots.give(number, id);
     if (node === me && view.importing.delete(number)) view.raise();
@@ -98,7 +104,8 @@ const failover: ClusterHandler = ({ view, now }, word = "") => {
   const { main } = view;
   if (!view.me.main) throw new RedisError("ERR You should send CLUSTER FAILOVER to a replica");
   if (!main) throw new RedisError("ERR I'm a replica but my master is unknown to me");
-  if (word === "" && !main.isLinked) throw new RedisError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
+  if (word === "" && !main.isLinked)
+    throw new RedisError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
   if (/^takeover$/i.test(word)) {
     view.raise();
     view.replaceMain(view.epoch);
@@ -109,7 +116,8 @@ const failover: ClusterHandler = ({ view, now }, word = "") => {
 const setEpoch: ClusterHandler = ({ view }, text) => {
   const epoch = whole(text);
   if (epoch < 0) throw new RedisError(`ERR Invalid config epoch specified: ${epoch}`);
-  if (view.nodes.size > 1) throw new RedisError("ERR The user can assign a config epoch only when the node does not know any other node.");
+  if (view.nodes.size > 1)
+    throw new RedisError("ERR The user can assign a config epoch only when the node does not know any other node.");
   if (view.me.epoch !== 0) throw new RedisError("ERR Node config epoch is already non-zero");
   view.change(view.me.id, { epoch });
   view.epoch = Math.max(view.epoch, epoch);
@@ -127,7 +135,8 @@ const forget: ClusterHandler = ({ view, now, server }, id) => {
 
 const reset: ClusterHandler = ({ view, db, server }, word = "soft") => {
   if (!/^(?:soft|hard)$/i.test(word)) throw syntaxError();
-  if (!view.me.main && db.entries().size > 0) throw new RedisError("ERR CLUSTER RESET can't be called with master nodes containing keys");
+  if (!view.me.main && db.entries().size > 0)
+    throw new RedisError("ERR CLUSTER RESET can't be called with master nodes containing keys");
   const others = view.others.map(({ id }) => id);
   if (view.me.main) db.clear();
   view.reset(/^hard$/i.test(word) ? newId() : view.me.id);
@@ -138,7 +147,8 @@ const reset: ClusterHandler = ({ view, db, server }, word = "soft") => {
 const meet: ClusterHandler = ({ server }, host, port, busPort = String(Number(port) + 10_000)) => {
   if (!/^\d+$/.test(port)) throw new RedisError(`ERR Invalid base port specified: ${port}`);
   if (!/^\d+$/.test(busPort)) throw new RedisError(`ERR Invalid bus port specified: ${busPort}`);
-  if (!/^[\d.]+$|:/.test(host) || Number(busPort) > 65_535) throw new RedisError(`ERR Invalid node address specified: ${host}:${port}`);
+  if (!/^[\d.]+$|:/.test(host) || Number(busPort) > 65_535)
+    throw new RedisError(`ERR Invalid node address specified: ${host}:${port}`);
   server.cluster?.meet(host, Number(busPort));
   return OK;
 };
@@ -183,7 +193,14 @@ const BY_NAME = new Map(
   Object.entries(SUBCOMMANDS).map(([usage, run]) => {
     const [name, ...words] = usage.split(" ");
     const isOpen = words[0] === "...";
-    return [name, { run, least: isOpen ? 0 : words.filter((word) => !word.endsWith("?")).length, most: isOpen ? Number.POSITIVE_INFINITY : words.length }];
+    return [
+      name,
+      {
+        run,
+        least: isOpen ? 0 : words.filter((word) => !word.endsWith("?")).length,
+        most: isOpen ? Number.POSITIVE_INFINITY : words.length,
+      },
+    ];
   }),
 );
 

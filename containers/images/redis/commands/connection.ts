@@ -1,4 +1,4 @@
-import { type RedisCall, type CommandGroup, whole } from "../command.js";
+import { type CommandGroup, type RedisCall, whole } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import type { RedisSession } from "../session.js";
 
@@ -6,7 +6,9 @@ function auth({ server, session }: RedisCall, ...words: string[]): RedisReply {
   const password = server.config.get("requirepass");
   if (words.length > 2) throw new RedisError("ERR syntax error");
   if (password === "" && words.length === 1)
-    throw new RedisError("ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?");
+    throw new RedisError(
+      "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
+    );
   const isRight = (words.length === 1 || words[0] === "default") && (password === "" || words.at(-1) === password);
   if (!isRight) throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
   session.isKnown = true;

@@ -1,4 +1,4 @@
-import { type RedisCall, float, type CommandGroup, pairsOf, scanned, shownFloat, whole } from "../command.js";
+import { type CommandGroup, float, pairsOf, type RedisCall, scanned, shownFloat, whole } from "../command.js";
 import { Hash, type RedisKeyspace, weightOf } from "../keyspace.js";
 import { OK } from "../protocol.js";
 
@@ -57,6 +57,7 @@ export const HASHES: CommandGroup = {
       return OK;
     },
     "HSET key field value ...": (call, key, ...words) => fill(call, key, words, "hset"),
-    "HSETNX key field value": ({ db }, key, field, value) => Number(!db.hash(key)?.has(field) && put(db, key, field, value)),
+    "HSETNX key field value": ({ db }, key, field, value) =>
+      Number(!db.hash(key)?.has(field) && put(db, key, field, value)),
   },
 };

@@ -1,9 +1,12 @@
 import { wildcard } from "../../../shell/wildcard.js";
-import { type RedisCall, type CommandGroup, optionsOf, type RedisHandler, syntaxError, whole } from "../command.js";
+import { type CommandGroup, optionsOf, type RedisCall, type RedisHandler, syntaxError, whole } from "../command.js";
 import { typeOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
-/** `EXPIRE` and similar commands. `unit`: the milliseconds in each unit of their number; `isMoment`: the number is a time, and not a duration. */
+/**
+ * `EXPIRE` and similar commands. `unit`: the milliseconds in each unit of their number; `isMoment`: the number is a
+ * time, and not a duration.
+ */
 const expire =
   (name: string, unit: number, isMoment = false): RedisHandler =>
   (call, key, time, ...words) => {
@@ -64,7 +67,12 @@ export const KEYS: CommandGroup = {
       if (whole(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
       const [type] = options.get("TYPE") ?? [];
       const isMeant = wildcard(options.get("MATCH")?.[0] ?? "*");
-      return ["0", [...db.entries()].filter(([key, { data }]) => isMeant(key) && (type ?? typeOf(data)) === typeOf(data)).map(([key]) => key)];
+      return [
+        "0",
+        [...db.entries()]
+          .filter(([key, { data }]) => isMeant(key) && (type ?? typeOf(data)) === typeOf(data))
+          .map(([key]) => key),
+      ];
     },
     "TOUCH key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
     "TTL key": left(1000),

@@ -1,4 +1,4 @@
-import { type RedisCall, float, type CommandGroup, type RedisHandler, span, syntaxError, whole } from "../command.js";
+import { type CommandGroup, float, type RedisCall, type RedisHandler, span, syntaxError, whole } from "../command.js";
 import { type RedisKeyspace, weightOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
 
@@ -64,7 +64,9 @@ const waiting =
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
     return server.waiting.until(session, seconds * 1000, () => {
       const key = words.find((one) => db.list(one));
-      return key === undefined ? undefined : [key, server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply];
+      return key === undefined
+        ? undefined
+        : [key, server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply];
     });
   };
 

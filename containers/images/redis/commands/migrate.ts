@@ -17,7 +17,12 @@ interface MigrationTarget {
 }
 
 /** Sends the keys; returns the first error of the other server. Error: RedisConnectionError. */
-async function send(process: Process, { db, server }: RedisCall, keys: readonly string[], target: MigrationTarget): Promise<RedisError | undefined> {
+async function send(
+  process: Process,
+  { db, server }: RedisCall,
+  keys: readonly string[],
+  target: MigrationTarget,
+): Promise<RedisError | undefined> {
   const client = new RedisClient(process, target);
   try {
     await client.reach();
@@ -25,8 +30,15 @@ async function send(process: Process, { db, server }: RedisCall, keys: readonly 
       const entry = db.find(key);
       if (!entry) continue;
       if (server.cluster) await client.ask(["ASKING"]);
-      const reply = await client.ask(["RESTORE", key, "0", write([new Map([[key, entry]])], NO_FACTS), ...(target.isReplacing ? ["REPLACE"] : [])]);
-      if (reply instanceof RedisError) return new RedisError(`ERR Target instance replied with error: ${reply.message}`);
+      const reply = await client.ask([
+        "RESTORE",
+        key,
+        "0",
+        write([new Map([[key, entry]])], NO_FACTS),
+        ...(target.isReplacing ? ["REPLACE"] : []),
+      ]);
+      if (reply instanceof RedisError)
+        return new RedisError(`ERR Target instance replied with error: ${reply.message}`);
     }
     return undefined;
   } finally {
@@ -35,7 +47,11 @@ async function send(process: Process, { db, server }: RedisCall, keys: readonly 
 }
 
 /** The same in a process of its own, as the server itself only waits for its clients. */
-async function sendApart(call: RedisCall, keys: readonly string[], target: MigrationTarget): Promise<RedisError | undefined> {
+async function sendApart(
+  call: RedisCall,
+  keys: readonly string[],
+  target: MigrationTarget,
+): Promise<RedisError | undefined> {
   let error: RedisError | undefined = new RedisError("IOERR error or timeout connecting to the client");
   const child = call.server.process.run({
     args: ["redis-migrate"],
@@ -55,7 +71,8 @@ async function sendApart(call: RedisCall, keys: readonly string[], target: Migra
 export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promise<RedisReply> {
   const [host, port, key, db, , ...words] = args;
   const at = words.findIndex((word) => /^keys$/i.test(word));
-  if (at >= 0 && key !== "") throw new RedisError("ERR When using MIGRATE KEYS option, the key argument must be set to the empty string");
+  if (at >= 0 && key !== "")
+    throw new RedisError("ERR When using MIGRATE KEYS option, the key argument must be set to the empty string");
   const options = optionsOf(at < 0 ? words : words.slice(0, at), { COPY: 0, REPLACE: 0, AUTH: 1, AUTH2: 2 });
   const keys = (at < 0 ? [key] : words.slice(at + 1)).filter((one) => call.db.find(one));
   if (keys.length === 0) return new StatusReply("NOKEY");

@@ -1,5 +1,5 @@
 import { wildcard } from "../../../shell/wildcard.js";
-import type { RedisCall, CommandGroup, RedisHandler } from "../command.js";
+import type { CommandGroup, RedisCall, RedisHandler } from "../command.js";
 import { encode, type RedisReply } from "../protocol.js";
 
 /** Each channel has its own answer; the last one is the command's. */
@@ -25,7 +25,8 @@ function publish({ server }: RedisCall, channel: string, message: string): numbe
   };
   for (const session of server.sessions) {
     if (session.channels.has(channel)) send(session, "message", channel, message);
-    for (const pattern of session.patterns) if (wildcard(pattern)(channel)) send(session, "pmessage", pattern, channel, message);
+    for (const pattern of session.patterns)
+      if (wildcard(pattern)(channel)) send(session, "pmessage", pattern, channel, message);
   }
   return heard;
 }
@@ -35,7 +36,8 @@ export const PUBSUB: CommandGroup = {
     "PSUBSCRIBE pattern ...": changing("psubscribe", "patterns", true),
     "PUBLISH channel message": (call, channel, message) => {
       // subscribers of replicas get the message too
-      if (!call.server.link.main) call.server.replicas.tell(call.server.stream.textOf(call.session.db, ["PUBLISH", channel, message]));
+      if (!call.server.link.main)
+        call.server.replicas.tell(call.server.stream.textOf(call.session.db, ["PUBLISH", channel, message]));
       return publish(call, channel, message);
     },
     "PUNSUBSCRIBE ...": changing("punsubscribe", "patterns", false),

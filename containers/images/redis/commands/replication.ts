@@ -1,4 +1,4 @@
-import { type RedisCall, type CommandGroup, whole } from "../command.js";
+import { type CommandGroup, type RedisCall, whole } from "../command.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
 import { describe } from "./connection.js";
 
@@ -11,14 +11,20 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
     if (!link.main) return OK;
     link.follow(undefined);
     stream.rename();
-    log("*", `Setting secondary replication ID to ${stream.formerId}, valid up to offset: ${stream.formerEnd}. New replication ID is ${stream.id}`);
+    log(
+      "*",
+      `Setting secondary replication ID to ${stream.formerId}, valid up to offset: ${stream.formerEnd}. New replication ID is ${stream.id}`,
+    );
     log("*", `MASTER MODE enabled ${by}`);
     return OK;
   }
   const number = whole(port, "ERR Invalid master port");
   if (number < 0 || number > 65_535) throw new RedisError("ERR Invalid master port");
   if (link.main?.host === host && link.main.port === number) {
-    log("*", "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.");
+    log(
+      "*",
+      "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.",
+    );
     return OK;
   }
   if (!link.main) {
@@ -47,7 +53,8 @@ function replconf({ server, session }: RedisCall, ...words: string[]): RedisRepl
 export const REPLICATION: CommandGroup = {
   reads: {
     "PSYNC replicationid offset": ({ server, session }, id, offset) => {
-      if (server.link.main && server.link.state !== "connected") throw new RedisError("NOMASTERLINK Can't SYNC while not connected with my master");
+      if (server.link.main && server.link.state !== "connected")
+        throw new RedisError("NOMASTERLINK Can't SYNC while not connected with my master");
       server.replicas.join(session, id, whole(offset));
       return undefined;
     },
@@ -55,8 +62,13 @@ export const REPLICATION: CommandGroup = {
     "REPLICAOF host port": replicaOf,
     ROLE: ({ server }) => {
       const { link, stream, replicas } = server;
-      if (link.main) return ["slave", link.main.host, link.main.port, link.state, link.state === "connected" ? stream.offset : -1];
-      return ["master", stream.offset, replicas.list().map(({ session, port, acknowledged }) => [session.host, String(port), String(acknowledged)])];
+      if (link.main)
+        return ["slave", link.main.host, link.main.port, link.state, link.state === "connected" ? stream.offset : -1];
+      return [
+        "master",
+        stream.offset,
+        replicas.list().map(({ session, port, acknowledged }) => [session.host, String(port), String(acknowledged)]),
+      ];
     },
     "SLAVEOF host port": replicaOf,
     "WAIT numreplicas timeout": ({ server, session }, count, ms) => {

@@ -1,5 +1,5 @@
 import { SystemError } from "../../../errors.js";
-import { type RedisCall, type CommandGroup, pairsOf } from "../command.js";
+import { type CommandGroup, pairsOf, type RedisCall } from "../command.js";
 import { info } from "../info.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
@@ -10,7 +10,8 @@ function config({ server }: RedisCall, word: string, ...words: string[]): RedisR
       return words.flatMap((pattern) => settings.matching(pattern));
     case "SET":
       for (const [name] of pairsOf(words, "config|set"))
-        if (!settings.has(name)) throw new RedisError(`ERR Unknown option or number of arguments for CONFIG SET - '${name}'`);
+        if (!settings.has(name))
+          throw new RedisError(`ERR Unknown option or number of arguments for CONFIG SET - '${name}'`);
       for (const [name, value] of pairsOf(words, "config|set")) settings.set(name, value);
       if (settings.get("appendonly") === "yes" && !disk.aof.isOpen)
         try {
@@ -18,7 +19,9 @@ function config({ server }: RedisCall, word: string, ...words: string[]): RedisR
         } catch (error) {
           if (!(error instanceof SystemError)) throw error;
           settings.set("appendonly", "no");
-          throw new RedisError("ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs.");
+          throw new RedisError(
+            "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs.",
+          );
         }
       if (settings.get("appendonly") !== "yes") disk.close();
       disk.plan();

@@ -1,4 +1,4 @@
-import { type RedisCall, type CommandGroup, type RedisHandler, scanned, whole } from "../command.js";
+import { type CommandGroup, type RedisCall, type RedisHandler, scanned, whole } from "../command.js";
 import { type RedisKeyspace, weightOf } from "../keyspace.js";
 import { RedisError } from "../protocol.js";
 
@@ -75,15 +75,21 @@ export const SETS: CommandGroup = {
     "SINTER key ...": showing(inter),
     "SISMEMBER key member": ({ db }, key, member) => Number(db.set(key)?.has(member) ?? false),
     "SMEMBERS key": ({ db }, key) => [...(db.set(key) ?? [])],
-    "SMISMEMBER key member ...": ({ db }, key, ...members) => members.map((member) => Number(db.set(key)?.has(member) ?? false)),
+    "SMISMEMBER key member ...": ({ db }, key, ...members) =>
+      members.map((member) => Number(db.set(key)?.has(member) ?? false)),
     "SRANDMEMBER key ...": ({ db }, key, ...words) => {
       const set = db.set(key) ?? new Set<string>();
       if (words.length === 0) return some(set, 1)[0] ?? null;
       const count = whole(words[0]);
       // with a negative number, members can repeat
-      return count >= 0 ? some(set, count) : Array.from({ length: set.size > 0 ? Math.min(-count, 1_000_000) : 0 }, () => some(set, 1)[0]);
+      return count >= 0
+        ? some(set, count)
+        : Array.from({ length: set.size > 0 ? Math.min(-count, 1_000_000) : 0 }, () => some(set, 1)[0]);
     },
-    "SSCAN key cursor ...": ({ db }, key, cursor, ...words) => ["0", [...(db.set(key) ?? [])].filter(scanned(cursor, words))],
+    "SSCAN key cursor ...": ({ db }, key, cursor, ...words) => [
+      "0",
+      [...(db.set(key) ?? [])].filter(scanned(cursor, words)),
+    ],
     "SUNION key ...": showing(union),
   },
   writes: {

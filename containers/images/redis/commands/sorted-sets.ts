@@ -1,11 +1,22 @@
-import { type RedisCall, float, type CommandGroup, optionsOf, type RedisHandler, shownFloat, span, syntaxError, whole } from "../command.js";
+import {
+  type CommandGroup,
+  float,
+  optionsOf,
+  type RedisCall,
+  type RedisHandler,
+  shownFloat,
+  span,
+  syntaxError,
+  whole,
+} from "../command.js";
 import { type RedisKeyspace, Scores, weightOf } from "../keyspace.js";
 import { RedisError, type RedisReply } from "../protocol.js";
 
 type ScoredMember = readonly [member: string, score: number];
 
 /** By score, then by name. */
-const sorted = (db: RedisKeyspace, key: string): ScoredMember[] => [...(db.scores(key) ?? [])].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
+const sorted = (db: RedisKeyspace, key: string): ScoredMember[] =>
+  [...(db.scores(key) ?? [])].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
 
 const shown = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
   withScores ? entries.flatMap(([member, score]) => [member, shownFloat(score)]) : entries.map(([member]) => member);
@@ -24,13 +35,21 @@ function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
   const options = optionsOf(words.slice(0, from), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
   const pairs = words.slice(from);
   if (from < 0 || pairs.length % 2 !== 0 || (options.has("INCR") && pairs.length !== 2)) throw syntaxError();
-  const entries = Array.from({ length: pairs.length / 2 }, (_, i): ScoredMember => [pairs[2 * i + 1], float(pairs[2 * i])]);
+  const entries = Array.from(
+    { length: pairs.length / 2 },
+    (_, i): ScoredMember => [pairs[2 * i + 1], float(pairs[2 * i])],
+  );
   let [fresh, other] = [0, 0];
   for (const [member, given] of entries) {
     const old = db.scores(key)?.get(member);
     const score = options.has("INCR") ? given + (old ?? 0) : given;
     const mayNot =
-      old === undefined ? options.has("XX") : options.has("NX") || (options.has("GT") && score <= old) || (options.has("LT") && score >= old) || score === old;
+      old === undefined
+        ? options.has("XX")
+        : options.has("NX") ||
+          (options.has("GT") && score <= old) ||
+          (options.has("LT") && score >= old) ||
+          score === old;
     if (!mayNot) {
       if (put(db, key, member, score)) fresh++;
       else other++;
@@ -61,7 +80,13 @@ const byScore =
     return shown(entries.slice(offset, count < 0 ? undefined : offset + count), options.has("WITHSCORES"));
   };
 
-const byRank = ({ db }: RedisCall, key: string, first: string, last: string, how: { readonly isReversed: boolean; readonly withScores: boolean }): string[] => {
+const byRank = (
+  { db }: RedisCall,
+  key: string,
+  first: string,
+  last: string,
+  how: { readonly isReversed: boolean; readonly withScores: boolean },
+): string[] => {
   const entries = sorted(db, key);
   if (how.isReversed) entries.reverse();
   return shown(entries.slice(...span(entries.length, first, last)), how.withScores);
@@ -99,13 +124,26 @@ export const SORTED_SETS: CommandGroup = {
     "ZCOUNT key min max": ({ db }, key, least, most) => within(db, key, least, most).length,
     "ZRANGE key start stop ...": (call, key, first, last, ...words) => {
       const options = optionsOf(words, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
-      if (!options.has("BYSCORE")) return byRank(call, key, first, last, { isReversed: options.has("REV"), withScores: options.has("WITHSCORES") });
-      return byScore(options.has("REV"))(call, key, first, last, ...words.filter((word) => !/^(?:rev|byscore)$/i.test(word)));
+      if (!options.has("BYSCORE"))
+        return byRank(call, key, first, last, {
+          isReversed: options.has("REV"),
+          withScores: options.has("WITHSCORES"),
+        });
+      return byScore(options.has("REV"))(
+        call,
+        key,
+        first,
+        last,
+        ...words.filter((word) => !/^(?:rev|byscore)$/i.test(word)),
+      );
     },
     "ZRANGEBYSCORE key min max ...": byScore(false),
     "ZRANK key member": rank(false),
     "ZREVRANGE key start stop ...": (call, key, first, last, ...words) =>
-      byRank(call, key, first, last, { isReversed: true, withScores: optionsOf(words, { WITHSCORES: 0 }).has("WITHSCORES") }),
+      byRank(call, key, first, last, {
+        isReversed: true,
+        withScores: optionsOf(words, { WITHSCORES: 0 }).has("WITHSCORES"),
+      }),
     "ZREVRANGEBYSCORE key max min ...": byScore(true),
     "ZREVRANK key member": rank(true),
     "ZSCORE key member": ({ db }, key, member) => {
@@ -123,6 +161,7 @@ export const SORTED_SETS: CommandGroup = {
     "ZPOPMAX key ...": pop(true),
     "ZPOPMIN key ...": pop(false),
     "ZREM key member ...": ({ db }, key, ...members) => remove(db, key, members),
-    "ZREMRANGEBYSCORE key min max": ({ db }, key, least, most) => remove(db, key, shown(within(db, key, least, most), false)),
+    "ZREMRANGEBYSCORE key min max": ({ db }, key, least, most) =>
+      remove(db, key, shown(within(db, key, least, most), false)),
   },
 };

@@ -1,4 +1,14 @@
-import { type RedisCall, float, type CommandGroup, optionsOf, pairsOf, shownFloat, span, syntaxError, whole } from "../command.js";
+import {
+  type CommandGroup,
+  float,
+  optionsOf,
+  pairsOf,
+  type RedisCall,
+  shownFloat,
+  span,
+  syntaxError,
+  whole,
+} from "../command.js";
 import type { RedisKeyspace } from "../keyspace.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
 
@@ -8,7 +18,11 @@ const UNITS = { EX: 1000, PX: 1, EXAT: 1000, PXAT: 1 } as const;
 type ExpiryUnit = keyof typeof UNITS;
 
 /** When a value expires, by its options; undefined when they set no time. */
-function endOf(db: RedisKeyspace, options: ReadonlyMap<string, readonly string[]>, command: string): number | undefined {
+function endOf(
+  db: RedisKeyspace,
+  options: ReadonlyMap<string, readonly string[]>,
+  command: string,
+): number | undefined {
   const given = (Object.keys(UNITS) as ExpiryUnit[]).filter((unit) => options.has(unit));
   if (given.length === 0) return undefined;
   if (given.length > 1 || options.has("KEEPTTL") || options.has("PERSIST")) throw syntaxError();
@@ -119,7 +133,8 @@ export const STRINGS: CommandGroup = {
     "SETRANGE key offset value": ({ db }, key, offset, value) => {
       const at = whole(offset);
       if (at < 0) throw new RedisError("ERR offset is out of range");
-      if (at + value.length > LONGEST) throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+      if (at + value.length > LONGEST)
+        throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       const text = db.text(key) ?? "";
       if (value === "") return text.length;
       const longer = text.padEnd(at, "\0");

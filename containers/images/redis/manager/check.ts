@@ -1,4 +1,7 @@
-/** `redis-cli --cluster check`, and its summary, which `info` shows alone. Source: clusterManagerCheckCluster and clusterManagerShowClusterInfo. */
+/**
+ * `redis-cli --cluster check`, and its summary, which `info` shows alone. Source: clusterManagerCheckCluster and
+ * clusterManagerShowClusterInfo.
+ */
 import { SLOTS } from "../cluster/slots.js";
 import { type ClusterManager, placeOf } from "./nodes.js";
 
@@ -31,7 +34,8 @@ export async function check(manager: ClusterManager, isQuiet = false): Promise<b
     ]) {
       const slots = node.moves.filter((move) => move.includes(sign)).map((move) => move.slice(1, move.indexOf(sign)));
       for (const slot of slots) open.add(slot);
-      if (slots.length > 0) await manager.report(`[WARNING] Node ${placeOf(node)} has slots in ${state} state ${slots.join()}.`);
+      if (slots.length > 0)
+        await manager.report(`[WARNING] Node ${placeOf(node)} has slots in ${state} state ${slots.join()}.`);
     }
   if (open.size > 0) await manager.log("error", `[WARNING] The following slots are open: ${[...open].join()}.`);
   await manager.log("info", ">>> Check slots coverage...");

@@ -22,11 +22,18 @@ function interleaved(nodes: readonly ManagedNode[]): ManagedNode[] {
   const byHost = new Map<string, ManagedNode[]>();
   for (const node of nodes) byHost.set(node.host, [...(byHost.get(node.host) ?? []), node]);
   const rows = Math.max(...[...byHost.values()].map(({ length }) => length));
-  return Array.from({ length: rows }, (_, row) => [...byHost.values()].flatMap((all) => all.slice(row, row + 1))).flat();
+  return Array.from({ length: rows }, (_, row) =>
+    [...byHost.values()].flatMap((all) => all.slice(row, row + 1)),
+  ).flat();
 }
 
 /** Gives slots to the masters, and a master to each other node. */
-async function allocate(manager: ClusterManager, masters: readonly ManagedNode[], others: readonly ManagedNode[], replicas: number): Promise<void> {
+async function allocate(
+  manager: ClusterManager,
+  masters: readonly ManagedNode[],
+  others: readonly ManagedNode[],
+  replicas: number,
+): Promise<void> {
   for (const [i, [from, to]] of shareSlots(masters.length).entries()) {
     await manager.print(`Master[${i}] -> Slots ${from} - ${to}\n`);
     for (let slot = from; slot <= to; slot++) masters[i].slots.add(slot);
@@ -54,20 +61,28 @@ const addressOf = async ({ process }: ClusterManager, host: string): Promise<str
 };
 
 export async function create(manager: ClusterManager, places: readonly string[]): Promise<boolean> {
-  for (const place of places) manager.nodes.push(await manager.loadEmpty(...placeIn([place], `Invalid address format: ${place}\n`)));
+  for (const place of places)
+    manager.nodes.push(await manager.loadEmpty(...placeIn([place], `Invalid address format: ${place}\n`)));
   const { nodes } = manager;
   const replicas = Number(manager.option("replicas") ?? 0);
   const count = Math.floor(nodes.length / (replicas + 1));
   if (count < 3) {
     const why = `*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with ${nodes.length} nodes and ${replicas} replicas per node.`;
-    await manager.log("error", `*** ERROR: Invalid configuration for cluster creation.\n${why}\n*** At least ${3 * (replicas + 1)} nodes are required.`);
+    await manager.log(
+      "error",
+      `*** ERROR: Invalid configuration for cluster creation.\n${why}\n*** At least ${3 * (replicas + 1)} nodes are required.`,
+    );
     return false;
   }
   await manager.log("info", `>>> Performing hash slots allocation on ${nodes.length} nodes...`);
   const order = interleaved(nodes);
   await allocate(manager, order.slice(0, count), order.slice(count), replicas);
   await manager.print(nodes.map((node) => manager.describe(node, "", true)).join(""));
-  if (manager.option("yes") === undefined && (await manager.question("Can I set the above configuration? (type 'yes' to accept): ")) !== "yes") return true;
+  if (
+    manager.option("yes") === undefined &&
+    (await manager.question("Can I set the above configuration? (type 'yes' to accept): ")) !== "yes"
+  )
+    return true;
   for (const node of manager.masters) await manager.ask(node, "CLUSTER", "ADDSLOTS", ...node.slots);
   await manager.log("info", ">>> Nodes configuration updated");
   await manager.log("info", ">>> Assign a different config epoch to each node");

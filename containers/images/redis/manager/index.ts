@@ -55,8 +55,13 @@ const COMMANDS: Readonly<Record<string, ManagerCommand>> = {
 const MISSING = new Set(["fix", "set-timeout", "import", "backup", "help"]);
 
 /** Returns the exit code. */
-export async function manage(process: Process, options: RedisOptions, [name, ...words]: readonly string[]): Promise<number> {
-  if (MISSING.has(name)) return finish(process.stderr, `redis-cli: this Redis is simulated by mockube: it has no --cluster ${name}\n`, 1);
+export async function manage(
+  process: Process,
+  options: RedisOptions,
+  [name, ...words]: readonly string[],
+): Promise<number> {
+  if (MISSING.has(name))
+    return finish(process.stderr, `redis-cli: this Redis is simulated by mockube: it has no --cluster ${name}\n`, 1);
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
   if (!command) return finish(process.stderr, "Unknown --cluster subcommand\n", 1);
   if (words.length < command.least || words.length > (command.most ?? Number.POSITIVE_INFINITY))

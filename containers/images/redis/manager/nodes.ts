@@ -1,4 +1,7 @@
-/** What `redis-cli --cluster` knows of the nodes that it talks to. Source: clusterManagerNodeLoadInfo and its neighbours in redis-cli.c. */
+/**
+ * What `redis-cli --cluster` knows of the nodes that it talks to. Source: clusterManagerNodeLoadInfo and its neighbours
+ * in redis-cli.c.
+ */
 import type { Process } from "../../../program.js";
 import { readLine } from "../../../shell/streams.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
@@ -27,7 +30,8 @@ export class ManagerError extends Error {}
 
 export const placeOf = ({ host, port }: Pick<ManagedNode, "host" | "port">): string => `${host}:${port}`;
 
-const numbersOf = ({ slots }: StoredNode): Set<number> => new Set(slots.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, i) => from + i)));
+const numbersOf = ({ slots }: StoredNode): Set<number> =>
+  new Set(slots.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, i) => from + i)));
 
 export class ClusterManager {
   nodes: ManagedNode[] = [];
@@ -70,7 +74,10 @@ export class ClusterManager {
   }
 
   /** The answer of a node. Error: ManagerError when it is an error. */
-  async ask(node: Pick<ManagedNode, "client" | "host" | "port">, ...words: readonly (string | number)[]): Promise<RedisReply> {
+  async ask(
+    node: Pick<ManagedNode, "client" | "host" | "port">,
+    ...words: readonly (string | number)[]
+  ): Promise<RedisReply> {
     const reply = await node.client.ask(words.map(String));
     if (!(reply instanceof RedisError)) return reply;
     await this.log("error", `Node ${placeOf(node)} replied with error:\n${reply.message}`);
@@ -78,7 +85,10 @@ export class ClusterManager {
   }
 
   /** A node without those that it knows. */
-  async connect(host: string, port: number): Promise<{ readonly node: ManagedNode; readonly friends: readonly StoredNode[] }> {
+  async connect(
+    host: string,
+    port: number,
+  ): Promise<{ readonly node: ManagedNode; readonly friends: readonly StoredNode[] }> {
     const client = new RedisClient(this.process, { ...this.options, host, port, db: 0 });
     this.clients.push(client);
     await client.reach();
@@ -109,14 +119,16 @@ export class ClusterManager {
       }
     }
     for (const { main, ...one } of this.nodes)
-      if (main && !this.find(main)) await this.log("warning", `*** WARNING: ${placeOf(one)} claims to be slave of unknown node ID ${main}.`);
+      if (main && !this.find(main))
+        await this.log("warning", `*** WARNING: ${placeOf(one)} claims to be slave of unknown node ID ${main}.`);
   }
 
   /** A node without data that knows no other node. */
   async loadEmpty(host: string, port: number): Promise<ManagedNode> {
     const { node, friends } = await this.connect(host, port);
     if (friends.length === 0 && (await this.ask(node, "DBSIZE")) === 0) return node;
-    const why = "Either the node already knows other nodes (check with CLUSTER NODES) or contains some key in database 0.";
+    const why =
+      "Either the node already knows other nodes (check with CLUSTER NODES) or contains some key in database 0.";
     await this.log("error", `[ERR] Node ${placeOf(node)} is not empty. ${why}`);
     throw new ManagerError("");
   }
@@ -133,10 +145,15 @@ export class ClusterManager {
   /** Source: clusterManagerNodeInfo. `isPlanned`: it does not follow its master yet. */
   describe({ id, slots, flags, main, ...node }: ManagedNode, indent = "", isPlanned = false): string {
     if (isPlanned && main) return `${indent}S: ${id} ${placeOf(node)}\n${indent}   replicates ${main}\n`;
-    const ranges = rangesByOwner(Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined))).get(id) ?? [];
+    const ranges =
+      rangesByOwner(Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined))).get(id) ?? [];
     const shown = ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
     const replicas = this.replicasOf(id);
-    const more = main ? `${indent}   replicates ${main}\n` : replicas > 0 && !isPlanned ? `${indent}   ${replicas} additional replica(s)\n` : "";
+    const more = main
+      ? `${indent}   replicates ${main}\n`
+      : replicas > 0 && !isPlanned
+        ? `${indent}   ${replicas} additional replica(s)\n`
+        : "";
     return `${indent}${main ? "S" : "M"}: ${id} ${placeOf(node)}\n${indent}   slots:${shown} (${slots.size} slots) ${flags.join(",")}\n${more}`;
   }
 

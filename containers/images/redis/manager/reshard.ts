@@ -1,4 +1,7 @@
-/** `redis-cli --cluster reshard` and `rebalance`. Source: clusterManagerCommandReshard and clusterManagerCommandRebalance. */
+/**
+ * `redis-cli --cluster reshard` and `rebalance`. Source: clusterManagerCommandReshard and
+ * clusterManagerCommandRebalance.
+ */
 import { SLOTS } from "../cluster/slots.js";
 import { check } from "./check.js";
 import { type ClusterManager, type ManagedNode, ManagerError, placeOf } from "./nodes.js";
@@ -27,8 +30,14 @@ export function planMoves(sources: readonly ManagedNode[], count: number): SlotM
   return moves.slice(0, count);
 }
 
-async function move(manager: ClusterManager, { source, slot }: SlotMove, target: ManagedNode, isQuiet: boolean): Promise<void> {
-  const set = (node: ManagedNode, ...words: readonly string[]): Promise<unknown> => manager.ask(node, "CLUSTER", "SETSLOT", slot, ...words);
+async function move(
+  manager: ClusterManager,
+  { source, slot }: SlotMove,
+  target: ManagedNode,
+  isQuiet: boolean,
+): Promise<void> {
+  const set = (node: ManagedNode, ...words: readonly string[]): Promise<unknown> =>
+    manager.ask(node, "CLUSTER", "SETSLOT", slot, ...words);
   if (!isQuiet) await manager.print(`Moving slot ${slot} from ${placeOf(source)} to ${placeOf(target)}: `);
   await set(target, "importing", source.id);
   await set(source, "migrating", target.id);
@@ -36,7 +45,18 @@ async function move(manager: ClusterManager, { source, slot }: SlotMove, target:
   for (;;) {
     const keys = await manager.ask(source, "CLUSTER", "GETKEYSINSLOT", slot, PIPELINE);
     if (!Array.isArray(keys) || keys.length === 0) break;
-    await manager.ask(source, "MIGRATE", target.host, target.port, "", 0, 60_000, ...password, "KEYS", ...keys.map(String));
+    await manager.ask(
+      source,
+      "MIGRATE",
+      target.host,
+      target.port,
+      "",
+      0,
+      60_000,
+      ...password,
+      "KEYS",
+      ...keys.map(String),
+    );
     if (!isQuiet) await manager.print(".".repeat(keys.length));
   }
   if (!isQuiet) await manager.print("\n");
@@ -76,15 +96,26 @@ export async function reshard(manager: ClusterManager, words: readonly string[])
   await manager.load(...placeIn(words));
   if (!(await check(manager))) throw new ManagerError("*** Please fix your cluster problems before resharding\n");
   let count = Number(manager.option("slots") ?? 0);
-  while (!(count > 0 && count <= SLOTS)) count = Number.parseInt(await manager.question(`How many slots do you want to move (from 1 to ${SLOTS})? `), 10);
-  const target = await masterOf(manager, manager.option("to") ?? (await manager.question("What is the receiving node ID? ")));
+  while (!(count > 0 && count <= SLOTS))
+    count = Number.parseInt(await manager.question(`How many slots do you want to move (from 1 to ${SLOTS})? `), 10);
+  const target = await masterOf(
+    manager,
+    manager.option("to") ?? (await manager.question("What is the receiving node ID? ")),
+  );
   const sources = await sourcesOf(manager, target);
   if (sources.length === 0) throw new ManagerError("*** No source nodes given, operation aborted.\n");
   const shown = (node: ManagedNode): string => manager.describe(node, "    ");
-  await manager.print(`\nReady to move ${count} slots.\n  Source nodes:\n${sources.map(shown).join("")}  Destination node:\n${shown(target)}`);
+  await manager.print(
+    `\nReady to move ${count} slots.\n  Source nodes:\n${sources.map(shown).join("")}  Destination node:\n${shown(target)}`,
+  );
   const moves = planMoves(sources, count);
-  await manager.print(`  Resharding plan:\n${moves.map(({ slot, source }) => `    Moving slot ${slot} from ${source.id}\n`).join("")}`);
-  if (manager.option("yes") === undefined && (await manager.question("Do you want to proceed with the proposed reshard plan (yes/no)? ")) !== "yes")
+  await manager.print(
+    `  Resharding plan:\n${moves.map(({ slot, source }) => `    Moving slot ${slot} from ${source.id}\n`).join("")}`,
+  );
+  if (
+    manager.option("yes") === undefined &&
+    (await manager.question("Do you want to proceed with the proposed reshard plan (yes/no)? ")) !== "yes"
+  )
     return false;
   for (const one of moves) await move(manager, one, target, false);
   return true;
@@ -92,23 +123,32 @@ export async function reshard(manager: ClusterManager, words: readonly string[])
 
 export async function rebalance(manager: ClusterManager, words: readonly string[]): Promise<boolean> {
   await manager.load(...placeIn(words));
-  const involved = manager.masters.filter(({ slots }) => slots.size > 0 || manager.option("use-empty-masters") !== undefined);
+  const involved = manager.masters.filter(
+    ({ slots }) => slots.size > 0 || manager.option("use-empty-masters") !== undefined,
+  );
   if (!(await check(manager, true))) {
     await manager.log("error", "*** Please fix your cluster problems before rebalancing");
     return false;
   }
   const expected = Math.floor(SLOTS / involved.length);
   const threshold = Number(manager.option("threshold") ?? THRESHOLD);
-  const isOver = ({ slots }: ManagedNode): boolean => (slots.size > 0 ? Math.abs(100 - (100 * expected) / slots.size) > threshold : expected > 1);
+  const isOver = ({ slots }: ManagedNode): boolean =>
+    slots.size > 0 ? Math.abs(100 - (100 * expected) / slots.size) > threshold : expected > 1;
   if (!involved.some(isOver)) {
-    await manager.log("warning", `*** No rebalancing needed! All nodes are within the ${threshold.toFixed(2)}% threshold.`);
+    await manager.log(
+      "warning",
+      `*** No rebalancing needed! All nodes are within the ${threshold.toFixed(2)}% threshold.`,
+    );
     return true;
   }
   const balances = involved.map((node) => ({ node, more: node.slots.size - expected }));
   let rest = balances.reduce((sum, { more }) => sum + more, 0);
   while (rest > 0) for (const one of balances) if (one.more <= 0 && rest-- > 0) one.more--;
   balances.sort((a, b) => a.more - b.more);
-  await manager.log("info", `>>> Rebalancing across ${involved.length} nodes. Total weight = ${involved.length.toFixed(2)}`);
+  await manager.log(
+    "info",
+    `>>> Rebalancing across ${involved.length} nodes. Total weight = ${involved.length.toFixed(2)}`,
+  );
   for (let [to, from] = [0, balances.length - 1]; to < from; ) {
     const [target, source] = [balances[to], balances[from]];
     const count = Math.min(Math.abs(target.more), Math.abs(source.more));

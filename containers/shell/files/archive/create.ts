@@ -23,8 +23,15 @@ function safeName(path: string): string {
   return parts.slice(from).join("/").replace(/^\/+/, "");
 }
 
-/** An archive of the paths with everything below them, in pieces. `failed` is called when something could not be read. */
-export async function* createArchive(process: Process, paths: readonly string[], how: Creating, failed: () => void): AsyncGenerator<Uint8Array, void> {
+/**
+ * An archive of the paths with everything below them, in pieces. `failed` is called when something could not be read.
+ */
+export async function* createArchive(
+  process: Process,
+  paths: readonly string[],
+  how: Creating,
+  failed: () => void,
+): AsyncGenerator<Uint8Array, void> {
   const { files } = process;
   const [users, groups] = [usersOf(files), groupsOf(files)];
   let isWarned = false;
@@ -34,7 +41,11 @@ export async function* createArchive(process: Process, paths: readonly string[],
     if (how.isLeftOut(path)) return;
     const found = await attempt(process, path, () => {
       const stat = how.follow ? files.stat(path) : files.lstat(path);
-      return { stat, handle: stat.kind === "file" ? files.open(path, { read: true }) : undefined, names: stat.kind === "directory" ? files.names(path) : [] };
+      return {
+        stat,
+        handle: stat.kind === "file" ? files.open(path, { read: true }) : undefined,
+        names: stat.kind === "directory" ? files.names(path) : [],
+      };
     });
     if (!found) return failed();
     const { stat, handle, names } = found;

@@ -44,14 +44,18 @@ async function make(files: ProcessFiles, path: string, member: Member, bytes: By
   }
 }
 
-/** Unpacks members below the working directory. The returned function unpacks one; it returns false after an error, which it has printed. */
+/**
+ * Unpacks members below the working directory. The returned function unpacks one; it returns false after an error,
+ * which it has printed.
+ */
 export function extractor(process: Process, how: Extracting): (member: Member, bytes: Bytes) => Promise<boolean> {
   const { files } = process;
   const [users, groups] = [usersOf(files), groupsOf(files)];
   const isRoot = files.user.uid === 0;
   const settle = (path: string, member: Member): void => {
     if (member.kind === "link" || member.kind === "join") return;
-    if (isRoot && how.keepOwner) files.setOwner(path, idIn(users, member.user) ?? member.uid, idIn(groups, member.group) ?? member.gid);
+    if (isRoot && how.keepOwner)
+      files.setOwner(path, idIn(users, member.user) ?? member.uid, idIn(groups, member.group) ?? member.gid);
     files.setMode(path, how.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
     if (how.keepTime) files.setTime(path, member.modified);
   };

@@ -19,7 +19,14 @@ export interface Member {
 
 export const BLOCK = 512;
 const FLAGS: Readonly<Record<MemberKind, string>> = { file: "0", directory: "5", link: "2", join: "1" };
-const KINDS: Readonly<Record<string, MemberKind>> = { "\0": "file", "0": "file", "1": "join", "2": "link", "5": "directory", "7": "file" };
+const KINDS: Readonly<Record<string, MemberKind>> = {
+  "\0": "file",
+  "0": "file",
+  "1": "join",
+  "2": "link",
+  "5": "directory",
+  "7": "file",
+};
 /** The longest text that fits into the fields for a name and a link's target. */
 const LONGEST = 100;
 
@@ -59,7 +66,10 @@ function block(member: Omit<Member, "kind">, flag: string): Buffer {
   return header;
 }
 
-/** Puts a name that is too long for its field into an extra member before the header: GNU's format, which all readers know. */
+/**
+ * Puts a name that is too long for its field into an extra member before the header: GNU's format, which all readers
+ * know.
+ */
 function long(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   const bytes = Buffer.from(`${text}\0`);
   if (bytes.length <= LONGEST) return [];
@@ -67,7 +77,8 @@ function long(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   return [block({ ...owner, name: "././@LongLink", size: bytes.length }, flag), bytes, paddingOf(bytes.length)];
 }
 
-export const headerOf = (member: Member): Buffer => Buffer.concat([...long(member.target, "K"), ...long(member.name, "L"), block(member, FLAGS[member.kind])]);
+export const headerOf = (member: Member): Buffer =>
+  Buffer.concat([...long(member.target, "K"), ...long(member.name, "L"), block(member, FLAGS[member.kind])]);
 
 /** A member as one header describes it, with the header's type. */
 export interface MemberHeader extends Omit<Member, "kind"> {
@@ -104,4 +115,5 @@ export function readHeader(header: Buffer): MemberHeader | undefined {
 }
 
 /** In older archives, only a slash at the end of the name marks a folder. */
-export const kindOf = ({ flag, name }: MemberHeader): MemberKind | undefined => (name.endsWith("/") && KINDS[flag] === "file" ? "directory" : KINDS[flag]);
+export const kindOf = ({ flag, name }: MemberHeader): MemberKind | undefined =>
+  name.endsWith("/") && KINDS[flag] === "file" ? "directory" : KINDS[flag];

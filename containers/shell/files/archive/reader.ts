@@ -41,8 +41,13 @@ interface ArchiveExtension {
 }
 
 function memberOf(header: MemberHeader, { name, target, pax }: ArchiveExtension): Member | undefined {
-  const number = (key: string, factor = 1): number | undefined => (pax?.has(key) ? Math.floor(Number(pax.get(key)) * factor) : undefined);
-  const full = { ...header, name: pax?.get("path") ?? name ?? header.name, target: pax?.get("linkpath") ?? target ?? header.target };
+  const number = (key: string, factor = 1): number | undefined =>
+    pax?.has(key) ? Math.floor(Number(pax.get(key)) * factor) : undefined;
+  const full = {
+    ...header,
+    name: pax?.get("path") ?? name ?? header.name,
+    target: pax?.get("linkpath") ?? target ?? header.target,
+  };
   const kind = kindOf(full);
   if (!kind) return undefined;
   return {
@@ -56,7 +61,10 @@ function memberOf(header: MemberHeader, { name, target, pax }: ArchiveExtension)
 }
 
 /** Passes each member with its bytes to `use`, and skips bytes that are not read. Error: ArchiveError. */
-export async function readArchive(input: ProgramInput, use: (member: Member, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>): Promise<void> {
+export async function readArchive(
+  input: ProgramInput,
+  use: (member: Member, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,
+): Promise<void> {
   let extra: ArchiveExtension = {};
   for (let isFirst = true; ; isFirst = false) {
     const first = await input.read();

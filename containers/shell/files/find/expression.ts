@@ -95,7 +95,12 @@ class FindParser {
       if (text === undefined) throw new UsageError(`${word} requires an argument`);
       return text;
     };
-    const step = this.option(word, value) ?? this.action(word) ?? this.regex(word, value) ?? this.printed(word, value) ?? testOf(this.process, word, value);
+    const step =
+      this.option(word, value) ??
+      this.action(word) ??
+      this.regex(word, value) ??
+      this.printed(word, value) ??
+      testOf(this.process, word, value);
     if (!step) throw new UsageError(`unrecognized: ${word}`);
     return step;
   }
@@ -113,7 +118,11 @@ class FindParser {
 
   private regex(word: string, value: () => string): FindPredicate | undefined {
     if (word !== "-regex" && word !== "-iregex") return undefined;
-    const fits = wholePath(value(), { ignoreCase: word === "-iregex", type: this.regexType, isGnu: isGnu(this.process.files) });
+    const fits = wholePath(value(), {
+      ignoreCase: word === "-iregex",
+      type: this.regexType,
+      isGnu: isGnu(this.process.files),
+    });
     return ({ path }) => fits(path);
   }
 
@@ -144,7 +153,11 @@ class FindParser {
     if (!/^-(print0?|delete|exec|ok)$/.test(word)) return undefined;
     this.isActing = true;
     if (word === "-delete") walk.isDeepFirst = true;
-    return word === "-delete" ? this.deletion() : word.startsWith("-print") ? this.print(word === "-print" ? "\n" : "\0") : this.command();
+    return word === "-delete"
+      ? this.deletion()
+      : word.startsWith("-print")
+        ? this.print(word === "-print" ? "\n" : "\0")
+        : this.command();
   }
 
   private deletion(): FindPredicate {
@@ -188,4 +201,5 @@ class FindParser {
 }
 
 /** Error: UsageError. */
-export const readExpression = (process: Process, words: readonly string[], walk: FindWalk): FindPredicate => new FindParser(process, [...words], walk).whole();
+export const readExpression = (process: Process, words: readonly string[], walk: FindWalk): FindPredicate =>
+  new FindParser(process, [...words], walk).whole();

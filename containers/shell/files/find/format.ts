@@ -4,18 +4,29 @@ import type { Process } from "../../../program.js";
 import { strftime, zoneOf } from "../../dates.js";
 import { modeText } from "../../modes.js";
 import { onDisk } from "../../sizes.js";
+import { checkedWidth } from "../../text/numbers.js";
 import { groupsOf, nameIn, usersOf } from "../../users.js";
 import { lastName, parentOf } from "../copying.js";
 import type { FindEntry } from "./tests.js";
-import { checkedWidth } from "../../text/numbers.js";
 
 const HALF_A_YEAR = (3600 * 24 * 365 * 1000) / 2;
 const LETTERS: Readonly<Record<Stat["kind"], string>> = { file: "f", directory: "d", link: "l" };
-const ESCAPES: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v", "0": "\0", "\\": "\\" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  a: "\x07",
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+  "0": "\0",
+  "\\": "\\",
+};
 
 const blocks = ({ kind, size }: Stat): number => (kind === "link" ? 0 : onDisk(size) / 1024);
 /** With ten decimal places, as the file system counts. */
-const seconds = (ms: number): string => `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
+const seconds = (ms: number): string =>
+  `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
 
 /** Source: GNU findutils, find/print.c. */
 export function printing(process: Process, format: string): (file: FindEntry) => string {
@@ -49,14 +60,21 @@ export function printing(process: Process, format: string): (file: FindEntry) =>
     u: ({ stat }) => nameIn(users, stat.uid) ?? stat.uid,
     U: ({ stat }) => stat.uid,
     y: ({ stat }) => LETTERS[stat.kind],
-    Y: ({ path, stat }) => (stat.kind === "link" ? LETTERS[files.kind(path) ?? "link"].replace("l", "N") : LETTERS[stat.kind]),
+    Y: ({ path, stat }) =>
+      stat.kind === "link" ? LETTERS[files.kind(path) ?? "link"].replace("l", "N") : LETTERS[stat.kind],
   };
   return (file) =>
     format.replace(/\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs, (all: string, ...groups: string[]) => {
       const [escaped, left, width, letter, plain, name] = groups;
-      if (escaped !== undefined) return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? all);
-      const text = name === undefined ? time(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
-      return text === undefined ? all : left ? String(text).padEnd(checkedWidth(Number(width))) : String(text).padStart(checkedWidth(Number(width)));
+      if (escaped !== undefined)
+        return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? all);
+      const text =
+        name === undefined ? time(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
+      return text === undefined
+        ? all
+        : left
+          ? String(text).padEnd(checkedWidth(Number(width)))
+          : String(text).padStart(checkedWidth(Number(width)));
     });
 }
 

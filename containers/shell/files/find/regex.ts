@@ -1,9 +1,14 @@
 import { fromWord } from "../../text/bytes.js";
 import { Regex } from "../../text/regex.js";
 
-/** Translates Emacs' syntax, GNU's default here, into POSIX's extended one: Emacs has a backslash before groups and `|`, but none before `+` and `?`. */
+/**
+ * Translates Emacs' syntax, GNU's default here, into POSIX's extended one: Emacs has a backslash before groups and `|`,
+ * but none before `+` and `?`.
+ */
 const extended = (emacs: string): string =>
-  emacs.replace(/\[\^?\]?[^\]]*\]|\\[(|)]|\\.|[(|){}]/gs, (part) => (/^\\[(|)]$/.test(part) ? part[1] : part.length === 1 ? `\\${part}` : part));
+  emacs.replace(/\[\^?\]?[^\]]*\]|\\[(|)]|\\.|[(|){}]/gs, (part) =>
+    /^\\[(|)]$/.test(part) ? part[1] : part.length === 1 ? `\\${part}` : part,
+  );
 
 interface RegexOptions {
   readonly ignoreCase: boolean;

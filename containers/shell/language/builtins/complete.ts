@@ -1,6 +1,7 @@
 /** `complete`: how TAB completes the arguments of a command. */
-import type { Shell } from "../shell.js";
+
 import { readOptions } from "../../options.js";
+import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
 export interface CompletionRule {
@@ -32,7 +33,10 @@ async function list(shell: Shell, names: readonly string[]): Promise<number> {
   return status;
 }
 
-/** Of functions, only those that cobra makes have an effect: `__start_kubectl` asks the program `kubectl`, which the shell does itself. */
+/**
+ * Of functions, only those that cobra makes have an effect: `__start_kubectl` asks the program `kubectl`, which the
+ * shell does itself.
+ */
 export const complete: ShellBuiltin = (shell, args) => {
   const options = readOptions(args, "abcdefgjksuvprDEIo:A:G:W:F:C:X:P:S:");
   const names = options.rest;
@@ -50,7 +54,10 @@ export const complete: ShellBuiltin = (shell, args) => {
     ...(cobra === undefined ? {} : { cobra }),
     ...(program === undefined ? {} : { program }),
     ...(words ? { words } : {}),
-    hasFiles: options.has("f") || more.some((word) => /^(?:default|bashdefault|file)$/.test(word)) || (options.has("F") && cobra === undefined),
+    hasFiles:
+      options.has("f") ||
+      more.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||
+      (options.has("F") && cobra === undefined),
     hasFolders: options.has("d") || more.some((word) => /^(?:dirnames|directory)$/.test(word)),
     isOpen: more.includes("nospace"),
     text: args

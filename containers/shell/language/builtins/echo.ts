@@ -2,7 +2,10 @@ import { encode } from "../bytes.js";
 import type { Dialect } from "../dialect.js";
 import { unescaped } from "../escapes.js";
 
-/** The output of `echo`. Options may contain only the letters `n`, `e` and `E`; dash knows only `-n`, and always interprets backslashes. */
+/**
+ * The output of `echo`. Options may contain only the letters `n`, `e` and `E`; dash knows only `-n`, and always
+ * interprets backslashes.
+ */
 export function echoed(args: readonly string[], dialect: Dialect = "ash"): Uint8Array {
   const isDash = dialect === "dash";
   const options = isDash ? /^-n$/ : /^-[neE]+$/;

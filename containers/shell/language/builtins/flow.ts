@@ -1,5 +1,5 @@
 import { SystemError } from "../../../errors.js";
-import { type Signal, signalOf, SIGNALS } from "../../../kernel/signals.js";
+import { SIGNALS, type Signal, signalOf } from "../../../kernel/signals.js";
 import { allOf, inputOf } from "../../streams.js";
 import { decode } from "../bytes.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
@@ -11,7 +11,11 @@ import type { ShellBuiltin } from "./index.js";
 
 function statusOf(shell: Shell, word: string | undefined): number {
   if (word === undefined) return shell.status;
-  if (!/^-?\d+$/.test(word)) throw new ShellError([`Illegal number: ${word}`, `Illegal number: ${word}`, `${word}: numeric argument required`], 2);
+  if (!/^-?\d+$/.test(word))
+    throw new ShellError(
+      [`Illegal number: ${word}`, `Illegal number: ${word}`, `${word}: numeric argument required`],
+      2,
+    );
   return Number(word) & 255;
 }
 
@@ -26,7 +30,8 @@ export const exit: ShellBuiltin = async (shell, args) => {
 };
 
 export const returned: ShellBuiltin = (shell, args) => {
-  if (shell.isBash && shell.functionDepth === 0 && !shell.isInFile) throw new ShellError("can only `return' from a function or sourced script", 2);
+  if (shell.isBash && shell.functionDepth === 0 && !shell.isInFile)
+    throw new ShellError("can only `return' from a function or sourced script", 2);
   const status = statusOf(shell, args[1]);
   shell.skip = { kind: "return", levels: 0 };
   return status;
@@ -36,7 +41,12 @@ const leave =
   (kind: "break" | "continue"): ShellBuiltin =>
   async (shell, args) => {
     const levels = Number(args[1] ?? 1);
-    if (!(levels > 0)) throw new ShellError([`Illegal number: ${args[1]}`, `Illegal number: ${args[1]}`, `${args[1]}: loop count out of range`]);
+    if (!(levels > 0))
+      throw new ShellError([
+        `Illegal number: ${args[1]}`,
+        `Illegal number: ${args[1]}`,
+        `${args[1]}: loop count out of range`,
+      ]);
     if (shell.loops === 0 && shell.isBash) await shell.say("only meaningful in a `for', `while', or `until' loop");
     if (shell.loops > 0) shell.skip = { kind, levels: Math.min(levels, shell.loops) };
     return 0;
@@ -71,7 +81,9 @@ export const source: ShellBuiltin = async (shell, args) => {
   const [, name, ...words] = args[1] === "--" ? args.slice(1) : args;
   if (name === undefined) throw new ShellError("filename argument required");
   const { files } = shell.process;
-  const folders = name.includes("/") ? [] : (shell.get("PATH") ?? "").split(":").map((folder) => `${folder || "."}/${name}`);
+  const folders = name.includes("/")
+    ? []
+    : (shell.get("PATH") ?? "").split(":").map((folder) => `${folder || "."}/${name}`);
   const path = [...folders, name].find((candidate) => files.kind(candidate) === "file") ?? name;
   let text: string;
   try {
@@ -84,7 +96,11 @@ export const source: ShellBuiltin = async (shell, args) => {
       return 1;
     }
     if (!name.includes("/")) throw new ShellError(`${name}: not found`);
-    throw new ShellError([`cannot open ${name}: ${error.code === "ENOENT" ? "No such file" : error.message}`, `can't open '${name}': ${error.message}`, ""]);
+    throw new ShellError([
+      `cannot open ${name}: ${error.code === "ENOENT" ? "No such file" : error.message}`,
+      `can't open '${name}': ${error.message}`,
+      "",
+    ]);
   }
   const { positional, command, isInFile, textName, fileName } = shell;
   if (words.length > 0) shell.positional = words;
@@ -114,7 +130,8 @@ function eventOf(word: string, isBash: boolean): TrapEvent | undefined {
 export const trap: ShellBuiltin = async (shell, args) => {
   const words = args.slice(args[1] === "--" ? 2 : 1);
   if (words.length === 0 || words[0] === "-p") {
-    const numberOf = (event: TrapEvent): number => (event in SIGNALS ? SIGNALS[event as Signal] : event === "EXIT" ? 0 : 99);
+    const numberOf = (event: TrapEvent): number =>
+      event in SIGNALS ? SIGNALS[event as Signal] : event === "EXIT" ? 0 : 99;
     const all = [...shell.traps.entries()].sort(([a], [b]) => numberOf(a) - numberOf(b));
     const nameOf = (event: TrapEvent): string => (shell.isBash && event in SIGNALS ? `SIG${event}` : event);
     const lines = all.map(([event, action]) => `trap -- '${action.replaceAll("'", "'\\''")}' ${nameOf(event)}\n`);

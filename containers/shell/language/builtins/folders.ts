@@ -35,7 +35,11 @@ export const cd: ShellBuiltin = async (shell, args) => {
     shell.process.files.enter(isPhysical ? target : path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    throw new ShellError([`can't cd to ${target}`, `can't cd to ${target}: ${error.message}`, `${target}: ${error.message}`]);
+    throw new ShellError([
+      `can't cd to ${target}`,
+      `can't cd to ${target}: ${error.message}`,
+      `${target}: ${error.message}`,
+    ]);
   }
   shell.variables.set("OLDPWD", from);
   shell.variables.set("PWD", isPhysical ? shell.process.files.folder : path);

@@ -4,24 +4,26 @@ import { decode } from "../bytes.js";
 import type { Dialect } from "../dialect.js";
 import { unsimulatedError } from "../errors.js";
 import type { Shell } from "../shell.js";
+import { isSet } from "../tests.js";
 import { complete } from "./complete.js";
 import { echoed } from "./echo.js";
 import { broken, continued, evaluated, exit, returned, source, times, trap } from "./flow.js";
 import { cd, pwd } from "./folders.js";
 import { history } from "./history.js";
 import { background, disowned, foreground, jobs, kill, wait } from "./jobs.js";
+import { mapped } from "./mapfile.js";
 import { alias, builtin, command, hash, replace, type, unalias } from "./names.js";
 import { printed, printf } from "./printf.js";
-import { mapped } from "./mapfile.js";
 import { read } from "./read.js";
 import { getopts, set, shift, ulimit, umask } from "./settings.js";
 import { shopt } from "./shopt.js";
 import { listed, popped, pushed } from "./stack.js";
-import { isSet } from "../tests.js";
 import { test } from "./test.js";
 import { calculated, declare, exported, readonly, setElement, unset } from "./variables.js";
 
-/** The first word is the command's name. Returns the status. Errors: a Fault ends a script, a SystemError is printed. */
+/**
+ * The first word is the command's name. Returns the status. Errors: a Fault ends a script, a SystemError is printed.
+ */
 export type ShellBuiltin = (shell: Shell, args: readonly string[]) => number | Promise<number>;
 
 const echo: ShellBuiltin = async ({ process, dialect }, args) => {
@@ -124,7 +126,10 @@ const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   wait,
 };
 
-const OF_BASH = "bind builtin caller compgen complete compopt declare dirs disown enable help mapfile popd pushd readarray shopt suspend typeset".split(" ");
+const OF_BASH =
+  "bind builtin caller compgen complete compopt declare dirs disown enable help mapfile popd pushd readarray shopt suspend typeset".split(
+    " ",
+  );
 const MISSING: Readonly<Record<Dialect, ReadonlySet<string>>> = {
   dash: new Set([...OF_BASH, "fc", "history", "let", "source"]),
   ash: new Set([...OF_BASH, "fc"]),
@@ -137,4 +142,5 @@ export const builtinOf = (dialect: Dialect, name: string): ShellBuiltin | undefi
 /** Whether any shell has this built-in command. */
 export const isBuiltin = (name: string): boolean => Object.hasOwn(BUILTINS, name);
 
-export const builtinNames = (dialect: Dialect): string[] => Object.keys(BUILTINS).filter((name) => !MISSING[dialect].has(name));
+export const builtinNames = (dialect: Dialect): string[] =>
+  Object.keys(BUILTINS).filter((name) => !MISSING[dialect].has(name));

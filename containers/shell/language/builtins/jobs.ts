@@ -1,4 +1,4 @@
-import { type Signal, signalOf, SIGNALS, describeSignal } from "../../../kernel/signals.js";
+import { describeSignal, SIGNALS, type Signal, signalOf } from "../../../kernel/signals.js";
 import { reach, splitSignal } from "../../system/kill.js";
 import { of } from "../dialect.js";
 import { ShellError } from "../errors.js";
@@ -24,7 +24,9 @@ export const wait: ShellBuiltin = async (shell, args) => {
     const jobs = shell.jobs.list();
     if (jobs.length === 0) return 127;
     const first = await shell.traps.interruptible(
-      Promise.race(jobs.map(async (job) => ({ job, status: job.status ?? (await job.children[job.children.length - 1].exited) }))),
+      Promise.race(
+        jobs.map(async (job) => ({ job, status: job.status ?? (await job.children[job.children.length - 1].exited) })),
+      ),
     );
     if (!first) return shell.traps.status;
     shell.jobs.forget(first.job);
@@ -83,7 +85,12 @@ export const background: ShellBuiltin = async (shell, args) => {
 
 export const disowned: ShellBuiltin = (shell, args) => {
   const words = args.slice(1).filter((arg) => !/^-[ahr]+$/.test(arg));
-  const jobs = words.length > 0 ? words.map((word) => shell.jobs.find(word)) : args.length > 1 ? shell.jobs.list() : [shell.jobs.find("%%")];
+  const jobs =
+    words.length > 0
+      ? words.map((word) => shell.jobs.find(word))
+      : args.length > 1
+        ? shell.jobs.list()
+        : [shell.jobs.find("%%")];
   for (const job of jobs) if (job) shell.jobs.forget(job);
   return jobs.every((job) => job) ? 0 : 1;
 };
@@ -101,12 +108,19 @@ export const kill: ShellBuiltin = async (shell, args) => {
   const signal = name === "0" ? undefined : signalOf(name);
   const { dialect } = shell;
   if (!signal && name !== "0") {
-    await shell.sayAsCommand([`Illegal option -${name[0]}`, `bad signal name '${name}'`, `${name}: invalid signal specification`]);
+    await shell.sayAsCommand([
+      `Illegal option -${name[0]}`,
+      `bad signal name '${name}'`,
+      `${name}: invalid signal specification`,
+    ]);
     return of([2, 1, 1], dialect);
   }
   if (words.length === 0) {
     const usage = "kill [-s sigspec | -signum | -sigspec] [pid | job]... or\nkill -l [exitstatus]";
-    if (shell.isBash) await shell.print("kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]\n");
+    if (shell.isBash)
+      await shell.print(
+        "kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]\n",
+      );
     else await shell.sayAsCommand([`Usage: ${usage}`, "you need to specify whom to kill", ""]);
     return of([2, 1, 2], dialect);
   }
@@ -127,4 +141,5 @@ export const kill: ShellBuiltin = async (shell, args) => {
   return status;
 };
 
-const groupOf = ({ process }: Shell): number => process.machine.processes().find(({ pid }) => pid === process.pid)?.group ?? process.pid;
+const groupOf = ({ process }: Shell): number =>
+  process.machine.processes().find(({ pid }) => pid === process.pid)?.group ?? process.pid;

@@ -1,9 +1,9 @@
-import { ShellError } from "../errors.js";
+import { Allocation, ENTRY_OVERHEAD } from "../../memory.js";
 import { decode } from "../bytes.js";
+import { ShellError } from "../errors.js";
 import { shown } from "../trace.js";
 import type { ShellBuiltin } from "./index.js";
 import { optionsOf, readUpTo } from "./read.js";
-import { Allocation, ENTRY_OVERHEAD } from "../../memory.js";
 
 const DEFAULT_QUANTUM = 5000;
 
@@ -12,7 +12,8 @@ export const mapped: ShellBuiltin = async (shell, args) => {
   const options = optionsOf(shell, args, "td:n:s:O:u:C:c:");
   const numberOf = (letter: string, usual: number): number => {
     const text = options.value(letter);
-    if (text !== undefined && !/^\d+$/.test(text)) throw new ShellError(`${text}: invalid ${letter === "u" ? "file descriptor specification" : "line count"}`);
+    if (text !== undefined && !/^\d+$/.test(text))
+      throw new ShellError(`${text}: invalid ${letter === "u" ? "file descriptor specification" : "line count"}`);
     return Number(text ?? usual);
   };
   const number = numberOf("u", 0);
@@ -33,7 +34,8 @@ export const mapped: ShellBuiltin = async (shell, args) => {
     const at = read - skipped;
     if (at < 0) continue;
     const line = options.has("t") || status !== 0 ? text : text + decode(Uint8Array.of(end));
-    if (call !== undefined && (at + 1) % quantum === 0) await shell.evaluate(`${call} ${origin + at} ${shown(line, "bash")}`);
+    if (call !== undefined && (at + 1) % quantum === 0)
+      await shell.evaluate(`${call} ${origin + at} ${shown(line, "bash")}`);
     memory.grow(ENTRY_OVERHEAD + line.length);
     lines.set(String(origin + at), line);
     if (status !== 0) break;

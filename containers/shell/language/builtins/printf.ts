@@ -6,7 +6,8 @@ import type { Dialect, Each } from "../dialect.js";
 import { unescaped } from "../escapes.js";
 
 /** A directive after a percent sign; without a letter it is invalid. */
-const DIRECTIVE = /%(?:%|(\(([^)]*)\)T)|([-+ #0]*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:hh|h|ll|l|j|z|t|L|q(?=[diouxX]))*([diouxXeEfFgGaAcsbq])?)/g;
+const DIRECTIVE =
+  /%(?:%|(\(([^)]*)\)T)|([-+ #0]*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:hh|h|ll|l|j|z|t|L|q(?=[diouxX]))*([diouxXeEfFgGaAcsbq])?)/g;
 
 interface Printed {
   readonly bytes: Uint8Array;
@@ -15,10 +16,19 @@ interface Printed {
 }
 
 /** `say`: prints the errors. */
-export async function printf(process: Process, args: readonly string[], say: (words: Each<string>) => Promise<void>, dialect: Dialect): Promise<number> {
+export async function printf(
+  process: Process,
+  args: readonly string[],
+  say: (words: Each<string>) => Promise<void>,
+  dialect: Dialect,
+): Promise<number> {
   const [format, ...values] = args.slice(args[1] === "--" ? 2 : 1);
   if (format === undefined) {
-    await say(["usage: printf format [arg ...]", "usage: printf FORMAT [ARGUMENT...]", "usage: printf [-v var] format [arguments]"]);
+    await say([
+      "usage: printf format [arg ...]",
+      "usage: printf FORMAT [ARGUMENT...]",
+      "usage: printf [-v var] format [arguments]",
+    ]);
     return 2;
   }
   const { bytes, errors, status } = printed(format, values, dialect, process);
@@ -104,7 +114,8 @@ function padded(text: string, flags: string, width = 0): string {
 /** The word with bash's quotes, so that a shell can read it again. */
 const shellWord = (text: string): string => {
   if (text === "") return "''";
-  if (/\p{Cc}/u.test(text)) return `$'${text.replace(/[\\']/g, "\\$&").replace(/\n/g, "\\n").replace(/\t/g, "\\t").replace(/\r/g, "\\r")}'`;
+  if (/\p{Cc}/u.test(text))
+    return `$'${text.replace(/[\\']/g, "\\$&").replace(/\n/g, "\\n").replace(/\t/g, "\\t").replace(/\r/g, "\\r")}'`;
   return text.replace(/[\s'"\\|&;()<>!{}*[\]?^$`,]|^[~#]/g, "\\$&");
 };
 
@@ -116,7 +127,12 @@ interface FormatDirective {
   readonly precision: number | undefined;
 }
 
-function directive({ letter, flags, width, precision }: FormatDirective, value: string | undefined, errors: Each<string>[], dialect: Dialect): string {
+function directive(
+  { letter, flags, width, precision }: FormatDirective,
+  value: string | undefined,
+  errors: Each<string>[],
+  dialect: Dialect,
+): string {
   if (letter === "s") return padded((value ?? "").slice(0, precision), flags, width);
   if (letter === "c") return padded((value ?? "").slice(0, 1), flags, width);
   if (letter === "q") return padded(shellWord(value ?? ""), flags, width);

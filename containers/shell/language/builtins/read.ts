@@ -1,5 +1,7 @@
+import { OutOfMemory } from "../../../errors.js";
 import type { ByteSource } from "../../../kernel/descriptor.js";
 import type { Child } from "../../../program.js";
+import { Allocation } from "../../memory.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
@@ -7,8 +9,6 @@ import type { Shell } from "../shell.js";
 import { isName } from "../variables.js";
 import type { ShellBuiltin } from "./index.js";
 import { setElement } from "./variables.js";
-import { Allocation } from "../../memory.js";
-import { OutOfMemory } from "../../../errors.js";
 
 /** The longest line that is accepted. */
 const LONGEST = 16 * 1024 * 1024;
@@ -85,7 +85,10 @@ function fieldsOf(line: string, count: number, separators: string): string[] {
     while (end > at && isBlank(line[end - 1]) && line[end - 2] !== "\0") end--;
     const last = line.slice(at, end);
     // a single separator at the end is not a part of the last field
-    const isOne = last !== "" && separators.includes(last.slice(-1)) && ![...last.slice(0, -1)].some((char) => separators.includes(char));
+    const isOne =
+      last !== "" &&
+      separators.includes(last.slice(-1)) &&
+      ![...last.slice(0, -1)].some((char) => separators.includes(char));
     fields.push(isOne ? last.slice(0, -1) : last);
   }
   return fields.map((field) => field.replaceAll("\0", ""));
@@ -93,12 +96,18 @@ function fieldsOf(line: string, count: number, separators: string): string[] {
 
 export const read: ShellBuiltin = async (shell, args) => {
   const { isDash, isBash } = shell;
-  if (isDash && !args.slice(1).every((arg) => !/^-[^rp]/.test(arg))) throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
+  if (isDash && !args.slice(1).every((arg) => !/^-[^rp]/.test(arg)))
+    throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
   const options = optionsOf(shell, args, "+rsep:t:n:N:d:u:a:i:");
   if (isDash && options.rest.length === 0) throw new ShellError("arg count");
-  const wrong = options.rest.find((name) => !isName(name) && !isBash) ?? options.rest.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));
+  const wrong =
+    options.rest.find((name) => !isName(name) && !isBash) ??
+    options.rest.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));
   if (wrong !== undefined)
-    throw new ShellError([`${wrong}: bad variable name`, `'${wrong}': bad variable name`, `\`${wrong}': not a valid identifier`], [2, 1, 1]);
+    throw new ShellError(
+      [`${wrong}: bad variable name`, `'${wrong}': bad variable name`, `\`${wrong}': not a valid identifier`],
+      [2, 1, 1],
+    );
   const descriptor = shell.process.descriptors.get(Number(options.value("u") ?? 0));
   const { source, terminal } = descriptor ?? {};
   if (!source) throw new ShellError(`${options.value("u") ?? 0}: Bad file descriptor`, 1);
@@ -132,7 +141,11 @@ export const read: ShellBuiltin = async (shell, args) => {
   const text = options.has("r") ? line.text : line.text.replace(/\\(.)/gs, "\0$1");
   const separators = shell.get("IFS") ?? " \t\n";
   const array = options.value("a");
-  if (array !== undefined) shell.variables.setItems(array, new Map(fieldsOf(text, Number.POSITIVE_INFINITY, separators).map((field, i) => [String(i), field])));
+  if (array !== undefined)
+    shell.variables.setItems(
+      array,
+      new Map(fieldsOf(text, Number.POSITIVE_INFINITY, separators).map((field, i) => [String(i), field])),
+    );
   else if (options.rest.length === 0) shell.variables.set("REPLY", text.replaceAll("\0", ""));
   else {
     const fields = options.has("N") ? [text.replaceAll("\0", "")] : fieldsOf(text, options.rest.length, separators);
@@ -146,7 +159,9 @@ export function optionsOf({ isBash }: Shell, args: readonly string[], letters: s
     return readOptions(args, letters);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const text = isBash ? error.message.replace(/^(invalid option|option requires an argument) -- '(.)'$/, "-$2: $1") : error.message;
+    const text = isBash
+      ? error.message.replace(/^(invalid option|option requires an argument) -- '(.)'$/, "-$2: $1")
+      : error.message;
     throw new ShellError(text, 2);
   }
 }

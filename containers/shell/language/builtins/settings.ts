@@ -18,7 +18,12 @@ export const LETTERS: Readonly<Record<string, Option>> = {
 const NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
 
 /** Reads `-eu`, `+x` and `-o NAME`. Returns the number of words that it has read. Errors: Fault. */
-export function setOptions(shell: Shell, args: readonly string[], from: number, letters = ""): { readonly next: number; readonly found: string } {
+export function setOptions(
+  shell: Shell,
+  args: readonly string[],
+  from: number,
+  letters = "",
+): { readonly next: number; readonly found: string } {
   let next = from;
   let found = "";
   for (; /^[-+]./.test(args[next] ?? "") && args[next] !== "--"; next++) {
@@ -32,7 +37,15 @@ export function setOptions(shell: Shell, args: readonly string[], from: number, 
         else found += "o";
       } else if (letter === "H" && shell.isBash) setOption(shell, "histexpand", isOn);
       else if (Object.hasOwn(LETTERS, letter)) put(shell, LETTERS[letter], isOn);
-      else throw new ShellError([`Illegal option ${word[0]}${letter}`, `illegal option ${word[0]}${letter}`, `${word[0]}${letter}: invalid option`], 2);
+      else
+        throw new ShellError(
+          [
+            `Illegal option ${word[0]}${letter}`,
+            `illegal option ${word[0]}${letter}`,
+            `${word[0]}${letter}: invalid option`,
+          ],
+          2,
+        );
     }
   }
   return { next, found };
@@ -46,11 +59,19 @@ function setOption(shell: Shell, name: string, isOn: boolean): void {
     return;
   }
   // options that have no effect here
-  if (!option && /^(?:posix|emacs|nolog|debug|hashall|errtrace|functrace|braceexpand|interactive-comments|histexpand|history|physical|privileged)$/.test(name))
+  if (
+    !option &&
+    /^(?:posix|emacs|nolog|debug|hashall|errtrace|functrace|braceexpand|interactive-comments|histexpand|history|physical|privileged)$/.test(
+      name,
+    )
+  )
     return;
   const sign = isOn ? "-" : "+";
   if (!option || (option === "pipefail" && shell.isDash))
-    throw new ShellError([`Illegal option ${sign}o ${name}`, `illegal option ${sign}o ${name}`, `${name}: invalid option name`], 2);
+    throw new ShellError(
+      [`Illegal option ${sign}o ${name}`, `illegal option ${sign}o ${name}`, `${name}: invalid option name`],
+      2,
+    );
   put(shell, option, isOn);
 }
 
@@ -61,7 +82,9 @@ function put(shell: Shell, option: Option, isOn: boolean): void {
 
 export const set: ShellBuiltin = async (shell, args) => {
   if (args.length === 1) {
-    const variables = shell.variables.names().map((name) => `${name}='${(shell.get(name) ?? "").replaceAll("'", "'\"'\"'")}'\n`);
+    const variables = shell.variables
+      .names()
+      .map((name) => `${name}='${(shell.get(name) ?? "").replaceAll("'", "'\"'\"'")}'\n`);
     await shell.process.stdout.write(variables.join(""));
     return 0;
   }
@@ -69,11 +92,15 @@ export const set: ShellBuiltin = async (shell, args) => {
   try {
     result = setOptions(shell, args, 1, "Eh");
   } catch (error) {
-    if (!(error instanceof ShellError) || shell.dialect !== "ash" || !args.some((arg) => /^[-+]\w*o$/.test(arg))) throw error;
+    if (!(error instanceof ShellError) || shell.dialect !== "ash" || !args.some((arg) => /^[-+]\w*o$/.test(arg)))
+      throw error;
     return shell.complain(error);
   }
   const { next, found } = result;
-  if (found.includes("o")) await shell.process.stdout.write(NAMES.map((name) => `${name.padEnd(16)}${shell.options.has(name) ? "on" : "off"}\n`).join(""));
+  if (found.includes("o"))
+    await shell.process.stdout.write(
+      NAMES.map((name) => `${name.padEnd(16)}${shell.options.has(name) ? "on" : "off"}\n`).join(""),
+    );
   if (args[next] === "--") shell.positional = args.slice(next + 1);
   else if (next < args.length) shell.positional = args.slice(args[next] === "-" ? next + 1 : next);
   return 0;
@@ -83,7 +110,11 @@ export const shift: ShellBuiltin = (shell, args) => {
   const count = Number(args[1] ?? 1);
   if (!Number.isInteger(count) || count < 0) {
     const text = `Illegal number: ${args[1]}`;
-    throw new ShellError([text, text, `${args[1]}: ${Number.isInteger(count) ? "shift count out of range" : "numeric argument required"}`]);
+    throw new ShellError([
+      text,
+      text,
+      `${args[1]}: ${Number.isInteger(count) ? "shift count out of range" : "numeric argument required"}`,
+    ]);
   }
   if (count > shell.positional.length) {
     if (shell.isDash) throw new ShellError("can't shift that many");
@@ -128,7 +159,8 @@ export const getopts: ShellBuiltin = async (shell, args) => {
   if (at < 0) {
     step();
     if (isQuiet) shell.variables.set("OPTARG", letter);
-    else await shell.print(shell.isBash ? `${shell.name}: illegal option -- ${letter}\n` : `Illegal option -${letter}\n`);
+    else
+      await shell.print(shell.isBash ? `${shell.name}: illegal option -- ${letter}\n` : `Illegal option -${letter}\n`);
     return end("?", 0);
   }
   if (letters[at + 1] !== ":") {
@@ -144,7 +176,10 @@ export const getopts: ShellBuiltin = async (shell, args) => {
     return end(letter, 0);
   }
   if (isQuiet) shell.variables.set("OPTARG", letter);
-  else await shell.print(shell.isBash ? `${shell.name}: option requires an argument -- ${letter}\n` : `No arg for -${letter} option\n`);
+  else
+    await shell.print(
+      shell.isBash ? `${shell.name}: option requires an argument -- ${letter}\n` : `No arg for -${letter} option\n`,
+    );
   return end(isQuiet ? ":" : "?", 0);
 };
 
@@ -159,7 +194,8 @@ export const umask: ShellBuiltin = async (shell, args) => {
     await stdout.write(args[1] === "-S" ? `${rights.join(",")}\n` : `${files.umask.toString(8).padStart(4, "0")}\n`);
     return 0;
   }
-  if (!/^[0-7]{1,4}$/.test(word)) throw new ShellError([`Illegal number: ${word}`, `illegal mode: ${word}`, `${word}: octal number out of range`]);
+  if (!/^[0-7]{1,4}$/.test(word))
+    throw new ShellError([`Illegal number: ${word}`, `illegal mode: ${word}`, `${word}: octal number out of range`]);
   files.umask = Number.parseInt(word, 8) & 0o777;
   return 0;
 };

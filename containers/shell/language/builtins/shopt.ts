@@ -1,7 +1,7 @@
 import { ShellError, unsimulatedError } from "../errors.js";
 import type { Shell } from "../shell.js";
-import { setOptions } from "./settings.js";
 import type { ShellBuiltin } from "./index.js";
+import { setOptions } from "./settings.js";
 
 const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 /** Options that scripts can set, with or without an effect here: those for users who type have none. */
@@ -16,7 +16,8 @@ const FIRST = set(
   "checkwinsize cmdhist complete_fullquote extquote force_fignore globasciiranges globskipdots hostcomplete interactive_comments patsub_replacement progcomp \
 promptvars sourcepath",
 );
-const UNSIMULATED = /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
+const UNSIMULATED =
+  /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
 /** `extras` has the options that differ from what they are first. */
 const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== FIRST.has(name);
@@ -36,7 +37,8 @@ export const shopt: ShellBuiltin = async (shell, args) => {
     for (const name of names) setOptions(shell, [wanted ? "-o" : "+o", name], 0);
     return 0;
   }
-  const isThere = (name: string): boolean => (letters.includes("o") ? shell.options.has(name as never) : isOn(shell, name));
+  const isThere = (name: string): boolean =>
+    letters.includes("o") ? shell.options.has(name as never) : isOn(shell, name);
   let status = 0;
   for (const name of letters.includes("o") ? [] : names) {
     if (KNOWN.has(name)) continue;
@@ -49,9 +51,12 @@ export const shopt: ShellBuiltin = async (shell, args) => {
     for (const name of known) put(shell, name, wanted);
     return status;
   }
-  const shown = names.length > 0 ? known : [...KNOWN].filter((name) => wanted === undefined || isOn(shell, name) === wanted);
+  const shown =
+    names.length > 0 ? known : [...KNOWN].filter((name) => wanted === undefined || isOn(shell, name) === wanted);
   const lineOf = (name: string): string =>
-    letters.includes("p") ? `shopt ${isThere(name) ? "-s" : "-u"} ${name}\n` : `${name.padEnd(15)}\t${isThere(name) ? "on" : "off"}\n`;
+    letters.includes("p")
+      ? `shopt ${isThere(name) ? "-s" : "-u"} ${name}\n`
+      : `${name.padEnd(15)}\t${isThere(name) ? "on" : "off"}\n`;
   if (!letters.includes("q")) await shell.process.stdout.write(shown.map(lineOf).join(""));
   return status || (names.every(isThere) ? 0 : 1);
 };

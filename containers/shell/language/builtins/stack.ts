@@ -14,7 +14,8 @@ export const listed: ShellBuiltin = async (shell, args) => {
     return 0;
   }
   const home = shell.get("HOME") ?? "";
-  const short = (path: string): string => (home !== "" && `${path}/`.startsWith(`${home}/`) && !args.includes("-l") ? `~${path.slice(home.length)}` : path);
+  const short = (path: string): string =>
+    home !== "" && `${path}/`.startsWith(`${home}/`) && !args.includes("-l") ? `~${path.slice(home.length)}` : path;
   const all = [folderOf(shell), ...shell.folders].map(short);
   await shell.process.stdout.write(`${all.join(args.includes("-p") ? "\n" : " ")}\n`);
   return 0;

@@ -13,7 +13,11 @@ class Misuse extends Error {
 function number(text: string): bigint {
   const trimmed = text.trim();
   if (!/^[-+]?\d+$/.test(trimmed))
-    throw new Misuse([`Illegal number: ${text}`, text === "" ? "bad number" : `${text}: bad number`, `${text}: integer expression expected`]);
+    throw new Misuse([
+      `Illegal number: ${text}`,
+      text === "" ? "bad number" : `${text}: bad number`,
+      `${text}: integer expression expected`,
+    ]);
   return BigInt(trimmed.startsWith("+") ? trimmed.slice(1) : trimmed);
 }
 
@@ -41,7 +45,11 @@ class TestEvaluator {
     if (next === undefined) return result;
     const { length } = this.words;
     const bash =
-      length === 2 ? `${this.words[0]}: unary operator expected` : length === 3 ? `${this.words[1]}: binary operator expected` : "too many arguments";
+      length === 2
+        ? `${this.words[0]}: unary operator expected`
+        : length === 3
+          ? `${this.words[1]}: binary operator expected`
+          : "too many arguments";
     throw new Misuse([`${this.words[this.at - 1] ?? next}: unexpected operator`, `${next}: unknown operand`, bash]);
   }
 
@@ -74,7 +82,8 @@ class TestEvaluator {
     if (word === "(" && operator !== undefined) {
       this.at++;
       const result = this.either();
-      if (words[this.at++] !== ")") throw new Misuse(["closing paren expected", "closing paren expected", "`)' expected"]);
+      if (words[this.at++] !== ")")
+        throw new Misuse(["closing paren expected", "closing paren expected", "`)' expected"]);
       return result;
     }
     if (operator !== undefined && word === "-v" && this.isSet) {

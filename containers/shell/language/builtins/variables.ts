@@ -10,7 +10,12 @@ const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 /** `x`, `x=1`, `x+=1`. Error: Fault. */
 function split(word: string): { readonly name: string; readonly value?: string; readonly isAdded: boolean } {
   const [, name = word, plus, value] = /^([^=+]*)(\+?)=(.*)$/s.exec(word) ?? [];
-  if (!isName(name)) throw new ShellError([`${name}: bad variable name`, `${name}: bad variable name`, `\`${word}': not a valid identifier`]);
+  if (!isName(name))
+    throw new ShellError([
+      `${name}: bad variable name`,
+      `${name}: bad variable name`,
+      `\`${word}': not a valid identifier`,
+    ]);
   return { name, value, isAdded: plus === "+" };
 }
 
@@ -95,7 +100,8 @@ export const unset: ShellBuiltin = (shell, args) => {
     if (name === undefined && !letters.includes("f") && !shell.isBash) split(word);
     if (name !== undefined && (index === "@" || index === "*")) shell.variables.find(name)?.items?.clear();
     else if (name !== undefined) shell.variables.find(name)?.items?.delete(keyIn(shell, name, index));
-    else if (letters.includes("f") || (!shell.variables.find(word) && !letters.includes("v"))) shell.functions.delete(word);
+    else if (letters.includes("f") || (!shell.variables.find(word) && !letters.includes("v")))
+      shell.functions.delete(word);
     else shell.variables.unset(word);
   }
   return 0;
@@ -129,13 +135,19 @@ async function showFunctions(shell: Shell, names: readonly string[], hasBodies: 
   const { functions, process } = shell;
   const shown = names.length > 0 ? names : [...functions.keys()].sort();
   const texts = shown.map(
-    (name) => functions.get(name) && (hasBodies ? `${name} () \n${functions.get(name)?.text}\n` : `${names.length > 0 ? "" : "declare -f "}${name}\n`),
+    (name) =>
+      functions.get(name) &&
+      (hasBodies ? `${name} () \n${functions.get(name)?.text}\n` : `${names.length > 0 ? "" : "declare -f "}${name}\n`),
   );
   await process.stdout.write(texts.join(""));
   return texts.every((text) => text) ? 0 : 1;
 }
 
-async function showVariables(shell: Shell, names: readonly string[], isMeant: (variable: Variable) => unknown): Promise<number> {
+async function showVariables(
+  shell: Shell,
+  names: readonly string[],
+  isMeant: (variable: Variable) => unknown,
+): Promise<number> {
   if (names.length === 0) return list(shell, "declare --", isMeant);
   let status = 0;
   for (const name of names) {
@@ -154,16 +166,22 @@ export const declare: ShellBuiltin = async (shell, args) => {
   const [command] = args;
   // other shells have `local`, but no attributes
   const { letters, words } = shell.isBash ? wordsOf(args) : { letters: "", words: args.slice(1) };
-  if (command === "local" && shell.functionDepth === 0) throw new ShellError(["not in a function", "not in a function", "can only be used in a function"]);
-  const signs = args.slice(1, args.length - words.length).flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));
-  const wrong = signs.find(({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !OTHERS.includes(letter) && letter !== "-");
+  if (command === "local" && shell.functionDepth === 0)
+    throw new ShellError(["not in a function", "not in a function", "can only be used in a function"]);
+  const signs = args
+    .slice(1, args.length - words.length)
+    .flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));
+  const wrong = signs.find(
+    ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !OTHERS.includes(letter) && letter !== "-",
+  );
   if (wrong && shell.isBash) throw new ShellError(`-${wrong.letter}: invalid option`, 2);
   if (/[fF]/.test(letters)) return showFunctions(shell, words, !letters.includes("F"));
   if (words.length === 0 && command === "local") return 0;
   if (words.length === 0 || letters.includes("p")) return showVariables(shell, words, meantBy(letters));
   for (const word of words) {
     const { name, value } = split(word);
-    if (shell.functionDepth > 0 && !letters.includes("g")) shell.variables.hide(name, command === "local" && value === undefined && shell.isDash);
+    if (shell.functionDepth > 0 && !letters.includes("g"))
+      shell.variables.hide(name, command === "local" && value === undefined && shell.isDash);
     if (letters.includes("n") && value) {
       shell.variables.refer(name, value);
       continue;
@@ -180,9 +198,13 @@ export const declare: ShellBuiltin = async (shell, args) => {
 const meantBy =
   (letters: string) =>
   ({ items, hasKeys, isNumber, isExported, isReadOnly }: Variable): boolean =>
-    [items && !hasKeys ? "a" : "", hasKeys ? "A" : "", isNumber ? "i" : "", isExported ? "x" : "", isReadOnly ? "r" : ""].some((letter) =>
-      letters.includes(letter),
-    ) || !/[aAirx]/.test(letters);
+    [
+      items && !hasKeys ? "a" : "",
+      hasKeys ? "A" : "",
+      isNumber ? "i" : "",
+      isExported ? "x" : "",
+      isReadOnly ? "r" : "",
+    ].some((letter) => letters.includes(letter)) || !/[aAirx]/.test(letters);
 
 export const calculated: ShellBuiltin = (shell, args) => {
   if (args.length < 2) throw new ShellError("expression expected");

@@ -1,4 +1,7 @@
-/** Programs that are made with cobra, such as kubectl, complete their own command lines. Source: cobra, completions.go and bash_completionsV2.go */
+/**
+ * Programs that are made with cobra, such as kubectl, complete their own command lines. Source: cobra, completions.go
+ * and bash_completionsV2.go
+ */
 
 export interface Suggestion {
   readonly text: string;
@@ -17,7 +20,11 @@ export interface Suggestions {
 }
 
 /** The arguments that ask a program to complete these words; the last one is unfinished. */
-export const questionFor = (program: string, words: readonly string[]): readonly string[] => [program, "__complete", ...words.slice(1)];
+export const questionFor = (program: string, words: readonly string[]): readonly string[] => [
+  program,
+  "__complete",
+  ...words.slice(1),
+];
 
 const [ERROR, NO_SPACE, NO_FILES, BY_EXTENSION, FOLDERS] = [1, 2, 4, 8, 16];
 const HELP = "_activeHelp_ ";

@@ -21,10 +21,14 @@ function common(words: readonly string[]): string {
 
 function listed(found: readonly Suggestion[], columns: number): string {
   const names = found.map(({ text }) => text.slice(text.lastIndexOf("/", text.length - 2) + 1));
-  if (!found.some(({ about }) => about)) return inColumns(names, names.map(textWidth), { width: columns, isByRow: false, isGnu: false });
+  if (!found.some(({ about }) => about))
+    return inColumns(names, names.map(textWidth), { width: columns, isByRow: false, isGnu: false });
   const widest = Math.max(...names.map(textWidth));
   return found
-    .map(({ about }, i) => `${fitting(about ? `${names[i]}${" ".repeat(widest - textWidth(names[i]))}  (${about})` : names[i], columns - 1)}\n`)
+    .map(
+      ({ about }, i) =>
+        `${fitting(about ? `${names[i]}${" ".repeat(widest - textWidth(names[i]))}  (${about})` : names[i], columns - 1)}\n`,
+    )
     .join("");
 }
 

@@ -121,7 +121,16 @@ export class Editor {
     const line = new LineEditor(prompt, () => terminal.columns);
     const entries = [...this.history.lines, ""];
     const keys = new KeyReader(this.process, source);
-    const typing: Typing = { line, keys, entries, entry: entries.length - 1, last: "", hasCompleted: false, changes: [], argument: { back: 0, length: 0 } };
+    const typing: Typing = {
+      line,
+      keys,
+      entries,
+      entry: entries.length - 1,
+      last: "",
+      hasCompleted: false,
+      changes: [],
+      argument: { back: 0, length: 0 },
+    };
     await this.show(line.draw());
     // clients that attach first send another size, to make the shell draw its prompt. Source: kubectl attach
     terminal.redraw = () => (sink as ByteSink).put(encode(line.redraw()), () => {});

@@ -8,7 +8,11 @@ const MODIFIER = /:(?:([hptre])|g?s(.)((?:(?!\2).)*)\2((?:(?!\2).)*)\2?)/y;
 
 const wordsOf = (line: string): readonly string[] => line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs) ?? [];
 
-function eventOf(lines: readonly string[], first: number, [, last, number, part, start]: readonly (string | undefined)[]): string | undefined {
+function eventOf(
+  lines: readonly string[],
+  first: number,
+  [, last, number, part, start]: readonly (string | undefined)[],
+): string | undefined {
   if (number !== undefined) return number.startsWith("-") ? lines.at(Number(number)) : lines[Number(number) - first];
   if (part !== undefined) return lines.findLast((line) => line.includes(part));
   return last === undefined && start !== undefined ? lines.findLast((line) => line.startsWith(start)) : lines.at(-1);
@@ -42,13 +46,19 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
   const [quick, old, fresh] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
   if (quick !== undefined) {
     const last = lines.at(-1);
-    return last?.includes(old) ? { text: last.replace(old, () => fresh), isOnlyShown: false } : { error: `:s${quick}: substitution failed` };
+    return last?.includes(old)
+      ? { text: last.replace(old, () => fresh), isOnlyShown: false }
+      : { error: `:s${quick}: substitution failed` };
   }
   if (!line.includes("!")) return undefined;
   let [text, quote, isExpanded, isOnlyShown] = ["", "", false, false];
   for (let at = 0; at < line.length; ) {
     const char = line[at];
-    const isEvent = char === "!" && quote !== "'" && !/(?:[[$]|\$\{)$/.test(line.slice(0, at)) && !(quote === '"' && line[at + 1] === '"');
+    const isEvent =
+      char === "!" &&
+      quote !== "'" &&
+      !/(?:[[$]|\$\{)$/.test(line.slice(0, at)) &&
+      !(quote === '"' && line[at + 1] === '"');
     const event = isEvent ? match(EVENT, line, at) : undefined;
     if (!event) {
       if ((char === "'" && quote !== '"') || (char === '"' && quote !== "'")) quote = quote === char ? "" : char;

@@ -9,18 +9,31 @@ import { TerminalGate } from "./gate.js";
 const STOPPED = 148;
 
 /** The streams for a program that the user can stop. Undefined: the shell has no terminal. */
-export function gateFor({ process, isInteractive }: Shell): { readonly gate: TerminalGate; readonly descriptors: ReadonlyMap<number, Descriptor> } | undefined {
+export function gateFor({
+  process,
+  isInteractive,
+}: Shell): { readonly gate: TerminalGate; readonly descriptors: ReadonlyMap<number, Descriptor> } | undefined {
   const { descriptors } = process;
   const own = [...descriptors.values()].find(({ terminal }) => terminal);
   if (!isInteractive || !own?.terminal) return undefined;
   const { terminal } = own;
   const gate = new TerminalGate({ ...own, terminal });
-  const gated = [...descriptors].map(([number, one]): [number, Descriptor] => [number, one.terminal === terminal ? gate.descriptor : one]);
+  const gated = [...descriptors].map(([number, one]): [number, Descriptor] => [
+    number,
+    one.terminal === terminal ? gate.descriptor : one,
+  ]);
   return { gate, descriptors: new Map(gated) };
 }
 
-/** Waits until the programs end, or until the user stops them: then they are a job. Returns the last one's exit code. */
-export async function waitInForeground(shell: Shell, children: readonly Child[], gate: TerminalGate, text: string): Promise<number> {
+/**
+ * Waits until the programs end, or until the user stops them: then they are a job. Returns the last one's exit code.
+ */
+export async function waitInForeground(
+  shell: Shell,
+  children: readonly Child[],
+  gate: TerminalGate,
+  text: string,
+): Promise<number> {
   const { terminal } = gate.descriptor;
   const before = terminal.stop;
   const last = children[children.length - 1];

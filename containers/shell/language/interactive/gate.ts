@@ -1,6 +1,6 @@
 /**
- * A terminal as one job sees it. Programs here cannot be halted, so a stopped job gets no input, and its output waits: it goes on only as far as it needs
- * neither.
+ * A terminal as one job sees it. Programs here cannot be halted, so a stopped job gets no input, and its output waits:
+ * it goes on only as far as it needs neither.
  */
 import type { ByteSink, ByteSource, Descriptor, Terminal } from "../../../kernel/descriptor.js";
 

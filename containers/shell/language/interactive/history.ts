@@ -18,7 +18,8 @@ export class CommandHistory {
     if (text.trim() === "") return false;
     if (/ignoredups|ignoreboth/.test(drops) && text === this.lines.at(-1)) return false;
     if (/ignorespace|ignoreboth/.test(drops) && text.startsWith(" ")) return false;
-    if (drops.includes("erasedups")) for (let i = this.lines.indexOf(text); i >= 0; i = this.lines.indexOf(text)) this.lines.splice(i, 1);
+    if (drops.includes("erasedups"))
+      for (let i = this.lines.indexOf(text); i >= 0; i = this.lines.indexOf(text)) this.lines.splice(i, 1);
     this.lines.push(text);
     while (this.lines.length > most) {
       this.lines.shift();
@@ -50,7 +51,8 @@ export function recallHistory(shell: Shell, history: CommandHistory): void {
 /** A command of several lines as one line, where that is the same command, as bash's `cmdhist` has it. */
 export function onOneLine(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
-  const isOpen = (line: string): boolean => (line.match(/'/g) ?? []).length % 2 === 1 || (line.match(/"/g) ?? []).length % 2 === 1 || /<<|#/.test(line);
+  const isOpen = (line: string): boolean =>
+    (line.match(/'/g) ?? []).length % 2 === 1 || (line.match(/"/g) ?? []).length % 2 === 1 || /<<|#/.test(line);
   if (lines.length === 1 || lines.some(isOpen)) return text;
   return lines
     .filter((line) => line !== "")
@@ -60,9 +62,16 @@ export function onOneLine(text: string): string {
     });
 }
 
-/** Remembers a line, also in the file: a terminal can go away without a word, so bash's way of writing it at the end would lose it. */
+/**
+ * Remembers a line, also in the file: a terminal can go away without a word, so bash's way of writing it at the end
+ * would lose it.
+ */
 export function rememberLine(shell: Shell, history: CommandHistory, text: string): void {
-  if (!history.add(text, shell.isBash ? shell.get("HISTCONTROL") : undefined, sizeOf(shell, "HISTSIZE")) || !shell.isBash) return;
+  if (
+    !history.add(text, shell.isBash ? shell.get("HISTCONTROL") : undefined, sizeOf(shell, "HISTSIZE")) ||
+    !shell.isBash
+  )
+    return;
   const path = shell.get("HISTFILE");
   if (path) tryCall(() => shell.process.files.write(path, encode(`${text}\n`), { append: true, mode: 0o600 }));
 }

@@ -54,7 +54,8 @@ export async function converse(shell: Shell, stream: OpenedTerminal, options: St
   try {
     return await readCommands(shell, stream, options);
   } finally {
-    for (const { gate, children } of shell.jobs.list()) if (gate?.isStopped) for (const child of children) child.signal("HUP");
+    for (const { gate, children } of shell.jobs.list())
+      if (gate?.isStopped) for (const child of children) child.signal("HUP");
   }
 }
 
@@ -89,7 +90,8 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     typed += line.split("\n").length;
     const command = text;
     // it is in the history while it runs, as `history` shows itself
-    const remember = (): void => rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
+    const remember = (): void =>
+      rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
     if (await attempt(shell, text, typed + 2 - text.split("\n").length, remember)) text = "";
   }
 }

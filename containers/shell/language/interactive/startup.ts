@@ -11,10 +11,15 @@ export interface StartupOptions {
   readonly hasNoProfile?: boolean;
 }
 
-export async function runStartupFiles(shell: Shell, { isLogin = false, rcFile, hasNoProfile = false }: StartupOptions): Promise<void> {
+export async function runStartupFiles(
+  shell: Shell,
+  { isLogin = false, rcFile, hasNoProfile = false }: StartupOptions,
+): Promise<void> {
   const { files } = shell.process;
   const home = shell.get("HOME") ?? "";
-  const [own] = [".bash_profile", ".bash_login", ".profile"].map((name) => `${home}/${name}`).filter((path) => files.kind(path) === "file");
+  const [own] = [".bash_profile", ".bash_login", ".profile"]
+    .map((name) => `${home}/${name}`)
+    .filter((path) => files.kind(path) === "file");
   const profiles = hasNoProfile ? [] : ["/etc/profile", ...(own === undefined ? [] : [own])];
   const paths = isLogin ? profiles : rcFile === undefined ? ["/etc/bash.bashrc", `${home}/.bashrc`] : [rcFile];
   for (const path of paths) {

@@ -1,6 +1,7 @@
 /** What can stand at the cursor: names of commands, files, variables, or what a program suggests. */
-import { find } from "../../../kernel/find.js";
+
 import { NULL } from "../../../kernel/descriptor.js";
+import { find } from "../../../kernel/find.js";
 import { pipe } from "../../../kernel/pipe.js";
 import { tryCall } from "../../complain.js";
 import { builtinNames } from "../builtins/index.js";
@@ -24,7 +25,11 @@ function commands(shell: Shell, start: string): Suggestion[] {
   return plain([...new Set(names)].filter((name) => name.startsWith(start)).sort());
 }
 
-function paths(shell: Shell, start: string, { hasFolders = false, extensions }: Omit<Suggestions, "all"> = {}): Suggestion[] {
+function paths(
+  shell: Shell,
+  start: string,
+  { hasFolders = false, extensions }: Omit<Suggestions, "all"> = {},
+): Suggestion[] {
   const { files } = shell.process;
   const cut = start.lastIndexOf("/") + 1;
   const head = start.slice(0, cut);
@@ -41,11 +46,18 @@ function paths(shell: Shell, start: string, { hasFolders = false, extensions }: 
 }
 
 /** What a program prints for completion. ^C ends it. */
-async function ask(shell: Shell, args: readonly string[], desk: CompletionDesk, more: Readonly<Record<string, string>> = {}): Promise<string> {
+async function ask(
+  shell: Shell,
+  args: readonly string[],
+  desk: CompletionDesk,
+  more: Readonly<Record<string, string>> = {},
+): Promise<string> {
   const env = new Map([...shell.variables.environment(), ...Object.entries(more)]);
   const { reader, writer } = pipe();
   const descriptors = new Map([NULL, writer, NULL].entries());
-  const child = tryCall(() => shell.process.run({ ...find(shell.process.files, env, args), env, descriptors, leads: true }));
+  const child = tryCall(() =>
+    shell.process.run({ ...find(shell.process.files, env, args), env, descriptors, leads: true }),
+  );
   if (!child) return "";
   // the wait below counts for the process, which may end it before the program has ended
   const take = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.take(resolve));
@@ -69,7 +81,12 @@ async function ask(shell: Shell, args: readonly string[], desk: CompletionDesk, 
 }
 
 /** What `complete` has said about the command. Undefined: nothing. */
-async function declared(shell: Shell, typed: readonly string[], line: string, desk: CompletionDesk): Promise<Suggestions | undefined> {
+async function declared(
+  shell: Shell,
+  typed: readonly string[],
+  line: string,
+  desk: CompletionDesk,
+): Promise<Suggestions | undefined> {
   const [command] = typed;
   const rule = shell.completions.get(command) ?? shell.completions.get(command.slice(command.lastIndexOf("/") + 1));
   if (!rule) return undefined;
@@ -77,12 +94,26 @@ async function declared(shell: Shell, typed: readonly string[], line: string, de
   if (cobra !== undefined) return readAnswer(await ask(shell, questionFor(cobra, typed), desk));
   const last = typed.at(-1) ?? "";
   const asked = { COMP_LINE: line, COMP_POINT: String(Buffer.byteLength(line)) };
-  const output = program === undefined ? "" : await ask(shell, [...program.split(/\s+/), command, last, typed.at(-2) ?? ""], desk, asked);
-  return { all: plain([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]), hasFiles, hasFolders, isOpen };
+  const output =
+    program === undefined
+      ? ""
+      : await ask(shell, [...program.split(/\s+/), command, last, typed.at(-2) ?? ""], desk, asked);
+  return {
+    all: plain([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
+    hasFiles,
+    hasFolders,
+    isOpen,
+  };
 }
 
 /** `start`: the part of the word that the suggestions continue. */
-export async function suggest(shell: Shell, typed: TypedWords, start: string, line: string, desk: CompletionDesk): Promise<Suggestions> {
+export async function suggest(
+  shell: Shell,
+  typed: TypedWords,
+  start: string,
+  line: string,
+  desk: CompletionDesk,
+): Promise<Suggestions> {
   const { words, isTarget } = typed;
   const [, sign, name] = /^(\$\{?)(\w*)$/.exec(start) ?? [];
   if (name !== undefined && typed.quote !== "'") {

@@ -25,7 +25,8 @@ export function typedWords(text: string): TypedWords {
   for (let at = 0; at < text.length; at++) {
     const char = text[at];
     if (quote !== "" && char === quote) quote = "";
-    else if (char === "\\" && quote !== "'" && at + 1 < text.length) word = (word ?? "") + (text[++at] === "\n" ? "" : text[at]);
+    else if (char === "\\" && quote !== "'" && at + 1 < text.length)
+      word = (word ?? "") + (text[++at] === "\n" ? "" : text[at]);
     else if (quote === "" && (char === "'" || char === '"')) {
       quote = char;
       word ??= "";

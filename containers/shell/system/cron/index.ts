@@ -2,7 +2,7 @@
 import { SystemError } from "../../../errors.js";
 import type { Child, Process, Program, ProgramOutput } from "../../../program.js";
 import { CommandError, readOptions } from "../../options.js";
-import { inputOf, outputOf, allOf } from "../../streams.js";
+import { allOf, inputOf, outputOf } from "../../streams.js";
 import { usersOf } from "../../users.js";
 import { accountNamed, runAs } from "../su.js";
 import { type Crontab, type CrontabJob, isDue, readCrontab } from "./schedule.js";
@@ -52,7 +52,13 @@ class Crond {
     if (!account) return;
     if (process.files.user.uid !== 0) return this.log("can't set groups: Operation not permitted");
     const shell = job.shell ?? this.shell;
-    const own = { LOGNAME: user, USER: user, HOME: account.home, SHELL: shell, ...(job.path === undefined ? {} : { PATH: job.path }) };
+    const own = {
+      LOGNAME: user,
+      USER: user,
+      HOME: account.home,
+      SHELL: shell,
+      ...(job.path === undefined ? {} : { PATH: job.path }),
+    };
     try {
       const env = new Map([...process.env, ...Object.entries(own)]);
       const child = runAs(process, account, [shell, "-c", command], { env, folder: account.home });
@@ -83,10 +89,12 @@ export const crond: Program = async (process) => {
   const options = readOptions(process.args, "l: L: f b S c: d:");
   const folder = options.value("c") ?? FOLDER;
   const { files } = process;
-  if (files.kind(folder) !== "directory") throw new CommandError(`can't change directory to '${folder}': No such file or directory`);
+  if (files.kind(folder) !== "directory")
+    throw new CommandError(`can't change directory to '${folder}': No such file or directory`);
   const path = options.value("L");
   // without a file, messages go to the system's log, which containers do not have
-  const output: ProgramOutput | undefined = path !== undefined ? outputOf(process, path, true) : options.has("d") ? process.stderr : undefined;
+  const output: ProgramOutput | undefined =
+    path !== undefined ? outputOf(process, path, true) : options.has("d") ? process.stderr : undefined;
   const level = Number(options.value("d") ?? options.value("l") ?? USUAL_LEVEL);
   const log = async (text: string): Promise<void> => {
     if (level <= USUAL_LEVEL) await output?.write(`crond: ${text}\n`);
@@ -105,9 +113,11 @@ export const crontab: Program = async (process) => {
   const { files, stdout } = process;
   if (files.user.uid !== 0 && (options.has("u") || options.has("c"))) throw new CommandError("you must be root");
   const user = options.value("u") ?? usersOf(files).find(({ id }) => id === files.user.uid)?.name;
-  if (user === undefined || !accountNamed(process, user)) throw new CommandError(`unknown ${user === undefined ? `uid ${files.user.uid}` : `user ${user}`}`);
+  if (user === undefined || !accountNamed(process, user))
+    throw new CommandError(`unknown ${user === undefined ? `uid ${files.user.uid}` : `user ${user}`}`);
   const folder = options.value("c") ?? FOLDER;
-  if (files.kind(folder) !== "directory") throw new CommandError(`can't change directory to '${folder}': No such file or directory`);
+  if (files.kind(folder) !== "directory")
+    throw new CommandError(`can't change directory to '${folder}': No such file or directory`);
   const path = `${folder}/${user}`;
   if (options.has("l")) {
     if (files.kind(path) === undefined) throw new CommandError(`can't open '${user}': No such file or directory`);

@@ -34,12 +34,22 @@ const NAMED: Readonly<Record<string, string>> = {
   hourly: "0 * * * *",
 };
 
-/** Reads `1-5`, `0-59/15`, `mon,wed`; undefined when the text is no such field. `count`: how many values there are, from `first` on. */
-function valuesOf(text: string, count: number, first = 0, names: readonly string[] = []): ReadonlySet<number> | undefined {
+/**
+ * Reads `1-5`, `0-59/15`, `mon,wed`; undefined when the text is no such field. `count`: how many values there are, from
+ * `first` on.
+ */
+function valuesOf(
+  text: string,
+  count: number,
+  first = 0,
+  names: readonly string[] = [],
+): ReadonlySet<number> | undefined {
   const values = new Set<number>();
   for (const part of text.split(",")) {
-    const [, all, from = "", to, step = "1"] = /^(?:(\*)|([a-z]+|\d+)(?:-([a-z]+|\d+))?)(?:\/(\d+))?$/i.exec(part) ?? [];
-    const numberOf = (word: string): number => (/^\d+$/.test(word) ? Number(word) - first : names.indexOf(word.slice(0, 3).toLowerCase()));
+    const [, all, from = "", to, step = "1"] =
+      /^(?:(\*)|([a-z]+|\d+)(?:-([a-z]+|\d+))?)(?:\/(\d+))?$/i.exec(part) ?? [];
+    const numberOf = (word: string): number =>
+      /^\d+$/.test(word) ? Number(word) - first : names.indexOf(word.slice(0, 3).toLowerCase());
     const [start, end] = all ? [0, count - 1] : [numberOf(from), numberOf(to ?? from)];
     if ((!all && from === "") || start < 0 || end < 0) return undefined;
     // a range can go over the end: `fri-mon`; 7 is Sunday, too
@@ -69,15 +79,23 @@ export function readCrontab(text: string): Crontab {
     const [, special, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
     if (special === "reboot") jobs.push({ times: undefined, command: rest, ...own });
     const full = special === undefined ? line : Object.hasOwn(NAMED, special) ? `${NAMED[special]} ${rest}` : "";
-    const [, minute, hour, day, month, weekday, command] = /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(full) ?? [];
+    const [, minute, hour, day, month, weekday, command] =
+      /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(full) ?? [];
     if (command === undefined) continue;
-    const read = (field: string, ...rule: [count: number, first?: number, names?: readonly string[]]): ReadonlySet<number> => {
+    const read = (
+      field: string,
+      ...rule: [count: number, first?: number, names?: readonly string[]]
+    ): ReadonlySet<number> => {
       const values = valuesOf(field, ...rule);
       if (!values) wrong.push(field);
       return values ?? new Set();
     };
     const [minutes, hours, months] = [read(minute, 60), read(hour, 24), read(month, 12, 1, MONTHS)];
-    jobs.push({ times: { minutes, hours, months, ...daysOf(read(day, 32), read(weekday, 7, 0, WEEKDAYS)) }, command, ...own });
+    jobs.push({
+      times: { minutes, hours, months, ...daysOf(read(day, 32), read(weekday, 7, 0, WEEKDAYS)) },
+      command,
+      ...own,
+    });
   }
   return { jobs, wrong };
 }
@@ -87,5 +105,10 @@ export function isDue({ times }: CrontabJob, ms: number): boolean {
   if (!times) return false;
   const at = new Date(ms);
   const isDay = times.days.has(at.getUTCDate()) || times.weekdays.has(at.getUTCDay());
-  return isDay && times.minutes.has(at.getUTCMinutes()) && times.hours.has(at.getUTCHours()) && times.months.has(at.getUTCMonth() + 1);
+  return (
+    isDay &&
+    times.minutes.has(at.getUTCMinutes()) &&
+    times.hours.has(at.getUTCHours()) &&
+    times.months.has(at.getUTCMonth() + 1)
+  );
 }

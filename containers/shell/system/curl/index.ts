@@ -1,11 +1,11 @@
 import { SystemError } from "../../../errors.js";
 import { TlsError } from "../../../kernel/secure.js";
-import type { ProgramOutput, Process, Program } from "../../../program.js";
+import type { Process, Program, ProgramOutput } from "../../../program.js";
 import { lastName } from "../../files/copying.js";
 import type { CommandOptions } from "../../options.js";
 import { outputOf } from "../../streams.js";
 import { Late, NameError, Unreachable, withTimeout } from "../connection.js";
-import { type HttpRequest, ask, HttpProtocolError, portOf, type HttpResponse } from "../http.js";
+import { ask, HttpProtocolError, type HttpRequest, type HttpResponse, portOf } from "../http.js";
 import { durationOf } from "../sleep.js";
 import { CurlError, questionOf, readCurl } from "./options.js";
 import { type Transfer, writeOut } from "./write-out.js";
@@ -37,12 +37,21 @@ function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: n
   if (error instanceof NameError) return new CurlError(6, `Could not resolve host: ${error.message}`);
   if (error instanceof Unreachable) {
     const isLate = error.cause instanceof SystemError && error.cause.code === "ETIMEDOUT";
-    return new CurlError(isLate ? 28 : 7, `Failed to connect to ${url.hostname} port ${portOf(url)} after ${ms} ms: Couldn't connect to server`);
+    return new CurlError(
+      isLate ? 28 : 7,
+      `Failed to connect to ${url.hostname} port ${portOf(url)} after ${ms} ms: Couldn't connect to server`,
+    );
   }
-  if (error instanceof Late) return new CurlError(28, `${stage} timed out after ${ms} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`);
+  if (error instanceof Late)
+    return new CurlError(
+      28,
+      `${stage} timed out after ${ms} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`,
+    );
   if (error instanceof TlsError) return doubtOf(error, url.hostname);
   if (error instanceof HttpProtocolError) return new CurlError(1, "Received HTTP/0.9 when not allowed");
-  return error instanceof SystemError && error.code === "ECONNRESET" ? new CurlError(52, "Empty reply from server") : undefined;
+  return error instanceof SystemError && error.code === "ECONNRESET"
+    ? new CurlError(52, "Empty reply from server")
+    : undefined;
 }
 
 /** The request for the target of a redirect: most redirects turn a POST into a GET. */
@@ -51,8 +60,17 @@ function redirected(question: HttpRequest, { status }: HttpResponse, location: s
   const isPlain = question.method === "POST" && status <= 303 && !isFixed;
   const headers = question.headers
     .map(([name, value]) => [name, name === "Host" ? url.host : value] as const)
-    .filter(([name]) => !(isPlain && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== question.url.host));
-  return { ...question, method: isPlain ? "GET" : question.method, url, headers, ...(isPlain ? { body: undefined } : {}) };
+    .filter(
+      ([name]) =>
+        !(isPlain && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== question.url.host),
+    );
+  return {
+    ...question,
+    method: isPlain ? "GET" : question.method,
+    url,
+    headers,
+    ...(isPlain ? { body: undefined } : {}),
+  };
 }
 
 const head = ({ version, status, reason, headers }: HttpResponse): readonly string[] => [
@@ -80,7 +98,8 @@ class Curl {
 
   private async send(): Promise<HttpResponse> {
     const { url, method, headers } = this.question;
-    if (!/^https?:$/.test(url.protocol)) throw new CurlError(1, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
+    if (!/^https?:$/.test(url.protocol))
+      throw new CurlError(1, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
     const told = (address: string): Promise<void> => {
       this.stage = "Connection";
       return this.verbose("*", [`  Trying ${address}:${portOf(url)}...`]);
@@ -89,7 +108,11 @@ class Curl {
       this.stage = "Operation";
     });
     await this.verbose("*", [`Connected to ${url.hostname} (${reply.address}) port ${portOf(url)}`]);
-    await this.verbose(">", [`${method} ${url.pathname}${url.search} HTTP/1.1`, ...headers.map((pair) => pair.join(": ")), ""]);
+    await this.verbose(">", [
+      `${method} ${url.pathname}${url.search} HTTP/1.1`,
+      ...headers.map((pair) => pair.join(": ")),
+      "",
+    ]);
     await this.verbose("<", head(reply));
     return reply;
   }
@@ -116,7 +139,8 @@ class Curl {
               .join(""),
           );
         if (location === undefined || !options.has("L")) break;
-        if (++this.redirects > MOST_REDIRECTS) throw new CurlError(47, `Maximum (${MOST_REDIRECTS}) redirects followed`);
+        if (++this.redirects > MOST_REDIRECTS)
+          throw new CurlError(47, `Maximum (${MOST_REDIRECTS}) redirects followed`);
         this.question = redirected(this.question, reply, location, options.has("X"));
       }
       const { status, body } = this.reply;
@@ -145,7 +169,8 @@ function meter(size: number): string {
   ].join("\n");
 }
 
-const explain = (process: Process, { code, message }: CurlError): Promise<void> => process.stderr.write(`curl: (${code}) ${message}\n`);
+const explain = (process: Process, { code, message }: CurlError): Promise<void> =>
+  process.stderr.write(`curl: (${code}) ${message}\n`);
 
 async function get(process: Process, options: CommandOptions, question: HttpRequest): Promise<number> {
   const curl = new Curl(process, options, question);
@@ -169,14 +194,29 @@ async function get(process: Process, options: CommandOptions, question: HttpRequ
   const { reply, redirects } = curl;
   const { url, method } = curl.question;
   const seconds = (process.now() - from) / 1000;
-  const transfer: Transfer = { url, method, reply, size, sent: question.body?.length ?? 0, redirects, seconds, code, error: failure?.message ?? "", path };
+  const transfer: Transfer = {
+    url,
+    method,
+    reply,
+    size,
+    sent: question.body?.length ?? 0,
+    redirects,
+    seconds,
+    code,
+    error: failure?.message ?? "",
+    path,
+  };
   await process.stdout.write(writeOut(format, transfer));
   return code;
 }
 
-/** The pause doubles up to ten minutes, unless `--retry-delay` sets it. Source: curl's src/tool_operate.c retrycheck. */
+/**
+ * The pause doubles up to ten minutes, unless `--retry-delay` sets it. Source: curl's src/tool_operate.c retrycheck.
+ */
 async function getWithRetries(process: Process, options: CommandOptions, question: HttpRequest): Promise<number> {
-  const [tries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) => Number(options.value(name) ?? 0));
+  const [tries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) =>
+    Number(options.value(name) ?? 0),
+  );
   const until = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
   for (let i = 0; ; i++) {
     const code = await get(process, options, question);

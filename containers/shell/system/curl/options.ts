@@ -52,7 +52,8 @@ function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
       58,
       `could not load PEM client certificate from ${cert}, OpenSSL error error:80000002:system library::No such file or directory, (no key found, wrong pass phrase, or wrong file format?)`,
     );
-  if (cert !== undefined && key !== undefined && !isThere(key)) throw new CurlError(58, `unable to set private key file: '${key}' type PEM`);
+  if (cert !== undefined && key !== undefined && !isThere(key))
+    throw new CurlError(58, `unable to set private key file: '${key}' type PEM`);
   return {
     isOpen,
     ...(!isOpen && isThere(ca) ? { ca: files.read(ca) } : {}),
@@ -66,7 +67,10 @@ const isPem = (bytes: Uint8Array): boolean => Buffer.from(bytes).includes("-----
 function checkInterface({ machine }: Process, options: CommandOptions): void {
   const name = options.value("interface")?.replace(/^(if|host)!/, "");
   if (name === undefined || ["lo", "eth0", "127.0.0.1", machine.network.address].includes(name)) return;
-  throw new CurlError(45, /^[\d.]+$/.test(name) ? "bind failed with errno 99: Address not available" : `Couldn't bind to '${name}'`);
+  throw new CurlError(
+    45,
+    /^[\d.]+$/.test(name) ? "bind failed with errno 99: Address not available" : `Couldn't bind to '${name}'`,
+  );
 }
 
 /** The request for a URL. Error: Failure. */
@@ -75,22 +79,29 @@ export async function questionOf(process: Process, options: CommandOptions, text
   if (!url) throw new CurlError(3, "URL rejected: Malformed input to a URL function");
   checkInterface(process, options);
   const parts: Buffer[] = [];
-  for (const option of DATA) for (const value of options.values(option)) parts.push(await dataOf(process, option, value));
+  for (const option of DATA)
+    for (const value of options.values(option)) parts.push(await dataOf(process, option, value));
   const json = options.value("json");
   const upload = options.value("T");
-  let body: Buffer | undefined = parts.length > 0 ? Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part]))) : undefined;
+  let body: Buffer | undefined =
+    parts.length > 0
+      ? Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part])))
+      : undefined;
   if (json !== undefined) body = await dataOf(process, "data-binary", json);
   if (upload !== undefined) body = await allOf(process, inputOf(process, upload));
   if (options.has("G") && body) {
     url.search += `${url.search === "" ? "?" : "&"}${body}`;
     body = undefined;
   }
-  const method = options.value("X") ?? (options.has("I") ? "HEAD" : upload !== undefined ? "PUT" : body ? "POST" : "GET");
+  const method =
+    options.value("X") ?? (options.has("I") ? "HEAD" : upload !== undefined ? "PUT" : body ? "POST" : "GET");
   const given = options.values("H").map((line) => {
     const [, name = line, value = ""] = /^([^:;]*)[:;]\s*(.*)$/s.exec(line) ?? [];
     return [name, value] as const;
   });
-  const user = options.value("u") ?? (url.username ? `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}` : undefined);
+  const user =
+    options.value("u") ??
+    (url.username ? `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}` : undefined);
   const type = json !== undefined ? "application/json" : "application/x-www-form-urlencoded";
   const own = {
     Host: url.host,

@@ -1,6 +1,18 @@
 /** DNS queries and answers as bytes (RFC 1035). */
 
-export const TYPES = { A: 1, NS: 2, CNAME: 5, SOA: 6, PTR: 12, HINFO: 13, MX: 15, TXT: 16, AAAA: 28, SRV: 33, ANY: 255 } as const;
+export const TYPES = {
+  A: 1,
+  NS: 2,
+  CNAME: 5,
+  SOA: 6,
+  PTR: 12,
+  HINFO: 13,
+  MX: 15,
+  TXT: 16,
+  AAAA: 28,
+  SRV: 33,
+  ANY: 255,
+} as const;
 export type RecordType = keyof typeof TYPES;
 
 export interface DnsRecord {
@@ -38,13 +50,18 @@ export function encodeQuestion(id: number, name: string, type: RecordType): Uint
     .split(".")
     .filter((label, _, all) => all.length > 1 || label !== "");
   const bytes = labels.map((label) => Buffer.from(label));
-  if (name.length > LONGEST_NAME || bytes.some((label) => label.length === 0 || label.length > LONGEST_LABEL)) throw new DnsError("not a name");
+  if (name.length > LONGEST_NAME || bytes.some((label) => label.length === 0 || label.length > LONGEST_LABEL))
+    throw new DnsError("not a name");
   const header = Buffer.alloc(12);
   header.writeUInt16BE(id, 0);
   // flags: recursion desired; one question
   header[2] = 1;
   header[5] = 1;
-  return Buffer.concat([header, ...bytes.flatMap((label) => [Buffer.of(label.length), label]), Buffer.of(0, 0, TYPES[type], 0, 1)]);
+  return Buffer.concat([
+    header,
+    ...bytes.flatMap((label) => [Buffer.of(label.length), label]),
+    Buffer.of(0, 0, TYPES[type], 0, 1),
+  ]);
 }
 
 /** The text of an IPv6 address by RFC 5952, which URLs have too. */

@@ -39,18 +39,25 @@ export function readRequest(args: readonly string[]): LookupRequest {
         if (!Object.hasOwn(TYPES, type)) throw new UsageError(`invalid query type "${value}"`);
         types.push(type as RecordType);
       }
-    else if (!/^(timeout|retry|port|debug|p|r|t|class|norecurse|search|nosearch)$/.test(key)) throw new UsageError(`unrecognized option: ${word}`);
+    else if (!/^(timeout|retry|port|debug|p|r|t|class|norecurse|search|nosearch)$/.test(key))
+      throw new UsageError(`unrecognized option: ${word}`);
   }
   const [name, server] = words;
-  if (name === undefined || words.length > 2) throw new UsageError("usage: nslookup [-type=QUERY_TYPE] HOST [DNS_SERVER]");
+  if (name === undefined || words.length > 2)
+    throw new UsageError("usage: nslookup [-type=QUERY_TYPE] HOST [DNS_SERVER]");
   return { name, server, types };
 }
 
-/** The address of the server to query; undefined when it cannot be reached: a pod reaches its own name servers, and those in pods. */
+/**
+ * The address of the server to query; undefined when it cannot be reached: a pod reaches its own name servers, and
+ * those in pods.
+ */
 export async function serverFor(process: Process, server: string | undefined): Promise<string | undefined> {
   const { servers } = resolverConfig(process.files);
   if (server === undefined) return servers[0];
   const addresses = await addressesOf(process, server);
-  for (const address of addresses) if (servers.includes(address) || (await process.until(process.machine.network.isPodServer(address)))) return address;
+  for (const address of addresses)
+    if (servers.includes(address) || (await process.until(process.machine.network.isPodServer(address))))
+      return address;
   return undefined;
 }

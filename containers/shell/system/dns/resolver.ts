@@ -1,9 +1,19 @@
-/** Resolves names as a C library does: /etc/hosts first, then the name server with the search list of /etc/resolv.conf. */
+/**
+ * Resolves names as a C library does: /etc/hosts first, then the name server with the search list of /etc/resolv.conf.
+ */
 import { randomInt } from "node:crypto";
 import { ProcessEnded } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
-import { decodeAnswer, type DnsRecord, encodeQuestion, isIPv4, type LookupAnswer, type RecordType, reverseName } from "./message.js";
+import {
+  type DnsRecord,
+  decodeAnswer,
+  encodeQuestion,
+  isIPv4,
+  type LookupAnswer,
+  type RecordType,
+  reverseName,
+} from "./message.js";
 
 interface ResolverConfig {
   readonly servers: readonly string[];
@@ -67,7 +77,8 @@ async function askPod(process: Process, server: string, question: Uint8Array): P
 }
 
 /**
- * Sends one query to a name server, by default to the pod's first one; undefined when no answer comes. Error: DnsError for an invalid name.
+ * Sends one query to a name server, by default to the pod's first one; undefined when no answer comes. Error: DnsError
+ * for an invalid name.
  */
 export async function ask(
   process: Process,

@@ -7,14 +7,15 @@ import type { ExpressionCompiler } from "./compiler.js";
 import { BUILTINS } from "./functions.js";
 import { partsOf } from "./record.js";
 import type { AwkExpression, AwkTarget } from "./tree.js";
-import { arrayOf, type AwkValue, InputText, scalarOf } from "./values.js";
+import { type AwkValue, arrayOf, InputText, scalarOf } from "./values.js";
 
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
 const RECORD: AwkTarget = { kind: "field", of: { kind: "constant", value: 0 } };
 /** Parses a replacement: `&` is the match, `\&` an ampersand. */
 function partsToPut(text: string): ReplacementPart[] {
   const parts: ReplacementPart[] = [];
-  for (const piece of text.match(/\\[\\&]|&|[^\\&]+|\\/g) ?? []) parts.push(piece === "&" ? { group: 0 } : /^\\./.test(piece) ? piece[1] : piece);
+  for (const piece of text.match(/\\[\\&]|&|[^\\&]+|\\/g) ?? [])
+    parts.push(piece === "&" ? { group: 0 } : /^\\./.test(piece) ? piece[1] : piece);
   return parts;
 }
 
@@ -91,7 +92,11 @@ function match(compiler: ExpressionCompiler, [text, pattern]: readonly AwkExpres
   });
 }
 
-function substitute(compiler: ExpressionCompiler, [pattern, text, target = RECORD]: readonly AwkExpression[], isGlobal: boolean): void {
+function substitute(
+  compiler: ExpressionCompiler,
+  [pattern, text, target = RECORD]: readonly AwkExpression[],
+  isGlobal: boolean,
+): void {
   const isTarget = target.kind === "name" || target.kind === "element" || target.kind === "field";
   // without a variable as the target, the result is dropped
   const place = isTarget ? compiler.place(target) : undefined;

@@ -4,7 +4,16 @@ import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { binary, unary } from "./operators.js";
 import { indexOf } from "./record.js";
 import type { AwkExpression, AwkFunction, AwkTarget } from "./tree.js";
-import { arrayOf, type AwkValue, type AwkVariable, type InputText, isTrue, scalarOf, toNumber, Untyped } from "./values.js";
+import {
+  type AwkValue,
+  type AwkVariable,
+  arrayOf,
+  type InputText,
+  isTrue,
+  scalarOf,
+  toNumber,
+  Untyped,
+} from "./values.js";
 
 /** A position in the steps that is set later. */
 export interface Label {
@@ -219,7 +228,10 @@ export class ExpressionCompiler {
   private getline({ from, to }: Extract<AwkExpression, { kind: "getline" }>): void {
     const place: AwkStorage = to
       ? this.place(to)
-      : { load: (machine) => machine.record.whole(), store: (machine, value) => machine.record.set(machine.text(value)) };
+      : {
+          load: (machine) => machine.record.whole(),
+          store: (machine, value) => machine.record.set(machine.text(value)),
+        };
     const drop = to !== undefined && to.kind !== "name";
     if (from) this.expression(from.source);
     this.emit(async (machine) => {
@@ -236,7 +248,8 @@ export class ExpressionCompiler {
       compileCall(this, node);
       return;
     }
-    if (node.args.length > called.parameters.length) throw new CommandError(`cmd. line:${node.line}: Too many arguments for '${node.name}'`);
+    if (node.args.length > called.parameters.length)
+      throw new CommandError(`cmd. line:${node.line}: Too many arguments for '${node.name}'`);
     const entry = this.entries.get(node.name) as Label & { readonly size: Label };
     for (const arg of node.args) {
       if (arg.kind !== "name") this.expression(arg);
@@ -251,7 +264,8 @@ export class ExpressionCompiler {
     }
     const count = node.args.length;
     this.emit((machine) => {
-      const cells: AwkVariable[] = count > 0 ? machine.stack.splice(-count).map((value) => ({ value: value as AwkVariable["value"] })) : [];
+      const cells: AwkVariable[] =
+        count > 0 ? machine.stack.splice(-count).map((value) => ({ value: value as AwkVariable["value"] })) : [];
       while (cells.length < entry.size.at) cells.push({ value: undefined });
       machine.call(entry.at, cells);
     });

@@ -25,7 +25,10 @@ export class ExpressionParser {
   }
 
   protected fail(): never {
-    return this.tokens.fail(this.token.kind === "end" ? "Unexpected end of string" : "Unexpected token", this.token.line);
+    return this.tokens.fail(
+      this.token.kind === "end" ? "Unexpected end of string" : "Unexpected token",
+      this.token.line,
+    );
   }
 
   protected advance(): AwkToken {
@@ -141,7 +144,8 @@ export class ExpressionParser {
 
   private membership(): AwkExpression {
     let left = this.match();
-    while (this.takes("in")) left = { kind: "in", keys: left.kind === "list" ? left.items : [left], name: this.needName() };
+    while (this.takes("in"))
+      left = { kind: "in", keys: left.kind === "list" ? left.items : [left], name: this.needName() };
     return left;
   }
 
@@ -157,7 +161,8 @@ export class ExpressionParser {
 
   private relation(): AwkExpression {
     const left = this.piped(this.joined());
-    if (this.token.kind !== "mark" || !RELATIONS.has(this.token.text) || (this.isPrinted && this.token.text === ">")) return left;
+    if (this.token.kind !== "mark" || !RELATIONS.has(this.token.text) || (this.isPrinted && this.token.text === ">"))
+      return left;
     return { kind: "binary", operator: this.advance().text, left, right: this.piped(this.joined()) };
   }
 
@@ -180,7 +185,13 @@ export class ExpressionParser {
 
   private beginsOperand(): boolean {
     const { kind } = this.token;
-    return kind === "number" || kind === "string" || kind === "name" || kind === "function" || this.sees("$", "(", "++", "--");
+    return (
+      kind === "number" ||
+      kind === "string" ||
+      kind === "name" ||
+      kind === "function" ||
+      this.sees("$", "(", "++", "--")
+    );
   }
 
   private sum(): AwkExpression {
@@ -214,7 +225,8 @@ export class ExpressionParser {
       return { kind: "step", by, isBefore: true, to: this.target(this.primary()) };
     }
     const node = this.primary();
-    if (!this.sees("++", "--") || !(node.kind === "name" || node.kind === "element" || node.kind === "field")) return node;
+    if (!this.sees("++", "--") || !(node.kind === "name" || node.kind === "element" || node.kind === "field"))
+      return node;
     return { kind: "step", by: this.advance().text === "++" ? 1 : -1, isBefore: false, to: node };
   }
 
@@ -249,7 +261,11 @@ export class ExpressionParser {
     }
     if (this.takes("getline")) {
       const to = this.optionalTarget();
-      return { kind: "getline", to, ...(this.takes("<") && { from: { kind: "file" as const, source: this.primary() } }) };
+      return {
+        kind: "getline",
+        to,
+        ...(this.takes("<") && { from: { kind: "file" as const, source: this.primary() } }),
+      };
     }
     return this.fail();
   }

@@ -18,7 +18,10 @@ const calculated = (calculate: (...numbers: number[]) => number, count = 1): Awk
   run: (_, values) => calculate(...values.map(toNumber)),
 });
 const bits = (calculate: (one: bigint, other: bigint) => bigint): AwkBuiltin =>
-  calculated((one, other) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(one)), BigInt(Math.trunc(other))))), 2);
+  calculated(
+    (one, other) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(one)), BigInt(Math.trunc(other))))),
+    2,
+  );
 
 /** Random numbers from 0 to 1, the same for the same seed. */
 function random(machine: AwkMachine): number {
@@ -56,13 +59,21 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
     machine.random = machine.seed | 0;
     return before;
   }),
-  index: taking(2, 2, (machine, [text, part]) => (machine.text(part) === "" ? 0 : machine.text(text).indexOf(machine.text(part)) + 1)),
+  index: taking(2, 2, (machine, [text, part]) =>
+    machine.text(part) === "" ? 0 : machine.text(text).indexOf(machine.text(part)) + 1,
+  ),
   substr: taking(2, 3, (machine, values) =>
-    part(machine.text(values[0]), toNumber(values[1]), values.length > 2 ? toNumber(values[2]) : Number.POSITIVE_INFINITY),
+    part(
+      machine.text(values[0]),
+      toNumber(values[1]),
+      values.length > 2 ? toNumber(values[2]) : Number.POSITIVE_INFINITY,
+    ),
   ),
   tolower: taking(1, 1, (machine, [text]) => machine.text(text).replace(/[A-Z]+/g, (letters) => letters.toLowerCase())),
   toupper: taking(1, 1, (machine, [text]) => machine.text(text).replace(/[a-z]+/g, (letters) => letters.toUpperCase())),
-  sprintf: taking(1, 1000, (machine, [format, ...values]) => formatValues(machine.text(format), values, (value) => machine.text(value))),
+  sprintf: taking(1, 1000, (machine, [format, ...values]) =>
+    formatValues(machine.text(format), values, (value) => machine.text(value)),
+  ),
   system: taking(1, 1, (machine, [command]) => machine.streams.run(machine.text(command))),
   close: taking(1, 2, (machine, [name]) => machine.streams.close(machine.text(name))),
   fflush: taking(0, 1, async (machine) => {
@@ -71,7 +82,10 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
   }),
   systime: taking(0, 0, (machine) => Math.floor(machine.process.now() / 1000)),
   strftime: taking(0, 3, (machine, [format, seconds]) =>
-    strftime(format === undefined ? "%a %b %e %H:%M:%S %Z %Y" : machine.text(format), seconds === undefined ? machine.process.now() : toNumber(seconds) * 1000),
+    strftime(
+      format === undefined ? "%a %b %e %H:%M:%S %Z %Y" : machine.text(format),
+      seconds === undefined ? machine.process.now() : toNumber(seconds) * 1000,
+    ),
   ),
   mktime: taking(1, 1, (machine, [text]) => {
     const [year, month, day, hour = 0, minute = 0, second = 0] = machine.text(text).trim().split(/\s+/).map(Number);

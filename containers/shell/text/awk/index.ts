@@ -128,9 +128,12 @@ export const awk: Program = failingWith([1, 2], async (process) => {
   const separator = options.value("F");
   // POSIX: a single `t` means a tab
   if (separator !== undefined) machine.cell("FS").value = separator === "t" ? "\t" : unescaped(fromWord(separator));
-  for (const word of options.values("v")) if (!assign(machine, fromWord(word))) throw new UsageError(`invalid -v argument '${word}'`);
+  for (const word of options.values("v"))
+    if (!assign(machine, fromWord(word))) throw new UsageError(`invalid -v argument '${word}'`);
   machine.cell("ARGC").value = words.length + 1;
-  machine.cell("ARGV").value = new Map(["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(fromWord(word))]));
+  machine.cell("ARGV").value = new Map(
+    ["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(fromWord(word))]),
+  );
   machine.main = new Operands(machine);
   return execute(machine, entries, machine.main as Operands);
 });

@@ -1,12 +1,21 @@
 import { SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
+import { ENTRY_OVERHEAD, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { fromWord, toWord } from "../bytes.js";
 import { Regex } from "../regex.js";
 import { RecordFields } from "./record.js";
 import type { AwkStreams } from "./streams.js";
-import { type AwkArray, type AwkValue, type AwkVariable, InputText, sizeOf, toNumber, toRegex, toText } from "./values.js";
-import { ENTRY_OVERHEAD, VariableMemory } from "../../memory.js";
+import {
+  type AwkArray,
+  type AwkValue,
+  type AwkVariable,
+  InputText,
+  sizeOf,
+  toNumber,
+  toRegex,
+  toText,
+} from "./values.js";
 
 /** One step of a compiled program. It returns a promise when it has to wait. */
 export type AwkInstruction = (machine: AwkMachine) => void | Promise<void>;
@@ -28,8 +37,8 @@ export interface MainInput {
 }
 
 /**
- * Runs a compiled program with a stack of values. Steps return a promise only when they must wait, so calculations are fast, and other work still gets its
- * turn.
+ * Runs a compiled program with a stack of values. Steps return a promise only when they must wait, so calculations are
+ * fast, and other work still gets its turn.
  */
 export class AwkMachine {
   /** Values, and the expressions and arrays for calls. */
@@ -72,7 +81,12 @@ export class AwkMachine {
     };
     for (const [name, value] of Object.entries(initial)) this.cell(name).value = value;
     [this.convfmt, this.subsep] = [this.cell("CONVFMT"), this.cell("SUBSEP")];
-    const record = new RecordFields({ FS: this.cell("FS"), OFS: this.cell("OFS"), CONVFMT: this.convfmt, RS: this.cell("RS") });
+    const record = new RecordFields({
+      FS: this.cell("FS"),
+      OFS: this.cell("OFS"),
+      CONVFMT: this.convfmt,
+      RS: this.cell("RS"),
+    });
     this.record = record;
     this.globals.set("NF", {
       get value() {
@@ -82,7 +96,10 @@ export class AwkMachine {
         record.resize(toNumber(count as AwkValue));
       },
     });
-    const environment = [...process.env].map(([name, value]): [string, AwkValue] => [fromWord(name), new InputText(fromWord(value))]);
+    const environment = [...process.env].map(([name, value]): [string, AwkValue] => [
+      fromWord(name),
+      new InputText(fromWord(value)),
+    ]);
     this.cell("ENVIRON").value = new Map(environment);
   }
 

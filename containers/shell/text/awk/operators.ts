@@ -1,10 +1,10 @@
+import { OutOfMemory } from "../../../errors.js";
+import { STRING_OVERHEAD } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { LARGEST } from "../bytes.js";
 import { RELATIONS } from "../order.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { type AwkValue, compare, isTrue, toNumber } from "./values.js";
-import { OutOfMemory } from "../../../errors.js";
-import { STRING_OVERHEAD } from "../../memory.js";
 
 const CALCULATIONS: Readonly<Record<string, (left: number, right: number) => number>> = {
   "+": (left, right) => left + right,

@@ -123,7 +123,13 @@ export class AwkParser extends ExpressionParser {
     const first = part(";", () => this.simple());
     const condition = part(";", () => this.expression());
     const step = part(")", () => this.simple());
-    return { kind: "loop", first, condition, step, body: this.takes(";") ? { kind: "block", statements: [] } : this.body() };
+    return {
+      kind: "loop",
+      first,
+      condition,
+      step,
+      body: this.takes(";") ? { kind: "block", statements: [] } : this.body(),
+    };
   }
 
   private simple(): AwkStatement {
@@ -136,7 +142,13 @@ export class AwkParser extends ExpressionParser {
     if (this.sees("next", "nextfile", "break", "continue")) return { kind: this.advance().text as "next" };
     if (this.sees("exit", "return")) {
       const kind = this.advance().text as "exit";
-      return { kind, value: this.token.kind === "newline" || this.token.kind === "end" || this.sees(";", "}") ? undefined : this.expression() };
+      return {
+        kind,
+        value:
+          this.token.kind === "newline" || this.token.kind === "end" || this.sees(";", "}")
+            ? undefined
+            : this.expression(),
+      };
     }
     if (this.takes("delete")) {
       const name = this.needName();

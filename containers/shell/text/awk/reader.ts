@@ -1,8 +1,8 @@
+import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../program.js";
+import { Allocation } from "../../memory.js";
 import { fromBytes, LARGEST } from "../bytes.js";
 import { toRegex } from "./values.js";
-import { Allocation } from "../../memory.js";
-import { OutOfMemory } from "../../../errors.js";
 
 /** Splits an input into records, by the present value of RS. */
 export class RecordReader {
@@ -30,7 +30,8 @@ export class RecordReader {
       const rest = this.text.slice(this.at);
       const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
       // at the end of the present text, the separator may continue
-      if (match && match.end > match.start && (match.end < rest.length || this.isOver)) return this.cut(this.at + match.start, this.at + match.end);
+      if (match && match.end > match.start && (match.end < rest.length || this.isOver))
+        return this.cut(this.at + match.start, this.at + match.end);
     }
     if (!this.isOver || this.at >= this.text.length) return undefined;
     const end = separator === "" && this.text.endsWith("\n") ? this.text.length - 1 : this.text.length;

@@ -1,13 +1,16 @@
+import { OutOfMemory } from "../../../errors.js";
 import { CommandError } from "../../options.js";
 import { LARGEST } from "../bytes.js";
 import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
-import { OutOfMemory } from "../../../errors.js";
 
 /** More fields than any line has. */
 const MOST_FIELDS = 1_000_000;
 
 /** Splits a text by FS, or by the third argument of `split`. */
-export function partsOf(text: string, separator: string | { find(text: string, from?: number): { start: number; end: number } | undefined }): string[] {
+export function partsOf(
+  text: string,
+  separator: string | { find(text: string, from?: number): { start: number; end: number } | undefined },
+): string[] {
   if (separator === " ") return text.match(/[^ \t\n]+/g) ?? [];
   if (text === "") return [];
   if (separator === "") return [...text];
@@ -30,7 +33,14 @@ export class RecordFields {
   private fields: AwkValue[] | undefined = [];
   private isStale = false;
 
-  constructor(private readonly variables: { readonly FS: AwkVariable; readonly OFS: AwkVariable; readonly CONVFMT: AwkVariable; readonly RS: AwkVariable }) {}
+  constructor(
+    private readonly variables: {
+      readonly FS: AwkVariable;
+      readonly OFS: AwkVariable;
+      readonly CONVFMT: AwkVariable;
+      readonly RS: AwkVariable;
+    },
+  ) {}
 
   set(text: string): void {
     this.text = text;
@@ -84,7 +94,10 @@ export class RecordFields {
       const separator = toText(this.variables.FS.value as AwkValue, "%.6g");
       // in paragraph mode, a newline always separates fields too
       const isParagraph = this.variables.RS.value === "" && separator !== " ";
-      const parts = partsOf(this.text, isParagraph ? toRegex(`${separator.length === 1 ? `[${separator}]` : separator}|\n`) : separator);
+      const parts = partsOf(
+        this.text,
+        isParagraph ? toRegex(`${separator.length === 1 ? `[${separator}]` : separator}|\n`) : separator,
+      );
       this.fields = parts.map((part) => new InputText(part));
     }
     return this.fields;

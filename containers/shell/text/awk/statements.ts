@@ -3,7 +3,7 @@ import { ExpressionCompiler, type Label } from "./compiler.js";
 import type { AwkJump, AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
 import type { AwkProgram, AwkRule, AwkStatement } from "./tree.js";
-import { arrayOf, type AwkValue, type AwkVariable, isTrue, toText } from "./values.js";
+import { type AwkValue, type AwkVariable, arrayOf, isTrue, toText } from "./values.js";
 
 interface AwkLoop {
   readonly out: Label;
@@ -206,8 +206,11 @@ export class Compiler extends ExpressionCompiler {
     this.emit((machine) => {
       const out = to ? machine.streams.output(to.how, machine.popText()) : machine.streams.stdout;
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
-      if (kind === "printf") return out.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
-      const [format, between, end] = ["OFMT", "OFS", "ORS"].map((name) => machine.text(machine.cell(name).value as AwkValue));
+      if (kind === "printf")
+        return out.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
+      const [format, between, end] = ["OFMT", "OFS", "ORS"].map((name) =>
+        machine.text(machine.cell(name).value as AwkValue),
+      );
       const text = count === 0 ? machine.record.whole() : values.map((value) => toText(value, format)).join(between);
       return out.add(text + end);
     });

@@ -23,14 +23,16 @@ export class AwkStreams {
 
   output(how: ">" | ">>" | "|", name: string): BufferedOutput {
     if (how !== "|" && (name === "/dev/stdout" || name === "-")) return this.stdout;
-    const open = this.outputs.get(name) ?? (how === "|" ? this.commandToWrite(name) : this.fileToWrite(name, how === ">>"));
+    const open =
+      this.outputs.get(name) ?? (how === "|" ? this.commandToWrite(name) : this.fileToWrite(name, how === ">>"));
     this.outputs.set(name, open);
     return open.end;
   }
 
   /** Undefined when the file cannot be read. */
   input(kind: "file" | "command", name: string): RecordReader | undefined {
-    const open = this.inputs.get(name) ?? tryCall(() => (kind === "file" ? this.fileToRead(name) : this.commandToRead(name)));
+    const open =
+      this.inputs.get(name) ?? tryCall(() => (kind === "file" ? this.fileToRead(name) : this.commandToRead(name)));
     if (open) this.inputs.set(name, open);
     return open?.end;
   }

@@ -11,12 +11,28 @@ export interface AwkToken {
 }
 
 const WORDS = new Set(
-  "BEGIN END function func if else while for do break continue next nextfile exit return delete in getline print printf switch case default".split(" "),
+  "BEGIN END function func if else while for do break continue next nextfile exit return delete in getline print printf switch case default".split(
+    " ",
+  ),
 );
 const MARKS = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
-const CHARS: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f", v: "\v", a: "\x07", b: "\b", "\\": "\\", '"': '"', "/": "/" };
+const CHARS: Readonly<Record<string, string>> = {
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  f: "\f",
+  v: "\v",
+  a: "\x07",
+  b: "\b",
+  "\\": "\\",
+  '"': '"',
+  "/": "/",
+};
 
-/** The text with its escapes replaced. A backslash before other characters stays, as it may belong to a regular expression. */
+/**
+ * The text with its escapes replaced. A backslash before other characters stays, as it may belong to a regular
+ * expression.
+ */
 export const unescaped = (text: string): string =>
   text.replace(/\\(?:([0-7]{1,3})|x([0-9a-fA-F]{1,2})|([\s\S]))/g, (all, octal?: string, hex?: string, char = "") => {
     if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
@@ -24,7 +40,10 @@ export const unescaped = (text: string): string =>
     return CHARS[char] ?? (char === "\n" ? "" : all);
   });
 
-/** Splits a program into tokens, one at a time: only the parser knows whether a slash divides or begins a regular expression. */
+/**
+ * Splits a program into tokens, one at a time: only the parser knows whether a slash divides or begins a regular
+ * expression.
+ */
 export class AwkLexer extends TextScanner {
   private line = 1;
 

@@ -14,14 +14,23 @@ export type AwkExpression =
   | { readonly kind: "assign"; readonly operator: string; readonly to: AwkTarget; readonly value: AwkExpression }
   /** `i++`, `--i` */
   | { readonly kind: "step"; readonly by: 1 | -1; readonly isBefore: boolean; readonly to: AwkTarget }
-  | { readonly kind: "choice"; readonly condition: AwkExpression; readonly yes: AwkExpression; readonly no: AwkExpression }
+  | {
+      readonly kind: "choice";
+      readonly condition: AwkExpression;
+      readonly yes: AwkExpression;
+      readonly no: AwkExpression;
+    }
   | { readonly kind: "and" | "or"; readonly left: AwkExpression; readonly right: AwkExpression }
   | { readonly kind: "binary"; readonly operator: string; readonly left: AwkExpression; readonly right: AwkExpression }
   | { readonly kind: "unary"; readonly operator: string; readonly of: AwkExpression }
   | { readonly kind: "match"; readonly text: AwkExpression; readonly pattern: AwkExpression }
   | { readonly kind: "in"; readonly keys: readonly AwkExpression[]; readonly name: string }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly AwkExpression[]; readonly line: number }
-  | { readonly kind: "getline"; readonly from?: { readonly kind: "file" | "command"; readonly source: AwkExpression }; readonly to?: AwkTarget }
+  | {
+      readonly kind: "getline";
+      readonly from?: { readonly kind: "file" | "command"; readonly source: AwkExpression };
+      readonly to?: AwkTarget;
+    }
   /** `(a, b)`: of `in` or of `print` */
   | { readonly kind: "list"; readonly items: readonly AwkExpression[] };
 

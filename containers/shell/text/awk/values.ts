@@ -1,9 +1,9 @@
 import { memoize } from "../../memoize.js";
+import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { formatNumber } from "../format.js";
 import { compareValues } from "../order.js";
 import { Regex } from "../regex.js";
-import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize } from "../../memory.js";
 
 /** A text from outside the program: it is compared as a number when it looks like one. */
 export class InputText {
@@ -41,7 +41,11 @@ const isNumeric = (value: AwkValue): boolean =>
   typeof value === "number" || value === undefined || (value instanceof InputText && WHOLE_NUMBER.test(value.text));
 
 export const isTrue = (value: AwkValue): boolean =>
-  typeof value === "string" ? value !== "" : isNumeric(value) ? toNumber(value) !== 0 : value instanceof InputText && value.text !== "";
+  typeof value === "string"
+    ? value !== ""
+    : isNumeric(value)
+      ? toNumber(value) !== 0
+      : value instanceof InputText && value.text !== "";
 
 /** Negative, 0 or positive; compares numbers when both are numbers. */
 export function compare(one: AwkValue, other: AwkValue, format: string): number {

@@ -1,4 +1,7 @@
-/** The functions of `bc -l`, by their series. They calculate with integers: the value times `one`, which has more decimal places than the result. */
+/**
+ * The functions of `bc -l`, by their series. They calculate with integers: the value times `one`, which has more
+ * decimal places than the result.
+ */
 import { type Decimal, integerRoot, rescaled, whole } from "./number.js";
 
 type Series = (x: bigint, one: bigint) => bigint;
@@ -6,7 +9,11 @@ const MORE_PLACES = 20;
 const MOST_TERMS = 100_000n;
 
 /** Adds terms until they are 0. */
-function sum(first: bigint, next: (term: bigint, i: bigint) => bigint, part = (term: bigint, _: bigint): bigint => term): bigint {
+function sum(
+  first: bigint,
+  next: (term: bigint, i: bigint) => bigint,
+  part = (term: bigint, _: bigint): bigint => term,
+): bigint {
   let [total, term] = [first, first];
   for (let i = 1n; term !== 0n && i < MOST_TERMS; i++) {
     term = next(term, i);
@@ -34,7 +41,8 @@ const exponential: Series = (x, one) => {
 
 const arctangent: Series = (x, one) => {
   let [doubles, small] = [0n, x];
-  for (; small > one / 5n || small < -one / 5n; doubles++) small = (small * one) / (one + integerRoot(one * one + small * small));
+  for (; small > one / 5n || small < -one / 5n; doubles++)
+    small = (small * one) / (one + integerRoot(one * one + small * small));
   return oddSum(small, (-small * small) / one, one) << doubles;
 };
 
@@ -63,7 +71,8 @@ const precisely =
 
 export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {
   e: precisely(exponential),
-  l: (value, scale) => (value.digits > 0n ? precisely(logarithm)(value, scale) : rescaled(whole(1n - 10n ** BigInt(scale)), scale)),
+  l: (value, scale) =>
+    value.digits > 0n ? precisely(logarithm)(value, scale) : rescaled(whole(1n - 10n ** BigInt(scale)), scale),
   s: precisely(wave(true)),
   c: precisely(wave(false)),
   a: precisely(arctangent),

@@ -5,7 +5,7 @@ import { allOf } from "../../streams.js";
 import { inputNeeded, toBytes } from "../bytes.js";
 import { RELATIONS } from "../order.js";
 import { LIBRARY } from "./functions.js";
-import { calculate, compare, type Decimal, read, root, formatDecimal, toNumber, whole } from "./number.js";
+import { calculate, compare, type Decimal, formatDecimal, read, root, toNumber, whole } from "./number.js";
 import { type BcExpression, BcParser, type BcStatement } from "./parse.js";
 
 type BcVariable = Extract<BcExpression, { kind: "name" }>;
@@ -30,7 +30,8 @@ class Bc {
   /** Returns whether the program has ended. */
   async run(source: string): Promise<boolean> {
     const parser = new BcParser(source);
-    for (let statement = parser.next(); statement; statement = parser.next()) if ((await this.execute(statement)) === "quit") return true;
+    for (let statement = parser.next(); statement; statement = parser.next())
+      if ((await this.execute(statement)) === "quit") return true;
     return false;
   }
 
@@ -57,7 +58,8 @@ class Bc {
         return undefined;
       }
       case "print":
-        for (const item of node.items) await this.write(typeof item === "string" ? item : this.show(await this.value(item)));
+        for (const item of node.items)
+          await this.write(typeof item === "string" ? item : this.show(await this.value(item)));
         return undefined;
       case "block":
         for (const one of node.statements) {
@@ -101,7 +103,8 @@ class Bc {
       case "assign": {
         const key = await this.keyOf(node.to);
         const right = await this.value(node.value);
-        const value = node.operator === "=" ? right : calculate(node.operator[0], this.variables.get(key) ?? ZERO, right, scale);
+        const value =
+          node.operator === "=" ? right : calculate(node.operator[0], this.variables.get(key) ?? ZERO, right, scale);
         this.variables.set(key, value);
         return value;
       }
@@ -162,7 +165,8 @@ class Bc {
 export const bc: Program = failingWith(1, async (process) => {
   const options = readOptions(process.args, "q,quiet l,mathlib swi");
   const work = new Bc(process, options.has("l"));
-  for (const path of options.rest) if (await work.run((await allOf(process, inputNeeded(process, path))).toString("latin1"))) return 0;
+  for (const path of options.rest)
+    if (await work.run((await allOf(process, inputNeeded(process, path))).toString("latin1"))) return 0;
   await work.run((await allOf(process, process.stdin)).toString("latin1"));
   return 0;
 });

@@ -43,12 +43,18 @@ export function calculate(operator: string, one: Decimal, other: Decimal, scale:
   if (operator === "^") return power(one, other, scale);
   if (other.digits === 0n) throw new CommandError("divide by zero");
   const quotient: Decimal = {
-    digits: (rescaled(one, one.scale + other.scale + scale).digits * tens(other.scale)) / other.digits / tens(one.scale + other.scale),
+    digits:
+      (rescaled(one, one.scale + other.scale + scale).digits * tens(other.scale)) /
+      other.digits /
+      tens(one.scale + other.scale),
     scale,
   };
   if (operator === "/") return quotient;
   const places = Math.max(scale + other.scale, one.scale);
-  return rescaled(calculate("-", one, { digits: quotient.digits * other.digits, scale: quotient.scale + other.scale }, scale), places);
+  return rescaled(
+    calculate("-", one, { digits: quotient.digits * other.digits, scale: quotient.scale + other.scale }, scale),
+    places,
+  );
 }
 
 function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
@@ -97,7 +103,13 @@ export function read(text: string, base: number): Decimal {
   let digits = 0n;
   // a digit that is too large for the base counts as its largest one
   for (const char of front + behind)
-    digits = digits * BigInt(base) + BigInt(front.length + behind.length === 1 ? Number.parseInt(char, 16) : Math.min(Number.parseInt(char, 16), base - 1));
+    digits =
+      digits * BigInt(base) +
+      BigInt(
+        front.length + behind.length === 1 ? Number.parseInt(char, 16) : Math.min(Number.parseInt(char, 16), base - 1),
+      );
   if (behind === "") return whole(digits);
-  return base === 10 ? { digits, scale: behind.length } : calculate("/", whole(digits), whole(BigInt(base) ** BigInt(behind.length)), behind.length);
+  return base === 10
+    ? { digits, scale: behind.length }
+    : calculate("/", whole(digits), whole(BigInt(base) ** BigInt(behind.length)), behind.length);
 }

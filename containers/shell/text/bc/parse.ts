@@ -5,8 +5,18 @@ import { TokenScanner } from "../scanner.js";
 export type BcExpression =
   | { readonly kind: "number"; readonly text: string }
   | { readonly kind: "name"; readonly name: string; readonly index?: BcExpression }
-  | { readonly kind: "assign"; readonly operator: string; readonly to: Extract<BcExpression, { kind: "name" }>; readonly value: BcExpression }
-  | { readonly kind: "step"; readonly by: number; readonly isBefore: boolean; readonly to: Extract<BcExpression, { kind: "name" }> }
+  | {
+      readonly kind: "assign";
+      readonly operator: string;
+      readonly to: Extract<BcExpression, { kind: "name" }>;
+      readonly value: BcExpression;
+    }
+  | {
+      readonly kind: "step";
+      readonly by: number;
+      readonly isBefore: boolean;
+      readonly to: Extract<BcExpression, { kind: "name" }>;
+    }
   | { readonly kind: "binary"; readonly operator: string; readonly left: BcExpression; readonly right: BcExpression }
   | { readonly kind: "unary"; readonly operator: string; readonly of: BcExpression }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly BcExpression[] };
@@ -16,15 +26,33 @@ export type BcStatement =
   | { readonly kind: "print"; readonly items: readonly (string | BcExpression)[] }
   | { readonly kind: "block"; readonly statements: readonly BcStatement[] }
   | { readonly kind: "if"; readonly condition: BcExpression; readonly yes: BcStatement; readonly no?: BcStatement }
-  | { readonly kind: "loop"; readonly first?: BcExpression; readonly condition?: BcExpression; readonly step?: BcExpression; readonly body: BcStatement }
-  | { readonly kind: "define"; readonly name: string; readonly parameters: readonly string[]; readonly own: readonly string[]; readonly body: BcStatement }
+  | {
+      readonly kind: "loop";
+      readonly first?: BcExpression;
+      readonly condition?: BcExpression;
+      readonly step?: BcExpression;
+      readonly body: BcStatement;
+    }
+  | {
+      readonly kind: "define";
+      readonly name: string;
+      readonly parameters: readonly string[];
+      readonly own: readonly string[];
+      readonly body: BcStatement;
+    }
   | { readonly kind: "return"; readonly value?: BcExpression }
   | { readonly kind: "break" | "continue" | "quit" };
 
 const TOKEN =
   /(?:[ \t\r]|\\\n|#[^\n]*|\/\*[\s\S]*?\*\/)*("[^"]*"|[0-9A-F]*\.?[0-9A-F]+|[0-9A-F]+\.?|[a-z][a-z0-9_]*|[-+*/%^]=|\+\+|--|==|<=|>=|!=|&&|\|\||[\s\S]|$)/y;
 /** Operators, from the weakest to the strongest. */
-const LEVELS: readonly (readonly string[])[] = [["||"], ["&&"], ["==", "<=", ">=", "!=", "<", ">"], ["+", "-"], ["*", "/", "%"]];
+const LEVELS: readonly (readonly string[])[] = [
+  ["||"],
+  ["&&"],
+  ["==", "<=", ">=", "!=", "<", ">"],
+  ["+", "-"],
+  ["*", "/", "%"],
+];
 const isNumber = (token: string): boolean => /^[0-9A-F.]*[0-9A-F][0-9A-F.]*$/.test(token);
 const isName = (token: string): boolean => /^[a-z]/.test(token);
 
@@ -40,7 +68,8 @@ export class BcParser extends TokenScanner {
     while (this.takes("\n", ";"));
     if (this.token === "") return undefined;
     const statement = this.statement();
-    if (this.token !== "" && !this.takes("\n", ";")) throw new CommandError(`bad statement terminator at '${this.token}'`);
+    if (this.token !== "" && !this.takes("\n", ";"))
+      throw new CommandError(`bad statement terminator at '${this.token}'`);
     return statement;
   }
 
@@ -72,7 +101,12 @@ export class BcParser extends TokenScanner {
     if (this.token.startsWith('"')) return { kind: "print", items: [this.advance().slice(1, -1)] };
     if (this.takes("print")) {
       const items: (string | BcExpression)[] = [];
-      do items.push(this.token.startsWith('"') ? this.advance().slice(1, -1).replaceAll("\\n", "\n").replaceAll("\\t", "\t") : this.expression());
+      do
+        items.push(
+          this.token.startsWith('"')
+            ? this.advance().slice(1, -1).replaceAll("\\n", "\n").replaceAll("\\t", "\t")
+            : this.expression(),
+        );
       while (this.takes(","));
       return { kind: "print", items };
     }
@@ -84,7 +118,8 @@ export class BcParser extends TokenScanner {
     if (this.takes("while")) return { kind: "loop", condition: this.condition(), body: this.body() };
     if (this.takes("for")) return this.loop();
     if (this.takes("define")) return this.definition();
-    if (this.takes("return")) return { kind: "return", value: ["\n", ";", "}", ""].includes(this.token) ? undefined : this.expression() };
+    if (this.takes("return"))
+      return { kind: "return", value: ["\n", ";", "}", ""].includes(this.token) ? undefined : this.expression() };
     const word = this.takes("break", "continue", "quit", "halt");
     if (word) return { kind: word === "halt" ? "quit" : (word as "quit") };
     return { kind: "show", of: this.expression() };

@@ -2,6 +2,7 @@ import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
 import { failingWith } from "../../complain.js";
 import { strftime, zoneOf } from "../../dates.js";
+import { Allocation } from "../../memory.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
@@ -10,7 +11,6 @@ import { count } from "../numbers.js";
 import { normal } from "./normal.js";
 import { changes } from "./script.js";
 import { unified } from "./unified.js";
-import { Allocation } from "../../memory.js";
 
 /** How many lines are handled before other work gets its turn. */
 const AT_ONCE = 16_384;
@@ -60,17 +60,23 @@ class Diff {
       const [here, there] = [`${one}/${name}`, `${other}/${name}`];
       const isFolder = files.kind(here) === "directory" || files.kind(there) === "directory";
       if (first.includes(name) && second.includes(name)) {
-        if (files.kind(here) !== files.kind(there)) await this.out.add(`File ${here} is a ${files.kind(here)} while file ${there} is a ${files.kind(there)}\n`);
+        if (files.kind(here) !== files.kind(there))
+          await this.out.add(`File ${here} is a ${files.kind(here)} while file ${there} is a ${files.kind(there)}\n`);
         else if (isFolder && !has("r")) {
           await this.out.add(`Common subdirectories: ${here} and ${there}\n`);
           continue;
-        } else if (isFolder ? await this.folders(here, there, `${inside}${name}/`) : await this.files(here, there, true)) continue;
-      } else if (has("N") && !isFolder) await this.files(first.includes(name) ? here : "/dev/null", second.includes(name) ? there : "/dev/null");
+        } else if (
+          isFolder ? await this.folders(here, there, `${inside}${name}/`) : await this.files(here, there, true)
+        )
+          continue;
+      } else if (has("N") && !isFolder)
+        await this.files(first.includes(name) ? here : "/dev/null", second.includes(name) ? there : "/dev/null");
       else {
         const folder = first.includes(name) ? one : other;
         // busybox's `-r` shows only files, with their relative paths
         if (this.isGnu || !has("r")) await this.out.add(`Only in ${folder}: ${name}\n`);
-        else if (!isFolder) await this.out.add(`Only in ${inside === "" ? folder : folder.slice(0, -inside.length)}: ${inside}${name}\n`);
+        else if (!isFolder)
+          await this.out.add(`Only in ${inside === "" ? folder : folder.slice(0, -inside.length)}: ${inside}${name}\n`);
       }
       isSame = false;
     }
@@ -124,7 +130,8 @@ class Diff {
   }
 
   private async read(path: string): Promise<Lines> {
-    if (path === "/dev/null" || (this.options.has("N") && path !== "-" && this.process.files.kind(path) === undefined)) return NOTHING;
+    if (path === "/dev/null" || (this.options.has("N") && path !== "-" && this.process.files.kind(path) === undefined))
+      return NOTHING;
     const input = inputOf(this.process, path);
     const text = await readLines(this.process, input, "\n", this.memory);
     input.close();
@@ -140,7 +147,8 @@ const OPTIONS = `
 export const diff: Program = failingWith(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const [one, other] = options.rest;
-  if (other === undefined || options.rest.length > 2) throw new UsageError(other === undefined ? "missing operand" : `extra operand '${options.rest[2]}'`);
+  if (other === undefined || options.rest.length > 2)
+    throw new UsageError(other === undefined ? "missing operand" : `extra operand '${options.rest[2]}'`);
   const work = new Diff(process, options);
   for (const path of [one, other])
     if (path !== "-" && !options.has("N") && process.files.kind(path) === undefined && !path.startsWith("/dev/"))

@@ -2,7 +2,8 @@ import type { Lines } from "../bytes.js";
 import type { LineChange } from "./script.js";
 import { marked } from "./unified.js";
 
-const range = (from: number, to: number): string => (to - from > 1 ? `${from + 1},${to}` : `${to === from ? from : from + 1}`);
+const range = (from: number, to: number): string =>
+  to - from > 1 ? `${from + 1},${to}` : `${to === from ? from : from + 1}`;
 
 /** The output of `diff` without options, by POSIX and GNU. */
 export function* normal(one: Lines, other: Lines, changes: readonly LineChange[]): Generator<string> {

@@ -7,15 +7,23 @@ export interface LineChange {
   readonly to: readonly [number, number];
 }
 
-/** With more differences, the rest counts as one change: time and memory of the search grow with the square of their number. */
+/**
+ * With more differences, the rest counts as one change: time and memory of the search grow with the square of their
+ * number.
+ */
 const MOST_EDITS = 2000;
 /** How many lines are handled before other work gets its turn. */
 const AT_ONCE = 16_384;
 
 /** Myers' algorithm: the fewest changes between the two lists. `turn`: lets other work run. */
-export async function changes(one: readonly string[], other: readonly string[], turn: () => Promise<void> | undefined): Promise<LineChange[]> {
+export async function changes(
+  one: readonly string[],
+  other: readonly string[],
+  turn: () => Promise<void> | undefined,
+): Promise<LineChange[]> {
   let start = 0;
-  while (start < one.length && start < other.length && one[start] === other[start]) if (++start % AT_ONCE === 0) await turn();
+  while (start < one.length && start < other.length && one[start] === other[start])
+    if (++start % AT_ONCE === 0) await turn();
   let [endOne, endOther] = [one.length, other.length];
   while (endOne > start && endOther > start && one[endOne - 1] === other[endOther - 1]) {
     endOne--;

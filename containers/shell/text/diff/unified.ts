@@ -4,7 +4,8 @@ import type { LineChange } from "./script.js";
 /** One line in the output. `\\ No newline` follows a last line without one. */
 export const marked = (mark: string, { lines, isWhole }: Lines, at: number): string =>
   `${mark}${lines[at]}\n${!isWhole && at === lines.length - 1 ? "\\ No newline at end of file\n" : ""}`;
-const range = (from: number, count: number): string => (count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`);
+const range = (from: number, count: number): string =>
+  count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
 
 /** The changes with the lines around them. */
 export function* unified(one: Lines, other: Lines, changes: readonly LineChange[], context: number): Generator<string> {

@@ -8,7 +8,13 @@ import { dump } from "./lines.js";
 import { CHARACTERS, type DumpUnit, unitsOf, visible, whole } from "./units.js";
 
 const WIDTH = 16;
-const UNITS: Readonly<Record<string, DumpUnit>> = { b: whole("o", 1), c: CHARACTERS, d: whole("u", 2, 3), o: whole("o", 2, 2), x: whole("x", 2, 4) };
+const UNITS: Readonly<Record<string, DumpUnit>> = {
+  b: whole("o", 1),
+  c: CHARACTERS,
+  d: whole("u", 2, 3),
+  o: whole("o", 2, 2),
+  x: whole("x", 2, 4),
+};
 const hex = (offset: number, digits: number): string => offset.toString(16).padStart(digits, "0");
 
 function canonical(bytes: Uint8Array, offset: number): string {
@@ -61,7 +67,13 @@ export const hexdump: Program = async (process) => {
   if (options.has("e")) {
     const pieces = options.values("e").flatMap(readFormat);
     const width = pieces.reduce((sum, { times, size }) => sum + times * size, 0) || 1;
-    return dump(process, options.rest, { ...limits, width, isVerbose, after: "", line: (bytes) => formatted(pieces, bytes) });
+    return dump(process, options.rest, {
+      ...limits,
+      width,
+      isVerbose,
+      after: "",
+      line: (bytes) => formatted(pieces, bytes),
+    });
   }
   const isCanonical = options.has("C") || nameOf(process) === "hd";
   const letter = Object.keys(UNITS).find(options.has);
@@ -71,7 +83,9 @@ export const hexdump: Program = async (process) => {
     ...limits,
     width: WIDTH,
     isVerbose,
-    line: isCanonical ? canonical : (bytes, offset) => hex(offset, digits) + unitsOf(bytes, unit).padEnd((WIDTH / unit.size) * unit.width),
+    line: isCanonical
+      ? canonical
+      : (bytes, offset) => hex(offset, digits) + unitsOf(bytes, unit).padEnd((WIDTH / unit.size) * unit.width),
     end: (offset) => hex(offset, digits),
   });
 };

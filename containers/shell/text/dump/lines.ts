@@ -1,6 +1,6 @@
 import type { Process } from "../../../program.js";
-import { eachFile, BufferedOutput } from "../bytes.js";
 import { Allocation, STRING_OVERHEAD } from "../../memory.js";
+import { BufferedOutput, eachFile } from "../bytes.js";
 
 interface Dump {
   readonly width: number;
@@ -16,7 +16,11 @@ interface Dump {
 }
 
 /** Shows all inputs as one, with a fixed number of bytes on each line. */
-export async function dump(process: Process, paths: readonly string[], { width, skip, most, isVerbose, line, after = "\n", end }: Dump): Promise<number> {
+export async function dump(
+  process: Process,
+  paths: readonly string[],
+  { width, skip, most, isVerbose, line, after = "\n", end }: Dump,
+): Promise<number> {
   const out = new BufferedOutput(process.stdout);
   const memory = new Allocation(process);
   let left = Buffer.alloc(0);
@@ -32,7 +36,11 @@ export async function dump(process: Process, paths: readonly string[], { width, 
     return wait;
   };
   const code = await eachFile(process, paths, async (input) => {
-    for (let bytes = toShow > 0 ? await input.read() : undefined; bytes; bytes = toShow > 0 ? await input.read() : undefined) {
+    for (
+      let bytes = toShow > 0 ? await input.read() : undefined;
+      bytes;
+      bytes = toShow > 0 ? await input.read() : undefined
+    ) {
       const skipped = Math.min(toSkip, bytes.length);
       toSkip -= skipped;
       offset += skipped;

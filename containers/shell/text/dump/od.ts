@@ -35,20 +35,26 @@ const SIZES: Readonly<Record<string, number>> = { C: 1, S: 2, I: 4, L: 8, F: 4, 
 /** Parses `x1z`, `u2c`. Error: UsageError. */
 function readTypes(text: string): OdFormat[] {
   const types = [...text.matchAll(/([acdfoux])([CSILFD]|\d+)?(z?)/g)];
-  if (types.length === 0 || types.map(([all]) => all).join("") !== text) throw new UsageError(`invalid type string '${text}'`);
+  if (types.length === 0 || types.map(([all]) => all).join("") !== text)
+    throw new UsageError(`invalid type string '${text}'`);
   return types.map(([, type, size = type === "f" ? "8" : "4", z]) => {
     const bytes = SIZES[size] ?? Number(size);
-    if (![1, 2, 4, 8].includes(bytes)) throw new UsageError(`invalid type string '${text}'; ${size}-byte integral type is not supported`);
+    if (![1, 2, 4, 8].includes(bytes))
+      throw new UsageError(`invalid type string '${text}'; ${size}-byte integral type is not supported`);
     const unit = type === "a" ? NAMED : type === "c" ? CHARACTERS : type === "f" ? floating(bytes) : whole(type, bytes);
     return { unit, hasText: z === "z" };
   });
 }
 
 /** `0x10`, `010`, `2k` */
-const offsetOf = (text: string): number => (/^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : text.startsWith("0x") ? Number(text) : count(text));
+const offsetOf = (text: string): number =>
+  /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : text.startsWith("0x") ? Number(text) : count(text);
 
 export const od: Program = async (process) => {
-  const options = readOptions(process.args, "v,output-duplicates A,address-radix: t,format: N,read-bytes: j,skip-bytes: w,width: abcdDfhHiIlLoOsxX");
+  const options = readOptions(
+    process.args,
+    "v,output-duplicates A,address-radix: t,format: N,read-bytes: j,skip-bytes: w,width: abcdDfhHiIlLoOsxX",
+  );
   const formats = [
     ...Object.keys(SHORT)
       .filter(options.has)
@@ -59,7 +65,8 @@ export const od: Program = async (process) => {
   const radix = options.value("A") ?? "o";
   if (!"odxn".includes(radix)) throw new UsageError(`invalid argument '${radix}' to 'A'`);
   const base = radix === "d" ? 10 : radix === "x" ? 16 : 8;
-  const address = (offset: number): string => (radix === "n" ? "" : offset.toString(base).padStart(radix === "x" ? 6 : 7, "0"));
+  const address = (offset: number): string =>
+    radix === "n" ? "" : offset.toString(base).padStart(radix === "x" ? 6 : 7, "0");
   const width = count(options.value("w") ?? "16") || 16;
   const line = (bytes: Uint8Array, offset: number): string =>
     formats

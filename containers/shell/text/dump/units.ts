@@ -8,8 +8,20 @@ export interface DumpUnit {
   text(bytes: Uint8Array): string;
 }
 
-const ESCAPES: Readonly<Record<number, string>> = { 0: "\\0", 7: "\\a", 8: "\\b", 9: "\\t", 10: "\\n", 11: "\\v", 12: "\\f", 13: "\\r" };
-const NAMES = "nul soh stx etx eot enq ack bel bs ht nl vt ff cr so si dle dc1 dc2 dc3 dc4 nak syn etb can em sub esc fs gs rs us sp".split(" ");
+const ESCAPES: Readonly<Record<number, string>> = {
+  0: "\\0",
+  7: "\\a",
+  8: "\\b",
+  9: "\\t",
+  10: "\\n",
+  11: "\\v",
+  12: "\\f",
+  13: "\\r",
+};
+const NAMES =
+  "nul soh stx etx eot enq ack bel bs ht nl vt ff cr so si dle dc1 dc2 dc3 dc4 nak syn etb can em sub esc fs gs rs us sp".split(
+    " ",
+  );
 
 const isVisible = (byte: number): boolean => byte >= 32 && byte < 127;
 /** The characters, with a dot for invisible ones. */
@@ -63,7 +75,11 @@ export const floating = (size: number): DumpUnit => ({
     const value = size === 4 ? all.readFloatLE() : all.readDoubleLE();
     // the fewest digits that identify the number
     let digits = 6;
-    while (digits < 17 && (size === 4 ? Math.fround(Number(value.toPrecision(digits))) : Number(value.toPrecision(digits))) !== value) digits++;
+    while (
+      digits < 17 &&
+      (size === 4 ? Math.fround(Number(value.toPrecision(digits))) : Number(value.toPrecision(digits))) !== value
+    )
+      digits++;
     return formatNumber(`%.${digits}g`, value);
   },
 });
@@ -71,6 +87,7 @@ export const floating = (size: number): DumpUnit => ({
 /** All units of a line. */
 export function unitsOf(bytes: Uint8Array, unit: DumpUnit): string {
   let text = "";
-  for (let at = 0; at < bytes.length; at += unit.size) text += unit.text(bytes.subarray(at, at + unit.size)).padStart(unit.width);
+  for (let at = 0; at < bytes.length; at += unit.size)
+    text += unit.text(bytes.subarray(at, at + unit.size)).padStart(unit.width);
   return text;
 }

@@ -37,7 +37,8 @@ export const xxd: Program = async (process) => {
     for (let at = 0; at < digits.length; at += 2 * size) groups += ` ${digits.slice(at, at + 2 * size)}`;
     return `${(offset + start).toString(16).padStart(8, "0")}:${groups.padEnd(room)}  ${visible(bytes)}`;
   };
-  const included = (bytes: Uint8Array): string => `  ${Array.from(bytes, (byte) => `0x${byte.toString(16).padStart(2, "0")}`).join(", ")},`;
+  const included = (bytes: Uint8Array): string =>
+    `  ${Array.from(bytes, (byte) => `0x${byte.toString(16).padStart(2, "0")}`).join(", ")},`;
   return dump(process, options.rest.slice(0, 1), {
     width,
     skip: Number(options.value("s") ?? 0),

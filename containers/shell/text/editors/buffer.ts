@@ -34,8 +34,10 @@ export class TextTooLong extends Error {
   }
 }
 
-export const isBefore = (a: TextPlace, b: TextPlace): boolean => a.line < b.line || (a.line === b.line && a.column < b.column);
-export const inOrder = (a: TextPlace, b: TextPlace): readonly [TextPlace, TextPlace] => (isBefore(b, a) ? [b, a] : [a, b]);
+export const isBefore = (a: TextPlace, b: TextPlace): boolean =>
+  a.line < b.line || (a.line === b.line && a.column < b.column);
+export const inOrder = (a: TextPlace, b: TextPlace): readonly [TextPlace, TextPlace] =>
+  isBefore(b, a) ? [b, a] : [a, b];
 
 /** The place after a text that begins at `from`. */
 function endOf(from: TextPlace, text: string): TextPlace {
@@ -84,14 +86,22 @@ export class EditBuffer {
 
   text(from: TextPlace, to: TextPlace): string {
     if (from.line === to.line) return this.lines[from.line].slice(from.column, to.column);
-    return [this.lines[from.line].slice(from.column), ...this.lines.slice(from.line + 1, to.line), this.lines[to.line].slice(0, to.column)].join("\n");
+    return [
+      this.lines[from.line].slice(from.column),
+      ...this.lines.slice(from.line + 1, to.line),
+      this.lines[to.line].slice(0, to.column),
+    ].join("\n");
   }
 
-  /** Replaces a part of the text, and returns the place after the new text. The cursor stays where it is. Error: TextTooLong. */
+  /**
+   * Replaces a part of the text, and returns the place after the new text. The cursor stays where it is. Error:
+   * TextTooLong.
+   */
   replace(from: TextPlace, to: TextPlace, added: string): TextPlace {
     const removed = this.text(from, to);
     if (removed === added) return to;
-    if (added.length > removed.length && this.length + added.length - removed.length > LONGEST_TEXT) throw new TextTooLong();
+    if (added.length > removed.length && this.length + added.length - removed.length > LONGEST_TEXT)
+      throw new TextTooLong();
     if (!this.isOpen) {
       this.done.push({ changes: [], cursor: this.cursor, before: this.version, after: 0 });
       this.isOpen = true;
@@ -100,7 +110,14 @@ export class EditBuffer {
     const step = this.done[this.done.length - 1];
     const last = step.changes.at(-1);
     // what is typed one by one is a single change
-    if (last && removed === "" && last.removed === "" && !added.includes("\n") && !last.added.includes("\n") && isSame(endOf(last.from, last.added), from))
+    if (
+      last &&
+      removed === "" &&
+      last.removed === "" &&
+      !added.includes("\n") &&
+      !last.added.includes("\n") &&
+      isSame(endOf(last.from, last.added), from)
+    )
       step.changes[step.changes.length - 1] = { ...last, added: last.added + added };
     else step.changes.push({ from, removed, added });
     step.after = this.version = ++this.latest;
@@ -115,7 +132,9 @@ export class EditBuffer {
     if (!step) return false;
     for (const { from, removed, added } of step.changes.toReversed()) this.put(from, added, removed);
     const [first] = step.changes;
-    const isThere = !isBefore(step.cursor, { ...first.from, column: 0 }) && !isBefore(endOf(first.from, first.removed), { ...step.cursor, column: 0 });
+    const isThere =
+      !isBefore(step.cursor, { ...first.from, column: 0 }) &&
+      !isBefore(endOf(first.from, first.removed), { ...step.cursor, column: 0 });
     this.cursor = this.inside(isThere ? step.cursor : placeOf(first));
     this.undone.push(step);
     this.version = step.before;
@@ -155,4 +174,5 @@ export class EditBuffer {
 const placeOf = ({ from, removed, added }: TextChange): TextPlace =>
   from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
 const isSame = (a: TextPlace, b: TextPlace): boolean => a.line === b.line && a.column === b.column;
-const sizeOf = ({ changes }: UndoStep): number => changes.reduce((sum, { removed, added }) => sum + removed.length + added.length, 0);
+const sizeOf = ({ changes }: UndoStep): number =>
+  changes.reduce((sum, { removed, added }) => sum + removed.length + added.length, 0);

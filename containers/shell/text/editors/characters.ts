@@ -4,7 +4,8 @@ import { shownChar, widthOf } from "../../terminal/width.js";
 const isPart = (line: string, at: number): boolean => {
   const code = line.charCodeAt(at);
   if (code < 0x300) return false;
-  const isSecond = code >= 0xdc00 && code < 0xe000 && line.charCodeAt(at - 1) >= 0xd800 && line.charCodeAt(at - 1) < 0xdc00;
+  const isSecond =
+    code >= 0xdc00 && code < 0xe000 && line.charCodeAt(at - 1) >= 0xd800 && line.charCodeAt(at - 1) < 0xdc00;
   return isSecond || widthOf(line[at]) === 0;
 };
 
@@ -62,7 +63,10 @@ interface RowOptions {
 }
 
 /** A part of a line as a row of the terminal. A character that is cut leaves spaces. */
-export function rowOf(line: string, { from, width, tab, start = { column: 0, index: 0 }, isMarked }: RowOptions): string {
+export function rowOf(
+  line: string,
+  { from, width, tab, start = { column: 0, index: 0 }, isMarked }: RowOptions,
+): string {
   // characters take two UTF-16 units at most, and combining ones are few
   const near = line.slice(start.index, start.index + (from - start.column + width) * 8);
   if (from === start.column && !isMarked && isPlain(near)) return near.slice(0, width);
@@ -71,7 +75,9 @@ export function rowOf(line: string, { from, width, tab, start = { column: 0, ind
     const size = char === "\t" ? tab - (at % tab) : widthOf(char);
     if (at >= from + width && size > 0) break;
     const isInside = at >= from && at + size <= from + width;
-    const text = isInside ? shownChar(char, at, tab) : " ".repeat(Math.max(0, Math.min(at + size, from + width) - Math.max(at, from)));
+    const text = isInside
+      ? shownChar(char, at, tab)
+      : " ".repeat(Math.max(0, Math.min(at + size, from + width) - Math.max(at, from)));
     const isNow = text !== "" && isMarked?.(column) === true;
     if (isNow !== isOn) row += isNow ? "\x1b[7m" : "\x1b[27m";
     isOn = isNow;

@@ -1,8 +1,8 @@
 /** Reads and writes the file in an editor. */
 import { SystemError } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
-import { LONGEST_TEXT } from "./buffer.js";
 import { decode, encode } from "../../language/bytes.js";
+import { LONGEST_TEXT } from "./buffer.js";
 
 /** What an editor can do with files. All of it throws SystemError. */
 export interface EditorFiles {

@@ -25,7 +25,8 @@ export const plainSearch =
     // the lower case of a letter can have another length, as for İ
     const isSame = line.toLowerCase().length === line.length;
     const [text, part] = isSame ? [line.toLowerCase(), wanted.toLowerCase()] : [line, wanted];
-    for (let at = part === "" ? -1 : text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length)) found.push([at, at + part.length]);
+    for (let at = part === "" ? -1 : text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length))
+      found.push([at, at + part.length]);
     return found;
   };
 
@@ -50,7 +51,12 @@ export const regexSearch =
   };
 
 /** The next match after the place, or the last one before it, around the ends of the text. */
-export function findFrom({ lines }: EditBuffer, search: LineSearch, at: TextPlace, isBackward = false): FoundText | undefined {
+export function findFrom(
+  { lines }: EditBuffer,
+  search: LineSearch,
+  at: TextPlace,
+  isBackward = false,
+): FoundText | undefined {
   for (let i = 0; i <= lines.length; i++) {
     const line = (at.line + (isBackward ? -i : i) + 2 * lines.length) % lines.length;
     const [isFirst, isLast] = [i === 0, i === lines.length];

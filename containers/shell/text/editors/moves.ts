@@ -1,6 +1,7 @@
 /** Moves of the cursor that all editors have. */
-import { after, before, columnAt, columnsTo } from "./characters.js";
+
 import type { EditBuffer, TextPlace } from "./buffer.js";
+import { after, before, columnAt, columnsTo } from "./characters.js";
 
 /** A cursor that goes up and down returns to its column after shorter lines. */
 export class VerticalMoves {
@@ -61,7 +62,10 @@ export function previousWord(buffer: EditBuffer, { line, column }: TextPlace): T
   const text = buffer.lines[line];
   let at = column;
   while (at > 0 && !WORD.test(text[at - 1])) at--;
-  if (at === 0 && line > 0) return column === 0 ? previousWord(buffer, { line: line - 1, column: buffer.lines[line - 1].length }) : { line, column: 0 };
+  if (at === 0 && line > 0)
+    return column === 0
+      ? previousWord(buffer, { line: line - 1, column: buffer.lines[line - 1].length })
+      : { line, column: 0 };
   while (at > 0 && WORD.test(text[at - 1])) at--;
   return { line, column: at };
 }

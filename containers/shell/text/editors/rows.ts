@@ -18,7 +18,11 @@ const FIRST: readonly RowStart[] = [{ column: 0, index: 0 }];
 
 function startsOf(text: string, width: number, tab: number): readonly RowStart[] {
   if (text.length * 2 <= width && !text.includes("\t")) return FIRST;
-  if (isPlain(text)) return Array.from({ length: Math.max(1, Math.ceil(text.length / width)) }, (_, i) => ({ column: i * width, index: i * width }));
+  if (isPlain(text))
+    return Array.from({ length: Math.max(1, Math.ceil(text.length / width)) }, (_, i) => ({
+      column: i * width,
+      index: i * width,
+    }));
   const starts = [...FIRST];
   let [at, index, first] = [0, 0, 0];
   for (const char of text) {

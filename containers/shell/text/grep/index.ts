@@ -1,12 +1,12 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
 import { complain, failingWith, nameOf } from "../../complain.js";
+import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 import { inputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { BufferedOutput, fromWord, groupsOf } from "../bytes.js";
 import type { RegexMatch } from "../regex.js";
 import { type GrepSearch, readSearch } from "./options.js";
-import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 
 const STDIN = "(standard input)";
 /** The deepest folder that is searched. */
@@ -17,7 +17,8 @@ function next(search: GrepSearch, line: string, from: number): RegexMatch | unde
   let best: RegexMatch | undefined;
   for (const pattern of search.patterns) {
     const match = pattern.find(line, from);
-    if (match && (!best || match.start < best.start || (match.start === best.start && match.end > best.end))) best = match;
+    if (match && (!best || match.start < best.start || (match.start === best.start && match.end > best.end)))
+      best = match;
   }
   return best;
 }
@@ -86,7 +87,8 @@ class Grep {
           const { kind } = files.lstat(below);
           const isFolder = (kind === "link" ? files.kind(below) : kind) === "directory";
           if (kind === "link" && !has("R") && (isFolder || isGnu(files))) continue;
-          if (isFolder ? entersFolder(name) : takes(name) && files.kind(below) === "file") await this.path(below, depth + 1);
+          if (isFolder ? entersFolder(name) : takes(name) && files.kind(below) === "file")
+            await this.path(below, depth + 1);
           if (this.isOver) return;
         }
         return;
@@ -109,7 +111,8 @@ class Grep {
     const isSilent = ["q", "l", "L", "c"].some(has);
     const end = has("z") ? "\0" : "\n";
     const prefix = (number: number, mark: string): string =>
-      (this.hasNames ? name + colours.mark(mark) : "") + (numbers ? colours.number(String(number)) + colours.mark(mark) : "");
+      (this.hasNames ? name + colours.mark(mark) : "") +
+      (numbers ? colours.number(String(number)) + colours.mark(mark) : "");
     const earlier: string[] = [];
     const context = new Allocation(this.process);
     let [number, found, trailing, shown] = [0, 0, 0, 0];
@@ -123,11 +126,15 @@ class Grep {
           if (has("q") || has("l") || has("L")) break reading;
           if (isSilent) continue;
           if (showsParts) {
-            if (!inverts) for (const part of parts(this.search, line)) await this.out.add(prefix(number, ":") + colours.match(part) + end);
+            if (!inverts)
+              for (const part of parts(this.search, line))
+                await this.out.add(prefix(number, ":") + colours.match(part) + end);
             continue;
           }
-          if ((before > 0 || after > 0) && this.hasPrinted && number - earlier.length > shown + 1) await this.out.add(`${colours.mark("--")}\n`);
-          for (let i = earlier.length; i > 0; i--) await this.out.add(prefix(number - i, "-") + earlier[earlier.length - i] + end);
+          if ((before > 0 || after > 0) && this.hasPrinted && number - earlier.length > shown + 1)
+            await this.out.add(`${colours.mark("--")}\n`);
+          for (let i = earlier.length; i > 0; i--)
+            await this.out.add(prefix(number - i, "-") + earlier[earlier.length - i] + end);
           earlier.length = 0;
           context.free();
           await this.out.add(prefix(number, ":") + (inverts ? line : painted(this.search, line)) + end);
@@ -148,7 +155,8 @@ class Grep {
       await this.out.flush();
     }
     context.free();
-    if (has("c") && !has("q") && !has("l") && !has("L")) await this.out.add(`${this.hasNames ? name + colours.mark(":") : ""}${found}\n`);
+    if (has("c") && !has("q") && !has("l") && !has("L"))
+      await this.out.add(`${this.hasNames ? name + colours.mark(":") : ""}${found}\n`);
     if (!has("q") && (has("l") ? found > 0 : has("L") && found === 0)) {
       await this.out.add(`${name}\n`);
       this.isFound = true;

@@ -3,8 +3,8 @@ import { readOptions, UsageError } from "../../options.js";
 import { isGnu } from "../../users.js";
 import { fromWord, readProgram } from "../bytes.js";
 import { count } from "../numbers.js";
-import { coloursFor, type GrepColours } from "./colours.js";
 import { Regex } from "../regex.js";
+import { coloursFor, type GrepColours } from "./colours.js";
 
 export interface GrepSearch {
   readonly patterns: readonly Regex[];
@@ -24,17 +24,25 @@ export interface GrepSearch {
 /** Matches the name of a file against `*.yaml`. */
 function glob(pattern: string): (name: string) => boolean {
   const source = fromWord(pattern).replace(/[.+^$(){}|]/g, "\\$&");
-  const regex = new Regex(`^${source.replaceAll("*", ".*").replaceAll("?", ".").replaceAll("[!", "[^")}$`, { extended: true });
+  const regex = new Regex(`^${source.replaceAll("*", ".*").replaceAll("?", ".").replaceAll("[!", "[^")}$`, {
+    extended: true,
+  });
   return (name) => regex.test(fromWord(name));
 }
 
-/** Translates Perl's expressions into POSIX' where both can say the same. Error: UsageError, in the words of a grep without `-P`. */
+/**
+ * Translates Perl's expressions into POSIX' where both can say the same. Error: UsageError, in the words of a grep
+ * without `-P`.
+ */
 function fromPerl(source: string): string {
   if (/\(\?(?!:)|\\[KbBGQAZz1-9]|[*+?}][?+]/.test(source))
     throw new UsageError("support for the -P option is not compiled into this --disable-perl-regexp binary");
   const classes: Readonly<Record<string, string>> = { d: "0-9", w: "[:alnum:]_", s: "[:space:]" };
   return source
-    .replace(/\[(\^?)((?:\\.|[^\]\\])*)\]/g, (_, not: string, set: string) => `[${not}${set.replace(/\\([dws])/g, (__, name: string) => classes[name])}]`)
+    .replace(
+      /\[(\^?)((?:\\.|[^\]\\])*)\]/g,
+      (_, not: string, set: string) => `[${not}${set.replace(/\\([dws])/g, (__, name: string) => classes[name])}]`,
+    )
     .replace(/\(\?:/g, "(")
     .replace(/\\([dws])/g, (_, name: string) => `[${classes[name]}]`)
     .replace(/\\([DWS])/g, (_, name: string) => `[^${classes[name.toLowerCase()]}]`);
@@ -61,7 +69,9 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
   };
   const lines = sources.flatMap((source) => (options.has("P") ? fromPerl(source) : source).split("\n"));
   const context = (letter: string): number => count(options.value(letter) ?? options.value("C") ?? "0");
-  const [included, excluded, barred] = ["include", "exclude", "exclude-dir"].map((name) => options.values(name).map(glob));
+  const [included, excluded, barred] = ["include", "exclude", "exclude-dir"].map((name) =>
+    options.values(name).map(glob),
+  );
   return {
     patterns: lines.map((line) => new Regex(isPlain ? line.replace(/[\\.[\](){}*+?^$|]/g, "\\$&") : line, syntax)),
     paths,
@@ -73,7 +83,8 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
       process.env.get("TERM") !== "dumb" && process.descriptors.get(1)?.terminal !== undefined,
     ),
     most: options.has("m") ? count(options.value("m") as string) : Number.POSITIVE_INFINITY,
-    takes: (file) => (included.length === 0 || included.some((fits) => fits(file))) && !excluded.some((fits) => fits(file)),
+    takes: (file) =>
+      (included.length === 0 || included.some((fits) => fits(file))) && !excluded.some((fits) => fits(file)),
     entersFolder: (folder) => !barred.some((fits) => fits(folder)),
   };
 }

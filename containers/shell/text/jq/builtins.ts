@@ -1,7 +1,18 @@
 /** jq's functions that only read values. */
 import { strftime } from "../../dates.js";
 import { toJqString } from "./formats.js";
-import { compare, isArray, isObject, type JqJson, JsonError, type JsonObject, JsonReader, keysOf, typeOf, write } from "./json.js";
+import {
+  compare,
+  isArray,
+  isObject,
+  type JqJson,
+  JsonError,
+  type JsonObject,
+  JsonReader,
+  keysOf,
+  typeOf,
+  write,
+} from "./json.js";
 import { JqError, shown } from "./operators.js";
 import { deletePaths, getKey, type JqPath, setPath } from "./paths.js";
 import { matches } from "./regex.js";
@@ -56,15 +67,22 @@ function keys(value: JqJson, sorted: boolean): JqJson {
 function has(value: JqJson, key: JqJson): JqJson {
   if (isObject(value) && typeof key === "string") return value.has(key);
   if (isArray(value) && typeof key === "number") return key >= 0 && key < value.length;
-  throw new JqError(`Cannot check whether ${typeOf(value)} has a ${typeof key === "string" ? "string" : typeOf(key)} key`);
+  throw new JqError(
+    `Cannot check whether ${typeOf(value)} has a ${typeof key === "string" ? "string" : typeOf(key)} key`,
+  );
 }
 
 function contains(value: JqJson, other: JqJson): boolean {
   if (typeof value === "string" && typeof other === "string") return value.includes(other);
-  if (isArray(value) && isArray(other)) return other.every((one) => value.some((item) => typeOf(item) === typeOf(one) && contains(item, one)));
+  if (isArray(value) && isArray(other))
+    return other.every((one) => value.some((item) => typeOf(item) === typeOf(one) && contains(item, one)));
   if (isObject(value) && isObject(other))
-    return [...other].every(([key, one]) => value.has(key) && typeOf(value.get(key) as JqJson) === typeOf(one) && contains(value.get(key) as JqJson, one));
-  if (typeOf(value) !== typeOf(other)) throw new JqError(`${shown(value)} and ${shown(other)} cannot have their containment checked`);
+    return [...other].every(
+      ([key, one]) =>
+        value.has(key) && typeOf(value.get(key) as JqJson) === typeOf(one) && contains(value.get(key) as JqJson, one),
+    );
+  if (typeOf(value) !== typeOf(other))
+    throw new JqError(`${shown(value)} and ${shown(other)} cannot have their containment checked`);
   return compare(value, other) === 0;
 }
 
@@ -91,7 +109,9 @@ const flattened = (value: readonly JqJson[], depth: number): JqJson[] =>
 /** Items with their sort keys. */
 function sorted(value: JqJson, by: JqJson): [JqJson, JqJson][] {
   const items = array(value, "cannot be sorted, as it is not an array");
-  return items.map((item, i): [JqJson, JqJson] => [item, (by as readonly JqJson[])[i]]).sort(([, one], [, other]) => compare(one, other));
+  return items
+    .map((item, i): [JqJson, JqJson] => [item, (by as readonly JqJson[])[i]])
+    .sort(([, one], [, other]) => compare(one, other));
 }
 
 function grouped(value: JqJson, by: JqJson): JqJson {
@@ -109,7 +129,8 @@ function indices(value: JqJson, part: JqJson): JqJson {
   if (value === null) return null;
   if (typeof value === "string" && typeof part === "string") {
     const found: number[] = [];
-    for (let at = value.indexOf(part); at >= 0 && part !== ""; at = value.indexOf(part, at + 1)) found.push(Buffer.byteLength(value.slice(0, at)));
+    for (let at = value.indexOf(part); at >= 0 && part !== ""; at = value.indexOf(part, at + 1))
+      found.push(Buffer.byteLength(value.slice(0, at)));
     return found;
   }
   if (isArray(value) && !isArray(part)) return value.flatMap((item, i) => (compare(item, part) === 0 ? [i] : []));
@@ -169,22 +190,38 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "sorted_by/1": (value, by) => sorted(value, by).map(([item]) => item),
   "grouped_by/1": grouped,
   "reverse/0": (value) =>
-    typeof value === "string" ? [...value].reverse().join("") : value === null ? [] : [...array(value, "cannot be reversed, as it is not an array")].reverse(),
+    typeof value === "string"
+      ? [...value].reverse().join("")
+      : value === null
+        ? []
+        : [...array(value, "cannot be reversed, as it is not an array")].reverse(),
   "flatten/0": (value) => flattened(array(value, "cannot be flattened"), Number.POSITIVE_INFINITY),
   "flatten/1": (value, depth) => flattened(array(value, "cannot be flattened"), numeric(depth)),
   "transpose/0": (value) => {
     const rows = array(value, "cannot be transposed") as readonly (readonly JqJson[])[];
-    return Array.from({ length: Math.max(0, ...rows.map((row) => row.length)) }, (_, i) => rows.map((row) => row[i] ?? null));
+    return Array.from({ length: Math.max(0, ...rows.map((row) => row.length)) }, (_, i) =>
+      rows.map((row) => row[i] ?? null),
+    );
   },
   "split/1": (value, by) => {
-    const [whole, separator] = [text(value, "split input and separator must be strings"), text(by, "split input and separator must be strings")];
+    const [whole, separator] = [
+      text(value, "split input and separator must be strings"),
+      text(by, "split input and separator must be strings"),
+    ];
     return whole === "" ? [] : whole.split(separator);
   },
-  "ltrimstr/1": (value, start) => (typeof value === "string" && typeof start === "string" && value.startsWith(start) ? value.slice(start.length) : value),
+  "ltrimstr/1": (value, start) =>
+    typeof value === "string" && typeof start === "string" && value.startsWith(start)
+      ? value.slice(start.length)
+      : value,
   "rtrimstr/1": (value, end) =>
-    typeof value === "string" && typeof end === "string" && end !== "" && value.endsWith(end) ? value.slice(0, -end.length) : value,
-  "startswith/1": (value, start) => text(value, "startswith() requires string inputs").startsWith(text(start, "startswith() requires string inputs")),
-  "endswith/1": (value, end) => text(value, "endswith() requires string inputs").endsWith(text(end, "endswith() requires string inputs")),
+    typeof value === "string" && typeof end === "string" && end !== "" && value.endsWith(end)
+      ? value.slice(0, -end.length)
+      : value,
+  "startswith/1": (value, start) =>
+    text(value, "startswith() requires string inputs").startsWith(text(start, "startswith() requires string inputs")),
+  "endswith/1": (value, end) =>
+    text(value, "endswith() requires string inputs").endsWith(text(end, "endswith() requires string inputs")),
   "trim/0": (value) => text(value, "trim input must be a string").trim(),
   "ltrim/0": (value) => text(value, "trim input must be a string").trimStart(),
   "rtrim/0": (value) => text(value, "trim input must be a string").trimEnd(),

@@ -36,7 +36,8 @@ class Break extends Error {
 /** After this many steps without a result, the filter ends, as other work has to wait for it. */
 const MOST_STEPS = 5_000_000;
 
-const isClosure = (value: JqScope["value"]): value is Closure => typeof value === "object" && value !== null && "body" in value;
+const isClosure = (value: JqScope["value"]): value is Closure =>
+  typeof value === "object" && value !== null && "body" in value;
 
 /** Evaluates a filter: each input gives any number of results. */
 export class JqEvaluator {
@@ -72,12 +73,14 @@ export class JqEvaluator {
         yield { value: format(node.name, input.value) };
         return;
       case "index":
-        for (const of of this.run(node.of, scope, input)) for (const { value: key } of this.run(node.at, scope, plain(input))) yield inside(of, key);
+        for (const of of this.run(node.of, scope, input))
+          for (const { value: key } of this.run(node.at, scope, plain(input))) yield inside(of, key);
         return;
       case "slice":
         for (const of of this.run(node.of, scope, input))
           for (const to of node.to ? this.run(node.to, scope, plain(input)) : [NULL])
-            for (const from of node.from ? this.run(node.from, scope, plain(input)) : [NULL]) yield inside(of, sliceKey(from.value, to.value));
+            for (const from of node.from ? this.run(node.from, scope, plain(input)) : [NULL])
+              yield inside(of, sliceKey(from.value, to.value));
         return;
       case "each":
         for (const of of this.run(node.of, scope, input)) {
@@ -143,7 +146,11 @@ export class JqEvaluator {
         return yield* this.fold(node, scope, input);
       case "define": {
         const { name, parameters, body } = node.definition;
-        return yield* this.run(node.body, { name: `${name}/${parameters.length}`, value: { parameters, body, scope: undefined }, next: scope }, input);
+        return yield* this.run(
+          node.body,
+          { name: `${name}/${parameters.length}`, value: { parameters, body, scope: undefined }, next: scope },
+          input,
+        );
       }
       case "variable":
         yield { value: this.variable(node.name, scope) };
@@ -173,15 +180,25 @@ export class JqEvaluator {
     return values;
   }
 
-  private *string({ parts, format: name }: Extract<JqFilter, { kind: "string" }>, scope: JqScope | undefined, input: LocatedValue): Generator<LocatedValue> {
+  private *string(
+    { parts, format: name }: Extract<JqFilter, { kind: "string" }>,
+    scope: JqScope | undefined,
+    input: LocatedValue,
+  ): Generator<LocatedValue> {
     const filters = parts.filter((part) => typeof part !== "string");
     for (const values of this.product(filters, scope, input)) {
       const left = [...values];
-      yield { value: parts.map((part) => (typeof part === "string" ? part : format(name, left.shift() as JqJson))).join("") };
+      yield {
+        value: parts.map((part) => (typeof part === "string" ? part : format(name, left.shift() as JqJson))).join(""),
+      };
     }
   }
 
-  private *object({ entries }: Extract<JqFilter, { kind: "object" }>, scope: JqScope | undefined, input: LocatedValue): Generator<LocatedValue> {
+  private *object(
+    { entries }: Extract<JqFilter, { kind: "object" }>,
+    scope: JqScope | undefined,
+    input: LocatedValue,
+  ): Generator<LocatedValue> {
     const filters = entries.flatMap(({ key, value }) => [key, value]);
     for (const values of this.product(filters, scope, input)) {
       const object = new Map<string, JqJson>();
@@ -195,13 +212,25 @@ export class JqEvaluator {
   }
 
   /** All combinations of the filters' values; those of the first filter change slowest. */
-  private *product(filters: readonly JqFilter[], scope: JqScope | undefined, input: LocatedValue, found: readonly JqJson[] = []): Generator<readonly JqJson[]> {
+  private *product(
+    filters: readonly JqFilter[],
+    scope: JqScope | undefined,
+    input: LocatedValue,
+    found: readonly JqJson[] = [],
+  ): Generator<readonly JqJson[]> {
     if (found.length === filters.length) yield found;
-    else for (const { value } of this.run(filters[found.length], scope, plain(input))) yield* this.product(filters, scope, input, [...found, value]);
+    else
+      for (const { value } of this.run(filters[found.length], scope, plain(input)))
+        yield* this.product(filters, scope, input, [...found, value]);
   }
 
   /** `a // b`: all results of a that are neither null nor false; without any, those of b. */
-  private *otherwise(left: JqFilter, right: JqFilter, scope: JqScope | undefined, input: LocatedValue): Generator<LocatedValue> {
+  private *otherwise(
+    left: JqFilter,
+    right: JqFilter,
+    scope: JqScope | undefined,
+    input: LocatedValue,
+  ): Generator<LocatedValue> {
     let isFound = false;
     try {
       for (const item of this.run(left, scope, input))
@@ -218,7 +247,8 @@ export class JqEvaluator {
   private paths(node: JqFilter, scope: JqScope | undefined, value: JqJson): JqPath[] {
     const paths: JqPath[] = [];
     for (const item of this.run(node, scope, { value, path: [] })) {
-      if (!item.path) throw new JqError(`Invalid path expression with result ${shown(item.value).replace(/^\w+ \((.*)\)$/s, "$1")}`);
+      if (!item.path)
+        throw new JqError(`Invalid path expression with result ${shown(item.value).replace(/^\w+ \((.*)\)$/s, "$1")}`);
       paths.push(item.path);
     }
     return paths;
@@ -245,7 +275,14 @@ export class JqEvaluator {
       let result = input;
       for (const path of paths) {
         const before = getPath(result, path);
-        const next = operator === "=" ? value : operator === "//=" ? (isTrue(before) ? before : value) : calculate(operator.slice(0, -1), before, value);
+        const next =
+          operator === "="
+            ? value
+            : operator === "//="
+              ? isTrue(before)
+                ? before
+                : value
+              : calculate(operator.slice(0, -1), before, value);
         result = setPath(result, path, next);
       }
       yield { value: result };
@@ -259,7 +296,11 @@ export class JqEvaluator {
     }
     const parts =
       pattern.kind === "array"
-        ? pattern.items.map((item, i) => ({ key: { kind: "literal", value: i } as JqFilter, name: undefined, value: item }))
+        ? pattern.items.map((item, i) => ({
+            key: { kind: "literal", value: i } as JqFilter,
+            name: undefined,
+            value: item,
+          }))
         : pattern.entries;
     yield* this.bindParts(parts, value, scope, 0);
   }
@@ -278,11 +319,16 @@ export class JqEvaluator {
     for (const { value: chosen } of this.run(key, scope, { value })) {
       const found = getKey(value, chosen);
       const named: JqScope | undefined = name === undefined ? scope : { name: `$${name}`, value: found, next: scope };
-      for (const bound of inner ? this.bind(inner, found, named) : [named]) yield* this.bindParts(parts, value, bound, at + 1);
+      for (const bound of inner ? this.bind(inner, found, named) : [named])
+        yield* this.bindParts(parts, value, bound, at + 1);
     }
   }
 
-  private *fold(node: Extract<JqFilter, { kind: "reduce" | "foreach" }>, scope: JqScope | undefined, input: LocatedValue): Generator<LocatedValue> {
+  private *fold(
+    node: Extract<JqFilter, { kind: "reduce" | "foreach" }>,
+    scope: JqScope | undefined,
+    input: LocatedValue,
+  ): Generator<LocatedValue> {
     for (const { value: first } of this.run(node.first, scope, plain(input))) {
       let state: JqJson = first;
       for (const { value } of this.run(node.source, scope, plain(input)))
@@ -291,7 +337,8 @@ export class JqEvaluator {
           for (const next of this.run(node.step, inner, { value: state })) {
             state = next.value;
             isEmpty = false;
-            if (node.kind === "foreach") yield* node.shown ? this.run(node.shown, inner, { value: state }) : [{ value: state }];
+            if (node.kind === "foreach")
+              yield* node.shown ? this.run(node.shown, inner, { value: state }) : [{ value: state }];
           }
           if (isEmpty && node.kind === "reduce") state = null;
         }
@@ -306,7 +353,12 @@ export class JqEvaluator {
     return value as JqJson;
   }
 
-  private *call(name: string, args: readonly JqFilter[], scope: JqScope | undefined, input: LocatedValue): Generator<LocatedValue> {
+  private *call(
+    name: string,
+    args: readonly JqFilter[],
+    scope: JqScope | undefined,
+    input: LocatedValue,
+  ): Generator<LocatedValue> {
     const key = `${name}/${args.length}`;
     const found = find(scope, key);
     if (found && isClosure(found.value)) return yield* this.apply(found.value, found, args, scope, input);
@@ -319,7 +371,10 @@ export class JqEvaluator {
     }
     if (key === "getpath/1") {
       for (const { value: path } of this.run(args[0], scope, plain(input)))
-        yield { value: getPath(input.value, path as JqPath), ...(input.path && { path: [...input.path, ...(path as JqPath)] }) };
+        yield {
+          value: getPath(input.value, path as JqPath),
+          ...(input.path && { path: [...input.path, ...(path as JqPath)] }),
+        };
       return;
     }
     if (key === "range/2") {
@@ -336,7 +391,8 @@ export class JqEvaluator {
     const builtin = BUILTINS[key];
     if (!builtin) throw new FilterError(`${key} is not defined at <top-level>`);
     // the values of the last argument change slowest
-    for (const values of this.product(args.toReversed(), scope, input)) yield { value: builtin.call(this, input.value, ...values.toReversed()) };
+    for (const values of this.product(args.toReversed(), scope, input))
+      yield { value: builtin.call(this, input.value, ...values.toReversed()) };
   }
 
   private *apply(
@@ -348,12 +404,21 @@ export class JqEvaluator {
   ): Generator<LocatedValue> {
     // a function sees itself and earlier names; a filter that was passed to it sees the names of its caller
     let inner: JqScope | undefined = parameters.length === 0 && own ? own : at;
-    const values = parameters.flatMap((parameter, i) => (parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : []));
+    const values = parameters.flatMap((parameter, i) =>
+      parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],
+    );
     for (const [i, parameter] of parameters.entries())
-      inner = { name: `${parameter.replace("$", "")}/0`, value: { parameters: [], body: args[i], scope: scope ?? NOTHING }, next: inner };
+      inner = {
+        name: `${parameter.replace("$", "")}/0`,
+        value: { parameters: [], body: args[i], scope: scope ?? NOTHING },
+        next: inner,
+      };
     const filters = values.map(({ filter }) => filter);
     for (const found of this.product(filters, scope, input)) {
-      const bound = found.reduce<JqScope | undefined>((next, value, i) => ({ name: values[i].name, value, next }), inner);
+      const bound = found.reduce<JqScope | undefined>(
+        (next, value, i) => ({ name: values[i].name, value, next }),
+        inner,
+      );
       yield* this.run(body, bound, input);
     }
   }

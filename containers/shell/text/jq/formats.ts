@@ -29,7 +29,8 @@ const FORMATS: Readonly<Record<string, (text: string, value: JqJson) => string>>
   csv: (_, value) => row(value, "csv", ",", (cell) => `"${cell.replaceAll('"', '""')}"`),
   tsv: (_, value) => row(value, "tsv", "\t", (cell) => cell.replace(/[\\\t\n\r]/g, (char) => TSV[char])),
   html: (text) => text.replace(/[<>&'"]/g, (char) => HTML[char]),
-  uri: (text) => encodeURIComponent(text).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`),
+  uri: (text) =>
+    encodeURIComponent(text).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`),
   sh: (_, value) => (isArray(value) ? value.map(quoted).join(" ") : quoted(value)),
   base64: (text) => Buffer.from(text).toString("base64"),
   base64d(text, value) {

@@ -31,7 +31,10 @@ class Jq {
   ) {
     const { has, filter, indent, variables } = options;
     this.layout = { indent: has("c") ? undefined : indent, sorted: has("S"), ascii: has("a") };
-    this.evaluator = new JqEvaluator(new FilterParser(filter).parse(), variables, { next: () => this.next(), now: () => process.now() });
+    this.evaluator = new JqEvaluator(new FilterParser(filter).parse(), variables, {
+      next: () => this.next(),
+      now: () => process.now(),
+    });
   }
 
   async run(): Promise<number> {
@@ -110,12 +113,15 @@ class Jq {
       if (!(error instanceof JqError)) throw error;
       this.code = 5;
       const where = has("n") ? "<unknown>" : `${this.path}:${this.before + this.reader.line}`;
-      await this.process.stderr.write(`jq: error (at ${where})${typeof error.value === "string" ? "" : " (not a string)"}: ${error.message}\n`);
+      await this.process.stderr.write(
+        `jq: error (at ${where})${typeof error.value === "string" ? "" : " (not a string)"}: ${error.message}\n`,
+      );
     }
   }
 }
 
-const HELP = "Use jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq\n";
+const HELP =
+  "Use jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq\n";
 
 /** Only some images have it, and busybox does not. */
 export const jq: Program = async (process) => {
@@ -130,11 +136,15 @@ export const jq: Program = async (process) => {
     return await new Jq(process, options).run();
   } catch (error) {
     if (error instanceof Halt) {
-      if (error.value !== undefined) await process.stderr.write(typeof error.value === "string" ? error.value : `${write(error.value)}\n`);
+      if (error.value !== undefined)
+        await process.stderr.write(typeof error.value === "string" ? error.value : `${write(error.value)}\n`);
       return error.code;
     }
     if (error instanceof FilterError)
-      return complain(`${error.message}${error.message.includes(", line") ? "" : `, line 1:\n${filter}`}\njq: 1 compile error`, 3);
+      return complain(
+        `${error.message}${error.message.includes(", line") ? "" : `, line 1:\n${filter}`}\njq: 1 compile error`,
+        3,
+      );
     if (error instanceof RangeError) return complain("the filter calls itself too often", 5);
     if (!(error instanceof UsageError)) throw error;
     return complain(`${error.message}\n${HELP.trimEnd()}`, 2);

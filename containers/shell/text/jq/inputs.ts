@@ -1,7 +1,7 @@
-import type { Process, ProgramInput } from "../../../program.js";
-import { LARGEST } from "../bytes.js";
-import { Allocation } from "../../memory.js";
 import { OutOfMemory } from "../../../errors.js";
+import type { Process, ProgramInput } from "../../../program.js";
+import { Allocation } from "../../memory.js";
+import { LARGEST } from "../bytes.js";
 
 /** Splits a stream of values after complete ones, so that each is handled as soon as it arrives. */
 export async function* pieces(process: Process, input: ProgramInput): AsyncGenerator<string> {

@@ -10,7 +10,16 @@ export const objectOf = (values: Readonly<Record<string, JqJson>>): JsonObject =
 export class JsonError extends Error {}
 
 const DEEPEST = 500;
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f", "/": "/", "\\": "\\", '"': '"' };
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  b: "\b",
+  f: "\f",
+  "/": "/",
+  "\\": "\\",
+  '"': '"',
+};
 const SPACES = /[ \t\r\n]*/y;
 const NUMBER = /-?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?|nan|NaN/y;
 const WORD = /[^\s,:"[\]{}]*[\s\S]?/y;
@@ -106,7 +115,9 @@ function numberText(value: number): string {
 
 function stringText(value: string, ascii: boolean | undefined): string {
   const text = JSON.stringify(value).replaceAll("\x7f", "\\u007f");
-  return ascii ? text.replace(/[\u0080-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`) : text;
+  return ascii
+    ? text.replace(/[\u0080-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`)
+    : text;
 }
 
 export function write(value: JqJson, layout: JsonLayout = {}, before = ""): string {
@@ -119,17 +130,20 @@ export function write(value: JqJson, layout: JsonLayout = {}, before = ""): stri
   const items = isArray
     ? (value as readonly JqJson[]).map((one) => write(one, layout, inner))
     : keysOf(value as JsonObject, layout.sorted).map(
-        (key) => `${stringText(key, layout.ascii)}:${layout.indent === undefined ? "" : " "}${write((value as JsonObject).get(key) as JqJson, layout, inner)}`,
+        (key) =>
+          `${stringText(key, layout.ascii)}:${layout.indent === undefined ? "" : " "}${write((value as JsonObject).get(key) as JqJson, layout, inner)}`,
       );
   const [open, close] = isArray ? "[]" : "{}";
   return items.length === 0 ? open + close : `${open}${inner}${items.join(`,${inner}`)}${end}${close}`;
 }
 
-export const keysOf = (object: JsonObject, sorted = true): string[] => (sorted ? [...object.keys()].sort(compareValues) : [...object.keys()]);
+export const keysOf = (object: JsonObject, sorted = true): string[] =>
+  sorted ? [...object.keys()].sort(compareValues) : [...object.keys()];
 
 export const isObject = (value: JqJson): value is JsonObject => value instanceof Map;
 export const isArray = (value: JqJson): value is readonly JqJson[] => Array.isArray(value);
-export const typeOf = (value: JqJson): string => (value === null ? "null" : isArray(value) ? "array" : isObject(value) ? "object" : typeof value);
+export const typeOf = (value: JqJson): string =>
+  value === null ? "null" : isArray(value) ? "array" : isObject(value) ? "object" : typeof value;
 
 const ORDER = ["null", "boolean", "number", "string", "array", "object"];
 

@@ -16,7 +16,13 @@ export function shown(value: JqJson): string {
   return `${typeOf(value)} (${text.length > 11 ? `${text.slice(0, 10)}...` : text})`;
 }
 
-const REFUSED: Readonly<Record<string, string>> = { "+": "added", "-": "subtracted", "*": "multiplied", "/": "divided", "%": "divided" };
+const REFUSED: Readonly<Record<string, string>> = {
+  "+": "added",
+  "-": "subtracted",
+  "*": "multiplied",
+  "/": "divided",
+  "%": "divided",
+};
 
 function merged(one: JsonObject, other: JsonObject): JsonObject {
   const result = new Map(one);
@@ -40,23 +46,27 @@ export function calculate(operator: string, one: JqJson, other: JqJson): JqJson 
     if (operator === "-") return one - other;
     if (operator === "*") return one * other;
     const divisor = operator === "%" ? Math.trunc(other) : other;
-    if (divisor === 0) throw new JqError(`${shown(one)} and ${shown(other)} cannot be divided because the divisor is zero`);
+    if (divisor === 0)
+      throw new JqError(`${shown(one)} and ${shown(other)} cannot be divided because the divisor is zero`);
     return operator === "/" ? one / divisor : Math.trunc(one) % Math.abs(divisor) || 0;
   }
   if (operator === "+") {
     if (one === null) return other;
     if (other === null) return one;
-    if (typeof one === "string" && typeof other === "string" && one.length + other.length <= LARGEST) return one + other;
+    if (typeof one === "string" && typeof other === "string" && one.length + other.length <= LARGEST)
+      return one + other;
     if (isArray(one) && isArray(other) && one.length + other.length <= LARGEST) return [...one, ...other];
     if (isObject(one) && isObject(other)) return new Map([...one, ...other]);
   }
-  if (operator === "-" && isArray(one) && isArray(other)) return one.filter((item) => !other.some((gone) => compare(item, gone) === 0));
+  if (operator === "-" && isArray(one) && isArray(other))
+    return one.filter((item) => !other.some((gone) => compare(item, gone) === 0));
   if (operator === "*") {
     if (isObject(one) && isObject(other)) return merged(one, other);
     if (typeof one === "string" && typeof other === "number") return repeated(one, other);
     if (typeof one === "number" && typeof other === "string") return repeated(other, one);
   }
-  if (operator === "/" && typeof one === "string" && typeof other === "string") return one === "" ? [] : one.split(other);
+  if (operator === "/" && typeof one === "string" && typeof other === "string")
+    return one === "" ? [] : one.split(other);
   throw new JqError(`${shown(one)} and ${shown(other)} cannot be ${REFUSED[operator]}`);
 }
 

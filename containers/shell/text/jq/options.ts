@@ -45,7 +45,8 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
     const word = left.shift() as string;
     const name = word.slice(2);
     if (!word.startsWith("-") || word === "-") {
-      if (kind !== "" && (rest.length > 0 || found.has("f"))) positional.push(kind === "args" ? word : (parse(word, kind)[0] ?? null));
+      if (kind !== "" && (rest.length > 0 || found.has("f")))
+        positional.push(kind === "args" ? word : (parse(word, kind)[0] ?? null));
       else rest.push(word);
     } else if (!word.startsWith("--")) {
       for (const letter of word.slice(1)) found.add(known(letter));
@@ -64,5 +65,11 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
   variables.set("ENV", new Map(process.env));
   variables.set("ARGS", objectOf({ positional, named }));
   const filter = rest.shift() ?? ".";
-  return { has: (letter) => found.has(letter), filter: found.has("f") ? await file(filter) : filter, paths: rest, indent, variables };
+  return {
+    has: (letter) => found.has(letter),
+    filter: found.has("f") ? await file(filter) : filter,
+    paths: rest,
+    indent,
+    variables,
+  };
 }

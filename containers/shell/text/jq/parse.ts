@@ -6,8 +6,18 @@ import type { JqDefinition, JqFilter, JqPattern } from "./tree.js";
 export class FilterError extends Error {}
 
 const SPACES = /(?:\s|#[^\n]*)*/y;
-const TOKEN = /[|+\-*/%]=|\/\/=|==|!=|<=|>=|\/\/|\.\.|[-+*/%<>=|,()[\]{}:;?.$@]|[A-Za-z_][A-Za-z0-9_]*(?:::[A-Za-z_][A-Za-z0-9_]*)*/y;
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f", "/": "/", "\\": "\\", '"': '"' };
+const TOKEN =
+  /[|+\-*/%]=|\/\/=|==|!=|<=|>=|\/\/|\.\.|[-+*/%<>=|,()[\]{}:;?.$@]|[A-Za-z_][A-Za-z0-9_]*(?:::[A-Za-z_][A-Za-z0-9_]*)*/y;
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  b: "\b",
+  f: "\f",
+  "/": "/",
+  "\\": "\\",
+  '"': '"',
+};
 const COMPARISONS = ["==", "!=", "<", "<=", ">", ">="];
 /** Operators between two terms, from the weakest to the strongest. */
 const LEVELS: readonly (readonly string[])[] = [["or"], ["and"], COMPARISONS, ["+", "-"], ["*", "/", "%"]];
@@ -41,7 +51,9 @@ export class FilterParser extends TokenScanner {
 
   protected fail(): never {
     const what = this.token === "" ? "end of file" : `'${this.token}'`;
-    throw new FilterError(`syntax error, unexpected ${what} at <top-level>, line ${this.source.slice(0, this.start).split("\n").length}:\n${this.source}`);
+    throw new FilterError(
+      `syntax error, unexpected ${what} at <top-level>, line ${this.source.slice(0, this.start).split("\n").length}:\n${this.source}`,
+    );
   }
 
   /** For a string or a number, only its first character is read. */
@@ -130,7 +142,10 @@ export class FilterParser extends TokenScanner {
     return parseLevels<JqFilter>(LEVELS, {
       take: (operators) => this.takes(...operators),
       operand: () => this.postfix(),
-      join: (operator, left, right) => (operator === "or" || operator === "and" ? { kind: operator, left, right } : { kind: "binary", operator, left, right }),
+      join: (operator, left, right) =>
+        operator === "or" || operator === "and"
+          ? { kind: operator, left, right }
+          : { kind: "binary", operator, left, right },
     });
   }
 

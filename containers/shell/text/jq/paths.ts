@@ -34,7 +34,9 @@ export function getKey(value: JqJson, key: JqJson): JqJson {
   if (isObject(value) && typeof key === "string") return value.get(key) ?? null;
   if (isArray(value) && typeof key === "number") return value[Math.floor(key < 0 ? key + value.length : key)] ?? null;
   if (isArray(value) && isArray(key))
-    return value.flatMap((_, i) => (key.length > 0 && key.every((one, j) => i + j < value.length && compare(value[i + j], one) === 0) ? [i] : []));
+    return value.flatMap((_, i) =>
+      key.length > 0 && key.every((one, j) => i + j < value.length && compare(value[i + j], one) === 0) ? [i] : [],
+    );
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `string "${key}"` : typeOf(key)}`);
 }
 
@@ -58,7 +60,8 @@ function setKey(value: JqJson, key: JqJson, next: JqJson): JqJson {
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `"${key}"` : typeOf(key)}`);
 }
 
-export const getPath = (value: JqJson, path: JqPath): JqJson => path.reduce<JqJson>((now, key) => (now === null ? null : getKey(now, key)), value);
+export const getPath = (value: JqJson, path: JqPath): JqJson =>
+  path.reduce<JqJson>((now, key) => (now === null ? null : getKey(now, key)), value);
 
 export function setPath(value: JqJson, path: JqPath, next: JqJson): JqJson {
   if (path.length === 0) return next;
@@ -77,7 +80,8 @@ function deletePath(value: JqJson, [key, ...rest]: JqPath): JqJson {
     result.delete(key);
     return result;
   }
-  if (isArray(value) && typeof key === "number") return value.filter((_, i) => i !== (key < 0 ? key + value.length : key));
+  if (isArray(value) && typeof key === "number")
+    return value.filter((_, i) => i !== (key < 0 ? key + value.length : key));
   if (isArray(value) && isObject(key)) {
     const [from, to] = edges(key, value.length);
     return [...value.slice(0, from), ...value.slice(to)];
@@ -88,5 +92,7 @@ function deletePath(value: JqJson, [key, ...rest]: JqPath): JqJson {
 /** Deletes the last paths first, so that earlier indexes stay right. */
 export function deletePaths(value: JqJson, paths: readonly JqJson[]): JqJson {
   const sorted = [...paths].sort(compare).reverse();
-  return sorted.some((path) => isArray(path) && path.length === 0) ? null : sorted.reduce<JqJson>((now, path) => deletePath(now, path as JqPath), value);
+  return sorted.some((path) => isArray(path) && path.length === 0)
+    ? null
+    : sorted.reduce<JqJson>((now, path) => deletePath(now, path as JqPath), value);
 }

@@ -48,8 +48,10 @@ const located = (text: string, at: number | undefined, part: string | undefined)
 export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: boolean): JqJson {
   if (typeof text !== "string") throw new JqError(`${shown(text)} cannot be matched, as it is not a string`);
   if (typeof pattern !== "string") throw new JqError(`${shown(pattern)} cannot be matched, as it is not a string`);
-  if (flags !== null && typeof flags !== "string") throw new JqError(`${shown(flags)} is not a string (${typeOf(flags)})`);
-  if (text.length > SHORT && isRisky(pattern)) throw new JqError(`${pattern} could take too long: it repeats a group that repeats something itself`);
+  if (flags !== null && typeof flags !== "string")
+    throw new JqError(`${shown(flags)} is not a string (${typeOf(flags)})`);
+  if (text.length > SHORT && isRisky(pattern))
+    throw new JqError(`${pattern} could take too long: it repeats a group that repeats something itself`);
   const regex = compile(pattern, flags ?? "");
   const isGlobal = (flags ?? "").includes("g");
   const found: JsonObject[] = [];
@@ -57,7 +59,9 @@ export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: bo
     if (isTest) return true;
     const names = Object.keys(match.groups ?? {});
     const captures = match.slice(1).map((group: string | undefined, i): JqJson => {
-      const name = names.find((one) => match.indices?.groups?.[one]?.[0] === match.indices?.[i + 1]?.[0] && match.groups?.[one] === group);
+      const name = names.find(
+        (one) => match.indices?.groups?.[one]?.[0] === match.indices?.[i + 1]?.[0] && match.groups?.[one] === group,
+      );
       return objectOf({ ...located(text, match.indices?.[i + 1]?.[0], group), name: name ?? null });
     });
     found.push(objectOf({ ...located(text, match.index, match[0]), captures }));

@@ -4,7 +4,10 @@ import type { JqJson } from "./json.js";
 export type JqPattern =
   | { readonly kind: "variable"; readonly name: string }
   | { readonly kind: "array"; readonly items: readonly JqPattern[] }
-  | { readonly kind: "object"; readonly entries: readonly { readonly key: JqFilter; readonly name?: string; readonly value?: JqPattern }[] };
+  | {
+      readonly kind: "object";
+      readonly entries: readonly { readonly key: JqFilter; readonly name?: string; readonly value?: JqPattern }[];
+    };
 
 export interface JqDefinition {
   readonly name: string;
@@ -31,7 +34,13 @@ export type JqFilter =
   | { readonly kind: "if"; readonly condition: JqFilter; readonly yes: JqFilter; readonly no?: JqFilter }
   | { readonly kind: "try"; readonly body: JqFilter; readonly caught?: JqFilter }
   | { readonly kind: "bind"; readonly source: JqFilter; readonly pattern: JqPattern; readonly body: JqFilter }
-  | { readonly kind: "reduce"; readonly source: JqFilter; readonly pattern: JqPattern; readonly first: JqFilter; readonly step: JqFilter }
+  | {
+      readonly kind: "reduce";
+      readonly source: JqFilter;
+      readonly pattern: JqPattern;
+      readonly first: JqFilter;
+      readonly step: JqFilter;
+    }
   | {
       readonly kind: "foreach";
       readonly source: JqFilter;

@@ -1,6 +1,7 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
 import { attempt } from "../../complain.js";
+import { STRING_OVERHEAD } from "../../memory.js";
 import { CommandError, readOptions } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { runFullScreen, terminalIn } from "../../terminal/full-screen.js";
@@ -8,9 +9,9 @@ import { groupsOf, LARGEST } from "../bytes.js";
 import { printFiles } from "../cat.js";
 import { fromRegexText } from "../editors/find.js";
 import { LessPager } from "./pager.js";
-import { STRING_OVERHEAD } from "../../memory.js";
 
-const OPTIONS = "F,quit-if-one-screen R,RAW-CONTROL-CHARS X,no-init S,chop-long-lines N,LINE-NUMBERS i,ignore-case I EMmhernsf~";
+const OPTIONS =
+  "F,quit-if-one-screen R,RAW-CONTROL-CHARS X,no-init S,chop-long-lines N,LINE-NUMBERS i,ignore-case I EMmhernsf~";
 
 async function load(process: Process, inputs: readonly ReturnType<typeof inputOf>[], pager: LessPager): Promise<never> {
   let size = 0;
@@ -58,7 +59,12 @@ export const less: Program = async (process: Process) => {
   }
   if (inputs.length === 0) return 1;
   const name = paths.length === 1 && paths[0] !== "-" ? paths[0] : "";
-  const pager = new LessPager({ name, hasNumbers: options.has("N"), isCut: options.has("S"), ignoreCase: options.has("i") || options.has("I") });
+  const pager = new LessPager({
+    name,
+    hasNumbers: options.has("N"),
+    isCut: options.has("S"),
+    ignoreCase: options.has("i") || options.has("I"),
+  });
   for (const start of starts) for (const key of start.slice(1)) pager.press(key);
   return Promise.race([load(process, inputs, pager), pager.begun.then(() => runFullScreen(process, terminal, pager))]);
 };

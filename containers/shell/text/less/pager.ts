@@ -90,19 +90,31 @@ export class LessPager implements FullScreen {
     for (let { line, row } = this.top; text.length < height && line < this.lines.length; line++, row = 0) {
       const starts = rows.starts(line).slice(0, this.options.isCut ? 1 : undefined);
       const hits = this.search?.find(this.lines[line]) ?? [];
-      const isMarked = hits.length === 0 ? undefined : (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
+      const isMarked =
+        hits.length === 0
+          ? undefined
+          : (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
       for (let i = row; i < starts.length && text.length < height; i++) {
         const number = this.options.hasNumbers ? `${i === 0 ? String(line + 1).padStart(7) : " ".repeat(7)} ` : "";
         const from = starts[i].column;
         const width = (starts[i + 1]?.column ?? from + rows.width) - from;
-        text.push(number + rowOf(this.lines[line], { from, width, tab: TAB, start: starts[i], ...(isMarked ? { isMarked } : {}) }));
+        text.push(
+          number +
+            rowOf(this.lines[line], { from, width, tab: TAB, start: starts[i], ...(isMarked ? { isMarked } : {}) }),
+        );
       }
     }
     while (text.length < height) text.push("~");
-    const prompt = this.typed || this.message || (this.awaited ? "Waiting for data... (^C to abort)" : this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":");
+    const prompt =
+      this.typed ||
+      this.message ||
+      (this.awaited ? "Waiting for data... (^C to abort)" : this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":");
     // biome-ignore lint/suspicious/noControlCharactersInRegex: the colours of the prompt take no room
     const width = textWidth(prompt.replace(/\x1b\[\d+m/g, ""));
-    return { rows: [...text, width < size.columns ? prompt : endFitting(prompt, size.columns - 1)], cursor: [height, Math.min(size.columns - 1, width)] };
+    return {
+      rows: [...text, width < size.columns ? prompt : endFitting(prompt, size.columns - 1)],
+      cursor: [height, Math.min(size.columns - 1, width)],
+    };
   }
 
   say(message: string): void {
@@ -194,7 +206,12 @@ export class LessPager implements FullScreen {
       const wanted = text || this.search?.text;
       const isBackward = mark === "?";
       const { ignoreCase } = this.options;
-      if (wanted) this.search = { find: regexSearch(new Regex(toRegexText(wanted), { extended: true, ignoreCase })), text: wanted, isBackward };
+      if (wanted)
+        this.search = {
+          find: regexSearch(new Regex(toRegexText(wanted), { extended: true, ignoreCase })),
+          text: wanted,
+          isBackward,
+        };
       // the search begins with the first line that is shown
       if (!isBackward && this.search?.find(this.lines[this.top.line] ?? "").length) return;
       this.next();

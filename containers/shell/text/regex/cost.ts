@@ -2,7 +2,8 @@
 import type { RegexNode } from "./parse.js";
 import { type ByteSet, meets } from "./sets.js";
 
-export const partsOf = (node: RegexNode): readonly RegexNode[] => ("nodes" in node ? node.nodes : "node" in node ? [node.node] : []);
+export const partsOf = (node: RegexNode): readonly RegexNode[] =>
+  "nodes" in node ? node.nodes : "node" in node ? [node.node] : [];
 
 /** The byte sets of an expression with a fixed length; undefined for others. */
 function steps(node: RegexNode): readonly ByteSet[] | undefined {
@@ -26,7 +27,8 @@ function excludes(one: RegexNode, other: RegexNode): boolean {
   return false;
 }
 
-const exclusive = (nodes: readonly RegexNode[]): boolean => nodes.every((node, i) => nodes.slice(i + 1).every((other) => excludes(node, other)));
+const exclusive = (nodes: readonly RegexNode[]): boolean =>
+  nodes.every((node, i) => nodes.slice(i + 1).every((other) => excludes(node, other)));
 
 /** Whether the first branch that matches may not give the longest match. */
 export function isAmbiguous(node: RegexNode): boolean {
@@ -58,7 +60,8 @@ const chained = (node: RegexNode): number => {
 /** The longest text for which a backtracking engine tries at most `most` ways. */
 export function getTextLimit(node: RegexNode, isAnchored: boolean, most: number): number {
   const share = factorial(chained(node) + (isAnchored ? 0 : 1));
-  const isFast = (length: number): boolean => (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / share <= most;
+  const isFast = (length: number): boolean =>
+    (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / share <= most;
   let length = 8;
   if (!isFast(length)) return 0;
   while (length < 2 ** 30 && isFast(length * 1.5)) length *= 1.5;
@@ -68,7 +71,8 @@ export function getTextLimit(node: RegexNode, isAnchored: boolean, most: number)
 /** The size of the expression when every count is written out. */
 export function size(node: RegexNode): number {
   if (node.kind === "group") return 2 + size(node.node);
-  if (node.kind === "repeat") return 2 + (size(node.node) + 1) * Math.max(1, node.least, Number.isFinite(node.most) ? node.most : 0);
+  if (node.kind === "repeat")
+    return 2 + (size(node.node) + 1) * Math.max(1, node.least, Number.isFinite(node.most) ? node.most : 0);
   if ("nodes" in node) return node.nodes.reduce((sum, one) => sum + 2 + size(one), 0);
   return 1;
 }

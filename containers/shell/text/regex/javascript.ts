@@ -1,4 +1,4 @@
-import type { RegexNode, RegexAnchor } from "./parse.js";
+import type { RegexAnchor, RegexNode } from "./parse.js";
 import type { ByteSet } from "./sets.js";
 
 const PLACES: Readonly<Record<RegexAnchor, string>> = {

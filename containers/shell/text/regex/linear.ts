@@ -1,4 +1,4 @@
-import { type RegexNode, type RegexAnchor, RegexError } from "./parse.js";
+import { type RegexAnchor, RegexError, type RegexNode } from "./parse.js";
 import { type ByteSet, isWord } from "./sets.js";
 
 type RegexInstruction =
@@ -25,8 +25,8 @@ interface RegexThread {
 const MOST_WORK = 20_000_000;
 
 /**
- * Tries all matches at the same time, byte by byte, so its time grows only with the text. Finds the leftmost match, and the longest one there. It has no back
- * references.
+ * Tries all matches at the same time, byte by byte, so its time grows only with the text. Finds the leftmost match, and
+ * the longest one there. It has no back references.
  */
 export class Linear {
   private readonly steps: RegexInstruction[] = [];
@@ -61,7 +61,8 @@ export class Linear {
           if (code >= 0 && now.set[code & 255]) next.push({ step: step + 1, start, notes });
         } else if (now.kind === "fork") {
           stack.push({ step: now.second, start, notes }, { step: now.first, start, notes });
-        } else if (now.kind === "save") stack.push({ step: step + 1, start, notes: { slot: now.slot, at, before: notes } });
+        } else if (now.kind === "save")
+          stack.push({ step: step + 1, start, notes: { slot: now.slot, at, before: notes } });
         else if (now.kind === "place") {
           if (isAt(now.place, text, at)) stack.push({ step: step + 1, start, notes });
         } else if (!best || start < best.start || at > best.end) best = { start, end: at, notes };

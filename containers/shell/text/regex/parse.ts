@@ -1,10 +1,20 @@
 import { CommandError } from "../../options.js";
-import { ANY, type ByteSet, CLASSES, folded, inverse, setOf, single, SPACE, union, WORD } from "./sets.js";
+import { ANY, type ByteSet, CLASSES, folded, inverse, SPACE, setOf, single, union, WORD } from "./sets.js";
 
 /** A syntax error in a POSIX regular expression, in the words of C libraries. */
 export class RegexError extends CommandError {}
 
-export type RegexAnchor = "start" | "end" | "word start" | "word end" | "boundary" | "inside" | "no word before" | "no word after" | "line start" | "line end";
+export type RegexAnchor =
+  | "start"
+  | "end"
+  | "word start"
+  | "word end"
+  | "boundary"
+  | "inside"
+  | "no word before"
+  | "no word after"
+  | "line start"
+  | "line end";
 
 export type RegexNode =
   | { readonly kind: "set"; readonly set: ByteSet }
@@ -31,7 +41,14 @@ export interface Syntax {
 const MOST_REPEATS = 32_767;
 const MOST_DEPTH = 200;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f", v: "\v", a: "\x07" };
-const PLACES: Readonly<Record<string, RegexAnchor>> = { "<": "word start", ">": "word end", b: "boundary", B: "inside", "`": "start", "'": "end" };
+const PLACES: Readonly<Record<string, RegexAnchor>> = {
+  "<": "word start",
+  ">": "word end",
+  b: "boundary",
+  B: "inside",
+  "`": "start",
+  "'": "end",
+};
 const SETS: Readonly<Record<string, ByteSet>> = { w: WORD, W: inverse(WORD), s: SPACE, S: inverse(SPACE) };
 
 /** Parses a basic or extended regular expression, with GNU's additions. */
@@ -51,7 +68,8 @@ export class RegexParser {
     if (this.at < this.source.length) throw new RegexError("Unmatched ) or \\)");
     const { whole } = this.syntax;
     if (!whole) return node;
-    const [before, after]: readonly [RegexAnchor, RegexAnchor] = whole === "text" ? ["start", "end"] : ["no word before", "no word after"];
+    const [before, after]: readonly [RegexAnchor, RegexAnchor] =
+      whole === "text" ? ["start", "end"] : ["no word before", "no word after"];
     return { kind: "all", nodes: [{ kind: "place", place: before }, node, { kind: "place", place: after }] };
   }
 
@@ -114,7 +132,8 @@ export class RegexParser {
     const least = Number(found[1] || 0);
     const most = found[3] !== "" ? Number(found[3]) : found[2] ? Number.POSITIVE_INFINITY : least;
     if (least > most) throw new RegexError("Invalid content of \\{\\}");
-    if (Math.max(least, Number.isFinite(most) ? most : 0) > MOST_REPEATS) throw new RegexError("Regular expression too big");
+    if (Math.max(least, Number.isFinite(most) ? most : 0) > MOST_REPEATS)
+      throw new RegexError("Regular expression too big");
     this.at = pattern.lastIndex;
     return [least, most];
   }
@@ -131,7 +150,8 @@ export class RegexParser {
     const char = this.source[this.at++];
     if (char === ".") return { kind: "set", set: ANY };
     if (char === "[") return this.set(this.brackets());
-    if (char === "^" && (extended || isFirst)) return { kind: "place", place: this.syntax.lines ? "line start" : "start" };
+    if (char === "^" && (extended || isFirst))
+      return { kind: "place", place: this.syntax.lines ? "line start" : "start" };
     if (char === "$" && (extended || this.at === this.source.length || this.sees(")") || this.sees("|")))
       return { kind: "place", place: this.syntax.lines ? "line end" : "end" };
     // without anything to repeat, the star is a plain character in basic expressions, and ignored in extended ones
@@ -199,7 +219,12 @@ export class RegexParser {
       return char.charCodeAt(0);
     }
     const next = source[this.at + 1];
-    if (source[this.at] === "\\" && next !== undefined && this.syntax.escapes && (Object.hasOwn(ESCAPES, next) || this.syntax.escapes === "awk")) {
+    if (
+      source[this.at] === "\\" &&
+      next !== undefined &&
+      this.syntax.escapes &&
+      (Object.hasOwn(ESCAPES, next) || this.syntax.escapes === "awk")
+    ) {
       this.at += 2;
       return (ESCAPES[next] ?? next).charCodeAt(0);
     }

@@ -1,7 +1,8 @@
 /** Sets of bytes, with 1 for each byte in the set. */
 export type ByteSet = Uint8Array;
 
-export const setOf = (has: (code: number) => boolean): ByteSet => Uint8Array.from({ length: 256 }, (_, code) => (has(code) ? 1 : 0));
+export const setOf = (has: (code: number) => boolean): ByteSet =>
+  Uint8Array.from({ length: 256 }, (_, code) => (has(code) ? 1 : 0));
 export const single = (code: number): ByteSet => setOf((one) => one === code);
 export const inverse = (set: ByteSet): ByteSet => set.map((has) => 1 - has);
 export const union = (one: ByteSet, other: ByteSet): ByteSet => one.map((has, code) => has | other[code]);
@@ -42,4 +43,5 @@ export const SPACE = setOf(space);
 export const ANY = setOf(() => true);
 
 /** The set without a difference between upper and lower case. */
-export const folded = (set: ByteSet): ByteSet => setOf((code) => set[code] === 1 || (alpha(code) && set[code ^ 32] === 1));
+export const folded = (set: ByteSet): ByteSet =>
+  setOf((code) => set[code] === 1 || (alpha(code) && set[code ^ 32] === 1));

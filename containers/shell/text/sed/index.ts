@@ -50,12 +50,18 @@ async function edit(
     const source = new LineSource(process, [path], "\n");
     const code = await run(source, output);
     // a star stands for the name of the file
-    if (suffix !== "") files.rename(path, suffix.includes("*") ? path.replace(/[^/]*$/, (name) => suffix.replaceAll("*", name)) : path + suffix);
+    if (suffix !== "")
+      files.rename(
+        path,
+        suffix.includes("*") ? path.replace(/[^/]*$/, (name) => suffix.replaceAll("*", name)) : path + suffix,
+      );
     files.rename(temporary, path);
     return { hasFailed: source.hasFailed, code };
   } catch (error) {
     if (files.kind(temporary)) files.remove(temporary);
-    throw error instanceof SystemError ? new CommandError(`can't move '${temporary}' to '${path}': ${error.message}`) : error;
+    throw error instanceof SystemError
+      ? new CommandError(`can't move '${temporary}' to '${path}': ${error.message}`)
+      : error;
   } finally {
     output.close();
   }
@@ -63,7 +69,10 @@ async function edit(
 
 export const sed: Program = failingWith(1, async (process) => {
   const { args, suffix } = withoutSuffix(process.args);
-  const options = readOptions(args, "n,quiet,silent E,regexp-extended s,separate u,posix,unbuffered z,null-data --version e,expression: f,file: ri");
+  const options = readOptions(
+    args,
+    "n,quiet,silent E,regexp-extended s,separate u,posix,unbuffered z,null-data --version e,expression: f,file: ri",
+  );
   if (options.has("version")) {
     // some scripts read the version to know which sed it is
     await process.stdout.write(isGnu(process.files) ? "sed (GNU sed) 4.9\n" : "This is not GNU sed version 4.0\n");
@@ -71,11 +80,15 @@ export const sed: Program = failingWith(1, async (process) => {
   }
   const { lines, words: paths } = await readProgram(process, options, "no script");
   const script = lines.join("\n");
-  const commands: readonly SedCommand[] = new ScriptParser(script, { extended: options.has("E") || options.has("r"), escapes: "sed" }).parse();
+  const commands: readonly SedCommand[] = new ScriptParser(script, {
+    extended: options.has("E") || options.has("r"),
+    escapes: "sed",
+  }).parse();
   const end = options.has("z") ? "\0" : "\n";
   const isSilent = options.has("n") || /^#n(\n|$)/.test(script);
   const files = new SedFiles(process, commands);
-  const run = (source: LineSource, output: SedOutput): Promise<number | undefined> => new Sed(process, { commands, isSilent }, source, files, output).run();
+  const run = (source: LineSource, output: SedOutput): Promise<number | undefined> =>
+    new Sed(process, { commands, isSilent }, source, files, output).run();
   let hasFailed = false;
   let code: number | undefined;
   if (options.has("i"))

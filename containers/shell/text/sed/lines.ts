@@ -4,7 +4,10 @@ import { complain } from "../../complain.js";
 import { inputOf } from "../../streams.js";
 import { groupsOf, type Lines } from "../bytes.js";
 
-/** The lines of several files, one after the other. It looks for a next line only when a command needs to know, as that may wait for input. */
+/**
+ * The lines of several files, one after the other. It looks for a next line only when a command needs to know, as that
+ * may wait for input.
+ */
 export class LineSource {
   /** The file of the last line. */
   path = "-";

@@ -3,7 +3,9 @@ import { outputOf } from "../../streams.js";
 import { BufferedOutput } from "../bytes.js";
 import type { SedCommand } from "./script.js";
 
-/** The output for lines. When the last input line has no newline, the output has none either, unless more text follows. */
+/**
+ * The output for lines. When the last input line has no newline, the output has none either, unless more text follows.
+ */
 export class SedOutput {
   private readonly out: BufferedOutput;
   private owesEnd = false;
@@ -32,7 +34,10 @@ export class SedOutput {
   }
 }
 
-/** Files that the script writes to. Each is emptied when it is opened first. `/dev/stdout` keeps its order with other output. */
+/**
+ * Files that the script writes to. Each is emptied when it is opened first. `/dev/stdout` keeps its order with other
+ * output.
+ */
 export class SedFiles {
   private readonly files = new Map<string, { readonly output: SedOutput; close(): void }>();
 
@@ -57,11 +62,23 @@ export class SedFiles {
   }
 }
 
-const LISTED: Readonly<Record<string, string>> = { "\\": "\\\\", "\n": "\\n", "\t": "\\t", "\r": "\\r", "\f": "\\f", "\v": "\\v", "\x07": "\\a", "\b": "\\b" };
+const LISTED: Readonly<Record<string, string>> = {
+  "\\": "\\\\",
+  "\n": "\\n",
+  "\t": "\\t",
+  "\r": "\\r",
+  "\f": "\\f",
+  "\v": "\\v",
+  "\x07": "\\a",
+  "\b": "\\b",
+};
 
 /** `l`: makes all characters visible, in lines of 70 characters. */
 export function listed(text: string): string {
-  const chars = Array.from(text, (char) => LISTED[char] ?? (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`));
+  const chars = Array.from(
+    text,
+    (char) => LISTED[char] ?? (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`),
+  );
   let [result, width] = ["", 0];
   for (const char of chars) {
     if (width + char.length > 69) {

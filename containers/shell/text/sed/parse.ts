@@ -40,7 +40,8 @@ export class ScriptParser extends TextScanner {
           const block = open.pop();
           if (!block) throw new CommandError("unexpected '}'");
           block.to = this.commands.length;
-        } else if (action.name === "b" || action.name === "t" || action.name === "T") jumps.push({ label: this.match(/[ \t]*[^\s;}]*/y).trim(), action });
+        } else if (action.name === "b" || action.name === "t" || action.name === "T")
+          jumps.push({ label: this.match(/[ \t]*[^\s;}]*/y).trim(), action });
         this.commands.push({ from, to, isInverse, action, index: this.commands.length });
         if (!/[{}aicrw]/.test(name)) this.end();
       }
@@ -71,7 +72,8 @@ export class ScriptParser extends TextScanner {
     if (isSecond && this.match(/~/y)) return { kind: "multiple", of: this.number() ?? 0 };
     if (this.match(/\$/y)) return { kind: "last" };
     const line = this.number();
-    if (line !== undefined) return this.match(/~/y) ? { kind: "step", first: line, step: this.number() ?? 0 } : { kind: "line", line };
+    if (line !== undefined)
+      return this.match(/~/y) ? { kind: "step", first: line, step: this.number() ?? 0 } : { kind: "line", line };
     if (!this.match(/\/|\\(?=[^\n])/y)) return undefined;
     const mark = this.source[this.at - 1] === "/" ? "/" : this.source[this.at++];
     const source = this.until(mark, true);
@@ -79,10 +81,14 @@ export class ScriptParser extends TextScanner {
   }
 
   private regex(source: string, flags: string): Regex | undefined {
-    return source === "" ? undefined : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
+    return source === ""
+      ? undefined
+      : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
   }
 
-  /** Reads up to the next `mark` without a backslash. In regular expressions, a mark between brackets does not count. */
+  /**
+   * Reads up to the next `mark` without a backslash. In regular expressions, a mark between brackets does not count.
+   */
   private until(mark: string, isRegex: boolean): string {
     let text = "";
     while (this.at < this.source.length) {
@@ -139,7 +145,8 @@ export class ScriptParser extends TextScanner {
 
   private substitution(): Action {
     const mark = this.source[this.at++];
-    if (mark === undefined || mark === "\n" || mark === "\\") throw new CommandError("bad delimiter in substitution expression");
+    if (mark === undefined || mark === "\n" || mark === "\\")
+      throw new CommandError("bad delimiter in substitution expression");
     const source = this.until(mark, true);
     const right = this.until(mark, false);
     const flags = this.match(/(?:[gpiImM]|\d+)*/y);
@@ -150,11 +157,19 @@ export class ScriptParser extends TextScanner {
     const regex = this.regex(source, flags);
     const parts = readParts(right);
     const highest = Math.max(0, ...parts.map((part) => (typeof part === "object" && "group" in part ? part.group : 0)));
-    if (regex && highest > regex.groups) throw new CommandError(`invalid reference \\${highest} on s command's right hand side`);
+    if (regex && highest > regex.groups)
+      throw new CommandError(`invalid reference \\${highest} on s command's right hand side`);
     const nth = Number(/\d+/.exec(flags)?.[0] ?? 1);
     return {
       name: "s",
-      substitution: { regex, parts, isGlobal: flags.includes("g"), nth, prints: flags.includes("p"), ...(file && { file: toWord(file) }) },
+      substitution: {
+        regex,
+        parts,
+        isGlobal: flags.includes("g"),
+        nth,
+        prints: flags.includes("p"),
+        ...(file && { file: toWord(file) }),
+      },
     };
   }
 

@@ -1,4 +1,4 @@
-import type { RegexMatch, Regex } from "../regex.js";
+import type { Regex, RegexMatch } from "../regex.js";
 import type { CaseChange, ReplacementPart, Substitution } from "./script.js";
 
 const CHARS: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f", v: "\v", a: "\x07" };
@@ -44,7 +44,8 @@ function filled(parts: readonly ReplacementPart[], { groups }: RegexMatch): stri
     if (lasting === "L") text = text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
     if (once && text !== "") {
       const first = text[0];
-      text = (/[a-z]/i.test(first) ? (once === "u" ? first.toUpperCase() : first.toLowerCase()) : first) + text.slice(1);
+      text =
+        (/[a-z]/i.test(first) ? (once === "u" ? first.toUpperCase() : first.toLowerCase()) : first) + text.slice(1);
       once = undefined;
     }
     result += text;

@@ -1,5 +1,6 @@
 import { OutOfMemory, SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
+import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { eachLine, fromWord, LARGEST } from "../bytes.js";
@@ -8,7 +9,6 @@ import type { LineSource } from "./lines.js";
 import { listed, type SedFiles, type SedOutput } from "./output.js";
 import { replace } from "./replace.js";
 import type { FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
-import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 
 function joined(one: string, other: string): string {
   if (one.length + other.length > LARGEST) throw new OutOfMemory();
@@ -16,7 +16,9 @@ function joined(one: string, other: string): string {
 }
 
 /** Commands that only change the pattern space and the hold space. */
-const CHANGES: Readonly<Record<"g" | "G" | "h" | "H" | "x" | "z", (pattern: string, hold: string) => readonly [pattern: string, hold: string]>> = {
+const CHANGES: Readonly<
+  Record<"g" | "G" | "h" | "H" | "x" | "z", (pattern: string, hold: string) => readonly [pattern: string, hold: string]>
+> = {
   g: (_, hold) => [hold, hold],
   G: (pattern, hold) => [joined(pattern, hold), hold],
   h: (pattern) => [pattern, pattern],
@@ -47,7 +49,8 @@ export class Sed {
     private readonly out: SedOutput,
   ) {
     this.memory = new VariableMemory(process, () => textSize(this.pattern) + textSize(this.hold));
-    for (const { from, index, to } of script.commands) if (from?.kind === "line" && from.line === 0 && to?.kind === "regex") this.ranges.set(index, undefined);
+    for (const { from, index, to } of script.commands)
+      if (from?.kind === "line" && from.line === 0 && to?.kind === "regex") this.ranges.set(index, undefined);
   }
 
   private countGrowth(): void {
@@ -67,7 +70,8 @@ export class Sed {
         this.pattern = line;
       }
       const end = await this.cycle();
-      if ((end === "over" || (typeof end === "object" && end.prints)) && !this.script.isSilent) await this.print(this.pattern);
+      if ((end === "over" || (typeof end === "object" && end.prints)) && !this.script.isSilent)
+        await this.print(this.pattern);
       await this.printQueue();
       isSame = end === "again";
       if (typeof end === "object") code = end.code;
@@ -190,7 +194,10 @@ export class Sed {
     if (address.kind === "line") return number === address.line;
     if (address.kind === "last") return this.source.isLast();
     if (address.kind === "regex") return this.used(address.regex).test(this.pattern);
-    if (address.kind === "step") return address.step > 0 ? number >= address.first && (number - address.first) % address.step === 0 : number === address.first;
+    if (address.kind === "step")
+      return address.step > 0
+        ? number >= address.first && (number - address.first) % address.step === 0
+        : number === address.first;
     return false;
   }
 
@@ -207,7 +214,8 @@ export class Sed {
     if (to.kind === "line") end = to.line;
     if (to.kind === "more") end = number + to.lines;
     if (to.kind === "multiple") end = to.of > 0 ? Math.ceil(number / to.of) * to.of : number;
-    if (end !== undefined ? end > number : to.kind !== "last" || !(await this.source.isLast())) this.ranges.set(index, end);
+    if (end !== undefined ? end > number : to.kind !== "last" || !(await this.source.isLast()))
+      this.ranges.set(index, end);
     return true;
   }
 
@@ -224,7 +232,8 @@ export class Sed {
       if ("text" in action) await this.out.text(action.text);
       else
         try {
-          for await (const line of eachLine(this.process, inputOf(this.process, action.file))) await this.out.text(`${line}\n`);
+          for await (const line of eachLine(this.process, inputOf(this.process, action.file)))
+            await this.out.text(`${line}\n`);
         } catch (error) {
           // a missing file counts as empty
           if (!(error instanceof SystemError)) throw error;

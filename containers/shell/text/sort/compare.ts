@@ -26,7 +26,10 @@ export function readKey(text: string): SortKey {
   if (field === undefined || field === "0") throw new UsageError("bad field specification");
   return {
     from: { field: Number(field), char: Number(char ?? 1), skips: flags.includes("b") },
-    to: lastField === undefined ? undefined : { field: Number(lastField), char: Number(lastChar ?? 0), skips: lastFlags.includes("b") },
+    to:
+      lastField === undefined
+        ? undefined
+        : { field: Number(lastField), char: Number(lastChar ?? 0), skips: lastFlags.includes("b") },
     flags: (flags + lastFlags).replaceAll("b", ""),
   };
 }
@@ -70,7 +73,11 @@ const UNITS = "KMGTPEZY";
 /** Sorts `2K` before `1M`: the unit counts first. */
 function human(text: string): number {
   const [, sign, digits, unit = ""] = /^\s*(-?)(\d*(?:\.\d*)?)([kKMGTPEZY]?)/.exec(text) ?? [];
-  return (sign === "-" ? -1 : 1) * (Number(digits) || 0) * 1e15 ** (UNITS.indexOf(unit.toUpperCase()) + (unit === "" ? 0 : 1));
+  return (
+    (sign === "-" ? -1 : 1) *
+    (Number(digits) || 0) *
+    1e15 ** (UNITS.indexOf(unit.toUpperCase()) + (unit === "" ? 0 : 1))
+  );
 }
 /** Texts that are no number come first. */
 function general(text: string): number {
@@ -78,13 +85,18 @@ function general(text: string): number {
   return Number.isNaN(found) ? Number.NEGATIVE_INFINITY : found;
 }
 
-/** Returns a function that gives the sort value of a text. `flags`: the comparison options. The values can be compared directly. */
+/**
+ * Returns a function that gives the sort value of a text. `flags`: the comparison options. The values can be compared
+ * directly.
+ */
 export function valueBy(flags: string): (text: string) => SortValue {
   const has = (flag: string): boolean => flags.includes(flag);
   if (has("n")) return number;
   if (has("g")) return general;
   if (has("h")) return human;
-  if (has("M")) return (text) => MONTHS.findIndex((month) => month.slice(0, 3).toLowerCase() === text.trimStart().slice(0, 3).toLowerCase());
+  if (has("M"))
+    return (text) =>
+      MONTHS.findIndex((month) => month.slice(0, 3).toLowerCase() === text.trimStart().slice(0, 3).toLowerCase());
   // compares runs of digits by their number
   if (has("V")) return (text) => text.replace(/0*(\d+)/g, (_, digits: string) => digits.padStart(20, "0"));
   if (!/[bdfi]/.test(flags)) return (text) => text;

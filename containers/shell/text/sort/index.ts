@@ -1,11 +1,11 @@
 import type { Process, Program } from "../../../program.js";
 import { complain, failingWith } from "../../complain.js";
+import { STRING_OVERHEAD } from "../../memory.js";
 import { readOptions, UsageError } from "../../options.js";
 import { outputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { allLines, BufferedOutput, eachFile, fromWord } from "../bytes.js";
 import { keyOf, readKey, type SortValue, valueBy } from "./compare.js";
-import { STRING_OVERHEAD } from "../../memory.js";
 
 /** Lines are sorted by their indexes, which needs the least memory. */
 type LineComparison = (one: number, other: number) => number;
@@ -22,7 +22,8 @@ async function sorted(process: Process, count: number, compare: LineComparison):
   }
   let to = new Uint32Array(count);
   for (let run = RUN; run < count; run *= 2) {
-    for (let at = 0; at < count; at += 2 * run) await merge(process, [from, to], [at, Math.min(at + run, count), Math.min(at + 2 * run, count)], compare);
+    for (let at = 0; at < count; at += 2 * run)
+      await merge(process, [from, to], [at, Math.min(at + run, count), Math.min(at + 2 * run, count)], compare);
     [from, to] = [to, from];
   }
   return from;
@@ -69,7 +70,8 @@ export const sort: Program = failingWith(2, async (process) => {
   const isStable = options.has("s") || options.has("u");
   // lines with equal keys are ordered by their bytes
   const compare: LineComparison = (one, other) =>
-    byKeys(one, other) || (isStable || lines[one] === lines[other] ? 0 : lines[one] < lines[other] !== options.has("r") ? -1 : 1);
+    byKeys(one, other) ||
+    (isStable || lines[one] === lines[other] ? 0 : lines[one] < lines[other] !== options.has("r") ? -1 : 1);
 
   const end = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.rest, async (input) => {
@@ -77,7 +79,8 @@ export const sort: Program = failingWith(2, async (process) => {
     process.allocate(added.length * values.filter((all) => all !== lines).length * STRING_OVERHEAD);
     for (const line of added) {
       lines.push(line);
-      for (const [i, all] of values.entries()) if (all !== lines) all.push(valuesBy[i](keys[i] ? keyOf(line, keys[i], separator) : line));
+      for (const [i, all] of values.entries())
+        if (all !== lines) all.push(valuesBy[i](keys[i] ? keyOf(line, keys[i], separator) : line));
       if (lines.length % RUN === 0) await process.turn();
     }
   });
@@ -85,7 +88,11 @@ export const sort: Program = failingWith(2, async (process) => {
   if (options.has("c")) {
     const wrong = lines.findIndex((_, i) => i > 0 && compare(i - 1, i) > (options.has("u") ? -1 : 0));
     const [path = "-"] = options.rest;
-    if (wrong >= 0) await complain(process, isGnu(process.files) ? `${path}:${wrong + 1}: disorder: ${lines[wrong]}` : `Check line ${wrong}`);
+    if (wrong >= 0)
+      await complain(
+        process,
+        isGnu(process.files) ? `${path}:${wrong + 1}: disorder: ${lines[wrong]}` : `Check line ${wrong}`,
+      );
     return wrong < 0 ? 0 : 1;
   }
   const result = await sorted(process, lines.length, compare);

@@ -33,7 +33,8 @@ class Xargs {
 
   async run(args: readonly string[]): Promise<void> {
     const { process, options } = this;
-    if (options.has("t") || options.has("p")) await process.stderr.write(`${args.join(" ")}${options.has("p") ? " ?..." : "\n"}`);
+    if (options.has("t") || options.has("p"))
+      await process.stderr.write(`${args.join(" ")}${options.has("p") ? " ?..." : "\n"}`);
     if (options.has("p") && !(await this.agrees())) return;
     const descriptors = new Map(process.descriptors).set(0, NULL);
     let exited: Promise<number>;
@@ -74,7 +75,12 @@ class Xargs {
   }
 }
 
-async function feed(work: Xargs, words: AsyncIterable<XargsWord>, command: readonly string[], options: CommandOptions): Promise<void> {
+async function feed(
+  work: Xargs,
+  words: AsyncIterable<XargsWord>,
+  command: readonly string[],
+  options: CommandOptions,
+): Promise<void> {
   const replaced = options.value("I");
   if (replaced !== undefined) {
     for await (const { text } of words) {
@@ -111,7 +117,13 @@ export const xargs: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const command = options.rest.length > 0 ? options.rest : ["echo"];
   const input = inputNeeded(process, options.value("a") ?? "-");
-  const end = options.has("0") ? "\0" : options.has("d") ? unescaped(fromWord(options.value("d") as string)) : options.has("I") ? "\n" : undefined;
+  const end = options.has("0")
+    ? "\0"
+    : options.has("d")
+      ? unescaped(fromWord(options.value("d") as string))
+      : options.has("I")
+        ? "\n"
+        : undefined;
   const work = new Xargs(process, options);
   try {
     await feed(work, end === undefined ? wordsOf(process, input) : partsOf(process, input, end), command, options);

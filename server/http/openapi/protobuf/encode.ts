@@ -3,8 +3,9 @@ import type { OpenApiDocument } from "../model.js";
 import { OpenApiWriter } from "./wire.js";
 
 /**
- * How a JSON value becomes a field: scalars; `any`, a message with the value as YAML; another message by name; a list of any of them, one field per
- * item; `pick`, a message of which the value decides the one field that is set; `nothing`, left out.
+ * How a JSON value becomes a field: scalars; `any`, a message with the value as YAML; another message by name; a list
+ * of any of them, one field per item; `pick`, a message of which the value decides the one field that is set;
+ * `nothing`, left out.
  */
 export type FieldType =
   | "string"
@@ -18,8 +19,8 @@ export type FieldType =
   | { readonly pick: (value: unknown) => { readonly field: number; readonly type: FieldType } };
 
 /**
- * A message of gnostic's: JSON keys to numbers and types. `extensions` takes the keys that start with "x-", `rest` all others (messages that stand for a
- * map; each entry is a message of name = 1, value = 2).
+ * A message of gnostic's: JSON keys to numbers and types. `extensions` takes the keys that start with "x-", `rest` all
+ * others (messages that stand for a map; each entry is a message of name = 1, value = 2).
  */
 export interface MessageType {
   readonly fields: Readonly<Record<string, readonly [number, FieldType]>>;
@@ -47,7 +48,8 @@ function message(messages: Messages, writer: OpenApiWriter, name: string, value:
     if (known) fields.push([known[0], () => write(messages, writer, known[0], known[1], entry)]);
     else if (extensions !== undefined && key.startsWith("x-"))
       fields.push([extensions, () => writer.nested(extensions, () => writeNamed(messages, writer, key, "any", entry))]);
-    else if (rest) fields.push([rest[0], () => writer.nested(rest[0], () => writeNamed(messages, writer, key, rest[1], entry))]);
+    else if (rest)
+      fields.push([rest[0], () => writer.nested(rest[0], () => writeNamed(messages, writer, key, rest[1], entry))]);
     else throw new Error(`${name} has no field ${key}`);
   }
   // Go writes fields by their numbers

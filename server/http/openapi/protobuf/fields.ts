@@ -14,7 +14,9 @@ export const orReference = (type: FieldType, reference: string): FieldType => ({
   pick: (v) => (has(v, "$ref") ? { field: 2, type: of(reference) } : { field: 1, type }),
 });
 
-export const orBool = (type: FieldType): FieldType => ({ pick: (v) => (typeof v === "boolean" ? { field: 2, type: "bool" } : { field: 1, type }) });
+export const orBool = (type: FieldType): FieldType => ({
+  pick: (v) => (typeof v === "boolean" ? { field: 2, type: "bool" } : { field: 1, type }),
+});
 
 const numbered = (first: number, fields: readonly (readonly [key: string, type: FieldType])[]): Fields =>
   Object.fromEntries(fields.map(([key, type], i) => [key, [first + i, type]]));

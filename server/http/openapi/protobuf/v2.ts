@@ -20,15 +20,23 @@ const nonBody = (shift: number): MessageType => ({
 });
 
 const nonBodyParameter: FieldType = {
-  pick: (v) => ((v as { in?: string }).in === "path" ? { field: 4, type: of("PathParameter") } : { field: 3, type: of("QueryParameter") }),
+  pick: (v) =>
+    (v as { in?: string }).in === "path"
+      ? { field: 4, type: of("PathParameter") }
+      : { field: 3, type: of("QueryParameter") },
 };
 const parameter: FieldType = {
-  pick: (v) => ((v as { in?: string }).in === "body" ? { field: 1, type: of("BodyParameter") } : { field: 2, type: nonBodyParameter }),
+  pick: (v) =>
+    (v as { in?: string }).in === "body"
+      ? { field: 1, type: of("BodyParameter") }
+      : { field: 2, type: nonBodyParameter },
 };
 const parameters = many(orReference(parameter, "JsonReference"));
 const schemaItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
 /** A message with one repeated field, for one value or several. */
-const oneOrMore = (type: FieldType): FieldType => ({ pick: (v) => ({ field: 1, type: Array.isArray(v) ? many(type) : type }) });
+const oneOrMore = (type: FieldType): FieldType => ({
+  pick: (v) => ({ field: 1, type: Array.isArray(v) ? many(type) : type }),
+});
 const apiKey: FieldType = { pick: () => ({ field: 2, type: of("ApiKeySecurity") }) };
 
 export const V2_MESSAGES: Messages = {
@@ -70,7 +78,13 @@ export const V2_MESSAGES: Messages = {
   Response: { fields: { description: [1, "string"], schema: [2, schemaItem] }, extensions: 5 },
   JsonReference: { fields: { $ref: [1, "string"], description: [2, "string"] } },
   BodyParameter: {
-    fields: { description: [1, "string"], name: [2, "string"], in: [3, "string"], required: [4, "bool"], schema: [5, schema] },
+    fields: {
+      description: [1, "string"],
+      name: [2, "string"],
+      in: [3, "string"],
+      required: [4, "bool"],
+      schema: [5, schema],
+    },
     extensions: 6,
   },
   QueryParameter: nonBody(1),
@@ -96,6 +110,9 @@ export const V2_MESSAGES: Messages = {
     extensions: 31,
   },
   SecurityDefinitions: { fields: {}, rest: [1, apiKey] },
-  ApiKeySecurity: { fields: { type: [1, "string"], name: [2, "string"], in: [3, "string"], description: [4, "string"] }, extensions: 5 },
+  ApiKeySecurity: {
+    fields: { type: [1, "string"], name: [2, "string"], in: [3, "string"], description: [4, "string"] },
+    extensions: 5,
+  },
   SecurityRequirement: { fields: {}, rest: [1, oneOrMore("string")] },
 };

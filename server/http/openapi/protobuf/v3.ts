@@ -18,7 +18,12 @@ const defaultType: FieldType = {
 
 export const V3_MESSAGES: Messages = {
   Document: {
-    fields: { openapi: [1, "string"], info: [2, of("Info")], paths: [4, of("Paths")], components: [5, of("Components")] },
+    fields: {
+      openapi: [1, "string"],
+      info: [2, of("Info")],
+      paths: [4, of("Paths")],
+      components: [5, of("Components")],
+    },
     extensions: 9,
   },
   Info: { fields: { title: [1, "string"], version: [6, "string"] }, extensions: 7 },
@@ -42,10 +47,19 @@ export const V3_MESSAGES: Messages = {
     extensions: 13,
   },
   Parameter: {
-    fields: { name: [1, "string"], in: [2, "string"], description: [3, "string"], required: [4, "bool"], schema: [10, schema] },
+    fields: {
+      name: [1, "string"],
+      in: [2, "string"],
+      description: [3, "string"],
+      required: [4, "bool"],
+      schema: [10, schema],
+    },
     extensions: 14,
   },
-  RequestBody: { fields: { description: [1, "string"], content: [2, of("MediaTypes")], required: [3, "bool"] }, extensions: 4 },
+  RequestBody: {
+    fields: { description: [1, "string"], content: [2, of("MediaTypes")], required: [3, "bool"] },
+    extensions: 4,
+  },
   MediaTypes: { fields: {}, rest: [1, of("MediaType")] },
   MediaType: { fields: { schema: [1, schema] }, extensions: 5 },
   Responses: { fields: { default: [1, orRef("Response")] }, extensions: 3, rest: [2, orRef("Response")] },
@@ -55,7 +69,10 @@ export const V3_MESSAGES: Messages = {
   Schemas: { fields: {}, rest: [1, schema] },
   Properties: { fields: {}, rest: [1, schema] },
   SecuritySchemes: { fields: {}, rest: [1, orRef("SecurityScheme")] },
-  SecurityScheme: { fields: { type: [1, "string"], description: [2, "string"], name: [3, "string"], in: [4, "string"] }, extensions: 9 },
+  SecurityScheme: {
+    fields: { type: [1, "string"], description: [2, "string"], name: [3, "string"], in: [4, "string"] },
+    extensions: 9,
+  },
   Schema: {
     fields: {
       nullable: [1, "bool"],

@@ -43,7 +43,9 @@ export class OpenApiWriter {
     this.length += bytes.copy(this.buffer, this.length);
   }
 
-  /** A message that `write` writes with this writer. Its size comes first, so the message moves to make room for that. */
+  /**
+   * A message that `write` writes with this writer. Its size comes first, so the message moves to make room for that.
+   */
   nested(field: number, write: () => void): void {
     this.varint(field * 8 + 2);
     const start = this.length;

@@ -52,8 +52,12 @@ export function evaluatePodsInNamespace(
   for (const pod of others) if (goesOn(1)) check(pod);
 
   return [
-    ...(checked < total ? [`new PodSecurity enforce level only checked against the first ${checked} of ${total} existing pods`] : []),
-    ...(named.size > 0 ? [`existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`] : []),
+    ...(checked < total
+      ? [`new PodSecurity enforce level only checked against the first ${checked} of ${total} existing pods`]
+      : []),
+    ...(named.size > 0
+      ? [`existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`]
+      : []),
     ...[...named].map(([reasons, names]) => `${summarizePodNames(names)}: ${reasons}`).sort(),
   ];
 }

@@ -2,7 +2,7 @@
 import type { PodSecuritySettings } from "../../../../api/kinds/podsecurity/settings.js";
 import type { AdmissionPlugin } from "../types.js";
 import { validateNamespace } from "./namespaces.js";
-import { validatePod, validatePodController, getTemplateExtractor } from "./pods.js";
+import { getTemplateExtractor, validatePod, validatePodController } from "./pods.js";
 import { compilePodSecurityRules } from "./rules.js";
 
 /** Labels of a namespace decide which pods it allows. Pods are refused, their templates only cause warnings. */

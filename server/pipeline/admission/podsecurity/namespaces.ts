@@ -5,10 +5,10 @@ import {
   isStricter,
   LABELS,
   MODES,
-  nameOf,
   type ModeStandards,
-  policyOf,
   type NamespacePolicy,
+  nameOf,
+  policyOf,
 } from "../../../../api/kinds/podsecurity/standards.js";
 import { invalid } from "../../../errors.js";
 import { invalidKind } from "../../objects.js";
@@ -18,22 +18,31 @@ import { evaluatePodsInNamespace } from "./existing.js";
 import type { PodSecurityRules } from "./rules.js";
 
 /** Refuses invalid labels, and warns about existing pods that the new policy would refuse. */
-export function validateNamespace(rules: PodSecurityRules, a: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void {
+export function validateNamespace(
+  rules: PodSecurityRules,
+  a: AdmissionAttributes,
+  ctx: RequestContext,
+  services: DecisionServices,
+): void {
   const { metadata } = a.object as KubeObject;
   const { name = "", labels = {} } = metadata;
   const { policy, errors } = policyOf(labels, rules.defaults);
   const before = a.old && policyOf(a.old.metadata.labels, rules.defaults);
   // an update may keep invalid labels
-  if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors))) throw invalid(invalidKind(a.kind), name, errors);
+  if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors)))
+    throw invalid(invalidKind(a.kind), name, errors);
   if (before && !isEnforcementStricter(policy, before.policy)) return;
   if (rules.namespaces.has(name)) {
     const ignored = ignoredPolicy(policy, rules.defaults, labels);
-    if (ignored !== undefined) ctx.warn(`namespace "${name}" is exempt from Pod Security, and the policy (${ignored}) will be ignored`);
-  } else if (before && !ctx.trusted) for (const warning of evaluatePodsInNamespace(rules, name, policy.enforce, ctx, services)) ctx.warn(warning);
+    if (ignored !== undefined)
+      ctx.warn(`namespace "${name}" is exempt from Pod Security, and the policy (${ignored}) will be ignored`);
+  } else if (before && !ctx.trusted)
+    for (const warning of evaluatePodsInNamespace(rules, name, policy.enforce, ctx, services)) ctx.warn(warning);
 }
 
 const hasSameErrors = (errors: NamespacePolicy["errors"], old: NamespacePolicy["errors"]): boolean =>
-  errors.length === old.length && errors.every(({ field, message }, i) => field === old[i]?.field && message === old[i]?.message);
+  errors.length === old.length &&
+  errors.every(({ field, message }, i) => field === old[i]?.field && message === old[i]?.message);
 
 /** Whether the new policy may forbid pods that were allowed before. */
 function isEnforcementStricter({ enforce: now }: ModeStandards, { enforce: old }: ModeStandards): boolean {
@@ -42,8 +51,14 @@ function isEnforcementStricter({ enforce: now }: ModeStandards, { enforce: old }
 }
 
 /** The policy in the labels of an exempt namespace, where it has no effect; undefined when there is none. */
-function ignoredPolicy(policy: ModeStandards, defaults: ModeStandards, labels: Readonly<Record<string, string>>): string | undefined {
+function ignoredPolicy(
+  policy: ModeStandards,
+  defaults: ModeStandards,
+  labels: Readonly<Record<string, string>>,
+): string | undefined {
   if (isFullyPrivileged(policy) || isEquivalent(policy, defaults)) return undefined;
-  const said = MODES.filter((mode) => policy[mode].level !== "privileged" && (LABELS[mode].level in labels || LABELS[mode].version in labels));
+  const said = MODES.filter(
+    (mode) => policy[mode].level !== "privileged" && (LABELS[mode].level in labels || LABELS[mode].version in labels),
+  );
   return said.map((mode) => `${mode}=${nameOf(policy[mode])}`).join(", ");
 }

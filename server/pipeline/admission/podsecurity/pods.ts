@@ -1,13 +1,20 @@
 import type { Kind } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { detailsOf, findingsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
-import { isFullyPrivileged, nameOf, policyOf, PREFIX, type Standard, type NamespacePolicy } from "../../../../api/kinds/podsecurity/standards.js";
+import {
+  isFullyPrivileged,
+  type NamespacePolicy,
+  nameOf,
+  PREFIX,
+  policyOf,
+  type Standard,
+} from "../../../../api/kinds/podsecurity/standards.js";
 import type { Container, PodSpec, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
 import { aggregate } from "../../../auth/authorizer.js";
 import { internalError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
-import { NAMESPACES, lookupObject } from "../lookup.js";
 import { admissionForbidden } from "../errors.js";
+import { lookupObject, NAMESPACES } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { PodSecurityRules } from "./rules.js";
 
@@ -32,16 +39,23 @@ export const getTemplateExtractor = ({ group, resource }: Kind): PodTemplateExtr
 /** Subresources that do not change what a pod is made of. */
 const IGNORED = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
 
-const addAuditAnnotation = (ctx: RequestContext, key: string, value: string): void => ctx.annotate?.(PREFIX + key, value);
+const addAuditAnnotation = (ctx: RequestContext, key: string, value: string): void =>
+  ctx.annotate?.(PREFIX + key, value);
 
 /** Refuses a pod that its namespace does not allow. */
-export function validatePod(rules: PodSecurityRules, a: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void {
+export function validatePod(
+  rules: PodSecurityRules,
+  a: AdmissionAttributes,
+  ctx: RequestContext,
+  services: DecisionServices,
+): void {
   if (IGNORED.has(a.subresource) || isExempt(rules, a, ctx)) return;
   const namespace = lookupObject(services, NAMESPACES, a.namespace);
   if (!namespace) throw internalError(`failed to lookup namespace "${a.namespace}"`);
   const wanted = policyOf(namespace.metadata.labels, rules.defaults);
   const pod = a.object as KubeObject;
-  if (wanted.errors.length === 0 && isFullyPrivileged(wanted.policy)) addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
+  if (wanted.errors.length === 0 && isFullyPrivileged(wanted.policy))
+    addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
   else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec)) evaluatePod(rules, a, pod, wanted, ctx);
 }
 
@@ -56,14 +70,24 @@ export function validatePodController(
   // no client would see the warning
   if ((ctx.trusted && !ctx.annotate) || isExempt(rules, a, ctx)) return;
   const namespace = lookupObject(services, NAMESPACES, a.namespace);
-  if (!namespace) addAuditAnnotation(ctx, "error", `failed to lookup namespace "${a.namespace}": namespaces "${a.namespace}" not found`);
+  if (!namespace)
+    addAuditAnnotation(
+      ctx,
+      "error",
+      `failed to lookup namespace "${a.namespace}": namespaces "${a.namespace}" not found`,
+    );
   if (!namespace || !template) return;
   const wanted = policyOf(namespace.metadata.labels, rules.defaults);
   const { audit, warn } = wanted.policy;
-  if (wanted.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged") evaluatePod(rules, a, template, wanted, ctx);
+  if (wanted.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
+    evaluatePod(rules, a, template, wanted, ctx);
 }
 
-function isExempt({ namespaces, users }: PodSecurityRules, { namespace }: AdmissionAttributes, ctx: RequestContext): boolean {
+function isExempt(
+  { namespaces, users }: PodSecurityRules,
+  { namespace }: AdmissionAttributes,
+  ctx: RequestContext,
+): boolean {
   const why = namespaces.has(namespace) ? "namespace" : users.has(ctx.user.name) ? "user" : undefined;
   if (why) addAuditAnnotation(ctx, "exempt", why);
   return why !== undefined;
@@ -83,7 +107,13 @@ function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
 
 type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<KubeObject["metadata"], "annotations"> };
 
-function evaluatePod(rules: PodSecurityRules, a: AdmissionAttributes, pod: PodLike, { policy, errors }: NamespacePolicy, ctx: RequestContext): void {
+function evaluatePod(
+  rules: PodSecurityRules,
+  a: AdmissionAttributes,
+  pod: PodLike,
+  { policy, errors }: NamespacePolicy,
+  ctx: RequestContext,
+): void {
   // a template is not refused: its pods are
   const isEnforced = pod === a.object;
   const { spec = { containers: [] }, metadata = {} } = pod;
@@ -91,7 +121,12 @@ function evaluatePod(rules: PodSecurityRules, a: AdmissionAttributes, pod: PodLi
     addAuditAnnotation(ctx, "exempt", "runtimeClass");
     return;
   }
-  if (errors.length > 0) addAuditAnnotation(ctx, "error", `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`);
+  if (errors.length > 0)
+    addAuditAnnotation(
+      ctx,
+      "error",
+      `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`,
+    );
   const known = new Map<string, string>();
   /** What a standard has against the pod; "" for nothing. */
   const against = (standard: Standard): string => {

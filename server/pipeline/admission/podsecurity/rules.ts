@@ -1,4 +1,8 @@
-import { defaultPolicy, type PodSecuritySettings, validatePodSecuritySettings } from "../../../../api/kinds/podsecurity/settings.js";
+import {
+  defaultPolicy,
+  type PodSecuritySettings,
+  validatePodSecuritySettings,
+} from "../../../../api/kinds/podsecurity/settings.js";
 import type { ModeStandards } from "../../../../api/kinds/podsecurity/standards.js";
 
 /** The cluster's settings in the form that the plugin needs. */
@@ -12,7 +16,13 @@ export interface PodSecurityRules {
 /** Throws an error for invalid settings, with upstream's text. */
 export function compilePodSecurityRules(settings: PodSecuritySettings): PodSecurityRules {
   const fault = validatePodSecuritySettings(settings);
-  if (fault) throw new Error(`failed to apply admission: failed to initialize admission plugin "PodSecurity": ${fault}`);
+  if (fault)
+    throw new Error(`failed to apply admission: failed to initialize admission plugin "PodSecurity": ${fault}`);
   const { namespaces, usernames, runtimeClasses } = settings.exemptions ?? {};
-  return { defaults: defaultPolicy(settings), namespaces: new Set(namespaces), users: new Set(usernames), runtimeClasses: new Set(runtimeClasses) };
+  return {
+    defaults: defaultPolicy(settings),
+    namespaces: new Set(namespaces),
+    users: new Set(usernames),
+    runtimeClasses: new Set(runtimeClasses),
+  };
 }

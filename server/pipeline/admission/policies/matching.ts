@@ -1,25 +1,42 @@
-/** Which requests policies and bindings are about. Source: apiserver pkg/admission/plugin/policy/{matching/matching.go,generic/plugin.go}. */
+/**
+ * Which requests policies and bindings are about. Source: apiserver
+ * pkg/admission/plugin/policy/{matching/matching.go,generic/plugin.go}.
+ */
 import type { Kind } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { DecisionServices } from "../../types.js";
-import { NAMESPACES, lookupObject } from "../lookup.js";
+import { lookupObject, NAMESPACES } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
-import { type WebhookRequest, matchesSelectors, matchRules, toWebhookRequest } from "../webhooks/matching.js";
+import { matchesSelectors, matchRules, toWebhookRequest, type WebhookRequest } from "../webhooks/matching.js";
 import type { MatchConstraints } from "./policies.js";
 
-/** Policies and their bindings, and what is asked of the authenticator and the authorizer. Source: pkg/kubeapiserver/admission/exclusion. */
+/**
+ * Policies and their bindings, and what is asked of the authenticator and the authorizer. Source:
+ * pkg/kubeapiserver/admission/exclusion.
+ */
 const EXEMPT = new Set([
-  ...["validating", "mutating"].flatMap((kind) => ["policies", "policybindings"].map((what) => `admissionregistration.k8s.io/${kind}admission${what}`)),
+  ...["validating", "mutating"].flatMap((kind) =>
+    ["policies", "policybindings"].map((what) => `admissionregistration.k8s.io/${kind}admission${what}`),
+  ),
   ...["selfsubjectreviews", "tokenreviews"].map((review) => `authentication.k8s.io/${review}`),
-  ...["localsubjectaccessreviews", "selfsubjectaccessreviews", "selfsubjectrulesreviews", "subjectaccessreviews"].map((r) => `authorization.k8s.io/${r}`),
+  ...["localsubjectaccessreviews", "selfsubjectaccessreviews", "selfsubjectrulesreviews", "subjectaccessreviews"].map(
+    (r) => `authorization.k8s.io/${r}`,
+  ),
 ]);
 
 /** Undefined where no policy is asked, whatever its rules say. */
 export const toPolicyRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
   EXEMPT.has(`${attributes.kind.group}/${attributes.kind.resource}`) ? undefined : toWebhookRequest(attributes);
 
-/** The form of the resource that the constraints match; undefined where they do not match. Throws where a selector cannot be evaluated. */
-export function matchConstraints(constraints: MatchConstraints, asked: WebhookRequest, services: DecisionServices): Kind | undefined {
+/**
+ * The form of the resource that the constraints match; undefined where they do not match. Throws where a selector
+ * cannot be evaluated.
+ */
+export function matchConstraints(
+  constraints: MatchConstraints,
+  asked: WebhookRequest,
+  services: DecisionServices,
+): Kind | undefined {
   const { object, kind } = asked.attributes;
   const { resourceRules = [], excludeResourceRules = [], matchPolicy } = constraints.resources;
   const form = resourceRules.length === 0 ? kind : matchRules(resourceRules, matchPolicy, asked, services);
@@ -28,7 +45,10 @@ export function matchConstraints(constraints: MatchConstraints, asked: WebhookRe
 }
 
 /** The namespace that a request is about something in. A Namespace is in none. */
-export function getRequestNamespace({ attributes, subject }: WebhookRequest, services: DecisionServices): KubeObject | undefined {
+export function getRequestNamespace(
+  { attributes, subject }: WebhookRequest,
+  services: DecisionServices,
+): KubeObject | undefined {
   const { kind, type = kind } = attributes;
   if (subject.namespace === "" || (type.kind === "Namespace" && type.group === "")) return undefined;
   return lookupObject(services, NAMESPACES, subject.namespace);

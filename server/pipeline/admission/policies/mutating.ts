@@ -8,17 +8,17 @@ import type { MutatingAdmissionPolicySpec } from "../../../../api/kinds/schema/a
 import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
-import { ReinvocationState } from "../reinvocation.js";
 import { admissionForbidden } from "../errors.js";
-import { createMatchConditionScope, createExpressionScope, RequestValues } from "../scope.js";
-import type { AdmissionPlugin, AdmissionAttributes, ReinvocationContext } from "../types.js";
+import { ReinvocationState } from "../reinvocation.js";
+import { createExpressionScope, createMatchConditionScope, RequestValues } from "../scope.js";
+import type { AdmissionAttributes, AdmissionPlugin, ReinvocationContext } from "../types.js";
 import { isSameType } from "../webhooks/call.js";
 import type { WebhookRequest } from "../webhooks/matching.js";
 import { VersionedAccessor, webhookObjectType } from "../webhooks/versioned-attributes.js";
-import { toPolicyRequest, matchConstraints, getRequestNamespace } from "./matching.js";
-import { PolicyConfigError, resolveParamKind, collectParams } from "./params.js";
+import { getRequestNamespace, matchConstraints, toPolicyRequest } from "./matching.js";
+import { collectParams, PolicyConfigError, resolveParamKind } from "./params.js";
 import { applyPolicyPatch } from "./patching.js";
-import { type PolicyBinding, type AdmissionPolicy, createPolicySource } from "./policies.js";
+import { type AdmissionPolicy, createPolicySource, type PolicyBinding } from "./policies.js";
 
 const NAME = "MutatingAdmissionPolicy";
 
@@ -26,7 +26,12 @@ type MutatingPolicy = AdmissionPolicy<MutatingAdmissionPolicySpec, Mutator>;
 
 /** Policies that can change the object. They run one after the other; each gets the changes of those before it. */
 export function mutatingPolicies(store: Store): AdmissionPlugin {
-  const policies = createPolicySource(store, mutatingAdmissionPolicy, mutatingAdmissionPolicyBinding, (spec: MutatingAdmissionPolicySpec) => new Mutator(spec));
+  const policies = createPolicySource(
+    store,
+    mutatingAdmissionPolicy,
+    mutatingAdmissionPolicyBinding,
+    (spec: MutatingAdmissionPolicySpec) => new Mutator(spec),
+  );
   return {
     name: NAME,
     hasWebhooks: () => policies().length > 0,
@@ -92,12 +97,22 @@ class PolicyDispatch {
       return find();
     } catch (error) {
       if (!(error instanceof PolicyConfigError || error instanceof ApiError)) throw error;
-      this.#fault(policy, binding, `failed to configure ${binding ? "binding" : "policy"}: ${error.message}`, "Forbidden");
+      this.#fault(
+        policy,
+        binding,
+        `failed to configure ${binding ? "binding" : "policy"}: ${error.message}`,
+        "Forbidden",
+      );
       return undefined;
     }
   }
 
-  #fault({ definition: { name, spec } }: MutatingPolicy, binding: PolicyBinding | undefined, why: string, reason: string): void {
+  #fault(
+    { definition: { name, spec } }: MutatingPolicy,
+    binding: PolicyBinding | undefined,
+    why: string,
+    reason: string,
+  ): void {
     const who = binding ? `'${name}' with binding '${binding.name}'` : `"${name}"`;
     if (spec.failurePolicy !== "Ignore") this.#faults.push({ message: `policy ${who} denied request: ${why}`, reason });
   }
@@ -130,7 +145,12 @@ class PolicyDispatch {
 
   /** The request with the changes of earlier policies. */
   #told({ form }: Invocation): RequestValues {
-    return new RequestValues(this.asked, this.ctx, this.services, this.#changing.as(webhookObjectType(this.asked.attributes, form)));
+    return new RequestValues(
+      this.asked,
+      this.ctx,
+      this.services,
+      this.#changing.as(webhookObjectType(this.asked.attributes, form)),
+    );
   }
 
   /** Applies one mutation; returns whether this succeeded. */
@@ -149,7 +169,9 @@ class PolicyDispatch {
       const { type: own = attributes.kind } = attributes;
       // upstream cannot convert its own types back from other versions
       if (type.schema.builtIn && !isSameType(own, type))
-        throw new MutationError(`converting (${type.version}.${type.kind}) to (${own.version}.${own.kind}): unknown conversion`);
+        throw new MutationError(
+          `converting (${type.version}.${type.kind}) to (${own.version}.${own.kind}): unknown conversion`,
+        );
       this.#changing.change(next);
       return true;
     } catch (error) {
@@ -161,8 +183,15 @@ class PolicyDispatch {
 }
 
 /** A 403 with the error of the first policy, and those of all others as causes. */
-function policyErrorsToStatus(attributes: AdmissionAttributes, faults: readonly { readonly message: string; readonly reason: string }[]): ApiError {
+function policyErrorsToStatus(
+  attributes: AdmissionAttributes,
+  faults: readonly { readonly message: string; readonly reason: string }[],
+): ApiError {
   const { status } = admissionForbidden(attributes, "");
   const [first] = faults;
-  return new ApiError({ ...status, ...first, details: { ...status.details, causes: faults.map(({ message }) => ({ message })) } });
+  return new ApiError({
+    ...status,
+    ...first,
+    details: { ...status.details, causes: faults.map(({ message }) => ({ message })) },
+  });
 }

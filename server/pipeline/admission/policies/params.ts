@@ -1,4 +1,7 @@
-/** What policies are evaluated with. Source: apiserver pkg/admission/plugin/policy/generic/policy_dispatcher.go CollectParams. */
+/**
+ * What policies are evaluated with. Source: apiserver pkg/admission/plugin/policy/generic/policy_dispatcher.go
+ * CollectParams.
+ */
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { labelSelectorAsSelector } from "../../../../api/kinds/labels.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
@@ -13,23 +16,41 @@ export class PolicyConfigError extends Error {}
 export function resolveParamKind({ apiVersion = "", kind = "" }: ParamKind, { kinds }: DecisionServices): Kind {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   const found = kinds.findKind(group, version, kind);
-  if (!found) throw new PolicyConfigError(`failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`);
+  if (!found)
+    throw new PolicyConfigError(`failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`);
   return found;
 }
 
-/** The objects to evaluate a policy with, one after another: `undefined` for once without any. `namespace` is that of the request. */
-export function collectParams(kind: Kind | undefined, ref: ParamRef | undefined, namespace: string, services: DecisionServices): readonly (KubeObject | undefined)[] {
+/**
+ * The objects to evaluate a policy with, one after another: `undefined` for once without any. `namespace` is that of
+ * the request.
+ */
+export function collectParams(
+  kind: Kind | undefined,
+  ref: ParamRef | undefined,
+  namespace: string,
+  services: DecisionServices,
+): readonly (KubeObject | undefined)[] {
   if (!kind || !ref) return [undefined];
-  if (!kind.namespaced && ref.namespace) throw new PolicyConfigError("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
+  if (!kind.namespaced && ref.namespace)
+    throw new PolicyConfigError("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
   const within = kind.namespaced ? ref.namespace || namespace : "";
-  if (kind.namespaced && within === "") throw new PolicyConfigError("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources");
+  if (kind.namespaced && within === "")
+    throw new PolicyConfigError(
+      "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources",
+    );
   const found = find(kind, ref, within, services);
   if (found.length === 0 && ref.parameterNotFoundAction === "Deny")
     throw new PolicyConfigError("no params found for policy binding with `Deny` parameterNotFoundAction");
   return found;
 }
 
-function find(kind: Kind, { name, selector }: ParamRef, namespace: string, services: DecisionServices): readonly KubeObject[] {
+function find(
+  kind: Kind,
+  { name, selector }: ParamRef,
+  namespace: string,
+  services: DecisionServices,
+): readonly KubeObject[] {
   if (name) {
     const param = lookupObject(services, kind, name, namespace);
     return param ? [param] : [];

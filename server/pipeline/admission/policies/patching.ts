@@ -1,5 +1,11 @@
-/** Applies the patch of a MutatingAdmissionPolicy to an object. Source: apiserver pkg/admission/plugin/policy/mutating: dispatcher.go dispatchOne, patch/. */
-import { MutationError, type PolicyPatch } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
+/**
+ * Applies the patch of a MutatingAdmissionPolicy to an object. Source: apiserver pkg/admission/plugin/policy/mutating:
+ * dispatcher.go dispatchOne, patch/.
+ */
+import {
+  MutationError,
+  type PolicyPatch,
+} from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { decodeLoosely, decodeValue } from "../../../codec/decode.js";
@@ -14,22 +20,39 @@ import { checkType } from "../webhooks/patching.js";
 
 type Operations = Extract<PolicyPatch, { operations: unknown }>["operations"];
 
-/** The object after the patch, with its defaults. Throws MutationFault when the patch cannot be applied, and an ApiError when the result is invalid. */
-export function applyPolicyPatch(patch: PolicyPatch, type: ObjectType, object: KubeObject, services: DecisionServices): KubeObject {
+/**
+ * The object after the patch, with its defaults. Throws MutationFault when the patch cannot be applied, and an ApiError
+ * when the result is invalid.
+ */
+export function applyPolicyPatch(
+  patch: PolicyPatch,
+  type: ObjectType,
+  object: KubeObject,
+  services: DecisionServices,
+): KubeObject {
   const next = canonicalize(
     type,
-    "operations" in patch ? applyPatchOperations(patch.operations, type, object) : applyMutation(patch.configuration, type, object, services),
+    "operations" in patch
+      ? applyPatchOperations(patch.operations, type, object)
+      : applyMutation(patch.configuration, type, object, services),
   );
   type.defaults?.(next);
   return next;
 }
 
-function applyMutation(configuration: Readonly<Record<string, unknown>>, type: ObjectType, object: KubeObject, { kinds }: DecisionServices): KubeObject {
+function applyMutation(
+  configuration: Readonly<Record<string, unknown>>,
+  type: ObjectType,
+  object: KubeObject,
+  { kinds }: DecisionServices,
+): KubeObject {
   const { group, version, kind, schema } = type;
   const fault = (why: string): MutationError => new MutationError(`error applying patch: ${why}`);
   // OpenAPI has no types that are only subresources of another group
   if (!kinds.findKind(group, version, kind))
-    throw fault(`failed to convert patch object to typed object: no corresponding type for ${group}/${version}, Kind=${kind}`);
+    throw fault(
+      `failed to convert patch object to typed object: no corresponding type for ${group}/${version}, Kind=${kind}`,
+    );
   try {
     const next = mergeConfiguration(schema, object, { ...configuration, apiVersion: apiVersionOf(type), kind });
     return schema.builtIn ? decodeLoosely(schema, next) : next;

@@ -1,4 +1,7 @@
-/** The admission policies of a cluster with their bindings. Source: apiserver pkg/admission/plugin/policy/generic/policy_source.go. */
+/**
+ * The admission policies of a cluster with their bindings. Source: apiserver
+ * pkg/admission/plugin/policy/generic/policy_source.go.
+ */
 import { type Kind, storagePrefix } from "../../../../api/kinds/kind.js";
 import type { MatchResources, ParamKind, ParamRef } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { KeyValue, Store } from "../../../../storage/store.js";
@@ -55,7 +58,11 @@ export interface AdmissionPolicy<S extends PolicySpec, E> {
 /** Compiled policies by their stored entries, which forks share. */
 const definitions = new WeakMap<KeyValue, unknown>();
 
-function compilePolicy<S extends PolicySpec, E>(entry: KeyValue, kind: Kind, compile: (spec: S) => E): PolicyDefinition<S, E> {
+function compilePolicy<S extends PolicySpec, E>(
+  entry: KeyValue,
+  kind: Kind,
+  compile: (spec: S) => E,
+): PolicyDefinition<S, E> {
   const known = definitions.get(entry) as PolicyDefinition<S, E> | undefined;
   if (known) return known;
   const { metadata, spec } = decodeEntry(entry, kind);
@@ -76,7 +83,12 @@ export function createPolicySource<S extends PolicySpec, E>(
     for (const entry of store.list(storagePrefix(bindingKind)).entries) {
       const { metadata, spec = {} } = decodeEntry(entry, bindingKind);
       const { policyName, matchResources, paramRef, validationActions = [] } = spec;
-      const binding = { name: metadata.name ?? "", constraints: matchResources && new MatchConstraints(matchResources), paramRef, validationActions };
+      const binding = {
+        name: metadata.name ?? "",
+        constraints: matchResources && new MatchConstraints(matchResources),
+        paramRef,
+        validationActions,
+      };
       bindings.set(policyName, [...(bindings.get(policyName) ?? []), binding]);
     }
     if (bindings.size === 0) return [];

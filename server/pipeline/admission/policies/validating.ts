@@ -1,23 +1,27 @@
 /** Source: apiserver pkg/admission/plugin/policy/validating/dispatcher.go. */
 import { validatingAdmissionPolicy } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicy/index.js";
-import { type PolicyResult, type PolicyViolation, PolicyValidator } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicy/validator.js";
+import {
+  type PolicyResult,
+  PolicyValidator,
+  type PolicyViolation,
+} from "../../../../api/kinds/admissionregistration/validatingadmissionpolicy/validator.js";
 import { validatingAdmissionPolicyBinding } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicybinding/index.js";
-import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { ValidatingAdmissionPolicySpec } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
+import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { admissionForbidden } from "../errors.js";
-import { createMatchConditionScope, createExpressionScope, RequestValues } from "../scope.js";
-import type { AdmissionPlugin, AdmissionAttributes, ObjectType } from "../types.js";
-import type { WebhookRequest } from "../webhooks/matching.js";
+import { createExpressionScope, createMatchConditionScope, RequestValues } from "../scope.js";
+import type { AdmissionAttributes, AdmissionPlugin, ObjectType } from "../types.js";
 import { addAuditAnnotation } from "../webhooks/audit-annotations.js";
+import type { WebhookRequest } from "../webhooks/matching.js";
 import { toVersionedAttributes, webhookObjectType } from "../webhooks/versioned-attributes.js";
-import { toPolicyRequest, matchConstraints, getRequestNamespace } from "./matching.js";
-import { PolicyConfigError, resolveParamKind, collectParams } from "./params.js";
-import { type PolicyBinding, type AdmissionPolicy, createPolicySource } from "./policies.js";
+import { getRequestNamespace, matchConstraints, toPolicyRequest } from "./matching.js";
+import { collectParams, PolicyConfigError, resolveParamKind } from "./params.js";
+import { type AdmissionPolicy, createPolicySource, type PolicyBinding } from "./policies.js";
 
 type ValidatingPolicy = AdmissionPolicy<ValidatingAdmissionPolicySpec, PolicyValidator>;
 
@@ -48,11 +52,20 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
 }
 
 /** The 403 of a policy, or the code and reason that the policy sets. */
-function policyDeniedError(attributes: AdmissionAttributes, who: string, { message, reason }: Pick<PolicyViolation, "message" | "reason">): ApiError {
+function policyDeniedError(
+  attributes: AdmissionAttributes,
+  who: string,
+  { message, reason }: Pick<PolicyViolation, "message" | "reason">,
+): ApiError {
   const text = `ValidatingAdmissionPolicy ${who} denied request: ${message}`;
   const { status } = admissionForbidden(attributes, text);
   const code = { Forbidden: 403, RequestEntityTooLarge: 413 }[reason] ?? 422;
-  return new ApiError({ ...status, reason: reason || "Invalid", details: { ...status.details, causes: [{ message: text }] }, code });
+  return new ApiError({
+    ...status,
+    reason: reason || "Invalid",
+    details: { ...status.details, causes: [{ message: text }] },
+    code,
+  });
 }
 
 /** One request that all policies check. */
@@ -80,14 +93,17 @@ class ValidatingPolicyDispatch {
           for (const param of collectParams(paramKind, binding.paramRef, this.asked.subject.namespace, this.services)) {
             const judgement = this.#judge(definition.evaluator, form, param);
             this.#act(name, binding, judgement);
-            for (const [key, value] of judgement.annotations) annotations.set(key, (annotations.get(key) ?? new Set()).add(shortenValue(value)));
+            for (const [key, value] of judgement.annotations)
+              annotations.set(key, (annotations.get(key) ?? new Set()).add(shortenValue(value)));
           }
         });
       for (const [key, values] of annotations) addAuditAnnotation(this.ctx, `${name}/${key}`, [...values].join(", "));
     });
   }
 
-  /** A policy or binding with an invalid configuration refuses matching requests, unless its failurePolicy is Ignore. */
+  /**
+   * A policy or binding with an invalid configuration refuses matching requests, unless its failurePolicy is Ignore.
+   */
   #configured({ definition }: ValidatingPolicy, binding: PolicyBinding | undefined, run: () => void): void {
     try {
       run();
@@ -114,10 +130,15 @@ class ValidatingPolicyDispatch {
     try {
       const { attributes } = this.asked;
       // the object of a resource itself is in its final form by now
-      const shown = type === attributes.kind ? { type, object: attributes.object, old: attributes.old } : toVersionedAttributes(this.services, attributes, type);
+      const shown =
+        type === attributes.kind
+          ? { type, object: attributes.object, old: attributes.old }
+          : toVersionedAttributes(this.services, attributes, type);
       told = new RequestValues(this.asked, this.ctx, this.services, shown);
     } catch (error) {
-      throw error instanceof ApiError ? new PolicyConfigError(`failed to convert object version: ${error.message}`) : error;
+      throw error instanceof ApiError
+        ? new PolicyConfigError(`failed to convert object version: ${error.message}`)
+        : error;
     }
     this.#told.set(key, told);
     return told;
@@ -129,16 +150,36 @@ class ValidatingPolicyDispatch {
       for (const action of binding.validationActions) {
         const { message, index } = refused;
         if (action === "Deny") this.#refuse(policy, binding, refused);
-        else if (action === "Warn") this.ctx.warn(`Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding.name}': ${message}`);
+        else if (action === "Warn")
+          this.ctx.warn(
+            `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding.name}': ${message}`,
+          );
         else
-          addAuditAnnotation(this.ctx, FAILURE, goJson([{ message, policy, binding: binding.name, expressionIndex: index, validationActions: binding.validationActions }]));
+          addAuditAnnotation(
+            this.ctx,
+            FAILURE,
+            goJson([
+              {
+                message,
+                policy,
+                binding: binding.name,
+                expressionIndex: index,
+                validationActions: binding.validationActions,
+              },
+            ]),
+          );
       }
     for (const message of faults) this.#refuse(policy, binding, { message, reason: "" });
   }
 
   #refuse(policy: string, binding: PolicyBinding | undefined, why: Pick<PolicyViolation, "message" | "reason">): void {
-    this.refused ??= policyDeniedError(this.asked.attributes, binding ? `'${policy}' with binding '${binding.name}'` : `'${policy}'`, why);
+    this.refused ??= policyDeniedError(
+      this.asked.attributes,
+      binding ? `'${policy}' with binding '${binding.name}'` : `'${policy}'`,
+      why,
+    );
   }
 }
 
-const shortenValue = (value: string): string => (value.length > MAX_ANNOTATION / 4 ? Buffer.from(value).subarray(0, MAX_ANNOTATION).toString() : value);
+const shortenValue = (value: string): string =>
+  value.length > MAX_ANNOTATION / 4 ? Buffer.from(value).subarray(0, MAX_ANNOTATION).toString() : value;

@@ -1,11 +1,14 @@
-/** The webhooks of a cluster, in the order in which they are called. Source: apiserver pkg/admission/configuration/{mutating,validating}_webhook_manager.go. */
+/**
+ * The webhooks of a cluster, in the order in which they are called. Source: apiserver
+ * pkg/admission/configuration/{mutating,validating}_webhook_manager.go.
+ */
 import { MatchConditions } from "../../../../api/kinds/admissionregistration/conditions.js";
+import type { Webhook } from "../../../../api/kinds/admissionregistration/webhooks.js";
 import { type Kind, storagePrefix } from "../../../../api/kinds/kind.js";
 import type { Store } from "../../../../storage/store.js";
 import { decodeEntry } from "../../objects.js";
 import { cacheUntilChange } from "../cache.js";
 import { WebhookSelectors } from "./matching.js";
-import type { Webhook } from "../../../../api/kinds/admissionregistration/webhooks.js";
 
 /** A webhook in a configuration, with its compiled parts. */
 export class WebhookAccessor extends WebhookSelectors {

@@ -1,4 +1,7 @@
-/** Audit annotations of webhooks. Sources: apiserver pkg/admission/attributes.go AddAnnotationWithLevel, pkg/audit/context.go. */
+/**
+ * Audit annotations of webhooks. Sources: apiserver pkg/admission/attributes.go AddAnnotationWithLevel,
+ * pkg/audit/context.go.
+ */
 import { isQualifiedName } from "../../../../api/machinery/names.js";
 import type { RequestContext } from "../../types.js";
 
@@ -18,6 +21,10 @@ export function addAuditAnnotation(ctx: RequestContext, key: string, value: stri
 }
 
 /** Adds the annotations in a webhook's answer, with its name as prefix. */
-export function addWebhookAnnotations(ctx: RequestContext, webhook: string, annotations: Readonly<Record<string, string>>): void {
+export function addWebhookAnnotations(
+  ctx: RequestContext,
+  webhook: string,
+  annotations: Readonly<Record<string, string>>,
+): void {
   for (const [key, value] of Object.entries(annotations)) addAuditAnnotation(ctx, `${webhook}/${key}`, value);
 }

@@ -1,25 +1,33 @@
-/** One question to one webhook. Source: callHook and callAttrMutatingHook of apiserver pkg/admission/plugin/webhook/{validating,mutating}/dispatcher.go. */
+/**
+ * One question to one webhook. Source: callHook and callAttrMutatingHook of apiserver
+ * pkg/admission/plugin/webhook/{validating,mutating}/dispatcher.go.
+ */
 import {
   ADMISSION_GROUP,
   type AdmissionQuestion,
+  type AdmissionVerdict,
   questionText,
   type Reviewed,
   reviewText,
-  type AdmissionVerdict,
   verdictOf,
 } from "../../../../api/kinds/admissionregistration/review.js";
-import { quote } from "../../../../api/machinery/field.js";
 import { apiVersionOf, type Kind } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { knownReviewVersion, type ReviewVersion, validateReviewType } from "../../../../api/kinds/reviews.js";
 import { builtIn } from "../../../../api/kinds/schema/schema.js";
+import { quote } from "../../../../api/machinery/field.js";
 import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { storedText } from "../../../codec/encode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { type ApiError, badRequest, internalError } from "../../../errors.js";
+import {
+  SimulatedServiceError,
+  type WebhookClient,
+  WebhookConfigError,
+  WebhookError,
+} from "../../../webhooks/client.js";
 import { parseWebhookResponse } from "../../../webhooks/response.js";
-import { SimulatedServiceError, WebhookConfigError, type WebhookClient, WebhookError } from "../../../webhooks/client.js";
 import type { ExternalCall, RequestContext } from "../../types.js";
 import type { ObjectType } from "../types.js";
 import type { WebhookAccessor } from "./accessors.js";
@@ -30,11 +38,15 @@ export interface WebhookCaller {
   readonly client: WebhookClient;
   uid(): string;
   /** Hears what came of a question, and how long it took. */
-  readonly counts?: { webhook(hook: WebhookAccessor, mutating: boolean, operation: string, outcome: WebhookOutcome, ms: number): void };
+  readonly counts?: {
+    webhook(hook: WebhookAccessor, mutating: boolean, operation: string, outcome: WebhookOutcome, ms: number): void;
+  };
 }
 
 /** What came of a question: an answer, or why there is none. */
-export type WebhookOutcome = { readonly verdict: AdmissionVerdict } | { readonly failure: string; readonly warning?: string };
+export type WebhookOutcome =
+  | { readonly verdict: AdmissionVerdict }
+  | { readonly failure: string; readonly warning?: string };
 
 const REVIEW = builtIn("io.k8s.api.admission.v1.AdmissionReview");
 
@@ -60,7 +72,12 @@ function serializeOptions({ attributes }: WebhookRequest, { dryRun, options }: R
 }
 
 /** What a webhook is asked. `form` is the resource as its rules have it. */
-export function createAdmissionRequest(asked: WebhookRequest, ctx: RequestContext, form: Kind, { type, object, old }: VersionedAttributes): AdmissionQuestion {
+export function createAdmissionRequest(
+  asked: WebhookRequest,
+  ctx: RequestContext,
+  form: Kind,
+  { type, object, old }: VersionedAttributes,
+): AdmissionQuestion {
   const { attributes, name, subject } = asked;
   return {
     kind: type,
@@ -81,7 +98,8 @@ export function createAdmissionRequest(asked: WebhookRequest, ctx: RequestContex
 
 /** A dry run must leave nothing behind, with the webhook either. */
 export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: RequestContext): void {
-  if (dryRun && !["None", "NoneOnDryRun"].includes(webhook.sideEffects ?? "")) throw badRequest(`admission webhook ${quote(name)} does not support dry run`);
+  if (dryRun && !["None", "NoneOnDryRun"].includes(webhook.sideEffects ?? ""))
+    throw badRequest(`admission webhook ${quote(name)} does not support dry run`);
 }
 
 /** `round` is for mutating webhooks, which are asked twice on purpose. */
@@ -98,11 +116,17 @@ export function callWebhook(
   const question = questionText(asked);
   const answer = async (): Promise<WebhookOutcome> => {
     const version = knownReviewVersion(admissionReviewVersions);
-    if (!version) return { failure: "could not create admission objects: webhook does not accept known AdmissionReview versions (v1, v1beta1)" };
+    if (!version)
+      return {
+        failure:
+          "could not create admission objects: webhook does not accept known AdmissionReview versions (v1, v1beta1)",
+      };
     const id = uid();
     try {
       const review = await decodeReview(
-        await withDeadline(ctx, timeoutSeconds ?? 10, (seconds) => client.post(clientConfig, reviewText(version, id, question), seconds)),
+        await withDeadline(ctx, timeoutSeconds ?? 10, (seconds) =>
+          client.post(clientConfig, reviewText(version, id, question), seconds),
+        ),
         version,
       );
       const verdict = verdictOf(review, version, id, mutating);
@@ -110,7 +134,10 @@ export function callWebhook(
     } catch (error) {
       if (!(error instanceof WebhookError)) throw error;
       if (error instanceof WebhookConfigError) return { failure: `could not get REST client: ${error.message}` };
-      return { failure: `failed to call webhook: ${error.message}`, ...(error instanceof SimulatedServiceError ? { warning: error.warning } : {}) };
+      return {
+        failure: `failed to call webhook: ${error.message}`,
+        ...(error instanceof SimulatedServiceError ? { warning: error.warning } : {}),
+      };
     }
   };
   return {
@@ -125,7 +152,11 @@ export function callWebhook(
 }
 
 /** Asks for an answer within so many seconds. The client may not wait so long. */
-async function withDeadline<T>({ deadline }: RequestContext, seconds: number, send: (seconds: number) => Promise<T>): Promise<T> {
+async function withDeadline<T>(
+  { deadline }: RequestContext,
+  seconds: number,
+  send: (seconds: number) => Promise<T>,
+): Promise<T> {
   const left = deadline ? deadline.until - performance.now() : Number.POSITIVE_INFINITY;
   if (!deadline || left >= seconds * 1000) return send(seconds);
   let timer: NodeJS.Timeout | undefined;
@@ -146,11 +177,15 @@ async function decodeReview(text: string, version: ReviewVersion): Promise<Revie
   }
 }
 
-/** A webhook gave no answer that could be used, which its failurePolicy may forgive. Source: webhook.ErrCallingWebhook. */
+/**
+ * A webhook gave no answer that could be used, which its failurePolicy may forgive. Source: webhook.ErrCallingWebhook.
+ */
 export class WebhookCallError extends Error {
   constructor(
     message: string,
-    /** Set where the webhook's service is only simulated: the request then goes on, and the client gets this warning. */
+    /**
+     * Set where the webhook's service is only simulated: the request then goes on, and the client gets this warning.
+     */
     readonly warning?: string,
   ) {
     super(message);
@@ -158,7 +193,9 @@ export class WebhookCallError extends Error {
 }
 
 /** The end of a request whose webhook gave no answer. */
-export const failedCallError = ({ name }: WebhookAccessor, why: string): ApiError => internalError(`failed calling webhook ${quote(name)}: ${why}`);
+export const failedCallError = ({ name }: WebhookAccessor, why: string): ApiError =>
+  internalError(`failed calling webhook ${quote(name)}: ${why}`);
 
 /** Whether two objects have the same type, such as `apps/v1, Kind=Deployment`. */
-export const isSameType = (a: ObjectType, b: ObjectType): boolean => a.kind === b.kind && apiVersionOf(a) === apiVersionOf(b);
+export const isSameType = (a: ObjectType, b: ObjectType): boolean =>
+  a.kind === b.kind && apiVersionOf(a) === apiVersionOf(b);

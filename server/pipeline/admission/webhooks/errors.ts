@@ -1,6 +1,10 @@
-/** The error for the client when a webhook refuses a request. Source: apiserver pkg/admission/plugin/webhook/errors/statuserror.go. */
-import { quote } from "../../../../api/machinery/field.js";
+/**
+ * The error for the client when a webhook refuses a request. Source: apiserver
+ * pkg/admission/plugin/webhook/errors/statuserror.go.
+ */
+
 import type { Status as Given } from "../../../../api/kinds/schema/api/meta.v1.js";
+import { quote } from "../../../../api/machinery/field.js";
 import { ApiError, type Status } from "../../../errors.js";
 
 export function webhookDeniedError(webhook: string, result: Given = {}): ApiError {

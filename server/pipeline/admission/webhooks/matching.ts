@@ -1,13 +1,19 @@
-/** Which webhooks and policies are about a request, and as what. Source: apiserver pkg/admission/plugin/webhook/generic/webhook.go ShouldCallHook. */
-import { isExempt, matchesRule, type AdmissionSubject } from "../../../../api/kinds/admissionregistration/matching.js";
+/**
+ * Which webhooks and policies are about a request, and as what. Source: apiserver
+ * pkg/admission/plugin/webhook/generic/webhook.go ShouldCallHook.
+ */
+import { type AdmissionSubject, isExempt, matchesRule } from "../../../../api/kinds/admissionregistration/matching.js";
 import { apiVersionOf, type Kind, storedKind } from "../../../../api/kinds/kind.js";
 import { labelSelectorAsSelector, type Selector, SelectorError } from "../../../../api/kinds/labels.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
-import type { MatchResources, NamedRuleWithOperations as Rule } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
+import type {
+  MatchResources,
+  NamedRuleWithOperations as Rule,
+} from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import { ApiError, internalError, notFound } from "../../../errors.js";
 import { hasSubresource } from "../../strategy.js";
 import type { DecisionServices } from "../../types.js";
-import { NAMESPACES, lookupObject } from "../lookup.js";
+import { lookupObject, NAMESPACES } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { WebhookAccessor } from "./accessors.js";
 
@@ -54,7 +60,11 @@ export function toWebhookRequest(attributes: AdmissionAttributes): WebhookReques
 /** The other versions and groups in which the resource is there, too. */
 function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
   // also those that are not served
-  const forms = kind.versions ? kind.versions.all : kinds.hasForms(kind) ? kinds.all.filter((other) => storedKind(other) === storedKind(kind)) : [];
+  const forms = kind.versions
+    ? kind.versions.all
+    : kinds.hasForms(kind)
+      ? kinds.all.filter((other) => storedKind(other) === storedKind(kind))
+      : [];
   return forms.filter((other) => apiVersionOf(other) !== apiVersionOf(kind) && hasSubresource(other, subresource));
 }
 
@@ -65,17 +75,23 @@ export function matchRules(
   { attributes, name, subject }: WebhookRequest,
   services: DecisionServices,
 ): Kind | undefined {
-  const matches = (rule: Rule, of: AdmissionSubject): boolean => matchesRule(rule, of) && (!rule.resourceNames?.length || rule.resourceNames.includes(name));
+  const matches = (rule: Rule, of: AdmissionSubject): boolean =>
+    matchesRule(rule, of) && (!rule.resourceNames?.length || rule.resourceNames.includes(name));
   if (rules.some((rule) => matches(rule, subject))) return attributes.kind;
   if (matchPolicy !== "Equivalent" || rules.length === 0) return undefined;
   const others = equivalentResources(attributes, services);
   for (const rule of others.length > 0 ? rules : [])
-    for (const other of others) if (matches(rule, { ...subject, group: other.group, version: other.version, resource: other.resource })) return other;
+    for (const other of others)
+      if (matches(rule, { ...subject, group: other.group, version: other.version, resource: other.resource }))
+        return other;
   return undefined;
 }
 
 /** Whether a selector matches, or the error where it cannot be evaluated. */
-function matchSelector(selectorOf: () => Selector, matches: (selector: Selector) => boolean | ApiError): boolean | ApiError {
+function matchSelector(
+  selectorOf: () => Selector,
+  matches: (selector: Selector) => boolean | ApiError,
+): boolean | ApiError {
   try {
     const selector = selectorOf();
     return selector.empty || matches(selector);
@@ -97,30 +113,55 @@ function matchesNamespaceSelector(
   return matchSelector(
     () => selectors.namespaces,
     (selector) => {
-      if (resource === "namespaces" && subresource === "" && operation !== "DELETE") return selector.matches(object?.metadata.labels ?? {});
-      const found = isNamespaces(attributes) && attributes.old ? attributes.old : lookupObject(services, NAMESPACES, namespace);
-      return found ? selector.matches(found.metadata.labels ?? {}) : notFound({ group: "", resource: "namespaces" }, namespace);
+      if (resource === "namespaces" && subresource === "" && operation !== "DELETE")
+        return selector.matches(object?.metadata.labels ?? {});
+      const found =
+        isNamespaces(attributes) && attributes.old ? attributes.old : lookupObject(services, NAMESPACES, namespace);
+      return found
+        ? selector.matches(found.metadata.labels ?? {})
+        : notFound({ group: "", resource: "namespaces" }, namespace);
     },
   );
 }
 
 /** Source: predicates/object. Options of a connection have no labels. */
-const matchesObjectSelector = (selectors: WebhookSelectors, object: KubeObject | undefined, old: KubeObject | undefined): boolean | ApiError =>
+const matchesObjectSelector = (
+  selectors: WebhookSelectors,
+  object: KubeObject | undefined,
+  old: KubeObject | undefined,
+): boolean | ApiError =>
   matchSelector(
     () => selectors.objects,
-    (selector) => [object, old].some((each) => each?.metadata !== undefined && selector.matches(each.metadata.labels ?? {})),
+    (selector) =>
+      [object, old].some((each) => each?.metadata !== undefined && selector.matches(each.metadata.labels ?? {})),
   );
 
 /** Whether both selectors match. Throws where one cannot be evaluated and the other one matches. */
-export function matchesSelectors(selectors: WebhookSelectors, webhookRequest: WebhookRequest, object: KubeObject | undefined, services: DecisionServices): boolean {
-  const answers = [matchesNamespaceSelector(selectors, webhookRequest, object, services), matchesObjectSelector(selectors, object, webhookRequest.attributes.old)];
+export function matchesSelectors(
+  selectors: WebhookSelectors,
+  webhookRequest: WebhookRequest,
+  object: KubeObject | undefined,
+  services: DecisionServices,
+): boolean {
+  const answers = [
+    matchesNamespaceSelector(selectors, webhookRequest, object, services),
+    matchesObjectSelector(selectors, object, webhookRequest.attributes.old),
+  ];
   if (answers.includes(false)) return false;
   for (const answer of answers) if (answer instanceof ApiError) throw answer;
   return true;
 }
 
-/** The form of the resource in which a webhook is asked about a request; undefined when it is not. `object` is as the webhooks before it have left it. */
-export function matchWebhook(hook: WebhookAccessor, webhookRequest: WebhookRequest, object: KubeObject | undefined, services: DecisionServices): Kind | undefined {
+/**
+ * The form of the resource in which a webhook is asked about a request; undefined when it is not. `object` is as the
+ * webhooks before it have left it.
+ */
+export function matchWebhook(
+  hook: WebhookAccessor,
+  webhookRequest: WebhookRequest,
+  object: KubeObject | undefined,
+  services: DecisionServices,
+): Kind | undefined {
   const form = matchRules(hook.webhook.rules ?? [], hook.webhook.matchPolicy, webhookRequest, services);
   return form && matchesSelectors(hook, webhookRequest, object, services) ? form : undefined;
 }

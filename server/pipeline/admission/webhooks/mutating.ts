@@ -1,35 +1,38 @@
 /** Source: apiserver pkg/admission/plugin/webhook/mutating. */
 import { mutatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/mutatingwebhookconfiguration/index.js";
-import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
+import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Store } from "../../../../storage/store.js";
 import { PendingDecision } from "../../deciding.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { ReinvocationState } from "../reinvocation.js";
 import type { AdmissionPlugin, ReinvocationContext } from "../types.js";
+import { createWebhookSource, type WebhookAccessor } from "./accessors.js";
+import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import {
-  type WebhookCaller,
   callWebhook,
   checkDryRun,
-  failedCallError,
-  WebhookCallError,
-  type WebhookOutcome,
   createAdmissionRequest,
+  failedCallError,
   type VersionedAttributes,
+  WebhookCallError,
+  type WebhookCaller,
+  type WebhookOutcome,
 } from "./call.js";
 import { matchesConditions } from "./conditions.js";
-import { type WebhookAccessor, createWebhookSource } from "./accessors.js";
-import { type WebhookRequest, toNonExemptRequest, matchWebhook } from "./matching.js";
-import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
-import { applyWebhookPatch } from "./patching.js";
 import { webhookDeniedError } from "./errors.js";
+import { matchWebhook, toNonExemptRequest, type WebhookRequest } from "./matching.js";
+import { applyWebhookPatch } from "./patching.js";
 import { VersionedAccessor, webhookObjectType } from "./versioned-attributes.js";
 
 const NAME = "MutatingAdmissionWebhook";
 const MUTATION = "mutation.webhook.admission.k8s.io/";
 const PATCH = "patch.webhook.admission.k8s.io/";
 
-/** Webhooks that may change what is written. They are asked one after another; each sees what the others before it have made. */
+/**
+ * Webhooks that may change what is written. They are asked one after another; each sees what the others before it have
+ * made.
+ */
 export function mutatingWebhooks(store: Store, caller: WebhookCaller): AdmissionPlugin {
   const hooks = createWebhookSource(store, mutatingWebhookConfiguration);
   return {
@@ -81,7 +84,11 @@ class WebhookDispatch {
     const shown = this.changing.as(type);
     const place = annotationKeySuffix(round, index);
     const noteMutation = (mutated: boolean): void =>
-      addAuditAnnotation(ctx, MUTATION + place, goJson({ configuration: hook.configuration, webhook: hook.name, mutated }));
+      addAuditAnnotation(
+        ctx,
+        MUTATION + place,
+        goJson({ configuration: hook.configuration, webhook: hook.name, mutated }),
+      );
     try {
       const isChanged = this.call(hook, form, shown, place);
       noteMutation(isChanged);
@@ -104,9 +111,9 @@ class WebhookDispatch {
   private call(hook: WebhookAccessor, form: Kind, shown: VersionedAttributes, place: string): boolean {
     const { ctx } = this;
     checkDryRun(hook, ctx);
-    const [outcome] = this.services.callExternal([callWebhook(hook, createAdmissionRequest(this.asked, ctx, form, shown), ctx, this.caller, this.round)]) as [
-      WebhookOutcome,
-    ];
+    const [outcome] = this.services.callExternal([
+      callWebhook(hook, createAdmissionRequest(this.asked, ctx, form, shown), ctx, this.caller, this.round),
+    ]) as [WebhookOutcome];
     if ("failure" in outcome) throw new WebhookCallError(outcome.failure, outcome.warning);
     const { verdict } = outcome;
     addWebhookAnnotations(ctx, hook.name, verdict.auditAnnotations);
@@ -114,7 +121,12 @@ class WebhookDispatch {
     if (!verdict.allowed) throw webhookDeniedError(hook.name, verdict.result);
     const change = applyWebhookPatch(hook.name, shown, verdict, this.changing.hasExactTimes);
     if (!change) return false;
-    const patch = { configuration: hook.configuration, webhook: hook.name, patch: change.operations.map(inOrder), patchType: "JSONPatch" };
+    const patch = {
+      configuration: hook.configuration,
+      webhook: hook.name,
+      patch: change.operations.map(inOrder),
+      patchType: "JSONPatch",
+    };
     addAuditAnnotation(ctx, PATCH + place, goJson(patch), "Request");
     this.changing.change(change.object);
     this.rounds.markMutated();
@@ -123,4 +135,5 @@ class WebhookDispatch {
 }
 
 /** An operation as Go writes it, which has it in a map. */
-const inOrder = (operation: object | null): object | null => operation && Object.fromEntries(Object.entries(operation).sort(([a], [b]) => (a < b ? -1 : 1)));
+const inOrder = (operation: object | null): object | null =>
+  operation && Object.fromEntries(Object.entries(operation).sort(([a], [b]) => (a < b ? -1 : 1)));

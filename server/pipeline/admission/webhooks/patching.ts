@@ -1,11 +1,14 @@
-/** Applies a webhook's patch to an object. Source: callAttrMutatingHook of apiserver pkg/admission/plugin/webhook/mutating/dispatcher.go. */
+/**
+ * Applies a webhook's patch to an object. Source: callAttrMutatingHook of apiserver
+ * pkg/admission/plugin/webhook/mutating/dispatcher.go.
+ */
 import type { AdmissionVerdict } from "../../../../api/kinds/admissionregistration/review.js";
-import { quote } from "../../../../api/machinery/field.js";
 import { isObject, jsonKind } from "../../../../api/kinds/go-fmt.js";
-import { goJson } from "../../../../api/machinery/go-json.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { schemaOfKind } from "../../../../api/kinds/schema/index.js";
+import { quote } from "../../../../api/machinery/field.js";
+import { goJson } from "../../../../api/machinery/go-json.js";
 import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
@@ -14,7 +17,7 @@ import { bareError, internalError } from "../../../errors.js";
 import { canonicalize, equalIgnoringEmpty } from "../../objects.js";
 import { applyOperations, JsonPatchError } from "../../patch/json-patch.js";
 import type { ObjectType } from "../types.js";
-import { WebhookCallError, type VersionedAttributes } from "./call.js";
+import { type VersionedAttributes, WebhookCallError } from "./call.js";
 
 type JsonPatchOperation = Readonly<Record<string, unknown>>;
 
@@ -27,7 +30,8 @@ interface WebhookPatchResult {
 
 /** Source: jsonpatch.DecodePatch. */
 function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
-  const undecodable = (why: string): WebhookCallError => new WebhookCallError(`received undecodable patch in webhook response: ${why}`);
+  const undecodable = (why: string): WebhookCallError =>
+    new WebhookCallError(`received undecodable patch in webhook response: ${why}`);
   let value: unknown;
   try {
     value = parsePatch(text);
@@ -35,29 +39,37 @@ function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
     throw undecodable((error as Error).message);
   }
   if (value === null) return [];
-  if (!Array.isArray(value)) throw undecodable(`json: cannot unmarshal ${jsonKind(value)} into Go value of type jsonpatch.Patch`);
+  if (!Array.isArray(value))
+    throw undecodable(`json: cannot unmarshal ${jsonKind(value)} into Go value of type jsonpatch.Patch`);
   const odd = value.find((each) => each !== null && !isObject(each));
-  if (odd !== undefined) throw undecodable(`json: cannot unmarshal ${jsonKind(odd)} into Go value of type jsonpatch.Operation`);
+  if (odd !== undefined)
+    throw undecodable(`json: cannot unmarshal ${jsonKind(odd)} into Go value of type jsonpatch.Operation`);
   return value;
 }
 
 /** Refuses a patch that changes the type of the object. A missing apiVersion or kind keeps its value. */
 export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: KubeObject): void {
   if (!type.schema.builtIn) {
-    if (!kind || !apiVersion) throw internalError(`Object 'Kind' is missing in '${goJson(withSortedKeys({ apiVersion, kind, ...rest }))}'`);
+    if (!kind || !apiVersion)
+      throw internalError(`Object 'Kind' is missing in '${goJson(withSortedKeys({ apiVersion, kind, ...rest }))}'`);
     return;
   }
   const [version = "", group = ""] = (apiVersion || apiVersionOf(type)).split("/").reverse();
   if ((kind || type.kind) === type.kind && group === type.group && version === type.version) return;
   const schema = schemaOfKind(group, version, kind || type.kind);
-  if (!schema) throw internalError(`no kind ${quote(kind ?? "")} is registered for version ${quote(apiVersion ?? "")} in scheme "pkg/runtime/scheme.go:111"`);
+  if (!schema)
+    throw internalError(
+      `no kind ${quote(kind ?? "")} is registered for version ${quote(apiVersion ?? "")} in scheme "pkg/runtime/scheme.go:111"`,
+    );
   decodeLoosely(schema, rest);
-  throw bareError(`converting (${version}.${kind}) to (${type.group.split(".")[0] || "core"}.${type.kind}): unknown conversion`);
+  throw bareError(
+    `converting (${version}.${kind}) to (${type.group.split(".")[0] || "core"}.${type.kind}): unknown conversion`,
+  );
 }
 
 /**
- * The object after the patch, with its defaults; undefined without a patch. The failurePolicy does not apply to an invalid result. `hasExactTimes`: it counts
- * as changed in any case (see Changing).
+ * The object after the patch, with its defaults; undefined without a patch. The failurePolicy does not apply to an
+ * invalid result. `hasExactTimes`: it counts as changed in any case (see Changing).
  */
 export function applyWebhookPatch(
   webhook: string,
@@ -67,7 +79,10 @@ export function applyWebhookPatch(
 ): WebhookPatchResult | undefined {
   const operations = patch === "" ? [] : decodePatch(patch);
   if (operations.length === 0) return undefined;
-  if (!object) throw internalError(`admission webhook ${quote(webhook)} attempted to modify the object, which is not supported for this operation`);
+  if (!object)
+    throw internalError(
+      `admission webhook ${quote(webhook)} attempted to modify the object, which is not supported for this operation`,
+    );
   if (patchType !== "JSONPatch") throw new WebhookCallError(`unsupported patch type ${quote(patchType)}`);
   try {
     const next = applyOperations(object, operations);

@@ -4,20 +4,20 @@ import type { Store } from "../../../../storage/store.js";
 import type { ApiError } from "../../../errors.js";
 import type { RequestContext } from "../../types.js";
 import type { AdmissionPlugin } from "../types.js";
+import { createWebhookSource, type WebhookAccessor } from "./accessors.js";
+import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import {
-  type WebhookCaller,
   callWebhook,
   checkDryRun,
-  failedCallError,
-  type WebhookOutcome,
   createAdmissionRequest,
+  failedCallError,
   type VersionedAttributes,
+  type WebhookCaller,
+  type WebhookOutcome,
 } from "./call.js";
 import { matchesConditions } from "./conditions.js";
-import { type WebhookAccessor, createWebhookSource } from "./accessors.js";
-import { toNonExemptRequest, matchWebhook } from "./matching.js";
-import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import { webhookDeniedError } from "./errors.js";
+import { matchWebhook, toNonExemptRequest } from "./matching.js";
 import { toVersionedAttributes, webhookObjectType } from "./versioned-attributes.js";
 
 const PREFIX = "validating.webhook.admission.k8s.io/";
@@ -41,18 +41,29 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
         const key = `${type.group}/${type.version}`;
         const shown = versions.get(key) ?? toVersionedAttributes(services, attributes, type);
         versions.set(key, shown);
-        return matchesConditions(hook, asked, ctx, services, shown) ? [{ hook, question: createAdmissionRequest(asked, ctx, form, shown) }] : [];
+        return matchesConditions(hook, asked, ctx, services, shown)
+          ? [{ hook, question: createAdmissionRequest(asked, ctx, form, shown) }]
+          : [];
       });
       if (concerned.length === 0) return;
       for (const { hook } of concerned) checkDryRun(hook, ctx);
-      const outcomes = services.callExternal(concerned.map(({ hook, question }) => callWebhook(hook, question, ctx, caller)));
-      const refusals = outcomes.map((outcome, i) => outcomeToError(concerned[i]?.hook as WebhookAccessor, outcome, i, ctx));
+      const outcomes = services.callExternal(
+        concerned.map(({ hook, question }) => callWebhook(hook, question, ctx, caller)),
+      );
+      const refusals = outcomes.map((outcome, i) =>
+        outcomeToError(concerned[i]?.hook as WebhookAccessor, outcome, i, ctx),
+      );
       for (const refusal of refusals) if (refusal) throw refusal;
     },
   };
 }
 
-function outcomeToError(hook: WebhookAccessor, outcome: WebhookOutcome, index: number, ctx: RequestContext): ApiError | undefined {
+function outcomeToError(
+  hook: WebhookAccessor,
+  outcome: WebhookOutcome,
+  index: number,
+  ctx: RequestContext,
+): ApiError | undefined {
   if ("failure" in outcome) {
     if (outcome.warning === undefined && !hook.isOptional) return failedCallError(hook, outcome.failure);
     if (outcome.warning !== undefined) ctx.warn(outcome.warning);

@@ -1,11 +1,13 @@
-/** Converts the objects of a request to the versions that webhooks want. Source: apiserver pkg/admission/conversion.go. */
+/**
+ * Converts the objects of a request to the versions that webhooks want. Source: apiserver pkg/admission/conversion.go.
+ */
 import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { ApiError, internalError } from "../../../errors.js";
 import { canonicalize, copyToEdit } from "../../objects.js";
-import { convertInDecision } from "../../webhook-conversion.js";
 import { validateManagedFields } from "../../patch/apply/index.js";
 import type { DecisionServices } from "../../types.js";
+import { convertInDecision } from "../../webhook-conversion.js";
 import type { AdmissionAttributes, ObjectType } from "../types.js";
 import { isSameType, type VersionedAttributes } from "./call.js";
 
@@ -21,11 +23,17 @@ function convertForWebhook(services: DecisionServices, object: KubeObject, from:
   }
 }
 
-/** The type in which a webhook gets the object. For some subresources it is the same in all versions of the resource. */
+/**
+ * The type in which a webhook gets the object. For some subresources it is the same in all versions of the resource.
+ */
 export const webhookObjectType = ({ type }: AdmissionAttributes, form: Kind): ObjectType => type ?? form;
 
 /** The objects of a request in another type. */
-export function toVersionedAttributes(services: DecisionServices, { kind, type: own = kind, object, old }: AdmissionAttributes, type: ObjectType): VersionedAttributes {
+export function toVersionedAttributes(
+  services: DecisionServices,
+  { kind, type: own = kind, object, old }: AdmissionAttributes,
+  type: ObjectType,
+): VersionedAttributes {
   const inType = (one: KubeObject | undefined): KubeObject | undefined =>
     one && (isSameType(own, type) ? canonicalize(type, one) : convertForWebhook(services, one, kind, type as Kind));
   return { type, object: inType(object), old: inType(old) };
@@ -34,15 +42,15 @@ export function toVersionedAttributes(services: DecisionServices, { kind, type: 
 const CAUSE = "an outdated mutating admission controller";
 
 /**
- * The object while webhooks change it: it stays in the version that the last of them wanted. Source: mutating.versionedAttributeAccessor and
- * admission.ConvertVersionedAttributes.
+ * The object while webhooks change it: it stays in the version that the last of them wanted. Source:
+ * mutating.versionedAttributeAccessor and admission.ConvertVersionedAttributes.
  */
 export class VersionedAccessor {
   #shown: VersionedAttributes | undefined;
   #isChanged = false;
   /**
-   * Whether the first patch counts as a change even if it changes nothing: upstream's managedFields have the time of this write in nanoseconds, which
-   * conversion to JSON removes. Custom objects were converted before.
+   * Whether the first patch counts as a change even if it changes nothing: upstream's managedFields have the time of
+   * this write in nanoseconds, which conversion to JSON removes. Custom objects were converted before.
    */
   hasExactTimes: boolean;
 
@@ -54,7 +62,10 @@ export class VersionedAccessor {
   ) {
     const { type = attributes.kind, object, old } = attributes;
     const before = old?.metadata?.managedFields ?? [];
-    this.hasExactTimes = !isSecondRound && type.schema.builtIn && object?.metadata?.managedFields?.some((entry) => !before.includes(entry)) === true;
+    this.hasExactTimes =
+      !isSecondRound &&
+      type.schema.builtIn &&
+      object?.metadata?.managedFields?.some((entry) => !before.includes(entry)) === true;
   }
 
   /** The object with all changes so far. */
@@ -76,7 +87,10 @@ export class VersionedAccessor {
     this.hasExactTimes = false;
   }
 
-  /** Copies the changes into the request's object. If the webhooks made managedFields invalid, the old ones stay. Source: fieldmanager/admission.go. */
+  /**
+   * Copies the changes into the request's object. If the webhooks made managedFields invalid, the old ones stay.
+   * Source: fieldmanager/admission.go.
+   */
   finish(): void {
     const { kind, type: own = kind, object } = this.attributes;
     if (!this.#isChanged || !object || !this.#shown?.object) return;
@@ -87,7 +101,9 @@ export class VersionedAccessor {
     const fault = validateManagedFields(object.metadata.managedFields);
     if (fault === undefined) return;
     object.metadata.managedFields = managedFields;
-    this.warn(`.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${fault}`);
+    this.warn(
+      `.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${fault}`,
+    );
   }
 }
 

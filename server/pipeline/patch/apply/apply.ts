@@ -1,24 +1,28 @@
-/** Server-side apply. Source: managedfields/internal structuredmerge.go, lastappliedmanager.go, lastappliedupdater.go, conflict.go. */
-import { quote } from "../../../../api/machinery/field.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
-import { stringify } from "../../../codec/encode.js";
-import { parseJson } from "../../../codec/json.js";
-import { sortedDeep } from "../../../codec/specials.js";
+/**
+ * Server-side apply. Source: managedfields/internal structuredmerge.go, lastappliedmanager.go, lastappliedupdater.go,
+ * conflict.go.
+ */
+
 import { isObject } from "../../../../api/kinds/go-fmt.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import { valueAt, withoutFields } from "../../../../api/kinds/releases/fields.js";
 import { NEWEST, type Release } from "../../../../api/kinds/releases/index.js";
 import { bareName } from "../../../../api/kinds/schema/index.js";
+import { quote } from "../../../../api/machinery/field.js";
+import { stringify } from "../../../codec/encode.js";
+import { parseJson } from "../../../codec/json.js";
+import { sortedDeep } from "../../../codec/specials.js";
 import { type ApiError, badRequest, bareError, customError } from "../../../errors.js";
 import { compare } from "./compare.js";
 import { difference, type FieldSet, has } from "./field-set.js";
 import { printPath } from "./fieldsv1.js";
-import { findTypeMismatches } from "./type-check.js";
-import { decodeManaged, encodeManaged, managerIdentifier, type ManagedFields } from "./managed.js";
+import { getMergeType } from "./from-schema.js";
+import { decodeManaged, encodeManaged, type ManagedFields, managerIdentifier } from "./managed.js";
 import {
+  createEmptyObject,
   createFieldFilter,
   createManagerConverter,
   isManagedFields,
-  createEmptyObject,
   otherVersions,
   reconcileManaged,
   sameEntries,
@@ -29,7 +33,7 @@ import {
   withManagedFields,
 } from "./managers.js";
 import { MergeError } from "./merge.js";
-import { getMergeType } from "./from-schema.js";
+import { findTypeMismatches } from "./type-check.js";
 import { type MergeType, withoutViews } from "./types.js";
 import { applyConfiguration, type Conflict, FieldConflictsError } from "./updater.js";
 import { goView } from "./values.js";
@@ -64,19 +68,22 @@ function gvkText(object: { apiVersion?: unknown; kind?: unknown }): string {
   return `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
 }
 
-const describeObject = (object: KubeObject): string => `${stringOrEmpty(object.metadata?.namespace)}/${stringOrEmpty(object.metadata?.name)}; ${gvkText(object)}`;
+const describeObject = (object: KubeObject): string =>
+  `${stringOrEmpty(object.metadata?.namespace)}/${stringOrEmpty(object.metadata?.name)}; ${gvkText(object)}`;
 const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /**
- * Applies a configuration to the live object, or creates the object. Throws a 400 for a configuration of another kind or with managedFields, a 409 for
- * conflicts with other managers unless `force`, and 500s without a reason for configurations that do not fit the schema. Arguments are not modified.
+ * Applies a configuration to the live object, or creates the object. Throws a 400 for a configuration of another kind
+ * or with managedFields, a 409 for conflicts with other managers unless `force`, and 500s without a reason for
+ * configurations that do not fit the schema. Arguments are not modified.
  */
 export function apply(context: ApplyContext): ServerSideApplyResult {
   const { patchObject } = context;
   const type = getMergeType(context.schema);
   // the last part of a schema's name is its kind
   const kind = bareName(context.schema.name);
-  if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind })) throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
+  if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind }))
+    throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
   const state = start(context, type, kind);
   let result: KubeObject | undefined;
   try {
@@ -84,7 +91,8 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
   } catch (error) {
     if (!(error instanceof FieldConflictsError)) throw error;
     if (context.manager !== "kubectl") throw conflictError(error.list);
-    // kubectl takes over the fields of client-side apply: unchanged values from the last-applied annotation cause no conflicts
+    // kubectl takes over the fields of client-side apply: unchanged values from the last-applied annotation cause no
+    // conflicts
     const allowed = ownedByLastApplied(type, state.live, context.apiVersion);
     if (!allowed) throw conflictError(error.list);
     const rest = error.list.filter((c) => !has(allowed, c.path));
@@ -112,35 +120,58 @@ function start(context: ApplyContext, type: MergeType, kind: string): ApplyState
   if (managed.size === 0 && context.live) {
     const wrong = findTypeMismatches(type, live);
     if (wrong.length) {
-      throw bareError(`failed to create manager for existing fields: failed to convert new object (${describeObject(live)}) to smd typed: ${formatTypeErrors(wrong)}`);
+      throw bareError(
+        `failed to create manager for existing fields: failed to convert new object (${describeObject(live)}) to smd typed: ${formatTypeErrors(wrong)}`,
+      );
     }
-    trackUpdate({ ...context, manager: BEFORE_FIRST_APPLY }, type, seen(createEmptyObject(context.apiVersion, kind)), live, managed);
+    trackUpdate(
+      { ...context, manager: BEFORE_FIRST_APPLY },
+      type,
+      seen(createEmptyObject(context.apiVersion, kind)),
+      live,
+      managed,
+    );
   }
   return { live, managed };
 }
 
-/** Whether there is a list of objects; other values are reported later, by the type. Source: Unstructured.GetManagedFields. */
+/**
+ * Whether there is a list of objects; other values are reported later, by the type. Source:
+ * Unstructured.GetManagedFields.
+ */
 function hasManagedFields({ metadata }: KubeObject): boolean {
   const entries: unknown = metadata?.managedFields;
   return Array.isArray(entries) && entries.every(isObject);
 }
 
 /** Tells the fields of the configuration that an older version of Kubernetes does not have. */
-function unknownFieldPredicate({ release = NEWEST, schema, patchObject }: ApplyContext): ((object: object, name: string) => boolean) | undefined {
+function unknownFieldPredicate({
+  release = NEWEST,
+  schema,
+  patchObject,
+}: ApplyContext): ((object: object, name: string) => boolean) | undefined {
   if (release === NEWEST) return undefined;
   const { removed } = withoutFields(release.unknownFields, schema, patchObject);
-  return (object, name) => removed.some((steps) => steps.at(-1) === name && valueAt(patchObject, steps.slice(0, -1)) === object);
+  return (object, name) =>
+    removed.some((steps) => steps.at(-1) === name && valueAt(patchObject, steps.slice(0, -1)) === object);
 }
 
-/** Merges the configuration and updates ownership once. Returns undefined when the object does not change. If it fails, `state.managed` is unchanged. */
+/**
+ * Merges the configuration and updates ownership once. Returns undefined when the object does not change. If it fails,
+ * `state.managed` is unchanged.
+ */
 function attempt(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): KubeObject | undefined {
   const { patchObject, apiVersion } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
   const plain = withoutViews(type);
   const findings = validate(plain, patchObject, false, unknownFieldPredicate(context));
-  if (findings.length) throw bareError(`failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(findings)}`);
+  if (findings.length)
+    throw bareError(
+      `failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(findings)}`,
+    );
   const wrong = findTypeMismatches(type, state.live);
-  if (wrong.length) throw bareError(`failed to create typed live object (${describeObject(state.live)}): ${formatTypeErrors(wrong)}`);
+  if (wrong.length)
+    throw bareError(`failed to create typed live object (${describeObject(state.live)}): ${formatTypeErrors(wrong)}`);
   const managed: ManagedFields = new Map(state.managed);
   try {
     reconcileManaged(context, type, state.live, managed);
@@ -150,7 +181,10 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
   const manager = context.manager || "unknown";
   const subresource = context.subresource ?? "";
   // versions of built-in kinds have nearly the same fields
-  const to = type.go || ![...managed.values()].some((each) => each.apiVersion !== apiVersion) ? undefined : createManagerConverter(context);
+  const to =
+    type.go || ![...managed.values()].some((each) => each.apiVersion !== apiVersion)
+      ? undefined
+      : createManagerConverter(context);
   let next: KubeObject | undefined;
   try {
     next = applyConfiguration({
@@ -162,7 +196,13 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
       apiVersion,
       subresource,
       filter: createFieldFilter(context),
-      other: (version, from, to) => otherVersions(context, from as KubeObject, to as KubeObject, compare(plain, from, to, isManagedFields))(version),
+      other: (version, from, to) =>
+        otherVersions(
+          context,
+          from as KubeObject,
+          to as KubeObject,
+          compare(plain, from, to, isManagedFields),
+        )(version),
       force,
       pruneAcross: to && ((merged, now, last) => pruneAcrossVersions(merged as KubeObject, now, last, apiVersion, to)),
     }) as KubeObject | undefined;
@@ -183,24 +223,34 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
   return next;
 }
 
-function finish(context: ApplyContext, _type: MergeType, state: ApplyState, result: KubeObject | undefined): ServerSideApplyResult {
+function finish(
+  context: ApplyContext,
+  _type: MergeType,
+  state: ApplyState,
+  result: KubeObject | undefined,
+): ServerSideApplyResult {
   const before = context.live?.metadata?.managedFields;
   let object = result ?? context.live ?? state.live;
   const encoded = encodeManaged(state.managed);
   const entries = encoded && before ? sameEntries(encoded, before) : encoded;
   object = withManagedFields(object, entries);
-  if (context.manager === "kubectl" && object.metadata.annotations?.[LAST_APPLIED]) object = withLastApplied(object, context.patchObject);
+  if (context.manager === "kubectl" && object.metadata.annotations?.[LAST_APPLIED])
+    object = withLastApplied(object, context.patchObject);
   const changed = result !== undefined || !equalIgnoringTimestamps(before, entries) || !context.live;
   return { object, changed, merged: result !== undefined };
 }
 
 function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly object[] | undefined): boolean {
   if (a === b) return true;
-  const key = (list: readonly object[] | undefined) => stringify(sortedDeep((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
+  const key = (list: readonly object[] | undefined) =>
+    stringify(sortedDeep((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
   return key(a) === key(b);
 }
 
-/** The fields of the last-applied annotation whose values have not changed; undefined when the annotation is missing or unusable. */
+/**
+ * The fields of the last-applied annotation whose values have not changed; undefined when the annotation is missing or
+ * unusable.
+ */
 function ownedByLastApplied(type: MergeType, live: KubeObject, apiVersion: string): FieldSet | undefined {
   const text = live.metadata?.annotations?.[LAST_APPLIED];
   if (!text) return undefined;
@@ -217,7 +267,9 @@ function ownedByLastApplied(type: MergeType, live: KubeObject, apiVersion: strin
   return difference(difference(difference(toFieldSet(plain, last), c.modified), c.added), c.removed);
 }
 
-/** Updates kubectl's annotation with the applied configuration, or removes it if the annotations would become too large. */
+/**
+ * Updates kubectl's annotation with the applied configuration, or removes it if the annotations would become too large.
+ */
 function withLastApplied(object: KubeObject, applied: KubeObject): KubeObject {
   const config = { ...applied, metadata: { ...applied.metadata } };
   if (config.metadata.annotations) {
@@ -244,7 +296,11 @@ function printManager(c: Conflict): string {
 
 /** A 409 with one cause for each field. Source: NewConflictError. */
 function conflictError(list: readonly Conflict[]): ApiError {
-  const causes = list.map((c) => ({ reason: "FieldManagerConflict", message: `conflict with ${printManager(c)}`, field: printPath(c.path) }));
+  const causes = list.map((c) => ({
+    reason: "FieldManagerConflict",
+    message: `conflict with ${printManager(c)}`,
+    field: printPath(c.path),
+  }));
   const [only] = list;
   let message: string;
   if (list.length === 1 && only) {

@@ -4,7 +4,7 @@ import { getOwnValue } from "../../../codec/specials.js";
 import { EMPTY, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
 import { fieldElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
-import { type PatchDocument, type ValueForm, formOf, isOpen, itemElement, pick, sameValue } from "./values.js";
+import { formOf, isOpen, itemElement, type PatchDocument, pick, sameValue, type ValueForm } from "./values.js";
 
 export interface Comparison {
   readonly removed: FieldSet;
@@ -16,10 +16,16 @@ const NO_CHANGE: Comparison = { removed: EMPTY, modified: EMPTY, added: EMPTY };
 export const isSame = (c: Comparison): boolean => isEmpty(c.removed) && isEmpty(c.modified) && isEmpty(c.added);
 
 /**
- * Compares two objects of a type. Identical references are skipped, so only parts that are not shared cost time. `skip` returns true for paths below the root
- * that are ignored (metadata.managedFields). Items without a name are ignored too, because validation reports them.
+ * Compares two objects of a type. Identical references are skipped, so only parts that are not shared cost time. `skip`
+ * returns true for paths below the root that are ignored (metadata.managedFields). Items without a name are ignored
+ * too, because validation reports them.
  */
-export function compare(type: MergeType, lhs: unknown, rhs: unknown, skip?: (path: readonly string[]) => boolean): Comparison {
+export function compare(
+  type: MergeType,
+  lhs: unknown,
+  rhs: unknown,
+  skip?: (path: readonly string[]) => boolean,
+): Comparison {
   if (lhs === rhs) return NO_CHANGE;
   const walk = new FieldComparison(skip);
   walk.value(type, lhs, rhs, false);
@@ -56,7 +62,8 @@ class FieldComparison {
     if (lhs === rhs) return;
     let leaf = inLeaf;
     if (rhs === undefined) leaf = this.form(type, pick(type, lhs), lhs, rhs, leaf);
-    else if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs)) leaf = this.form(type, pick(type, rhs), lhs, rhs, leaf);
+    else if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs))
+      leaf = this.form(type, pick(type, rhs), lhs, rhs, leaf);
     else {
       // the value changed its form: each form is compared with an absent value
       this.form(type, pick(type, lhs), lhs, rhs, leaf);
@@ -73,7 +80,8 @@ class FieldComparison {
       const map = type.map as MapType;
       const l = isObject(lhs) ? lhs : undefined;
       const r = isObject(rhs) ? rhs : undefined;
-      if (lhs === undefined && r && !inLeaf && isFlat(map)) return this.fresh(r) ? inLeaf : this.leaf(type, lhs, rhs, inLeaf);
+      if (lhs === undefined && r && !inLeaf && isFlat(map))
+        return this.fresh(r) ? inLeaf : this.leaf(type, lhs, rhs, inLeaf);
       // two empty maps are a leaf, which distinguishes null from {}
       if (map.atomic || (isEmptyMap(map, l) && isEmptyMap(map, r))) return this.leaf(type, lhs, rhs, inLeaf);
       this.map(map, l, r, inLeaf);
@@ -114,11 +122,18 @@ class FieldComparison {
     if (!map.always) return;
     // a struct that is added or removed as a whole includes the fields that Go always writes
     if (lhs === undefined || rhs === undefined) {
-      for (const f of map.always) if (lhs?.[f.name] === undefined && rhs?.[f.name] === undefined) this.field(map, f.name, lhs, rhs, inLeaf);
+      for (const f of map.always)
+        if (lhs?.[f.name] === undefined && rhs?.[f.name] === undefined) this.field(map, f.name, lhs, rhs, inLeaf);
     }
   }
 
-  private field(map: MapType, name: string, lhs: PatchDocument | undefined, rhs: PatchDocument | undefined, inLeaf: boolean): void {
+  private field(
+    map: MapType,
+    name: string,
+    lhs: PatchDocument | undefined,
+    rhs: PatchDocument | undefined,
+    inLeaf: boolean,
+  ): void {
     let l = getOwnValue(lhs, name);
     let r = getOwnValue(rhs, name);
     if (l === r && lhs && rhs) return;
@@ -165,7 +180,8 @@ class FieldComparison {
 const NONE: readonly unknown[] = [];
 
 /** Whether a map has free keys and scalar values. */
-const isFlat = ({ atomic, fields, of, always }: MapType): boolean => !atomic && fields.size === 0 && !always?.length && of !== undefined && !of.map && !of.list;
+const isFlat = ({ atomic, fields, of, always }: MapType): boolean =>
+  !atomic && fields.size === 0 && !always?.length && of !== undefined && !of.map && !of.list;
 
 function sameItems(of: MergeType, a: readonly unknown[], b: readonly unknown[]): boolean {
   for (let i = 0; i < a.length; i++) if (!sameValue(of, a[i], b[i])) return false;

@@ -1,7 +1,8 @@
 /**
- * Sets of field paths, and operations on them. Path elements have the form of FieldsV1: `f:name` (a field), `k:{"name":"a"}` (a list item by key), `v:"x"` (an
- * item of a set), `i:0`. A finished set is immutable; operations share unchanged parts, and return the same set when nothing changes, so that identity means
- * "unchanged". Source: structured-merge-diff fieldpath/set.go.
+ * Sets of field paths, and operations on them. Path elements have the form of FieldsV1: `f:name` (a field),
+ * `k:{"name":"a"}` (a list item by key), `v:"x"` (an item of a set), `i:0`. A finished set is immutable; operations
+ * share unchanged parts, and return the same set when nothing changes, so that identity means "unchanged". Source:
+ * structured-merge-diff fieldpath/set.go.
  */
 import { parseJson } from "../../../codec/json.js";
 import type { MapType, MergeType } from "./types.js";
@@ -205,7 +206,9 @@ export function onlyMatching(set: FieldSet, patterns: readonly FieldSetPattern[]
   return { members, children };
 }
 
-/** The set with all declared fields on the way to its members as members; free map keys and list items are not added. */
+/**
+ * The set with all declared fields on the way to its members as members; free map keys and list items are not added.
+ */
 export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): FieldSet {
   const members = new Set(set.members);
   const children = new Map<string, FieldSet>();
@@ -224,7 +227,8 @@ export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): F
 }
 
 /**
- * Calls back for every member: those of a level before the deeper ones, each level in `compareElements` order. The path array is reused, so copy it to keep it.
+ * Calls back for every member: those of a level before the deeper ones, each level in `compareElements` order. The path
+ * array is reused, so copy it to keep it.
  */
 export function iterate(set: FieldSet, visit: (path: string[]) => void, prefix: string[] = []): void {
   for (const pe of sortElements([...set.members])) {
@@ -241,9 +245,13 @@ export function iterate(set: FieldSet, visit: (path: string[]) => void, prefix: 
 
 const RANK: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
 
-/** The order of JSON values of different types: numbers, strings, booleans, others. Source: structured-merge-diff value.Compare. */
+/**
+ * The order of JSON values of different types: numbers, strings, booleans, others. Source: structured-merge-diff
+ * value.Compare.
+ */
 function compareValues(a: unknown, b: unknown): number {
-  const rank = (v: unknown) => (typeof v === "number" || typeof v === "bigint" ? 0 : typeof v === "string" ? 1 : typeof v === "boolean" ? 2 : 3);
+  const rank = (v: unknown) =>
+    typeof v === "number" || typeof v === "bigint" ? 0 : typeof v === "string" ? 1 : typeof v === "boolean" ? 2 : 3;
   const d = rank(a) - rank(b);
   if (d !== 0) return d;
   if (typeof a === "number" || typeof a === "bigint" || typeof a === "string" || typeof a === "boolean")
@@ -265,7 +273,8 @@ export function keyFields(element: string): KeyFields {
   const simple = /^k:\{"(\w+)":"([^"\\]*)"\}$/.exec(element);
   if (simple) return [[simple[1] as string, simple[2]]];
   const fields = parseJson(element.slice(2));
-  if (typeof fields !== "object" || fields === null || Array.isArray(fields)) throw new Error(`expect { or n in ${element}`);
+  if (typeof fields !== "object" || fields === null || Array.isArray(fields))
+    throw new Error(`expect { or n in ${element}`);
   const out = Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
   if (parsedKeys.size >= MAX_PARSED) parsedKeys.clear();
   parsedKeys.set(element, out);
@@ -282,7 +291,8 @@ interface RankedElement {
 function rankElement(element: string): RankedElement {
   const kind = element[0] as string;
   const rest = element.slice(2);
-  const value = kind === "k" ? keyFields(element) : kind === "v" ? parseJson(rest) : kind === "i" ? Number(rest) : element;
+  const value =
+    kind === "k" ? keyFields(element) : kind === "v" ? parseJson(rest) : kind === "i" ? Number(rest) : element;
   return { element, rank: RANK[kind] ?? 4, value };
 }
 
@@ -302,7 +312,10 @@ function compareRanked(a: RankedElement, b: RankedElement): number {
   return a.rank === RANK.k ? compareKeys(a.value as KeyFields, b.value as KeyFields) : compareValues(a.value, b.value);
 }
 
-/** The order of path elements in encoded sets and in errors: fields by name, then keyed items, values (numbers by size), indexes. */
+/**
+ * The order of path elements in encoded sets and in errors: fields by name, then keyed items, values (numbers by size),
+ * indexes.
+ */
 export function compareElements(a: string, b: string): number {
   if (a === b) return 0;
   // most elements are fields
@@ -314,7 +327,8 @@ const F = 0x66;
 /** Sorts in place; fast for sorted elements, because most are. */
 export function sortElements(elements: string[]): string[] {
   if (elements.every((element) => element.charCodeAt(0) === F)) {
-    for (let i = 1; i < elements.length; i++) if ((elements[i - 1] as string) > (elements[i] as string)) return elements.sort();
+    for (let i = 1; i < elements.length; i++)
+      if ((elements[i - 1] as string) > (elements[i] as string)) return elements.sort();
     return elements;
   }
   const sorted = elements.map(rankElement);

@@ -1,11 +1,12 @@
-import { NumberText, RawText, jsonText } from "../../../../api/machinery/exact.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
+import { jsonText, NumberText, RawText } from "../../../../api/machinery/exact.js";
 import { equal, type FieldSet, union } from "./field-set.js";
 
 /**
- * The fields that the creator of an object owns depend on the object's keys, but not on most values. So similar objects (the pods of one ReplicaSet, Events, a
- * repeated manifest) share one field set, cached by the shape of the object, which is faster to compute.
+ * The fields that the creator of an object owns depend on the object's keys, but not on most values. So similar objects
+ * (the pods of one ReplicaSet, Events, a repeated manifest) share one field set, cached by the shape of the object,
+ * which is faster to compute.
  */
 const known = new Map<string, { readonly schema: KindSchema; readonly fields: FieldSet }>();
 const MAX_KNOWN = 64;
@@ -13,8 +14,9 @@ const MAX_KNOWN = 64;
 const MAX_TEXT = 8192;
 
 /**
- * The parts of a value that its field set can depend on, as text. Lists are included completely, because any field may identify their items. Elsewhere only the
- * keys matter, and for scalars their type and whether they are zero. Undefined for values that are too large.
+ * The parts of a value that its field set can depend on, as text. Lists are included completely, because any field may
+ * identify their items. Elsewhere only the keys matter, and for scalars their type and whether they are zero. Undefined
+ * for values that are too large.
  */
 function shapeKey(value: unknown): string | undefined {
   switch (typeof value) {
@@ -44,7 +46,12 @@ function shapeKey(value: unknown): string | undefined {
 }
 
 /** The field set of a new object: cached, or made by `make`, which must depend on nothing else. */
-export function cachedFieldSet(schema: KindSchema, subresource: string, object: KubeObject, make: () => FieldSet): FieldSet {
+export function cachedFieldSet(
+  schema: KindSchema,
+  subresource: string,
+  object: KubeObject,
+  make: () => FieldSet,
+): FieldSet {
   const shape = shapeKey(object);
   if (shape === undefined) return make();
   const text = `${schema.name} ${subresource} ${shape}`;
@@ -58,10 +65,16 @@ export function cachedFieldSet(schema: KindSchema, subresource: string, object: 
   return fields;
 }
 
-/** By a manager's set: the fields that it took last, and the result. That is held weakly, or a set would keep all that have grown out of it. */
+/**
+ * By a manager's set: the fields that it took last, and the result. That is held weakly, or a set would keep all that
+ * have grown out of it.
+ */
 const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
 
-/** A manager's fields with those that it has taken. Similar objects mostly get the same change, and then share the result and its encoded form. */
+/**
+ * A manager's fields with those that it has taken. Similar objects mostly get the same change, and then share the
+ * result and its encoded form.
+ */
 export function cachedUnion(owned: FieldSet, taken: FieldSet): FieldSet {
   const before = unionCache.get(owned);
   const known = before && equal(before.taken, taken) ? before.all.deref() : undefined;

@@ -1,8 +1,12 @@
-/** Encodes and decodes field sets, and prints path elements for errors. Source: structured-merge-diff fieldpath/serialize.go, element.go. */
+/**
+ * Encodes and decodes field sets, and prints path elements for errors. Source: structured-merge-diff
+ * fieldpath/serialize.go, element.go.
+ */
+
+import { goPlain } from "../../../../api/kinds/go-fmt.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { parseJson } from "../../../codec/json.js";
 import { plainFields } from "../../../codec/specials.js";
-import { goPlain } from "../../../../api/kinds/go-fmt.js";
 import { compareElements, EMPTY, type FieldSet, keyFields, sortElements } from "./field-set.js";
 
 export type FieldsV1 = Record<string, unknown>;
@@ -26,12 +30,15 @@ export const keyElement = (fields: readonly (readonly [string, unknown])[]): str
     ? `k:{${goJson((fields[0] as readonly [string, unknown])[0])}:${goJson((fields[0] as readonly [string, unknown])[1])}}`
     : `k:{${fields.map(([name, v]) => `${goJson(name)}:${goJson(v)}`).join(",")}}`;
 
-// Decoded sets, cached by the identity of the (frozen) fieldsV1 object. The sets are held weakly: fieldsV1 lives as long as its object, but a set is many times
-// larger.
+// Decoded sets, cached by the identity of the (frozen) fieldsV1 object. The sets are held weakly: fieldsV1 lives as
+// long as its object, but a set is many times larger.
 const decoded = new WeakMap<object, WeakRef<FieldSet>>();
 const encoded = new WeakMap<FieldSet, FieldsV1>();
 
-/** Decodes FieldsV1; absent is the empty set. Throws an Error when it is invalid. Path elements of unknown types are dropped. */
+/**
+ * Decodes FieldsV1; absent is the empty set. Throws an Error when it is invalid. Path elements of unknown types are
+ * dropped.
+ */
 export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
   if (fields === undefined || fields === null) return EMPTY;
   const known = decoded.get(fields)?.deref();
@@ -43,7 +50,10 @@ export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
   return set;
 }
 
-/** Undefined for a leaf: an object that is empty or has only the dot. Clears `canonical` if encoding would change the node. */
+/**
+ * Undefined for a leaf: an object that is empty or has only the dot. Clears `canonical` if encoding would change the
+ * node.
+ */
 function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | undefined {
   if (node === null) {
     state.canonical = false;

@@ -3,12 +3,12 @@ import { type CustomSchema, compiled, type KindSchema } from "../../../../api/ki
 import {
   BOOLEAN,
   DEDUCED,
-  type StructField,
   type ListType,
   type MapType,
+  type MergeType,
   NUMERIC,
   STRING,
-  type MergeType,
+  type StructField,
   typeOfStruct,
   UNTYPED,
   UNTYPED_ATOMIC,
@@ -16,9 +16,13 @@ import {
 } from "./types.js";
 
 /** The type of a kind's objects, compiled once. */
-export const getMergeType = (schema: KindSchema): MergeType => (schema.builtIn ? typeOfStruct(schema.name) : typeOfCustom(schema));
+export const getMergeType = (schema: KindSchema): MergeType =>
+  schema.builtIn ? typeOfStruct(schema.name) : typeOfCustom(schema);
 
-/** Without a schema, types are deduced from the values. Source: managedfields TypeConverter over the definition's OpenAPI v3, kube-openapi schemaconv. */
+/**
+ * Without a schema, types are deduced from the values. Source: managedfields TypeConverter over the definition's
+ * OpenAPI v3, kube-openapi schemaconv.
+ */
 const typeOfCustom = compiled(({ structural }: CustomSchema): MergeType => {
   if (!structural) return DEDUCED;
   const type = typeOfNode(structural, false);
@@ -31,7 +35,10 @@ const withTypeMeta = (map: MapType): MapType => ({
     ...map.fields,
     ["apiVersion", { name: "apiVersion", type: STRING }],
     ["kind", { name: "kind", type: STRING }],
-    ["metadata", { name: "metadata", type: withoutViews(typeOfStruct("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")) }],
+    [
+      "metadata",
+      { name: "metadata", type: withoutViews(typeOfStruct("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")) },
+    ],
   ]),
 });
 
@@ -60,7 +67,8 @@ function typeOfNode(node: Structural, inherited: boolean): MergeType {
 
 function toMapType({ props, properties, additional }: Structural, preserve: boolean): MapType {
   const fields = new Map<string, StructField>();
-  for (const [name, member] of properties) fields.set(name, { name, type: typeOfNode(member, preserve), default: member.props.default });
+  for (const [name, member] of properties)
+    fields.set(name, { name, type: typeOfNode(member, preserve), default: member.props.default });
   let of: MergeType | undefined;
   if (typeof additional === "object") of = typeOfNode(additional, preserve);
   // without `additionalProperties`, a map without declared keys is free

@@ -1,6 +1,10 @@
-/** Converts between managedFields and the managers of an object with their field sets. Source: managedfields/internal/managedfields.go. */
-import { quote } from "../../../../api/machinery/field.js";
+/**
+ * Converts between managedFields and the managers of an object with their field sets. Source:
+ * managedfields/internal/managedfields.go.
+ */
+
 import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import { quote } from "../../../../api/machinery/field.js";
 import { type FieldSet, unionOf } from "./field-set.js";
 import { decodeFields, encodeFields } from "./fieldsv1.js";
 
@@ -18,8 +22,16 @@ export interface Manager {
 /** By identifier. An applier is one manager for all versions; updaters have one entry for each version. */
 export type ManagedFields = Map<string, Manager>;
 
-/** The identity of a manager: the entry's JSON without time and fields, and for appliers without the version. Its order decides ties. */
-export function managerIdentifier(manager: string, operation: "Apply" | "Update", apiVersion: string, subresource: string): string {
+/**
+ * The identity of a manager: the entry's JSON without time and fields, and for appliers without the version. Its order
+ * decides ties.
+ */
+export function managerIdentifier(
+  manager: string,
+  operation: "Apply" | "Update",
+  apiVersion: string,
+  subresource: string,
+): string {
   const id: Record<string, string> = {};
   if (manager) id.manager = manager;
   id.operation = operation;
@@ -36,7 +48,8 @@ export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | un
     if (operation !== "Apply" && operation !== "Update") throw new Error("operation must be `Apply` or `Update`");
     if (!entry.apiVersion) throw new Error("apiVersion must not be empty");
     if (!entry.fieldsType) throw new Error(`missing fieldsType in managed fields entry ${i}`);
-    if (entry.fieldsType !== "FieldsV1") throw new Error(`invalid fieldsType ${quote(entry.fieldsType)} in managed fields entry ${i}`);
+    if (entry.fieldsType !== "FieldsV1")
+      throw new Error(`invalid fieldsType ${quote(entry.fieldsType)} in managed fields entry ${i}`);
     const manager = entry.manager ?? "";
     const subresource = entry.subresource ?? "";
     out.set(managerIdentifier(manager, operation, entry.apiVersion, subresource), {
@@ -84,7 +97,12 @@ export function encodeManaged(managed: ManagedFields): ManagedFieldsEntry[] | un
   const out: ManagedFieldsEntry[] = [];
   for (const m of managed.values()) {
     const fieldsV1 = encodeFields(m.set);
-    if (m.source && m.source.fieldsV1 === fieldsV1 && (m.source.time ?? undefined) === m.time && m.source.apiVersion === m.apiVersion) {
+    if (
+      m.source &&
+      m.source.fieldsV1 === fieldsV1 &&
+      (m.source.time ?? undefined) === m.time &&
+      m.source.apiVersion === m.apiVersion
+    ) {
       out.push(m.source);
       continue;
     }
@@ -104,7 +122,10 @@ export function encodeManaged(managed: ManagedFields): ManagedFieldsEntry[] | un
 const MAX_UPDATE_MANAGERS = 10;
 const ANCIENT = "ancient-changes";
 
-/** Merges the oldest updaters of a version into one when there are more than ten, to limit the size of managedFields. Source: capmanagers.go. */
+/**
+ * Merges the oldest updaters of a version into one when there are more than ten, to limit the size of managedFields.
+ * Source: capmanagers.go.
+ */
 export function capUpdateManagers(managed: ManagedFields): void {
   let count = 0;
   for (const m of managed.values()) if (m.operation === "Update") count++;
@@ -131,7 +152,14 @@ export function capUpdateManagers(managed: ManagedFields): void {
     sets.push(m.set);
     folded.set(bucket, sets);
     // the time is that of the last merged entry, which is newer
-    managed.set(bucket, { manager: ANCIENT, operation: "Update", apiVersion: m.apiVersion, subresource: "", set: into.set, time: m.time });
+    managed.set(bucket, {
+      manager: ANCIENT,
+      operation: "Update",
+      apiVersion: m.apiVersion,
+      subresource: "",
+      set: into.set,
+      time: m.time,
+    });
     managed.delete(id);
     count--;
   }

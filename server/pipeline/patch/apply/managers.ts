@@ -1,21 +1,22 @@
 /**
- * Updates metadata.managedFields on creates, updates and patches. The rules have the order of upstream's chain of managers
- * (managedfields/internal/fieldmanager.go NewDefaultFieldManager), from the inside out.
+ * Updates metadata.managedFields on creates, updates and patches. The rules have the order of upstream's chain of
+ * managers (managedfields/internal/fieldmanager.go NewDefaultFieldManager), from the inside out.
  */
+
+import { sameJson } from "../../../../api/kinds/go-fmt.js";
 import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
-import { sameJson } from "../../../../api/kinds/go-fmt.js";
-import { cachedFieldSet, cachedUnion } from "./fieldset-cache.js";
 import { type Comparison, compare } from "./compare.js";
-import { difference, type FieldSet, isEmpty, type FieldSetPattern, setOfFields } from "./field-set.js";
-import { capUpdateManagers, decodeManaged, encodeManaged, managerIdentifier, type ManagedFields } from "./managed.js";
-import { findTypeMismatches } from "./type-check.js";
+import { difference, type FieldSet, type FieldSetPattern, isEmpty, setOfFields } from "./field-set.js";
+import { cachedFieldSet, cachedUnion } from "./fieldset-cache.js";
+import { getMergeType } from "./from-schema.js";
+import { capUpdateManagers, decodeManaged, encodeManaged, type ManagedFields, managerIdentifier } from "./managed.js";
 import { MergeError } from "./merge.js";
 import { reconcileFieldSet } from "./reconcile.js";
-import { getMergeType } from "./from-schema.js";
+import { findTypeMismatches } from "./type-check.js";
 import type { MergeType } from "./types.js";
 import { type FieldFilter, filterComparison, updateOwnershipAfterWrite } from "./updater.js";
-import { type VersionConverter, VersionConversionError, type VersionedObject, checkedConverter } from "./versions.js";
+import { checkedConverter, VersionConversionError, type VersionConverter, type VersionedObject } from "./versions.js";
 
 /** The common parts of updates and applies. */
 export interface WriteContext {
@@ -31,14 +32,16 @@ export interface WriteContext {
   /** RFC 3339; stored in whole seconds. */
   readonly nowIso: string;
   /**
-   * Fields that the resource's strategy resets at this endpoint, with all fields below: `[["status"]]` for the main resource, `[["spec"], …]` for its status.
+   * Fields that the resource's strategy resets at this endpoint, with all fields below: `[["status"]]` for the main
+   * resource, `[["spec"], …]` for its status.
    */
   readonly resetFields?: readonly (readonly string[])[];
   /** The only fields that count, where upstream lists these instead (pods/resize): patterns with `*` for any item. */
   readonly onlyFields?: readonly FieldSetPattern[];
   /**
-   * Converts an object to another version, for managers that wrote this version; undefined if the version does not exist any more, which drops the managers.
-   * Without this function, the other versions are those that `isForm` knows, with the same fields.
+   * Converts an object to another version, for managers that wrote this version; undefined if the version does not
+   * exist any more, which drops the managers. Without this function, the other versions are those that `isForm` knows,
+   * with the same fields.
    */
   convert?(object: KubeObject, apiVersion: string): VersionedObject | undefined;
   isForm?(apiVersion: string): boolean;
@@ -54,10 +57,17 @@ const STRIPPED = setOfFields([
   ["apiVersion"],
   ["kind"],
   ["metadata"],
-  ...["name", "namespace", "creationTimestamp", "selfLink", "uid", "clusterName", "generation", "managedFields", "resourceVersion"].map((name) => [
-    "metadata",
-    name,
-  ]),
+  ...[
+    "name",
+    "namespace",
+    "creationTimestamp",
+    "selfLink",
+    "uid",
+    "clusterName",
+    "generation",
+    "managedFields",
+    "resourceVersion",
+  ].map((name) => ["metadata", name]),
 ]);
 
 export const stripMeta = (set: FieldSet): FieldSet => difference(set, STRIPPED);
@@ -82,7 +92,12 @@ export function createFieldFilter(context: WriteContext): FieldFilter {
 export const wholeSeconds = (iso: string): string => (iso.includes(".") ? iso.replace(/\.\d+/, "") : iso);
 
 /** Comparisons in the versions of other managers, made at the first use. */
-export function otherVersions(context: WriteContext, live: KubeObject, next: KubeObject, own: Comparison): (apiVersion: string) => Comparison | undefined {
+export function otherVersions(
+  context: WriteContext,
+  live: KubeObject,
+  next: KubeObject,
+  own: Comparison,
+): (apiVersion: string) => Comparison | undefined {
   const known = new Map<string, Comparison | undefined>();
   // for custom objects each version resets only its own status (customResourceStrategy.GetResetFields)
   const filter = context.schema.builtIn || context.subresource ? createFieldFilter(context) : {};
@@ -95,11 +110,20 @@ export function otherVersions(context: WriteContext, live: KubeObject, next: Kub
   };
 }
 
-/** Converts objects to other versions, if the kind has any. Throws VersionFault: upstream stops at the first version that cannot represent the object. */
+/**
+ * Converts objects to other versions, if the kind has any. Throws VersionFault: upstream stops at the first version
+ * that cannot represent the object.
+ */
 export const createManagerConverter = (context: WriteContext): VersionConverter | undefined =>
   context.convert && checkedConverter((object, apiVersion) => context.convert?.(object, apiVersion));
 
-function compareIn(context: WriteContext, apiVersion: string, live: KubeObject, next: KubeObject, own: Comparison): Comparison | undefined {
+function compareIn(
+  context: WriteContext,
+  apiVersion: string,
+  live: KubeObject,
+  next: KubeObject,
+  own: Comparison,
+): Comparison | undefined {
   const to = createManagerConverter(context);
   if (!to) return context.isForm?.(apiVersion) ? own : undefined;
   const before = to(live, apiVersion, "failed to convert old object");
@@ -108,10 +132,15 @@ function compareIn(context: WriteContext, apiVersion: string, live: KubeObject, 
 }
 
 /** metadata.managedFields itself has no owner. */
-export const isManagedFields = (path: readonly string[]): boolean => path.length === 2 && path[1] === "f:managedFields" && path[0] === "f:metadata";
+export const isManagedFields = (path: readonly string[]): boolean =>
+  path.length === 2 && path[1] === "f:managedFields" && path[0] === "f:metadata";
 
 /** Stands for an object that does not exist yet. */
-export const createEmptyObject = (apiVersion: string, kind: string | undefined): KubeObject => ({ apiVersion, kind, metadata: {} });
+export const createEmptyObject = (apiVersion: string, kind: string | undefined): KubeObject => ({
+  apiVersion,
+  kind,
+  metadata: {},
+});
 
 /** Whether a client wants to reset managedFields: with an empty list, or a list with one empty entry. */
 function isReset(entries: readonly ManagedFieldsEntry[] | null | undefined): boolean {
@@ -127,7 +156,10 @@ function decodeOrEmpty(entries: readonly ManagedFieldsEntry[] | null | undefined
   }
 }
 
-/** The managers before the write: the client's own managedFields if it sent valid ones to the main resource, otherwise the stored ones; none after a reset. */
+/**
+ * The managers before the write: the client's own managedFields if it sent valid ones to the main resource, otherwise
+ * the stored ones; none after a reset.
+ */
 function startingManagers(context: UpdateContext): ManagedFields {
   const stored = context.live?.metadata?.managedFields;
   if (context.subresource) return decodeOrEmpty(stored);
@@ -146,10 +178,16 @@ export function withManagedFields(object: KubeObject, entries: ManagedFieldsEntr
 }
 
 /**
- * Adapts the field sets of a custom resource's managers to its current schema. Modifies `managed`. Throws VersionFault when the object does not fit a version
- * that one of them wrote. Source: merge.Updater reconcileManagedFieldsWithSchemaChanges.
+ * Adapts the field sets of a custom resource's managers to its current schema. Modifies `managed`. Throws VersionFault
+ * when the object does not fit a version that one of them wrote. Source: merge.Updater
+ * reconcileManagedFieldsWithSchemaChanges.
  */
-export function reconcileManaged(context: WriteContext, type: MergeType, live: KubeObject, managed: ManagedFields): void {
+export function reconcileManaged(
+  context: WriteContext,
+  type: MergeType,
+  live: KubeObject,
+  managed: ManagedFields,
+): void {
   if (type.go) return;
   const to = createManagerConverter(context);
   for (const [id, m] of managed) {
@@ -159,13 +197,30 @@ export function reconcileManaged(context: WriteContext, type: MergeType, live: K
   }
 }
 
-/** Updates ownership: moves the fields that changed between `live` and `next` to the manager's entry. Modifies `managed`; returns true when it has changed. */
-export function trackUpdate(context: WriteContext, type: MergeType, live: KubeObject, next: KubeObject, managed: ManagedFields): void {
+/**
+ * Updates ownership: moves the fields that changed between `live` and `next` to the manager's entry. Modifies
+ * `managed`; returns true when it has changed.
+ */
+export function trackUpdate(
+  context: WriteContext,
+  type: MergeType,
+  live: KubeObject,
+  next: KubeObject,
+  managed: ManagedFields,
+): void {
   const filter = createFieldFilter(context);
   reconcileManaged(context, type, live, managed);
   const take = (): FieldSet => {
     const changes = compare(type, live, next, isManagedFields);
-    return stripMeta(updateOwnershipAfterWrite(managed, changes, context.apiVersion, filter, otherVersions(context, live, next, changes)));
+    return stripMeta(
+      updateOwnershipAfterWrite(
+        managed,
+        changes,
+        context.apiVersion,
+        filter,
+        otherVersions(context, live, next, changes),
+      ),
+    );
   };
   const { schema, subresource: of = "" } = context;
   const fresh = !context.live && managed.size === 0;
@@ -189,8 +244,9 @@ export function trackUpdate(context: WriteContext, type: MergeType, live: KubeOb
 }
 
 /**
- * The object to be stored with updated managedFields, for creates, updates and all patches except apply; without managedFields if the fields cannot be
- * determined, as upstream. Call it before mutating admission and the strategy, so that their changes have no owner. Arguments are not modified.
+ * The object to be stored with updated managedFields, for creates, updates and all patches except apply; without
+ * managedFields if the fields cannot be determined, as upstream. Call it before mutating admission and the strategy, so
+ * that their changes have no owner. Arguments are not modified.
  */
 export function updateManagedFields(context: UpdateContext): KubeObject {
   const { next } = context;
@@ -200,11 +256,13 @@ export function updateManagedFields(context: UpdateContext): KubeObject {
   const type = getMergeType(context.schema);
   const live = context.live ?? createEmptyObject(context.apiVersion, next.kind);
   // an object that does not fit its type loses its managedFields
-  if (findTypeMismatches(type, next).length > 0 || findTypeMismatches(type, live).length > 0) return withManagedFields(next, undefined);
+  if (findTypeMismatches(type, next).length > 0 || findTypeMismatches(type, live).length > 0)
+    return withManagedFields(next, undefined);
   try {
     trackUpdate(context, type, live, next, managed);
   } catch (error) {
-    if (error instanceof MergeError || error instanceof VersionConversionError) return withManagedFields(next, undefined);
+    if (error instanceof MergeError || error instanceof VersionConversionError)
+      return withManagedFields(next, undefined);
     throw error;
   }
   const entries = encodeManaged(managed);
@@ -212,15 +270,19 @@ export function updateManagedFields(context: UpdateContext): KubeObject {
 }
 
 /** Returns the stored list if the new one has the same entries, so that later comparisons are fast. */
-export function sameEntries(entries: ManagedFieldsEntry[], stored: ManagedFieldsEntry[] | undefined): ManagedFieldsEntry[] {
+export function sameEntries(
+  entries: ManagedFieldsEntry[],
+  stored: ManagedFieldsEntry[] | undefined,
+): ManagedFieldsEntry[] {
   if (stored?.length !== entries.length) return entries;
   for (let i = 0; i < entries.length; i++) if (entries[i] !== stored[i]) return entries;
   return stored;
 }
 
 /**
- * Restores the old times in managedFields when the stored and the new object are otherwise equal, so that the write counts as unchanged. Call it on the final
- * object, directly before the comparison that skips unchanged writes. Source: handlers/fieldmanager/equality.go IgnoreManagedFieldsTimestampsTransformer.
+ * Restores the old times in managedFields when the stored and the new object are otherwise equal, so that the write
+ * counts as unchanged. Call it on the final object, directly before the comparison that skips unchanged writes. Source:
+ * handlers/fieldmanager/equality.go IgnoreManagedFieldsTimestampsTransformer.
  */
 export function ignoreTimestamps(live: KubeObject, next: KubeObject): KubeObject {
   const before = live.metadata?.managedFields;

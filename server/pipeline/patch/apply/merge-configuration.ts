@@ -1,9 +1,12 @@
-/** Applies configurations without field ownership. Source: apiserver pkg/admission/plugin/policy/mutating/patch/smd.go ApplyStructuredMergeDiff. */
+/**
+ * Applies configurations without field ownership. Source: apiserver pkg/admission/plugin/policy/mutating/patch/smd.go
+ * ApplyStructuredMergeDiff.
+ */
 import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
-import { MergeError, merge } from "./merge.js";
 import { getMergeType } from "./from-schema.js";
+import { MergeError, merge } from "./merge.js";
 import { type MergeType, withoutViews } from "./types.js";
 import { goView } from "./values.js";
 import { formatTypeErrors, validate } from "./walks.js";
@@ -19,21 +22,33 @@ function findAtomicPaths(type: MergeType | undefined, value: unknown, path: stri
     return list.atomic ? [path, ...below] : below;
   }
   if (!isObject(value) || !map) return [];
-  const below = Object.entries(value).flatMap(([name, each]) => findAtomicPaths(map.fields.get(name)?.type, each, `${path}.${name}`));
+  const below = Object.entries(value).flatMap(([name, each]) =>
+    findAtomicPaths(map.fields.get(name)?.type, each, `${path}.${name}`),
+  );
   return map.atomic ? [path, ...below] : below;
 }
 
 /** Merges a configuration into an object. Throws Unfit. */
-export function mergeConfiguration(schema: KindSchema, object: KubeObject, configuration: Readonly<Record<string, unknown>>): KubeObject {
+export function mergeConfiguration(
+  schema: KindSchema,
+  object: KubeObject,
+  configuration: Readonly<Record<string, unknown>>,
+): KubeObject {
   const type = getMergeType(schema);
   const plain = withoutViews(type);
   const findings = validate(plain, configuration, false);
-  if (findings.length > 0) throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(findings)}`);
+  if (findings.length > 0)
+    throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(findings)}`);
   const whole = findAtomicPaths(plain, configuration, "");
-  if (whole.length > 0) throw new ApplyConfigurationError(`invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${whole.join(", ")}`);
+  if (whole.length > 0)
+    throw new ApplyConfigurationError(
+      `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${whole.join(", ")}`,
+    );
   try {
     return merge(plain, type.go ? goView(type, object) : object, configuration) as KubeObject;
   } catch (error) {
-    throw error instanceof MergeError ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.findings)}`) : error;
+    throw error instanceof MergeError
+      ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.findings)}`)
+      : error;
   }
 }

@@ -1,10 +1,14 @@
-/** Merging an applied configuration into an object. Source: structured-merge-diff typed/merge.go with its rule "keep the right side". */
-import { define } from "../../../../api/machinery/exact.js";
+/**
+ * Merging an applied configuration into an object. Source: structured-merge-diff typed/merge.go with its rule "keep the
+ * right side".
+ */
+
 import { isObject } from "../../../../api/kinds/go-fmt.js";
+import { define } from "../../../../api/machinery/exact.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
-import { type PatchDocument, type ValueForm, fieldType, formOf, isOpen, itemElement, pick } from "./values.js";
+import { fieldType, formOf, isOpen, itemElement, type PatchDocument, pick, type ValueForm } from "./values.js";
 import { checkScalar, type TypeValidationError } from "./walks.js";
 
 /** A configuration that cannot be merged. */
@@ -15,8 +19,8 @@ export class MergeError extends Error {
 }
 
 /**
- * The object with the configuration merged in; shares what did not change. Nothing is removed. Keyed lists and sets keep the object's order unless the
- * configuration names items in another one. Throws MergeError.
+ * The object with the configuration merged in; shares what did not change. Nothing is removed. Keyed lists and sets
+ * keep the object's order unless the configuration names items in another one. Throws MergeError.
  */
 export function merge(type: MergeType, lhs: unknown, rhs: unknown): unknown {
   const merging = new MergeWalker();
@@ -46,7 +50,8 @@ class MergeWalker {
 
   mergeValue(type: MergeType, lhs: unknown, rhs: unknown, path: string): MergeResult {
     if (rhs === undefined) return this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
-    if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs)) return this.mergeForm(type, pick(type, rhs), lhs, rhs, path);
+    if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs))
+      return this.mergeForm(type, pick(type, rhs), lhs, rhs, path);
     // the value changed its form: only the new form counts for the result
     this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
     return this.mergeForm(type, pick(type, rhs), lhs, rhs, path);
@@ -117,8 +122,8 @@ class MergeWalker {
   }
 
   /**
-   * Merges two keyed lists or sets. Items of the object stay where they are; items both sides name follow the configuration's order, and new items come after
-   * the item they follow there.
+   * Merges two keyed lists or sets. Items of the object stay where they are; items both sides name follow the
+   * configuration's order, and new items come after the item they follow there.
    */
   private mergeItems(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], path: string): unknown[] {
     const before = this.findings.length;

@@ -1,10 +1,16 @@
-/** Names of field managers. Source: endpoints/handlers/create.go prefixFromUserAgent, apis/meta/v1/validation ValidateFieldManager. */
+/**
+ * Names of field managers. Source: endpoints/handlers/create.go prefixFromUserAgent, apis/meta/v1/validation
+ * ValidateFieldManager.
+ */
 import { type FieldError, invalid, isPrintable, tooLong } from "../../../../api/machinery/field.js";
 
 /** The maximum length of a manager's name, in bytes. */
 export const FIELD_MANAGER_MAX_LENGTH = 128;
 
-/** The default manager of a request: the user agent up to the first slash, only printable characters, at most 128 bytes. May be empty. */
+/**
+ * The default manager of a request: the user agent up to the first slash, only printable characters, at most 128 bytes.
+ * May be empty.
+ */
 export function defaultManager(userAgent: string): string {
   const plain = /^[ -.0-~]{0,128}(?=\/|$)/.exec(userAgent);
   if (plain) return plain[0];

@@ -1,6 +1,6 @@
 /**
- * Adapts field sets from an older schema of a custom resource to the current one: parts that became atomic are owned as a whole. Source: structured-merge-diff
- * typed/reconcile_schema.go.
+ * Adapts field sets from an older schema of a custom resource to the current one: parts that became atomic are owned as
+ * a whole. Source: structured-merge-diff typed/reconcile_schema.go.
  */
 import { type FieldSet, FieldSetBuilder, isEmpty, recursiveDifference, union } from "./field-set.js";
 import { DEDUCED, type MapType, type MergeType } from "./types.js";
@@ -15,7 +15,10 @@ export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
   return union(recursiveDifference(set, paths), paths);
 }
 
-/** Collects paths that are owned partly, but can now only be owned as a whole. `leaf`: the path itself is owned, nothing below it. */
+/**
+ * Collects paths that are owned partly, but can now only be owned as a whole. `leaf`: the path itself is owned, nothing
+ * below it.
+ */
 function walk(type: MergeType, set: FieldSet | undefined, path: string[], leaf: boolean, whole: string[][]): void {
   if (type.map) {
     if (isFree(type.map)) return;
@@ -35,7 +38,12 @@ function walk(type: MergeType, set: FieldSet | undefined, path: string[], leaf: 
   }
 }
 
-function descend(set: FieldSet | undefined, typeAt: (pe: string) => MergeType | undefined, path: string[], whole: string[][]): void {
+function descend(
+  set: FieldSet | undefined,
+  typeAt: (pe: string) => MergeType | undefined,
+  path: string[],
+  whole: string[][],
+): void {
   if (!set) return;
   const visit = (pe: string, member: boolean): void => {
     const type = typeAt(pe);

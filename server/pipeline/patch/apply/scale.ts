@@ -7,22 +7,32 @@ const SCALE_VERSION = "autoscaling/v1";
 const SCALE_REPLICAS = setOfFields([["spec", "replicas"]]);
 const SCALE_PATH = ["f:spec", "f:replicas"];
 
-/** The path of the replicas in each version of the resource: `{"apps/v1": ["spec", "replicas"]}`; null in a version without scale. All are leaf fields. */
+/**
+ * The path of the replicas in each version of the resource: `{"apps/v1": ["spec", "replicas"]}`; null in a version
+ * without scale. All are leaf fields.
+ */
 export type ReplicasPaths = Readonly<Record<string, readonly string[] | null>>;
 
 const pathOf = (names: readonly string[]): string[] => names.map((name) => `f:${name}`);
 
 /** The managers of the replicas, as managers of a Scale. Throws an Error on malformed entries. */
-export function toScaleManagedFields(parent: readonly ManagedFieldsEntry[] | undefined, paths: ReplicasPaths): ManagedFieldsEntry[] | undefined {
+export function toScaleManagedFields(
+  parent: readonly ManagedFieldsEntry[] | undefined,
+  paths: ReplicasPaths,
+): ManagedFieldsEntry[] | undefined {
   const out: ManagedFields = new Map();
   for (const [id, m] of decodeManaged(parent)) {
     const names = paths[m.apiVersion];
-    if (names && has(m.set, pathOf(names))) out.set(id, { ...m, apiVersion: SCALE_VERSION, set: SCALE_REPLICAS, source: undefined });
+    if (names && has(m.set, pathOf(names)))
+      out.set(id, { ...m, apiVersion: SCALE_VERSION, set: SCALE_REPLICAS, source: undefined });
   }
   return encodeManaged(out);
 }
 
-/** The resource's entries after a write through scale: managers that lost the replicas there lose them here, and new ones are added with `apiVersion`. */
+/**
+ * The resource's entries after a write through scale: managers that lost the replicas there lose them here, and new
+ * ones are added with `apiVersion`.
+ */
 export function fromScaleManagedFields(
   parent: readonly ManagedFieldsEntry[] | undefined,
   scale: readonly ManagedFieldsEntry[] | undefined,

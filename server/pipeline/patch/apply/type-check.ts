@@ -1,7 +1,8 @@
 /** Checks whether stored objects fit their types, before their fields are named. */
+
+import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { getOwnValue } from "../../../codec/specials.js";
-import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
 import { fieldType, formOf, goView } from "./values.js";
 import { checkScalar, type TypeValidationError, validate } from "./walks.js";
@@ -20,8 +21,11 @@ function mayMismatch(type: MergeType): boolean {
     return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
   };
   const found =
-    (list !== undefined && ((!list.atomic && list.keys.length > 0 && list.keys.every(nameless)) || mayMismatch(list.of))) ||
-    (map !== undefined && ([...map.fields.values()].some((field) => mayMismatch(field.type)) || (map.of !== undefined && mayMismatch(map.of))));
+    (list !== undefined &&
+      ((!list.atomic && list.keys.length > 0 && list.keys.every(nameless)) || mayMismatch(list.of))) ||
+    (map !== undefined &&
+      ([...map.fields.values()].some((field) => mayMismatch(field.type)) ||
+        (map.of !== undefined && mayMismatch(map.of))));
   mayMismatchCache.set(type, found);
   return found;
 }
@@ -36,7 +40,10 @@ function hasItemWithoutKey(type: MergeType, v: unknown): boolean {
       const value = isObject(item) ? getOwnValue(item, key) : undefined;
       return (field?.view ? field.view(value) : value) === undefined && field?.default === undefined;
     };
-    return v.some((item) => (!atomic && keys.length > 0 && keys.every((key) => isMissing(item, key))) || hasItemWithoutKey(of, item));
+    return v.some(
+      (item) =>
+        (!atomic && keys.length > 0 && keys.every((key) => isMissing(item, key))) || hasItemWithoutKey(of, item),
+    );
   }
   for (const name in v) {
     const of = type.map && fieldType(type.map, name);
@@ -54,7 +61,10 @@ function matchesType(type: MergeType, v: unknown): boolean {
     case "list": {
       const { atomic, keys, of } = type.list as ListType;
       const isTold = (item: unknown): boolean =>
-        atomic || (keys.length > 0 ? isObject(item) && getOwnValue(item, keys[0] as string) !== undefined : typeof item !== "object");
+        atomic ||
+        (keys.length > 0
+          ? isObject(item) && getOwnValue(item, keys[0] as string) !== undefined
+          : typeof item !== "object");
       return Array.isArray(v) && v.every((item) => isTold(item) && matchesType(of, item));
     }
     case "map": {
@@ -71,7 +81,10 @@ function matchesType(type: MergeType, v: unknown): boolean {
   }
 }
 
-/** The parts of an object that do not fit its type; duplicates are allowed. The metadata of custom objects is a Go struct, so it always fits. */
+/**
+ * The parts of an object that do not fit its type; duplicates are allowed. The metadata of custom objects is a Go
+ * struct, so it always fits.
+ */
 export function findTypeMismatches(type: MergeType, object: KubeObject): TypeValidationError[] {
   if (!type.go) {
     const judged = { ...object, metadata: undefined };

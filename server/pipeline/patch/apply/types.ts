@@ -1,6 +1,7 @@
 /**
- * The types of structured merge, compiled once from the schema facts: which lists are keyed, sets or atomic, which maps are atomic, and how Go fills and omits
- * the fields of its structs. Source: kube-openapi schemaconv over the served OpenAPI.
+ * The types of structured merge, compiled once from the schema facts: which lists are keyed, sets or atomic, which maps
+ * are atomic, and how Go fills and omits the fields of its structs. Source: kube-openapi schemaconv over the served
+ * OpenAPI.
  */
 import { structFact } from "../../../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
@@ -19,7 +20,10 @@ export interface MergeType {
 }
 
 export interface ListType {
-  /** Whether the list is owned and replaced as a whole. Otherwise `keys` identify the items, or their values if there are no keys (a set). */
+  /**
+   * Whether the list is owned and replaced as a whole. Otherwise `keys` identify the items, or their values if there
+   * are no keys (a set).
+   */
   readonly atomic: boolean;
   readonly keys: readonly string[];
   readonly of: MergeType;
@@ -40,17 +44,23 @@ export interface StructField {
   readonly type: MergeType;
   readonly default?: unknown;
   /**
-   * The value in the Go struct's JSON: undefined when it is omitted, the zero value when it is absent but always written. Absent for types that are not Go
-   * structs, whose values stay unchanged.
+   * The value in the Go struct's JSON: undefined when it is omitted, the zero value when it is absent but always
+   * written. Absent for types that are not Go structs, whose values stay unchanged.
    */
   readonly view?: (v: unknown) => unknown;
 }
 
-export const UNTYPED_ATOMIC: { -readonly [K in keyof MergeType]: MergeType[K] } = { name: "__untyped_atomic_", scalar: "untyped" };
+export const UNTYPED_ATOMIC: { -readonly [K in keyof MergeType]: MergeType[K] } = {
+  name: "__untyped_atomic_",
+  scalar: "untyped",
+};
 UNTYPED_ATOMIC.list = { atomic: true, keys: [], of: UNTYPED_ATOMIC };
 UNTYPED_ATOMIC.map = { atomic: true, fields: new Map(), of: UNTYPED_ATOMIC };
 
-const DEDUCED_TYPE: { -readonly [K in keyof MergeType]: MergeType[K] } = { name: "__untyped_deduced_", scalar: "untyped" };
+const DEDUCED_TYPE: { -readonly [K in keyof MergeType]: MergeType[K] } = {
+  name: "__untyped_deduced_",
+  scalar: "untyped",
+};
 DEDUCED_TYPE.list = { atomic: true, keys: [], of: UNTYPED_ATOMIC };
 DEDUCED_TYPE.map = { atomic: false, fields: new Map(), of: DEDUCED_TYPE };
 
@@ -80,7 +90,10 @@ const SPECIALS: Readonly<Record<GoSpecial, MergeType>> = {
 
 const structs = new Map<string, MergeType>();
 
-/** The type of a struct by its definition name. Facts are immutable, so all clusters share the compiled types. Throws on unknown names. */
+/**
+ * The type of a struct by its definition name. Facts are immutable, so all clusters share the compiled types. Throws on
+ * unknown names.
+ */
 export function typeOfStruct(struct: string): MergeType {
   const known = structs.get(struct);
   if (known) return known;
@@ -128,7 +141,8 @@ function listType(of: TypeRef, f: FieldFact): ListType {
   const item = refType(of);
   if (f.listType === "set") return { atomic: false, keys: [], of: item };
   if (f.listType === "map") return { atomic: false, keys: f.listMapKeys ?? [], of: item };
-  if (f.listType === undefined && f.patchStrategy?.[0] === "merge") return { atomic: false, keys: f.patchMergeKey ? [f.patchMergeKey] : [], of: item };
+  if (f.listType === undefined && f.patchStrategy?.[0] === "merge")
+    return { atomic: false, keys: f.patchMergeKey ? [f.patchMergeKey] : [], of: item };
   return { atomic: true, keys: [], of: item };
 }
 
@@ -158,7 +172,9 @@ function isEmptyContainer(v: unknown): boolean {
   return true;
 }
 
-/** The value of a field in Go's JSON. Source: structured-merge-diff value/structreflect.go, which follows encoding/json. */
+/**
+ * The value of a field in Go's JSON. Source: structured-merge-diff value/structreflect.go, which follows encoding/json.
+ */
 function viewOf(f: FieldFact): (v: unknown) => unknown {
   const { type } = f;
   if (f.pointer) return f.omitempty ? (v) => v ?? undefined : (v) => v ?? null;
@@ -181,13 +197,17 @@ function viewOf(f: FieldFact): (v: unknown) => unknown {
     case "Duration":
       return (v) => v ?? "0s";
     default:
-      return type.name === "Time" || type.name === "MicroTime" || type.name === "RawExtension" ? (v) => v ?? null : identity;
+      return type.name === "Time" || type.name === "MicroTime" || type.name === "RawExtension"
+        ? (v) => v ?? null
+        : identity;
   }
 }
 
 const plain = new WeakMap<MergeType, MergeType>();
 
-/** The type of a struct for values that are not Go structs, such as applied configurations: only written fields count. */
+/**
+ * The type of a struct for values that are not Go structs, such as applied configurations: only written fields count.
+ */
 export function withoutViews(type: MergeType): MergeType {
   if (!type.map && !type.list) return type;
   const known = plain.get(type);
@@ -197,7 +217,8 @@ export function withoutViews(type: MergeType): MergeType {
   if (type.list) out.list = { ...type.list, of: withoutViews(type.list.of) };
   if (type.map) {
     const fields = new Map<string, StructField>();
-    for (const f of type.map.fields.values()) fields.set(f.name, { name: f.name, type: withoutViews(f.type), default: f.default });
+    for (const f of type.map.fields.values())
+      fields.set(f.name, { name: f.name, type: withoutViews(f.type), default: f.default });
     out.map = { atomic: type.map.atomic, fields, of: type.map.of && withoutViews(type.map.of) };
   }
   return out;

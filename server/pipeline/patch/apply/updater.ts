@@ -1,5 +1,6 @@
 /**
- * Who owns what after a write: the core of updates and applies, without time, metadata rules or wire forms. Source: structured-merge-diff merge/update.go.
+ * Who owns what after a write: the core of updates and applies, without time, metadata rules or wire forms. Source:
+ * structured-merge-diff merge/update.go.
  */
 import { sameJson } from "../../../../api/kinds/go-fmt.js";
 import { type Comparison, compare, isSame } from "./compare.js";
@@ -7,16 +8,16 @@ import {
   difference,
   ensureNamedFields,
   type FieldSet,
+  type FieldSetPath,
+  type FieldSetPattern,
   intersection,
   isEmpty,
   iterate,
   onlyMatching,
-  type FieldSetPath,
-  type FieldSetPattern,
   recursiveDifference,
   union,
 } from "./field-set.js";
-import { managerIdentifier, type ManagedFields, type Manager } from "./managed.js";
+import { type ManagedFields, type Manager, managerIdentifier } from "./managed.js";
 import { merge } from "./merge.js";
 import type { MergeType } from "./types.js";
 import { withErrorContext } from "./versions.js";
@@ -35,10 +36,17 @@ function filterSet(set: FieldSet, filter: FieldFilter): FieldSet {
 
 export function filterComparison(c: Comparison, filter: FieldFilter): Comparison {
   if (!filter.reset && !filter.only) return c;
-  return { removed: filterSet(c.removed, filter), modified: filterSet(c.modified, filter), added: filterSet(c.added, filter) };
+  return {
+    removed: filterSet(c.removed, filter),
+    modified: filterSet(c.modified, filter),
+    added: filterSet(c.added, filter),
+  };
 }
 
-/** The comparison as another version of the kind sees it, without what does not count there; undefined when there is no such version (any more), whose managers then vanish. */
+/**
+ * The comparison as another version of the kind sees it, without what does not count there; undefined when there is no
+ * such version (any more), whose managers then vanish.
+ */
 type OtherVersion = (apiVersion: string) => Comparison | undefined;
 
 /** Two managers want different values for a field. */
@@ -55,7 +63,10 @@ export class FieldConflictsError extends Error {
   }
 }
 
-/** Takes from every manager but `self` what changed (a conflict unless forced) and what went away. Writes into `managed`. */
+/**
+ * Takes from every manager but `self` what changed (a conflict unless forced) and what went away. Writes into
+ * `managed`.
+ */
 function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherVersion, force: boolean): void {
   const conflicts: Conflict[] = [];
   const next: [string, Manager | undefined][] = [];
@@ -83,11 +94,21 @@ function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherV
   for (const [id, m] of managed) if (isEmpty(m.set)) managed.delete(id);
 }
 
-/** Settles a finished write: what it changed is taken from the others. Returns what the writer now owns by it. Writes into `managed`. */
-export function updateOwnershipAfterWrite(managed: ManagedFields, changes: Comparison, apiVersion: string, filter: FieldFilter, other: OtherVersion): FieldSet {
+/**
+ * Settles a finished write: what it changed is taken from the others. Returns what the writer now owns by it. Writes
+ * into `managed`.
+ */
+export function updateOwnershipAfterWrite(
+  managed: ManagedFields,
+  changes: Comparison,
+  apiVersion: string,
+  filter: FieldFilter,
+  other: OtherVersion,
+): FieldSet {
   const own = filterComparison(changes, filter);
   if (isSame(own)) {
-    for (const [id, m] of managed) if (isEmpty(m.set) || (m.apiVersion !== apiVersion && !other(m.apiVersion))) managed.delete(id);
+    for (const [id, m] of managed)
+      if (isEmpty(m.set) || (m.apiVersion !== apiVersion && !other(m.apiVersion))) managed.delete(id);
     return own.modified;
   }
   updateOwnership(managed, "", (version) => (version === apiVersion ? own : other(version)), true);
@@ -95,7 +116,9 @@ export function updateOwnershipAfterWrite(managed: ManagedFields, changes: Compa
 }
 
 interface ApplyStep {
-  /** Type without views: `live` must be an object as its struct shows it, `config` is what the client wrote. Both valid. */
+  /**
+   * Type without views: `live` must be an object as its struct shows it, `config` is what the client wrote. Both valid.
+   */
   readonly type: MergeType;
   readonly live: unknown;
   readonly config: unknown;
@@ -111,8 +134,8 @@ interface ApplyStep {
 }
 
 /**
- * Applies a configuration: merges it, removes fields that only its manager had applied before, and updates the owners in `managed`. Returns the new object, or
- * undefined when it equals the live one. Throws Conflicts and MergeError.
+ * Applies a configuration: merges it, removes fields that only its manager had applied before, and updates the owners
+ * in `managed`. Returns the new object, or undefined when it equals the live one. Throws Conflicts and MergeError.
  */
 export function applyConfiguration(step: ApplyStep): unknown {
   const { type, live, config, managed, apiVersion, filter } = step;
@@ -120,21 +143,39 @@ export function applyConfiguration(step: ApplyStep): unknown {
   const id = managerIdentifier(step.manager, "Apply", apiVersion, step.subresource);
   const last = managed.get(id);
   const set = filterSet(toFieldSet(type, config), filter);
-  managed.set(id, { manager: step.manager, operation: "Apply", apiVersion, subresource: step.subresource, set, time: last?.time });
+  managed.set(id, {
+    manager: step.manager,
+    operation: "Apply",
+    apiVersion,
+    subresource: step.subresource,
+    set,
+    time: last?.time,
+  });
   const next =
     step.pruneAcross && last
       ? withErrorContext("failed to prune fields", () => step.pruneAcross?.(merged, managed, last))
       : prune(type, merged, managed, set, last?.set);
   const changes = filterComparison(compare(type, live, next), filter);
-  updateOwnership(managed, id, (version) => (version === apiVersion ? changes : step.other(version, live, next)), step.force);
+  updateOwnership(
+    managed,
+    id,
+    (version) => (version === apiVersion ? changes : step.other(version, live, next)),
+    step.force,
+  );
   return sameJson(live, next) ? undefined : next;
 }
 
 /**
- * Removes what the manager has applied before and now leaves out, except fields with another owner, and items with fields that the last configuration did not
- * set.
+ * Removes what the manager has applied before and now leaves out, except fields with another owner, and items with
+ * fields that the last configuration did not set.
  */
-function prune(type: MergeType, merged: unknown, managed: ManagedFields, now: FieldSet, lastSet: FieldSet | undefined): unknown {
+function prune(
+  type: MergeType,
+  merged: unknown,
+  managed: ManagedFields,
+  now: FieldSet,
+  lastSet: FieldSet | undefined,
+): unknown {
   // nothing was left out: every removal below would be taken back
   if (!lastSet || isEmpty(lastSet) || isEmpty(difference(lastSet, now))) return merged;
   const last = ensureNamedFields(lastSet, type);

@@ -1,10 +1,11 @@
 /** Helpers for walks over typed values: the form of a value, the names of list items, and equality. */
-import { quote } from "../../../../api/machinery/field.js";
-import { define, RawText } from "../../../../api/machinery/exact.js";
-import { getOwnValue } from "../../../codec/specials.js";
+
 import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
+import { define, RawText } from "../../../../api/machinery/exact.js";
+import { quote } from "../../../../api/machinery/field.js";
+import { getOwnValue } from "../../../codec/specials.js";
 import { keyElement, valueElement } from "./fieldsv1.js";
-import type { StructField, ListType, MapType, MergeType } from "./types.js";
+import type { ListType, MapType, MergeType, StructField } from "./types.js";
 
 export type ValueForm = "map" | "scalar" | "list";
 export type PatchDocument = Record<string, unknown>;
@@ -18,11 +19,16 @@ export function formOf(type: MergeType, v: unknown): ValueForm | undefined {
   return type.scalar ? "scalar" : undefined;
 }
 
-/** The form in which a value is handled: its own, or if it has none the first that the type allows. Source: typed/helpers.go handleAtom. */
-export const pick = (type: MergeType, v: unknown): ValueForm => formOf(type, v) ?? (type.map ? "map" : type.scalar ? "scalar" : "list");
+/**
+ * The form in which a value is handled: its own, or if it has none the first that the type allows. Source:
+ * typed/helpers.go handleAtom.
+ */
+export const pick = (type: MergeType, v: unknown): ValueForm =>
+  formOf(type, v) ?? (type.map ? "map" : type.scalar ? "scalar" : "list");
 
 /** Whether a type allows several forms, so that two of its values may have different ones. */
-export const isOpen = (type: MergeType): boolean => (type.map ? 1 : 0) + (type.scalar ? 1 : 0) + (type.list ? 1 : 0) > 1;
+export const isOpen = (type: MergeType): boolean =>
+  (type.map ? 1 : 0) + (type.scalar ? 1 : 0) + (type.list ? 1 : 0) > 1;
 
 /** A list item that cannot be identified; the client gets the text. */
 class ItemError extends Error {}
@@ -32,10 +38,12 @@ export function itemElement(list: ListType, item: unknown): string {
   if (list.keys.length === 0) {
     if (isObject(item)) throw new ItemError("associative list without keys has an element that's a map type");
     if (Array.isArray(item)) throw new ItemError("not supported: associative list with lists as elements");
-    if (item === null || item === undefined) throw new ItemError("associative list without keys has an element that's an explicit null");
+    if (item === null || item === undefined)
+      throw new ItemError("associative list without keys has an element that's an explicit null");
     return valueElement(item);
   }
-  if (item === null || item === undefined) throw new ItemError("associative list with keys may not have a null element");
+  if (item === null || item === undefined)
+    throw new ItemError("associative list with keys may not have a null element");
   if (!isObject(item)) throw new ItemError("associative list with keys may not have non-map elements");
   const fields: (readonly [string, unknown])[] = [];
   for (const key of list.keys) {
@@ -94,7 +102,10 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
   return true;
 }
 
-/** An object in its Go struct's form: with the fields that are always written, without empty ones that Go omits. Unchanged parts are shared. */
+/**
+ * An object in its Go struct's form: with the fields that are always written, without empty ones that Go omits.
+ * Unchanged parts are shared.
+ */
 export function goView(type: MergeType | undefined, v: unknown): unknown {
   if (typeof v !== "object" || v === null || !type || v instanceof RawText) return v;
   if (Array.isArray(v)) {

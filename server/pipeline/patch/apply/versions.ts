@@ -1,4 +1,7 @@
-/** Converts objects to the versions of other managers. Source: managedfields/internal/versionconverter.go, structured-merge-diff merge/update.go prune. */
+/**
+ * Converts objects to the versions of other managers. Source: managedfields/internal/versionconverter.go,
+ * structured-merge-diff merge/update.go prune.
+ */
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { ApiError } from "../../../errors.js";
 import { difference, ensureNamedFields, type FieldSet, intersection, isEmpty, union } from "./field-set.js";
@@ -15,7 +18,10 @@ export interface VersionedObject {
 /** An object cannot be converted to another version: it does not fit, or the conversion webhook fails. */
 export class VersionConversionError extends Error {}
 
-/** Converts an object to another version; undefined if that does not exist any more. `what` is upstream's description in errors. */
+/**
+ * Converts an object to another version; undefined if that does not exist any more. `what` is upstream's description in
+ * errors.
+ */
 export type VersionConverter = (object: KubeObject, apiVersion: string, what: string) => VersionedObject | undefined;
 
 /** Adds the current step to the text of an error. */
@@ -50,32 +56,46 @@ interface PruneState {
 }
 
 const fieldsOf = ({ type, object }: VersionedObject): FieldSet => ensureNamedFields(toFieldSet(type, object), type);
-const without = ({ type, object }: VersionedObject, gone: FieldSet): VersionedObject => ({ type, object: removeItems(type, object, gone) as KubeObject });
+const without = ({ type, object }: VersionedObject, gone: FieldSet): VersionedObject => ({
+  type,
+  object: removeItems(type, object, gone) as KubeObject,
+});
 
 /** Restores the fields that the managers of one version own. Source: addBackOwnedItemsForVersion. */
 function addBack(now: PruneState, apiVersion: string, owned: FieldSet, to: VersionConverter): PruneState {
   const merged = to(now.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
-  const pruned = merged && to(now.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
+  const pruned =
+    merged && to(now.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
   if (!pruned) return now;
   const kept = union(fieldsOf(pruned), ensureNamedFields(owned, merged.type));
   return { merged, pruned: without(merged, difference(fieldsOf(merged), kept)) };
 }
 
 /**
- * Removes fields that the manager applied before and omits now, when managers have written several versions. Fields with other owners stay, each checked in the
- * owner's version, and so do fields inside that were never applied.
+ * Removes fields that the manager applied before and omits now, when managers have written several versions. Fields
+ * with other owners stay, each checked in the owner's version, and so do fields inside that were never applied.
  */
-export function pruneAcrossVersions(merged: KubeObject, managed: ManagedFields, last: Manager, apiVersion: string, to: VersionConverter): KubeObject {
+export function pruneAcrossVersions(
+  merged: KubeObject,
+  managed: ManagedFields,
+  last: Manager,
+  apiVersion: string,
+  to: VersionConverter,
+): KubeObject {
   if (isEmpty(last.set)) return merged;
   const start = to(merged, last.apiVersion, "failed to convert merged object to last applied version");
   if (!start) return merged;
   const owned = new Map<string, FieldSet>();
-  for (const { apiVersion: version, set } of managed.values()) owned.set(version, union(owned.get(version) ?? set, set));
+  for (const { apiVersion: version, set } of managed.values())
+    owned.set(version, union(owned.get(version) ?? set, set));
   // that version first, because conversion may need the fields that are restored there
   const versions = [...owned.keys()].sort((a, b) => Number(b === last.apiVersion) - Number(a === last.apiVersion));
   const applied = ensureNamedFields(last.set, start.type);
   const { pruned } = withErrorContext("failed add back owned items", () =>
-    versions.reduce((now, version) => addBack(now, version, owned.get(version) as FieldSet, to), { merged: start, pruned: without(start, applied) }),
+    versions.reduce((now, version) => addBack(now, version, owned.get(version) as FieldSet, to), {
+      merged: start,
+      pruned: without(start, applied),
+    }),
   );
   const back = withErrorContext("failed add back dangling items", () =>
     to(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),

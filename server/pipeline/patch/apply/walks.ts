@@ -1,10 +1,11 @@
 /** Further walks over typed values: their field sets, their validation, and the removal of parts. */
-import { define } from "../../../../api/machinery/exact.js";
+
 import { goPlain, goSyntax, goTypeOf, isObject } from "../../../../api/kinds/go-fmt.js";
+import { define } from "../../../../api/machinery/exact.js";
 import { below, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
-import { type PatchDocument, fieldType, itemElement, pick } from "./values.js";
+import { fieldType, itemElement, type PatchDocument, pick } from "./values.js";
 
 /** The paths of all fields in a value. The value must be valid. Source: typed/tofieldset.go. */
 export function toFieldSet(type: MergeType, v: unknown): FieldSet {
@@ -37,7 +38,8 @@ function collect(type: MergeType, v: unknown, path: string[], out: FieldSetBuild
         if (!of) continue;
         path.push(fieldElement(name));
         collect(of, child, path, out);
-        if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name)) out.insert(path);
+        if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name))
+          out.insert(path);
         path.pop();
       }
     }
@@ -64,7 +66,9 @@ export interface TypeValidationError {
   readonly message: string;
 }
 
-/** Findings as one text: a single finding unchanged, several as a list with a heading. Source: ValidationErrors.Error. */
+/**
+ * Findings as one text: a single finding unchanged, several as a list with a heading. Source: ValidationErrors.Error.
+ */
 export function formatTypeErrors(findings: readonly TypeValidationError[]): string {
   const texts = findings.map((f) => (f.path ? `${f.path}: ${f.message}` : f.message));
   return texts.length === 1 ? (texts[0] as string) : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
@@ -77,7 +81,12 @@ interface TypeRules {
 }
 
 /** Checks a value against its type. Source: typed/validate.go; clients of apply get these texts. */
-export function validate(type: MergeType, v: unknown, allowDuplicates: boolean, isUndeclared?: TypeRules["isUndeclared"]): TypeValidationError[] {
+export function validate(
+  type: MergeType,
+  v: unknown,
+  allowDuplicates: boolean,
+  isUndeclared?: TypeRules["isUndeclared"],
+): TypeValidationError[] {
   const out: TypeValidationError[] = [];
   check(type, v, "", { allowDuplicates, isUndeclared }, out);
   return out;
@@ -110,13 +119,20 @@ function check(type: MergeType, v: unknown, path: string, rules: TypeRules, out:
           return;
         }
         // most values are valid scalars, so their paths are not computed
-        if (typeof child === "object" || !of.scalar || checkScalar(of.scalar, child)) check(of, child, `${path}.${name}`, rules, out);
+        if (typeof child === "object" || !of.scalar || checkScalar(of.scalar, child))
+          check(of, child, `${path}.${name}`, rules, out);
       }
     }
   }
 }
 
-function checkItems(list: ListType, items: readonly unknown[], path: string, rules: TypeRules, out: TypeValidationError[]): void {
+function checkItems(
+  list: ListType,
+  items: readonly unknown[],
+  path: string,
+  rules: TypeRules,
+  out: TypeValidationError[],
+): void {
   const seen = new Set<string>();
   for (let i = 0; i < items.length; i++) {
     let printed = `[${i}]`;
@@ -141,7 +157,9 @@ export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined
   if (v === null || v === undefined) return undefined;
   switch (scalar) {
     case "numeric":
-      return typeof v === "number" || typeof v === "bigint" ? undefined : `expected numeric (int or float), got ${goTypeOf(v)}`;
+      return typeof v === "number" || typeof v === "bigint"
+        ? undefined
+        : `expected numeric (int or float), got ${goTypeOf(v)}`;
     case "string":
       return typeof v === "string" ? undefined : `expected string, got &value.valueUnstructured{Value:${goSyntax(v)}}`;
     case "boolean":
@@ -151,7 +169,10 @@ export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined
   }
 }
 
-/** A value without the items and fields in a set; parts that become empty are null, as upstream. Source: typed/remove.go. */
+/**
+ * A value without the items and fields in a set; parts that become empty are null, as upstream. Source:
+ * typed/remove.go.
+ */
 export function removeItems(type: MergeType, v: unknown, gone: FieldSet): unknown {
   switch (pick(type, v)) {
     case "scalar":
@@ -159,7 +180,8 @@ export function removeItems(type: MergeType, v: unknown, gone: FieldSet): unknow
     case "list": {
       if (!Array.isArray(v)) return null;
       const list = type.list as ListType;
-      // upstream replaces atomic and empty values by null here; only a path to a field below them leads here, and they have no such field
+      // upstream replaces atomic and empty values by null here; only a path to a field below them leads here, and they
+      // have no such field
       if (list.atomic || v.length === 0) return null;
       const out: unknown[] = [];
       for (const item of v) {

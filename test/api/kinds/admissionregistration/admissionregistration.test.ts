@@ -10,22 +10,49 @@ import { prepareForUpdate } from "../../../../server/pipeline/strategy.js";
 import { cells, made, onCreate, onUpdate } from "../support.js";
 
 const RULE = { apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] };
-const HOOK = { name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { service: { name: "a", namespace: "b" } } };
+const HOOK = {
+  name: "a.example.com",
+  sideEffects: "None",
+  admissionReviewVersions: ["v1"],
+  clientConfig: { service: { name: "a", namespace: "b" } },
+};
 const POLICY = { spec: { matchConstraints: { resourceRules: [RULE] }, validations: [{ expression: "true" }] } };
 
 describe("webhook configurations", () => {
   it("have defaults for what a webhook leaves out", () => {
-    const defaults = { failurePolicy: "Fail", matchPolicy: "Equivalent", namespaceSelector: {}, objectSelector: {}, timeoutSeconds: 10 };
+    const defaults = {
+      failurePolicy: "Fail",
+      matchPolicy: "Equivalent",
+      namespaceSelector: {},
+      objectSelector: {},
+      timeoutSeconds: 10,
+    };
     const clientConfig = { service: { name: "a", namespace: "b", port: 443 } };
     const config = { webhooks: [{ ...HOOK, rules: [RULE] }] };
     const rules = [{ ...RULE, scope: "*" }];
-    expect(made(validatingWebhookConfiguration, config).webhooks).toEqual([{ ...HOOK, ...defaults, clientConfig, rules }]);
-    expect(made(mutatingWebhookConfiguration, config).webhooks).toEqual([{ ...HOOK, ...defaults, clientConfig, rules, reinvocationPolicy: "Never" }]);
+    expect(made(validatingWebhookConfiguration, config).webhooks).toEqual([
+      { ...HOOK, ...defaults, clientConfig, rules },
+    ]);
+    expect(made(mutatingWebhookConfiguration, config).webhooks).toEqual([
+      { ...HOOK, ...defaults, clientConfig, rules, reinvocationPolicy: "Never" },
+    ]);
   });
 
   it.each([
     [{}, []],
-    [{ webhooks: [{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "https://h/x" } }] }, []],
+    [
+      {
+        webhooks: [
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { url: "https://h/x" },
+          },
+        ],
+      },
+      [],
+    ],
     [
       { webhooks: [{}] },
       [
@@ -60,14 +87,33 @@ describe("webhook configurations", () => {
     [
       {
         webhooks: [
-          { name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "https://h/x" } },
-          { name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "https://h/x" } },
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { url: "https://h/x" },
+          },
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { url: "https://h/x" },
+          },
         ],
       },
       ['webhooks[1].name: Duplicate value: "a.example.com"'],
     ],
     [
-      { webhooks: [{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v2", "v2"], clientConfig: { url: "https://h/x" } }] },
+      {
+        webhooks: [
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v2", "v2"],
+            clientConfig: { url: "https://h/x" },
+          },
+        ],
+      },
       [
         'webhooks[0].admissionReviewVersions[1]: Invalid value: "v2": duplicate version',
         'webhooks[0].admissionReviewVersions: Invalid value: ["v2","v2"]: must include at least one of v1, v1beta1',
@@ -78,7 +124,16 @@ describe("webhook configurations", () => {
       ["webhooks[0].clientConfig: Required value: exactly one of url or service is required"],
     ],
     [
-      { webhooks: [{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "http://u@/x?q#f" } }] },
+      {
+        webhooks: [
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { url: "http://u@/x?q#f" },
+          },
+        ],
+      },
       [
         "webhooks[0].clientConfig.url: Invalid value: \"http\": 'https' is the only allowed URL scheme; desired format: https://host[/path]",
         'webhooks[0].clientConfig.url: Invalid value: "": host must be specified; desired format: https://host[/path]',
@@ -88,11 +143,31 @@ describe("webhook configurations", () => {
       ],
     ],
     [
-      { webhooks: [{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "://x" } }] },
-      ['webhooks[0].clientConfig.url: Required value: url must be a valid URL: parse "://x": missing protocol scheme; desired format: https://host[/path]'],
+      {
+        webhooks: [
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { url: "://x" },
+          },
+        ],
+      },
+      [
+        'webhooks[0].clientConfig.url: Required value: url must be a valid URL: parse "://x": missing protocol scheme; desired format: https://host[/path]',
+      ],
     ],
     [
-      { webhooks: [{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "https://h:p/" } }] },
+      {
+        webhooks: [
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { url: "https://h:p/" },
+          },
+        ],
+      },
       [
         'webhooks[0].clientConfig.url: Required value: url must be a valid URL: parse "https://h:p/": invalid port ":p" after host; desired format: https://host[/path]',
       ],
@@ -100,7 +175,12 @@ describe("webhook configurations", () => {
     [
       {
         webhooks: [
-          { name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { service: { name: "a", port: 70000, path: "x//Y" } } },
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { service: { name: "a", port: 70000, path: "x//Y" } },
+          },
         ],
       },
       [
@@ -124,10 +204,22 @@ describe("webhook configurations", () => {
           },
         ],
       },
-      ["webhooks[0].objectSelector.matchExpressions[0].values: Required value: must be specified when `operator` is 'In' or 'NotIn'"],
+      [
+        "webhooks[0].objectSelector.matchExpressions[0].values: Required value: must be specified when `operator` is 'In' or 'NotIn'",
+      ],
     ],
     [
-      { webhooks: [{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "https://h/x" }, rules: [{}] }] },
+      {
+        webhooks: [
+          {
+            name: "a.example.com",
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+            clientConfig: { url: "https://h/x" },
+            rules: [{}],
+          },
+        ],
+      },
       [
         "webhooks[0].rules[0].operations: Required value",
         "webhooks[0].rules[0].apiGroups: Required value",
@@ -143,7 +235,15 @@ describe("webhook configurations", () => {
             sideEffects: "None",
             admissionReviewVersions: ["v1"],
             clientConfig: { url: "https://h/x" },
-            rules: [{ operations: ["*", "X"], apiGroups: ["*", "a"], apiVersions: ["*", ""], resources: ["y/*", "y/z", "*/z", "*", "w"], scope: "X" }],
+            rules: [
+              {
+                operations: ["*", "X"],
+                apiGroups: ["*", "a"],
+                apiVersions: ["*", ""],
+                resources: ["y/*", "y/z", "*/z", "*", "w"],
+                scope: "X",
+              },
+            ],
           },
         ],
       },
@@ -185,7 +285,15 @@ describe("webhook configurations", () => {
 
   it("keep what was stored before the rule", () => {
     const old = {
-      webhooks: [{ ...HOOK, name: "b.c.d", sideEffects: "Some", admissionReviewVersions: ["v9"], matchConditions: [{ name: "a", expression: "1" }] }],
+      webhooks: [
+        {
+          ...HOOK,
+          name: "b.c.d",
+          sideEffects: "Some",
+          admissionReviewVersions: ["v9"],
+          matchConditions: [{ name: "a", expression: "1" }],
+        },
+      ],
     };
     expect(onUpdate(validatingWebhookConfiguration, old, old)).toEqual([]);
     expect(onUpdate(validatingWebhookConfiguration, { webhooks: [HOOK] }, old)).toHaveLength(3);
@@ -217,14 +325,23 @@ describe("validating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
           validations: [{ expression: "true" }],
         },
       },
       [],
     ],
     [
-      { spec: { matchConstraints: {}, validations: [{ expression: "true" }], failurePolicy: "X", paramKind: { apiVersion: "a/b/c", kind: "_" } } },
+      {
+        spec: {
+          matchConstraints: {},
+          validations: [{ expression: "true" }],
+          failurePolicy: "X",
+          paramKind: { apiVersion: "a/b/c", kind: "_" },
+        },
+      },
       [
         'spec.failurePolicy: Unsupported value: "X": supported values: "Fail", "Ignore"',
         'spec.paramKind.apiVersion: Invalid value: "a/b/c": unexpected GroupVersion string: a/b/c',
@@ -236,7 +353,15 @@ describe("validating admission policies", () => {
       {
         spec: {
           matchConstraints: {
-            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"], resourceNames: ["a/b", "c", "c"] }],
+            resourceRules: [
+              {
+                apiGroups: ["a"],
+                apiVersions: ["v1"],
+                resources: ["b"],
+                operations: ["CREATE"],
+                resourceNames: ["a/b", "c", "c"],
+              },
+            ],
           },
           validations: [{ expression: "true" }],
         },
@@ -249,7 +374,9 @@ describe("validating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
           validations: [
             {},
             { expression: "object.x ==" },
@@ -272,7 +399,9 @@ describe("validating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
           validations: [{ expression: "variables.a == 1" }],
         },
       },
@@ -283,8 +412,14 @@ describe("validating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
-          validations: [{ expression: "variables.a[0] == 'x'" }, { expression: "variables.b.anything" }, { expression: "variables.c" }],
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
+          validations: [
+            { expression: "variables.a[0] == 'x'" },
+            { expression: "variables.b.anything" },
+            { expression: "variables.c" },
+          ],
           variables: [
             { name: "if", expression: "1" },
             { name: "a", expression: "[1]" },
@@ -303,7 +438,9 @@ describe("validating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
           validations: [{ expression: "true" }],
           auditAnnotations: [
             { key: "a", valueExpression: "1" },
@@ -322,7 +459,9 @@ describe("validating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
           validations: [{ expression: "true" }],
           matchConditions: [{ name: "a", expression: "params.x" }],
         },
@@ -334,7 +473,9 @@ describe("validating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
           validations: [{ expression: "params.x == 1", messageExpression: "authorizer.path('a')" }],
           paramKind: { apiVersion: "v1", kind: "ConfigMap" },
           matchConditions: [{ name: "a", expression: "params.x" }],
@@ -357,7 +498,11 @@ describe("validating admission policies", () => {
 
   it("show how many validations there are, and for what parameters", () => {
     expect(cells(validatingAdmissionPolicy, POLICY).slice(1, 3)).toEqual([1, "<unset>"]);
-    expect(cells(validatingAdmissionPolicy, { spec: { ...POLICY.spec, paramKind: { apiVersion: "v1", kind: "ConfigMap" } } })[2]).toBe("v1/ConfigMap");
+    expect(
+      cells(validatingAdmissionPolicy, {
+        spec: { ...POLICY.spec, paramKind: { apiVersion: "v1", kind: "ConfigMap" } },
+      })[2],
+    ).toBe("v1/ConfigMap");
   });
 
   it("warn of names that are not for the API", () => {
@@ -367,10 +512,16 @@ describe("validating admission policies", () => {
   });
 
   it("have statuses whose references are JSONPath", () => {
-    const status = validatingAdmissionPolicy.status as Exclude<typeof validatingAdmissionPolicy.status, true | undefined>;
+    const status = validatingAdmissionPolicy.status as Exclude<
+      typeof validatingAdmissionPolicy.status,
+      true | undefined
+    >;
     const judge = (fieldRef: string): string[] =>
       status
-        .validateUpdate({ metadata: {}, status: { typeChecking: { expressionWarnings: [{ fieldRef, warning: "w" }] } } }, { metadata: {} })
+        .validateUpdate(
+          { metadata: {}, status: { typeChecking: { expressionWarnings: [{ fieldRef, warning: "w" }] } } },
+          { metadata: {} },
+        )
         .map((e) => e.message);
     expect(judge("spec.validations[0].expression")).toEqual([]);
     expect(judge("")).toEqual(["Required value"]);
@@ -402,10 +553,15 @@ describe("mutating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }],
+          },
           reinvocationPolicy: "Never",
           mutations: [
-            { patchType: "JSONPatch", jsonPatch: { expression: "[JSONPatch{op: 'add', path: '/' + jsonpatch.escapeKey('a'), value: 1}]" } },
+            {
+              patchType: "JSONPatch",
+              jsonPatch: { expression: "[JSONPatch{op: 'add', path: '/' + jsonpatch.escapeKey('a'), value: 1}]" },
+            },
             { patchType: "ApplyConfiguration", applyConfiguration: { expression: "Object{spec: Object.spec{a: 1}}" } },
           ],
         },
@@ -415,7 +571,9 @@ describe("mutating admission policies", () => {
     [
       {
         spec: {
-          matchConstraints: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["DELETE"] }] },
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["DELETE"] }],
+          },
           reinvocationPolicy: "Never",
           mutations: [
             {},
@@ -443,7 +601,13 @@ describe("mutating admission policies", () => {
 
 describe("bindings of admission policies", () => {
   it.each([
-    [{}, ["spec.policyName: Required value", "spec.validationActions: Required value: at least one validation action is required"]],
+    [
+      {},
+      [
+        "spec.policyName: Required value",
+        "spec.validationActions: Required value: at least one validation action is required",
+      ],
+    ],
     [
       { spec: { policyName: "Bad_", validationActions: ["X", "Deny", "Warn", "Deny"] } },
       [
@@ -459,10 +623,19 @@ describe("bindings of admission policies", () => {
     ],
     [
       { spec: { policyName: "a", validationActions: ["Deny"], paramRef: {} } },
-      ["spec.paramRef: Required value: one of name or selector must be specified", "spec.paramRef.parameterNotFoundAction: Required value"],
+      [
+        "spec.paramRef: Required value: one of name or selector must be specified",
+        "spec.paramRef.parameterNotFoundAction: Required value",
+      ],
     ],
     [
-      { spec: { policyName: "a", validationActions: ["Deny"], paramRef: { name: "a/b", selector: {}, parameterNotFoundAction: "X" } } },
+      {
+        spec: {
+          policyName: "a",
+          validationActions: ["Deny"],
+          paramRef: { name: "a/b", selector: {}, parameterNotFoundAction: "X" },
+        },
+      },
       [
         "spec.paramRef.name: Invalid value: \"a/b\": may not contain '/'",
         "spec.paramRef.name: Forbidden: name and selector are mutually exclusive",
@@ -470,25 +643,51 @@ describe("bindings of admission policies", () => {
         'spec.paramRef.parameterNotFoundAction: Unsupported value: "X": supported values: "Deny", "Allow"',
       ],
     ],
-    [{ spec: { policyName: "a", validationActions: ["Deny"], paramRef: { selector: { matchLabels: { a: "b" } }, parameterNotFoundAction: "Deny" } } }, []],
+    [
+      {
+        spec: {
+          policyName: "a",
+          validationActions: ["Deny"],
+          paramRef: { selector: { matchLabels: { a: "b" } }, parameterNotFoundAction: "Deny" },
+        },
+      },
+      [],
+    ],
   ])("judge %j", (fields, expected) => {
     expect(onCreate(validatingAdmissionPolicyBinding, fields)).toEqual(expected);
   });
   it.each([
     [{}, ["spec.policyName: Required value"]],
     [
-      { spec: { policyName: "a", matchResources: { resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["DELETE"] }] } } },
-      ['spec.matchResources.resourceRules.operations: Unsupported value: "DELETE": supported values: "*", "CONNECT", "CREATE", "UPDATE"'],
+      {
+        spec: {
+          policyName: "a",
+          matchResources: {
+            resourceRules: [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["DELETE"] }],
+          },
+        },
+      },
+      [
+        'spec.matchResources.resourceRules.operations: Unsupported value: "DELETE": supported values: "*", "CONNECT", "CREATE", "UPDATE"',
+      ],
     ],
   ])("that mutate judge %j", (fields, expected) => {
     expect(onCreate(mutatingAdmissionPolicyBinding, fields)).toEqual(expected);
   });
 
   it("show where the parameters are", () => {
-    const shown = (paramRef: object): unknown => cells(mutatingAdmissionPolicyBinding, { spec: { policyName: "p", paramRef } })[2];
+    const shown = (paramRef: object): unknown =>
+      cells(mutatingAdmissionPolicyBinding, { spec: { policyName: "p", paramRef } })[2];
     expect(shown({ name: "a" })).toBe("*/a");
     expect(shown({ name: "a", namespace: "n" })).toBe("n/a");
-    expect(shown({ selector: { matchLabels: { b: "2", a: "1" }, matchExpressions: [{ key: "k", operator: "In", values: ["x", "y"] }] } })).toBe(
+    expect(
+      shown({
+        selector: {
+          matchLabels: { b: "2", a: "1" },
+          matchExpressions: [{ key: "k", operator: "In", values: ["x", "y"] }],
+        },
+      }),
+    ).toBe(
       "&LabelSelector{MatchLabels:map[string]string{a: 1,b: 2,},MatchExpressions:[]LabelSelectorRequirement{LabelSelectorRequirement{Key:k,Operator:In,Values:[x y],},},}",
     );
   });

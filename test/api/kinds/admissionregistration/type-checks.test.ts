@@ -18,14 +18,25 @@ kinds.change({
   } as unknown as CustomResourceDefinition),
 });
 
-const rule = (group: string, resources: string) => ({ apiGroups: [group], apiVersions: ["v1"], resources: resources.split(" "), operations: ["CREATE"] });
+const rule = (group: string, resources: string) => ({
+  apiGroups: [group],
+  apiVersions: ["v1"],
+  resources: resources.split(" "),
+  operations: ["CREATE"],
+});
 
 /** The findings about an expression, a line each, without the places. */
 function findings(resources: string, expression: string, more: object = {}): string[] {
   const [names = "", ...group] = resources.split(".");
-  const spec = { matchConstraints: { resourceRules: [rule(group.join("."), names)] }, validations: [{ expression }], ...more };
+  const spec = {
+    matchConstraints: { resourceRules: [rule(group.join("."), names)] },
+    validations: [{ expression }],
+    ...more,
+  };
   return typeWarnings(spec, kinds, 7).flatMap(({ warning }) =>
-    warning.split("\n").flatMap((line) => (line.includes("ERROR") ? [line.replace(/ERROR: <input>:\d+:\d+: /, "")] : [])),
+    warning
+      .split("\n")
+      .flatMap((line) => (line.includes("ERROR") ? [line.replace(/ERROR: <input>:\d+:\d+: /, "")] : [])),
   );
 }
 
@@ -33,7 +44,8 @@ const variables = [
   { name: "data", expression: "object.data" },
   { name: "none", expression: "object.none" },
 ];
-const mismatch = (kind: string, types: string, operator = "_==_"): string => `${kind}: found no matching overload for '${operator}' applied to '(${types})'`;
+const mismatch = (kind: string, types: string, operator = "_==_"): string =>
+  `${kind}: found no matching overload for '${operator}' applied to '(${types})'`;
 
 describe("expressions of policies and the types of what they are about", () => {
   it.each<[string, string, string[], object?]>([
@@ -46,7 +58,11 @@ describe("expressions of policies and the types of what they are about", () => {
     ["pods", "has(object.spec.containers[0].resources.limits)", ["/v1, Kind=Pod: undefined field 'limits'"]],
     ["pods", "object.metadata.creationTimestamp > timestamp('2020-01-01T00:00:00Z')", []],
     ["pods", "object.spec.containers[0].livenessProbe.httpGet.port == 'http'", []],
-    ["deployments statefulsets daemonsets.apps", "object.spec.replicas > 1", ["apps/v1, Kind=DaemonSet: undefined field 'replicas'"]],
+    [
+      "deployments statefulsets daemonsets.apps",
+      "object.spec.replicas > 1",
+      ["apps/v1, Kind=DaemonSet: undefined field 'replicas'"],
+    ],
     ["boxes.x.io", "object.spec.size > 1 && object.metadata.labels.a == 'b'", []],
     ["boxes.x.io", "object.spec.weight > 1", ["x.io/v1, Kind=Box: undefined field 'weight'"]],
     ["*", "object.none", []],
@@ -54,10 +70,19 @@ describe("expressions of policies and the types of what they are about", () => {
     ["nothings", "object.none", []],
     ["configmaps", "variables.data.a == 1", [mismatch("/v1, Kind=ConfigMap", "string, int")], { variables }],
     ["configmaps", "variables.none == 1", [], { variables }],
-    ["configmaps", "params.data.a == 1", [mismatch("/v1, Kind=ConfigMap", "string, int")], { paramKind: { apiVersion: "v1", kind: "ConfigMap" } }],
+    [
+      "configmaps",
+      "params.data.a == 1",
+      [mismatch("/v1, Kind=ConfigMap", "string, int")],
+      { paramKind: { apiVersion: "v1", kind: "ConfigMap" } },
+    ],
     ["configmaps", "params.data.a == 1", [], { paramKind: { apiVersion: "y.io/v1", kind: "Unknown" } }],
     ["configmaps", "authorizer.group('').resource('pods').check('get').allowed()", []],
-    ["customresourcedefinitions.apiextensions.k8s.io", "object.spec.versions[0].schema.openAPIV3Schema.type == 'object'", []],
+    [
+      "customresourcedefinitions.apiextensions.k8s.io",
+      "object.spec.versions[0].schema.openAPIV3Schema.type == 'object'",
+      [],
+    ],
   ])("%s: %s", (resources, expression, expected, more) => {
     expect(findings(resources, expression, more)).toEqual(expected);
   });

@@ -10,9 +10,12 @@ const F = "spec.validation.openAPIV3Schema.properties[f]";
 const V = (name: string, storage: boolean): string =>
   `{"Name":"${name}","Served":true,"Storage":${storage},"Deprecated":false,"DeprecationWarning":null,"Schema":null,"Subresources":null,"AdditionalPrinterColumns":null,"SelectableFields":null}`;
 const scale = (specReplicasPath: string, statusReplicasPath: string, labelSelectorPath?: string): object => ({
-  subresources: { scale: { specReplicasPath, statusReplicasPath, ...(labelSelectorPath ? { labelSelectorPath } : {}) } },
+  subresources: {
+    scale: { specReplicasPath, statusReplicasPath, ...(labelSelectorPath ? { labelSelectorPath } : {}) },
+  },
 });
-const one = (rest: object, schema?: JSONSchemaProps): KubeObject => definition({ versions: [version("v1", schema, rest)] });
+const one = (rest: object, schema?: JSONSchemaProps): KubeObject =>
+  definition({ versions: [version("v1", schema, rest)] });
 const webhook = (clientConfig: object, reviews: string[] = ["v1"]): KubeObject =>
   definition({ conversion: { strategy: "Webhook", webhook: { clientConfig, conversionReviewVersions: reviews } } });
 
@@ -21,7 +24,9 @@ describe("a new definition", () => {
     const { spec, status } = created(definition());
     expect(spec).toMatchObject({ names: { singular: "ball", listKind: "BallList" }, conversion: { strategy: "None" } });
     expect(status).toEqual({ conditions: null, acceptedNames: { plural: "", kind: "" }, storedVersions: ["v1"] });
-    expect(created(webhook({ service: { name: "a", namespace: "b" } })).spec.conversion.webhook.clientConfig.service.port).toBe(443);
+    expect(
+      created(webhook({ service: { name: "a", namespace: "b" } })).spec.conversion.webhook.clientConfig.service.port,
+    ).toBe(443);
   });
 
   it("is warned of formats that nothing is checked for, once", () => {
@@ -34,15 +39,27 @@ describe("a new definition", () => {
   const cases: readonly (readonly [string, KubeObject, ...string[]])[] = [
     ["a plain one", definition()],
     ["a name of its own", definition({}, { name: "other" }), 'metadata.name: must be spec.names.plural+"."+spec.group'],
-    ["a group without a dot", definition({ group: "toys" }), 'spec.group: Invalid value: "toys": should be a domain with at least one dot'],
-    ["another scope", definition({ scope: "World" }), 'spec.scope: Unsupported value: "World": supported values: "Cluster", "Namespaced"'],
+    [
+      "a group without a dot",
+      definition({ group: "toys" }),
+      'spec.group: Invalid value: "toys": should be a domain with at least one dot',
+    ],
+    [
+      "another scope",
+      definition({ scope: "World" }),
+      'spec.scope: Unsupported value: "World": supported values: "Cluster", "Namespaced"',
+    ],
     [
       "odd names",
       definition({ names: { plural: "balls", kind: "Ball", listKind: "Ball", shortNames: ["B"] } }),
       `spec.names.shortNames[0]: Invalid value: "B": ${LABEL}`,
       'spec.names.listKind: Invalid value: "Ball": kind and listKind may not be the same',
     ],
-    ["no schema", definition({ versions: [{ name: "v1", served: true, storage: true }] }), "spec.versions[0].schema.openAPIV3Schema: Required value"],
+    [
+      "no schema",
+      definition({ versions: [{ name: "v1", served: true, storage: true }] }),
+      "spec.versions[0].schema.openAPIV3Schema: Required value",
+    ],
     [
       "no version that is stored",
       definition({ versions: [version("v2")] }),
@@ -82,7 +99,16 @@ describe("a new definition", () => {
     [
       "selectable fields",
       one(
-        { selectableFields: [{ jsonPath: ".f" }, { jsonPath: ".f" }, { jsonPath: ".g" }, { jsonPath: ".o" }, { jsonPath: "f" }, { jsonPath: ".o['x']" }] },
+        {
+          selectableFields: [
+            { jsonPath: ".f" },
+            { jsonPath: ".f" },
+            { jsonPath: ".g" },
+            { jsonPath: ".o" },
+            { jsonPath: "f" },
+            { jsonPath: ".o['x']" },
+          ],
+        },
         {
           type: "object",
           properties: { f: { type: "string" }, o: { type: "object", properties: { x: { type: "string" } } } },
@@ -111,7 +137,10 @@ describe("a new definition", () => {
       definition({ group: "toys.k8s.io" }),
       'metadata.annotations[api-approved.kubernetes.io]: Required value: protected groups must have approval annotation "api-approved.kubernetes.io", see https://github.com/kubernetes/enhancements/pull/1111',
     ],
-    ["an approved group of the community", definition({ group: "toys.k8s.io" }, { annotations: { "api-approved.kubernetes.io": "https://example.com/1" } })],
+    [
+      "an approved group of the community",
+      definition({ group: "toys.k8s.io" }, { annotations: { "api-approved.kubernetes.io": "https://example.com/1" } }),
+    ],
     [
       "unknown fields kept by the old switch",
       definition({ preserveUnknownFields: true }),
@@ -147,7 +176,11 @@ describe("a field's schema", () => {
     ],
     ["a list of anything", { type: "array" }, `${F}.items: Required value: must be specified`],
     ["either of two types", { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] }],
-    ["types as alternatives", { type: "string", anyOf: [{ type: "string" }] }, `${F}.anyOf[0].type: Forbidden: must be empty to be structural`],
+    [
+      "types as alternatives",
+      { type: "string", anyOf: [{ type: "string" }] },
+      `${F}.anyOf[0].type: Forbidden: must be empty to be structural`,
+    ],
     [
       "a pattern",
       { type: "string", pattern: "a(" },
@@ -185,7 +218,11 @@ describe("a field's schema", () => {
       `${F}.properties: Required value: must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields`,
     ],
     ["a default", { type: "object", default: {}, properties: { a: { type: "integer", minimum: 1, default: 2 } } }],
-    ["a default of another type", { type: "integer", default: "x" }, `${F}.default: Invalid value: "string":  in body must be of type integer: "string"`],
+    [
+      "a default of another type",
+      { type: "integer", default: "x" },
+      `${F}.default: Invalid value: "string":  in body must be of type integer: "string"`,
+    ],
     ["a default that is neither integer nor string", { "x-kubernetes-int-or-string": true, default: {} }],
     [
       "a default of another type, where one of the two is asked for elsewhere",
@@ -195,11 +232,24 @@ describe("a field's schema", () => {
       `${F}.default: Invalid value: "": Checked value must be of type integer (default format) in `,
     ],
     ["a list as the default of a text whose format nobody knows", { type: "string", format: "odd", default: [] }],
-    ["an object as its default", { type: "string", format: "odd", default: {} }, `${F}.default: Invalid value: "":  in body must be of type odd: ""`],
-    ["a default with more than there is", { ...keyed, default: { x: 1 } }, `${F}.default: Invalid value: {"x":1}: must not have unknown fields`],
+    [
+      "an object as its default",
+      { type: "string", format: "odd", default: {} },
+      `${F}.default: Invalid value: "":  in body must be of type odd: ""`,
+    ],
+    [
+      "a default with more than there is",
+      { ...keyed, default: { x: 1 } },
+      `${F}.default: Invalid value: {"x":1}: must not have unknown fields`,
+    ],
     [
       "a default that is no resource",
-      { type: "object", "x-kubernetes-embedded-resource": true, "x-kubernetes-preserve-unknown-fields": true, default: { kind: "A" } },
+      {
+        type: "object",
+        "x-kubernetes-embedded-resource": true,
+        "x-kubernetes-preserve-unknown-fields": true,
+        default: { kind: "A" },
+      },
       `${F}.default.apiVersion: Required value`,
     ],
     [
@@ -214,28 +264,41 @@ describe("a field's schema", () => {
     ["a rule", { type: "string", default: "x", "x-kubernetes-validations": [{ rule: "self != ''" }] }],
     [
       "a rule that its own default breaks",
-      { type: "string", default: "", "x-kubernetes-validations": [{ rule: "self != ''", message: "must be something" }] },
+      {
+        type: "string",
+        default: "",
+        "x-kubernetes-validations": [{ rule: "self != ''", message: "must be something" }],
+      },
       `${F}.default: Invalid value: "": must be something`,
     ],
     [
       "a rule about what there was, in a list without keys",
-      list({ maxItems: 3 }, { type: "string", maxLength: 9, "x-kubernetes-validations": [{ rule: "self == oldSelf" }] }),
+      list(
+        { maxItems: 3 },
+        { type: "string", maxLength: 9, "x-kubernetes-validations": [{ rule: "self == oldSelf" }] },
+      ),
       `${F}.items.x-kubernetes-validations[0].rule: Invalid value: "self == oldSelf": oldSelf cannot be used on the uncorrelatable portion of the schema within ${F}`,
     ],
     [
       "rules without sense",
-      { type: "string", "x-kubernetes-validations": [{ rule: " " }, { rule: "true", message: "a\nb", reason: "No", fieldPath: ".x" }] },
+      {
+        type: "string",
+        "x-kubernetes-validations": [{ rule: " " }, { rule: "true", message: "a\nb", reason: "No", fieldPath: ".x" }],
+      },
       `${F}.x-kubernetes-validations[0].rule: Required value: rule is not specified`,
       `${F}.x-kubernetes-validations[1].message: Invalid value: "a\\nb": must not contain line breaks`,
       `${F}.x-kubernetes-validations[1].reason: Unsupported value: "No": supported values: "FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"`,
       `${F}.x-kubernetes-validations[1].fieldPath: Invalid value: ".x": must be a valid path`,
     ],
   ];
-  for (const [name, field, ...errors] of cases) it(name, () => expect(errorsOnCreate(withField(field))).toEqual(errors));
+  for (const [name, field, ...errors] of cases)
+    it(name, () => expect(errorsOnCreate(withField(field))).toEqual(errors));
 
   it("cannot bring about an answer without end", () => {
     const keys = Array.from({ length: 5000 }, (_, i) => `key${i}`);
-    const errors = errorsOnCreate(withField(list({ "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": keys }, keyed)));
+    const errors = errorsOnCreate(
+      withField(list({ "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": keys }, keyed)),
+    );
     expect(errors[0]).toMatch(/entries must all be names of item properties$/);
     expect(errors.join("").length).toBeLessThan(5_000_000);
   });
@@ -252,7 +315,9 @@ describe("a field's schema", () => {
       { type: "object", anyOf: [{ required: ["a"], properties: { a: {} } }] },
       ".properties[a]: Required value: because it is defined in spec.validation.openAPIV3Schema.anyOf[0].properties[a]",
     ],
-  ])("%s at the root", (_, schema, error) => expect(errorsOnCreate(one({}, schema))).toEqual([`spec.validation.openAPIV3Schema${error}`]));
+  ])("%s at the root", (_, schema, error) =>
+    expect(errorsOnCreate(one({}, schema))).toEqual([`spec.validation.openAPIV3Schema${error}`]),
+  );
 });
 
 describe("a changed definition", () => {
@@ -272,7 +337,11 @@ describe("a changed definition", () => {
   const old = established(definition());
 
   const updates: readonly (readonly [string, (spec: KubeObject["spec"]) => void, ...string[]])[] = [
-    ["keeps scope and kind", (spec) => Object.assign(spec, { scope: "Cluster" }), 'spec.scope: Invalid value: "Cluster": field is immutable'],
+    [
+      "keeps scope and kind",
+      (spec) => Object.assign(spec, { scope: "Cluster" }),
+      'spec.scope: Invalid value: "Cluster": field is immutable',
+    ],
     [
       "keeps versions that objects may be stored in",
       (spec) => {
@@ -280,9 +349,13 @@ describe("a changed definition", () => {
       },
       'status.storedVersions[0]: Invalid value: "v1": missing from spec.versions; v1 was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in v1 and removes v1 from status.storedVersions',
     ],
-    ["may be stored in another version", (spec) => spec.versions.splice(0, 1, { ...version(), storage: false }, { ...version("v2"), storage: true })],
+    [
+      "may be stored in another version",
+      (spec) => spec.versions.splice(0, 1, { ...version(), storage: false }, { ...version("v2"), storage: true }),
+    ],
   ];
-  for (const [name, edit, ...errors] of updates) it(name, () => expect(errorsOnUpdate(changed(old, edit), old)).toEqual(errors));
+  for (const [name, edit, ...errors] of updates)
+    it(name, () => expect(errorsOnUpdate(changed(old, edit), old)).toEqual(errors));
 
   it("may go on with what was allowed once", () => {
     const loose: JSONSchemaProps = { type: "array", "x-kubernetes-list-type": "set", items: { type: "object" } };
@@ -297,7 +370,9 @@ describe("a changed definition", () => {
   });
 
   it("remembers all versions that objects were stored in", () => {
-    const object = changed(old, (spec) => spec.versions.splice(0, 1, { ...version(), storage: false }, { ...version("v2"), storage: true }));
+    const object = changed(old, (spec) =>
+      spec.versions.splice(0, 1, { ...version(), storage: false }, { ...version("v2"), storage: true }),
+    );
     kind.prepareForUpdate?.(object, old, { now: 0, user: "" });
     expect(object.status.storedVersions).toEqual(["v1", "v2"]);
   });

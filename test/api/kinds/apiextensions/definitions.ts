@@ -1,7 +1,10 @@
 /** Definitions for tests, and what is said of them. */
 import { customResourceDefinition as kind } from "../../../../api/kinds/apiextensions/customresourcedefinition/index.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
-import type { CustomResourceDefinitionSpec, JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
+import type {
+  CustomResourceDefinitionSpec,
+  JSONSchemaProps,
+} from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 
 const CONTEXT = { now: Date.parse("2026-01-01T00:00:00Z"), user: "tester" };
 export const { now } = CONTEXT;
@@ -18,16 +21,24 @@ export const version = (
   ...rest,
 });
 
-export function definition(spec: Partial<CustomResourceDefinitionSpec> = {}, metadata: KubeObject["metadata"] = {}): KubeObject {
+export function definition(
+  spec: Partial<CustomResourceDefinitionSpec> = {},
+  metadata: KubeObject["metadata"] = {},
+): KubeObject {
   const group = spec.group ?? "toys.example.com";
   const names = { plural: "balls", kind: "Ball", ...spec.names };
-  return { metadata: { name: `${names.plural}.${group}`, ...metadata }, spec: { group, scope: "Namespaced", versions: [version()], ...spec, names } };
+  return {
+    metadata: { name: `${names.plural}.${group}`, ...metadata },
+    spec: { group, scope: "Namespaced", versions: [version()], ...spec, names },
+  };
 }
 
 /** A definition whose objects have one field. */
-export const withField = (field: JSONSchemaProps): KubeObject => definition({ versions: [version("v1", { type: "object", properties: { f: field } })] });
+export const withField = (field: JSONSchemaProps): KubeObject =>
+  definition({ versions: [version("v1", { type: "object", properties: { f: field } })] });
 
-const texts = (errors: readonly { readonly field: string; readonly message: string }[]): string[] => errors.map(({ field, message }) => `${field}: ${message}`);
+const texts = (errors: readonly { readonly field: string; readonly message: string }[]): string[] =>
+  errors.map(({ field, message }) => `${field}: ${message}`);
 
 /** The definition as it is stored. */
 export function created(given: KubeObject): KubeObject {
@@ -39,7 +50,10 @@ export function created(given: KubeObject): KubeObject {
 
 export const errorsOnCreate = (given: KubeObject): string[] => {
   const object = created(given);
-  const name = (kind.validateName?.(object.metadata.name ?? "", false, object) ?? []).map((message) => ({ field: "metadata.name", message }));
+  const name = (kind.validateName?.(object.metadata.name ?? "", false, object) ?? []).map((message) => ({
+    field: "metadata.name",
+    message,
+  }));
   return texts([...name, ...(kind.validate?.(object) ?? [])]);
 };
 

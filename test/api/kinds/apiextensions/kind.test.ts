@@ -30,7 +30,14 @@ const definition = (...versions: CustomResourceDefinitionVersion[]): CustomResou
   spec: {
     group: "g.example.com",
     scope: "Namespaced",
-    names: { plural: "things", singular: "thing", kind: "Thing", listKind: "ThingList", shortNames: ["th"], categories: ["all"] },
+    names: {
+      plural: "things",
+      singular: "thing",
+      kind: "Thing",
+      listKind: "ThingList",
+      shortNames: ["th"],
+      categories: ["all"],
+    },
     versions,
   },
 });
@@ -57,7 +64,19 @@ describe("a definition makes a kind", () => {
       storagePath,
       schema,
     } = kindOf(definition(version()), "v1");
-    expect({ group, name, kind, resource, singular, shortNames, categories, listKind, namespaced, storagePath, schema: schema.name }).toEqual({
+    expect({
+      group,
+      name,
+      kind,
+      resource,
+      singular,
+      shortNames,
+      categories,
+      listKind,
+      namespaced,
+      storagePath,
+      schema: schema.name,
+    }).toEqual({
       group: "g.example.com",
       name: "v1",
       kind: "Thing",
@@ -118,7 +137,12 @@ describe("a definition makes a kind", () => {
   it("whose status leaves its defaults when it is taken away", () => {
     const status = { type: "object", default: { phase: "New" }, properties: { phase: text } };
     const view = kindOf(
-      definition(version({ subresources: { status: {} }, schema: { openAPIV3Schema: { type: "object", properties: { status } } } })),
+      definition(
+        version({
+          subresources: { status: {} },
+          schema: { openAPIV3Schema: { type: "object", properties: { status } } },
+        }),
+      ),
       "v1",
     ).status;
     const given = thing();
@@ -130,23 +154,45 @@ describe("a definition makes a kind", () => {
     const { generation } = kindOf(definition(version()), "v1");
     if (typeof generation !== "function") throw new Error("it is no function");
     const labelled = thing({ metadata: { name: "x", labels: { a: "b" } } });
-    expect([thing({ spec: { a: 1 } }), thing({ status: { a: 1 } }), labelled].map((object) => generation(object, thing()))).toEqual([true, true, false]);
+    expect(
+      [thing({ spec: { a: 1 } }), thing({ status: { a: 1 } }), labelled].map((object) => generation(object, thing())),
+    ).toEqual([true, true, false]);
   });
 
   it("with a scale where its fields are", () => {
     const scale = kindOf(
-      definition(version({ subresources: { scale: { specReplicasPath: ".spec.size.n", statusReplicasPath: ".status.n", labelSelectorPath: ".status.s" } } })),
+      definition(
+        version({
+          subresources: {
+            scale: {
+              specReplicasPath: ".spec.size.n",
+              statusReplicasPath: ".status.n",
+              labelSelectorPath: ".status.s",
+            },
+          },
+        }),
+      ),
       "v1",
     ).scale;
     const made = thing({ status: { n: 2, s: "a=b" } });
     expect(scale?.getReplicas(made)).toBeUndefined();
     scale?.setReplicas(made, 3);
-    expect([scale?.getReplicas(made), scale?.getStatusReplicas(made), scale?.getSelector(made), made.spec]).toEqual([3, 2, "a=b", { size: { n: 3 } }]);
-    expect(scale?.fault?.(thing({ spec: "a" }))).toBe(".spec.size accessor error: a is of the type string, expected map[string]interface{}");
+    expect([scale?.getReplicas(made), scale?.getStatusReplicas(made), scale?.getSelector(made), made.spec]).toEqual([
+      3,
+      2,
+      "a=b",
+      { size: { n: 3 } },
+    ]);
+    expect(scale?.fault?.(thing({ spec: "a" }))).toBe(
+      ".spec.size accessor error: a is of the type string, expected map[string]interface{}",
+    );
   });
 
   it("whose fields can be selected", () => {
-    const { selectable = {} } = kindOf(definition(version({ selectableFields: [{ jsonPath: ".spec.a" }, { jsonPath: ".spec.b" }] })), "v1");
+    const { selectable = {} } = kindOf(
+      definition(version({ selectableFields: [{ jsonPath: ".spec.a" }, { jsonPath: ".spec.b" }] })),
+      "v1",
+    );
     expect(Object.entries(selectable).map(([name, find]) => [name, find(thing({ spec: { a: 1 } }))])).toEqual([
       ["spec.a", "1"],
       ["spec.b", ""],
@@ -155,7 +201,12 @@ describe("a definition makes a kind", () => {
 
   it.each([
     ["x", ["prefer a domain-qualified finalizer name to avoid accidental conflicts with other finalizer writers"]],
-    ["x.y", ["prefer a domain-qualified finalizer name including a path (/) to avoid accidental conflicts with other finalizer writers"]],
+    [
+      "x.y",
+      [
+        "prefer a domain-qualified finalizer name including a path (/) to avoid accidental conflicts with other finalizer writers",
+      ],
+    ],
     ["x.y/z", []],
     ["foregroundDeletion", []],
   ])("and warns of a new finalizer %s", (name, warnings) => {
@@ -168,8 +219,12 @@ describe("a definition makes a kind", () => {
 
 describe("columns of custom kinds", () => {
   const rowOf = (columns: [type: string, path: string][], object: KubeObject): unknown[] => {
-    const additionalPrinterColumns = columns.map(([type, path], i): CustomResourceColumnDefinition => ({ name: `C${i}`, type, jsonPath: path }));
-    return [...(kindOf(definition(version({ additionalPrinterColumns })), "v1").printer?.row(object, ctx).cells ?? [])].slice(1);
+    const additionalPrinterColumns = columns.map(
+      ([type, path], i): CustomResourceColumnDefinition => ({ name: `C${i}`, type, jsonPath: path }),
+    );
+    return [
+      ...(kindOf(definition(version({ additionalPrinterColumns })), "v1").printer?.row(object, ctx).cells ?? []),
+    ].slice(1);
   };
 
   it("are name and age where the definition has none", () => {

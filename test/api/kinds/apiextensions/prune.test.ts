@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { applyDefaults } from "../../../../api/kinds/apiextensions/objects/defaults.js";
-import { coerceEmbedded, type ReadMetadata, validateEmbedded } from "../../../../api/kinds/apiextensions/objects/embedded.js";
+import {
+  coerceEmbedded,
+  type ReadMetadata,
+  validateEmbedded,
+} from "../../../../api/kinds/apiextensions/objects/embedded.js";
 import { prune } from "../../../../api/kinds/apiextensions/objects/prune.js";
 import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
@@ -9,18 +13,39 @@ import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextens
 const text = { type: "string" };
 const keeping = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 const embedded = { ...keeping, "x-kubernetes-embedded-resource": true };
-const object = (properties: Record<string, JSONSchemaProps>, more: JSONSchemaProps = {}): JSONSchemaProps => ({ type: "object", properties, ...more });
+const object = (properties: Record<string, JSONSchemaProps>, more: JSONSchemaProps = {}): JSONSchemaProps => ({
+  type: "object",
+  properties,
+  ...more,
+});
 const list = (items: JSONSchemaProps): JSONSchemaProps => ({ type: "array", items });
 
 /** A resource whose spec has the schema. */
 const schemaOf = (spec: JSONSchemaProps) => structuralOf(object({ spec }));
-const thing = (spec: unknown): KubeObject => ({ apiVersion: "g.io/v1", kind: "Thing", metadata: { name: "x" }, spec: structuredClone(spec) });
+const thing = (spec: unknown): KubeObject => ({
+  apiVersion: "g.io/v1",
+  kind: "Thing",
+  metadata: { name: "x" },
+  spec: structuredClone(spec),
+});
 
 describe("unknown fields of custom objects are dropped", () => {
   it.each<[string, JSONSchemaProps, unknown, unknown, string[]]>([
     ["what no schema names", object({ a: text }), { a: "1", b: "2", aa: { c: 1 } }, { a: "1" }, ["spec.aa", "spec.b"]],
-    ["in items", object({ l: list(object({ a: text })) }), { l: [{ a: "1" }, { b: 1 }] }, { l: [{ a: "1" }, {}] }, ["spec.l[1].b"]],
-    ["in values of maps", { type: "object", additionalProperties: object({ a: text }) }, { x: { a: "1", b: 2 } }, { x: { a: "1" } }, ["spec.x.b"]],
+    [
+      "in items",
+      object({ l: list(object({ a: text })) }),
+      { l: [{ a: "1" }, { b: 1 }] },
+      { l: [{ a: "1" }, {}] },
+      ["spec.l[1].b"],
+    ],
+    [
+      "in values of maps",
+      { type: "object", additionalProperties: object({ a: text }) },
+      { x: { a: "1", b: 2 } },
+      { x: { a: "1" } },
+      ["spec.x.b"],
+    ],
     [
       "but not where there may be none: the validation refuses them",
       object({ n: { type: "object", additionalProperties: false } }),
@@ -73,10 +98,18 @@ describe("defaults of custom objects", () => {
       { a: null, b: null },
       { a: "x", b: null },
     ],
-    ["go on within defaults", object({ a: object({ b: { ...text, default: "x" } }, { default: {} }) }), {}, { a: { b: "x" } }],
+    [
+      "go on within defaults",
+      object({ a: object({ b: { ...text, default: "x" } }, { default: {} }) }),
+      {},
+      { a: { b: "x" } },
+    ],
     [
       "reach items and values",
-      object({ l: list(object({ b: { ...text, default: "x" } })), m: { type: "object", additionalProperties: { ...text, default: "y" } } }),
+      object({
+        l: list(object({ b: { ...text, default: "x" } })),
+        m: { type: "object", additionalProperties: { ...text, default: "y" } },
+      }),
       { l: [{}], m: { k: null } },
       { l: [{ b: "x" }], m: { k: "y" } },
     ],
@@ -88,7 +121,9 @@ describe("defaults of custom objects", () => {
   });
 
   it("are not shared between objects", () => {
-    const schema = schemaOf(object({ a: { type: "object", default: { b: 1 }, "x-kubernetes-preserve-unknown-fields": true } }));
+    const schema = schemaOf(
+      object({ a: { type: "object", default: { b: 1 }, "x-kubernetes-preserve-unknown-fields": true } }),
+    );
     const [one, other] = [thing({}), thing({})];
     for (const made of [one, other]) applyDefaults(made, schema);
     one.spec.a.b = 2;
@@ -100,7 +135,8 @@ describe("resources within custom objects", () => {
   const schema = schemaOf(object({ t: list(embedded) }));
   const read: ReadMetadata = (given, path) => {
     const { odd, ...metadata } = given as { odd?: unknown; name?: string };
-    if (typeof metadata.name === "number") throw new Error("json: cannot unmarshal number into Go struct field ObjectMeta.name of type string");
+    if (typeof metadata.name === "number")
+      throw new Error("json: cannot unmarshal number into Go struct field ObjectMeta.name of type string");
     return { metadata, strictErrors: odd === undefined ? [] : [`unknown field "${path}.odd"`] };
   };
 
@@ -125,11 +161,19 @@ describe("resources within custom objects", () => {
     [{}, ["spec.t[0].apiVersion: Required value", "spec.t[0].kind: Required value"]],
     [
       { apiVersion: "a/b/c", kind: "" },
-      ['spec.t[0].apiVersion: Invalid value: "a/b/c": unexpected GroupVersion string: a/b/c', 'spec.t[0].kind: Invalid value: "": must not be empty'],
+      [
+        'spec.t[0].apiVersion: Invalid value: "a/b/c": unexpected GroupVersion string: a/b/c',
+        'spec.t[0].kind: Invalid value: "": must not be empty',
+      ],
     ],
     [{ apiVersion: "v1", kind: "Pod", metadata: { labels: { a: "b" } } }, []],
-    [{ apiVersion: "v1", kind: "Pod", metadata: { name: "a/b" } }, ["spec.t[0].metadata.name: Invalid value: \"a/b\": may not contain '/'"]],
+    [
+      { apiVersion: "v1", kind: "Pod", metadata: { name: "a/b" } },
+      ["spec.t[0].metadata.name: Invalid value: \"a/b\": may not contain '/'"],
+    ],
   ])("are judged: %j", (resource, errors) => {
-    expect(validateEmbedded(thing({ t: [resource] }), schema).map(({ field, message }) => `${field}: ${message}`)).toEqual(errors);
+    expect(
+      validateEmbedded(thing({ t: [resource] }), schema).map(({ field, message }) => `${field}: ${message}`),
+    ).toEqual(errors);
   });
 });

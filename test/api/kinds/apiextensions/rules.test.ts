@@ -1,13 +1,30 @@
 import { describe, expect, it } from "vitest";
-import { hasRules, ruleErrors, validateDefault, validateRules } from "../../../../api/kinds/apiextensions/rules/index.js";
+import {
+  hasRules,
+  ruleErrors,
+  validateDefault,
+  validateRules,
+} from "../../../../api/kinds/apiextensions/rules/index.js";
 import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
 import type { JSONSchemaProps, ValidationRule } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 
 const TEXT: JSONSchemaProps = { type: "string" };
 const INTEGER: JSONSchemaProps = { type: "integer" };
-const object = (properties: Record<string, JSONSchemaProps>, more: Partial<JSONSchemaProps> = {}): JSONSchemaProps => ({ type: "object", properties, ...more });
-const list = (items: JSONSchemaProps, more: Partial<JSONSchemaProps> = {}): JSONSchemaProps => ({ type: "array", items, ...more });
-const map = (values: JSONSchemaProps, more: Partial<JSONSchemaProps> = {}): JSONSchemaProps => ({ type: "object", additionalProperties: values, ...more });
+const object = (properties: Record<string, JSONSchemaProps>, more: Partial<JSONSchemaProps> = {}): JSONSchemaProps => ({
+  type: "object",
+  properties,
+  ...more,
+});
+const list = (items: JSONSchemaProps, more: Partial<JSONSchemaProps> = {}): JSONSchemaProps => ({
+  type: "array",
+  items,
+  ...more,
+});
+const map = (values: JSONSchemaProps, more: Partial<JSONSchemaProps> = {}): JSONSchemaProps => ({
+  type: "object",
+  additionalProperties: values,
+  ...more,
+});
 /** A schema with rules, each an expression or a whole one. */
 const ruled = (schema: JSONSchemaProps, ...rules: (string | ValidationRule)[]): JSONSchemaProps => ({
   ...schema,
@@ -15,7 +32,8 @@ const ruled = (schema: JSONSchemaProps, ...rules: (string | ValidationRule)[]): 
 });
 const named = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
 
-const told = (errors: readonly { field: string; message: string }[]): string[] => errors.map(({ field, message }) => `${field}: ${message}`);
+const told = (errors: readonly { field: string; message: string }[]): string[] =>
+  errors.map(({ field, message }) => `${field}: ${message}`);
 
 /** The schema of a field `x`, its value, what was there before, and the findings. */
 type Row = readonly [what: string, schema: JSONSchemaProps, value: unknown, old: unknown, findings: readonly string[]];
@@ -23,14 +41,37 @@ type Row = readonly [what: string, schema: JSONSchemaProps, value: unknown, old:
 const ROWS: readonly Row[] = [
   ["a rule that is kept", ruled(INTEGER, "self > 0"), 1, undefined, []],
   ["a scalar is shown", ruled(INTEGER, "self > 0"), -1, undefined, ["x: Invalid value: -1: failed rule: self > 0"]],
-  ["an object is not", ruled(object({ a: INTEGER }), { rule: "self.a > 0", message: " no " }), { a: 0 }, undefined, ["x: Invalid value: no"]],
+  [
+    "an object is not",
+    ruled(object({ a: INTEGER }), { rule: "self.a > 0", message: " no " }),
+    { a: 0 },
+    undefined,
+    ["x: Invalid value: no"],
+  ],
   ["null is not judged", ruled({ ...INTEGER, nullable: true }, "self > 0"), null, undefined, []],
-  ["a null field is as good as absent", ruled(object({ a: { ...TEXT, nullable: true } }), "!has(self.a)"), { a: null }, undefined, []],
-  ["a number without a fraction is a double", ruled(object({ a: { type: "number" } }), "self.a == 2.0 && type(self.a) == double"), { a: 2 }, undefined, []],
+  [
+    "a null field is as good as absent",
+    ruled(object({ a: { ...TEXT, nullable: true } }), "!has(self.a)"),
+    { a: null },
+    undefined,
+    [],
+  ],
+  [
+    "a number without a fraction is a double",
+    ruled(object({ a: { type: "number" } }), "self.a == 2.0 && type(self.a) == double"),
+    { a: 2 },
+    undefined,
+    [],
+  ],
   [
     "times, durations and bytes",
     ruled(
-      object({ d: { ...TEXT, format: "duration" }, t: { ...TEXT, format: "date-time" }, day: { ...TEXT, format: "date" }, b: { ...TEXT, format: "byte" } }),
+      object({
+        d: { ...TEXT, format: "duration" },
+        t: { ...TEXT, format: "date-time" },
+        day: { ...TEXT, format: "date" },
+        b: { ...TEXT, format: "byte" },
+      }),
       "self.d > duration('1m') && self.t.getFullYear() == 2026 && self.day < self.t && self.b == b'hi'",
     ),
     { d: "2 min", t: "2026-12-19T21:00:00Z", day: "2026-12-19", b: "aGk=" },
@@ -56,7 +97,10 @@ const ROWS: readonly Row[] = [
   ],
   [
     "an integer or a text",
-    ruled(object({ port: { "x-kubernetes-int-or-string": true } }), "type(self.port) == int ? self.port > 0 : self.port.endsWith('%')"),
+    ruled(
+      object({ port: { "x-kubernetes-int-or-string": true } }),
+      "type(self.port) == int ? self.port > 0 : self.port.endsWith('%')",
+    ),
     { port: "5%" },
     undefined,
     [],
@@ -77,16 +121,39 @@ const ROWS: readonly Row[] = [
     undefined,
     ['x: Invalid value: "object": no such key: a evaluating rule: self.a > 0'],
   ],
-  ["items and entries", list(ruled(TEXT, "self != 'b'")), ["a", "b"], undefined, ["x[1]: Invalid value: \"b\": failed rule: self != 'b'"]],
-  ["values of maps", map(ruled(TEXT, "self != 'b'")), { k: "b" }, undefined, ["x[k]: Invalid value: \"b\": failed rule: self != 'b'"]],
+  [
+    "items and entries",
+    list(ruled(TEXT, "self != 'b'")),
+    ["a", "b"],
+    undefined,
+    ["x[1]: Invalid value: \"b\": failed rule: self != 'b'"],
+  ],
+  [
+    "values of maps",
+    map(ruled(TEXT, "self != 'b'")),
+    { k: "b" },
+    undefined,
+    ["x[k]: Invalid value: \"b\": failed rule: self != 'b'"],
+  ],
   [
     "reason and field",
-    ruled(object({ a: map(TEXT) }), { rule: "false", fieldPath: ".a['k']", reason: "FieldValueRequired", message: "needed" }),
+    ruled(object({ a: map(TEXT) }), {
+      rule: "false",
+      fieldPath: ".a['k']",
+      reason: "FieldValueRequired",
+      message: "needed",
+    }),
     {},
     undefined,
     ["x.a[k]: Required value: needed"],
   ],
-  ["a duplicate", ruled(INTEGER, { rule: "false", reason: "FieldValueDuplicate" }), 1, undefined, ["x: Duplicate value: 1"]],
+  [
+    "a duplicate",
+    ruled(INTEGER, { rule: "false", reason: "FieldValueDuplicate" }),
+    1,
+    undefined,
+    ["x: Duplicate value: 1"],
+  ],
   [
     "a message of its own",
     ruled(INTEGER, { rule: "self > 5", message: "too small", messageExpression: "string(self) + ' is too small'" }),
@@ -96,7 +163,11 @@ const ROWS: readonly Row[] = [
   ],
   [
     "a message that fails or is empty",
-    ruled(object({ a: TEXT }), { rule: "false", message: "one", messageExpression: "self.a" }, { rule: "false", message: "two", messageExpression: "' '" }),
+    ruled(
+      object({ a: TEXT }),
+      { rule: "false", message: "one", messageExpression: "self.a" },
+      { rule: "false", message: "two", messageExpression: "' '" },
+    ),
     {},
     undefined,
     ["x: Invalid value: one", "x: Invalid value: two"],
@@ -110,8 +181,20 @@ const ROWS: readonly Row[] = [
     undefined,
     ["x: Invalid value: 2: begin at 0"],
   ],
-  ["sets have no order", ruled(list(TEXT, { "x-kubernetes-list-type": "set" }), "self == oldSelf"), ["a", "b"], ["b", "a"], []],
-  ["other lists have", ruled(list(TEXT), { rule: "self == oldSelf", message: "no" }), ["a", "b"], ["b", "a"], ["x: Invalid value: no"]],
+  [
+    "sets have no order",
+    ruled(list(TEXT, { "x-kubernetes-list-type": "set" }), "self == oldSelf"),
+    ["a", "b"],
+    ["b", "a"],
+    [],
+  ],
+  [
+    "other lists have",
+    ruled(list(TEXT), { rule: "self == oldSelf", message: "no" }),
+    ["a", "b"],
+    ["b", "a"],
+    ["x: Invalid value: no"],
+  ],
   [
     "items are found again by their keys",
     list(ruled(object({ name: TEXT, n: INTEGER }), { rule: "self.n >= oldSelf.n", message: "only up" }), named),
@@ -127,7 +210,13 @@ const ROWS: readonly Row[] = [
     ["x[1]: Invalid value: only up"],
   ],
   ["what was wrong before and has not changed is forgiven", ruled(INTEGER, "self > 0"), -1, -1, []],
-  ["an object around it may have changed", object({ a: ruled(INTEGER, "self > 0"), b: INTEGER }), { a: -1, b: 1 }, { a: -1, b: 2 }, []],
+  [
+    "an object around it may have changed",
+    object({ a: ruled(INTEGER, "self > 0"), b: INTEGER }),
+    { a: -1, b: 1 },
+    { a: -1, b: 2 },
+    [],
+  ],
 ];
 
 describe("objects are judged by the rules of their schema", () => {
@@ -138,7 +227,12 @@ describe("objects are judged by the rules of their schema", () => {
   });
 
   it("sees name, kind and version of whole objects, and tells what is forgiven", () => {
-    const root = structuralOf(ruled(object({ spec: ruled(object({ a: INTEGER }), "self.a > 0") }), "self.metadata.name.startsWith(self.kind.lowerAscii())"));
+    const root = structuralOf(
+      ruled(
+        object({ spec: ruled(object({ a: INTEGER }), "self.a > 0") }),
+        "self.metadata.name.startsWith(self.kind.lowerAscii())",
+      ),
+    );
     const bad = { apiVersion: "a/v1", kind: "A", metadata: { name: "b" }, spec: { a: 0 } };
     expect(told(validateRules(root, bad).errors)).toEqual([
       "<nil>: Invalid value: failed rule: self.metadata.name.startsWith(self.kind.lowerAscii())",
@@ -154,7 +248,9 @@ describe("objects are judged by the rules of their schema", () => {
     const findings = (rule: ValidationRule): string[] => told(validateDefault(structuralOf(ruled(INTEGER, rule)), 1));
     expect(findings({ rule: "self > 0" })).toEqual([]);
     expect(findings({ rule: "self > oldSelf", message: "only up" })).toEqual(["<nil>: Invalid value: 1: only up"]);
-    expect(findings({ rule: "oldSelf.hasValue()", optionalOldSelf: true, message: "never new" })).toEqual(["<nil>: Invalid value: 1: never new"]);
+    expect(findings({ rule: "oldSelf.hasValue()", optionalOldSelf: true, message: "never new" })).toEqual([
+      "<nil>: Invalid value: 1: never new",
+    ]);
   });
 
   it("stops when the budget is used up", () => {
@@ -170,7 +266,8 @@ describe("objects are judged by the rules of their schema", () => {
 });
 
 const SHOWN = '"Message":"","MessageExpression":"","Reason":null,"FieldPath":"","OptionalOldSelf":null}';
-const HINT = "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
+const HINT =
+  "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
 
 /** The schema of a field `x`, and the findings below `at`. */
 const DEFINITIONS: readonly (readonly [what: string, schema: JSONSchemaProps, findings: readonly string[]])[] = [
@@ -185,52 +282,81 @@ const DEFINITIONS: readonly (readonly [what: string, schema: JSONSchemaProps, fi
   [
     "one that is no bool",
     ruled(INTEGER, "self"),
-    [`.x-kubernetes-validations[0].rule: Invalid value: {"Rule":"self",${SHOWN}: cel expression must evaluate to a bool`],
+    [
+      `.x-kubernetes-validations[0].rule: Invalid value: {"Rule":"self",${SHOWN}: cel expression must evaluate to a bool`,
+    ],
   ],
   [
     "one that costs too much",
     ruled(list(TEXT), "self.all(a, self.all(b, a != b))"),
-    [`.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x ${HINT}`],
+    [
+      `.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x ${HINT}`,
+    ],
   ],
-  ["the same with limits", ruled(list({ ...TEXT, maxLength: 10 }, { maxItems: 20 }), "self.all(a, self.all(b, a != b))"), []],
+  [
+    "the same with limits",
+    ruled(list({ ...TEXT, maxLength: 10 }, { maxItems: 20 }), "self.all(a, self.all(b, a != b))"),
+    [],
+  ],
   [
     "one that is asked too often",
     list(list(ruled({ ...TEXT, maxLength: 500 }, "self.contains('a')"))),
-    [`.items.items.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of 21.1x ${HINT}`],
+    [
+      `.items.items.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of 21.1x ${HINT}`,
+    ],
   ],
   [
     "an old value that nobody can find",
     list(ruled(INTEGER, "self == oldSelf"), { maxItems: 5 }),
-    ['.items.x-kubernetes-validations[0].rule: Invalid value: "self == oldSelf": oldSelf cannot be used on the uncorrelatable portion of the schema within x'],
+    [
+      '.items.x-kubernetes-validations[0].rule: Invalid value: "self == oldSelf": oldSelf cannot be used on the uncorrelatable portion of the schema within x',
+    ],
   ],
   [
     "an option without use",
     ruled(INTEGER, { rule: "self > 0", optionalOldSelf: true }),
-    [".x-kubernetes-validations[0].optionalOldSelf: Invalid value: true: may not be set if oldSelf is not used in rule"],
+    [
+      ".x-kubernetes-validations[0].optionalOldSelf: Invalid value: true: may not be set if oldSelf is not used in rule",
+    ],
   ],
 ];
 
 describe("rules of definitions", () => {
   it.each(DEFINITIONS)("%s", (_, schema, findings) => {
     const at = "spec.properties[x]";
-    const found = told(ruleErrors(structuralOf(object({ x: schema })), "spec")).filter((text) => !text.includes("entire OpenAPIv3 schema"));
+    const found = told(ruleErrors(structuralOf(object({ x: schema })), "spec")).filter(
+      (text) => !text.includes("entire OpenAPIv3 schema"),
+    );
     expect(found.map((text) => text.replace(at, "").replace(at, "x"))).toEqual(findings);
   });
 
   it("all rules together have a limit too", () => {
-    const costly = ruled(list({ ...TEXT, maxLength: 100 }, { maxItems: 1000 }), "self.all(a, self.exists(b, a + b == ''))");
+    const costly = ruled(
+      list({ ...TEXT, maxLength: 100 }, { maxItems: 1000 }),
+      "self.all(a, self.exists(b, a + b == ''))",
+    );
     const found = told(
-      ruleErrors(structuralOf(object(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`f${i}`, costly])))), "spec", { anyCost: true }),
+      ruleErrors(
+        structuralOf(object(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`f${i}`, costly])))),
+        "spec",
+        { anyCost: true },
+      ),
     );
     expect(found).toHaveLength(5);
     expect(found[0]).toMatch(
       /^spec\.properties\[f\d+\]\S+: Forbidden: contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema$/,
     );
-    expect(found[4]).toMatch(/^spec: Forbidden: x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema exceeds budget by factor of /);
+    expect(found[4]).toMatch(
+      /^spec: Forbidden: x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema exceeds budget by factor of /,
+    );
   });
 
   it("a node with other findings is left alone", () => {
     const root = structuralOf(object({ x: ruled(INTEGER, "self.a") }));
-    expect(ruleErrors(root, "spec", { findings: [{ type: "FieldValueInvalid", field: "spec.properties[x].type", message: "" }] })).toEqual([]);
+    expect(
+      ruleErrors(root, "spec", {
+        findings: [{ type: "FieldValueInvalid", field: "spec.properties[x].type", message: "" }],
+      }),
+    ).toEqual([]);
   });
 });

@@ -1,13 +1,23 @@
 import { describe, expect, it } from "vitest";
 import { formatTest } from "../../../../api/kinds/apiextensions/objects/openapi/formats.js";
-import { validateObject, validateObjectUpdate, validateStatusUpdate } from "../../../../api/kinds/apiextensions/objects/validate.js";
+import {
+  validateObject,
+  validateObjectUpdate,
+  validateStatusUpdate,
+} from "../../../../api/kinds/apiextensions/objects/validate.js";
 import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
-import { type FieldError, invalid } from "../../../../api/machinery/field.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
+import { type FieldError, invalid } from "../../../../api/machinery/field.js";
 
 const schemaOf = (spec: JSONSchemaProps) =>
-  structuralOf({ type: "object", properties: { spec: { type: "object", properties: { x: spec } }, status: { type: "object", properties: { x: spec } } } });
+  structuralOf({
+    type: "object",
+    properties: {
+      spec: { type: "object", properties: { x: spec } },
+      status: { type: "object", properties: { x: spec } },
+    },
+  });
 const thing = (x: unknown, status?: unknown): KubeObject => ({
   apiVersion: "g.io/v1",
   kind: "Thing",
@@ -19,33 +29,61 @@ const texts = (errors: FieldError[]): string[] => errors.map(({ field, message }
 
 const int = { type: "integer" };
 const text = { type: "string" };
-const list = (items: JSONSchemaProps, more: JSONSchemaProps = {}): JSONSchemaProps => ({ type: "array", items, ...more });
-const map = (properties: Record<string, JSONSchemaProps>, more: JSONSchemaProps = {}): JSONSchemaProps => ({ type: "object", properties, ...more });
+const list = (items: JSONSchemaProps, more: JSONSchemaProps = {}): JSONSchemaProps => ({
+  type: "array",
+  items,
+  ...more,
+});
+const map = (properties: Record<string, JSONSchemaProps>, more: JSONSchemaProps = {}): JSONSchemaProps => ({
+  type: "object",
+  properties,
+  ...more,
+});
 const set = list(text, { "x-kubernetes-list-type": "set" });
 const keyed = list(map({ k: text, v: int }), { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] });
 
 /** What stands before the words of a wrong type, which name it twice. */
-const type = (at: string, wanted: string, found: string): string => `${at}: Invalid value: "${found}": ${at} in body must be of type ${wanted}: "${found}"`;
-const should = (value: string, rule: string): string => `spec.x: Invalid value: ${value}: spec.x in body should ${rule}`;
+const type = (at: string, wanted: string, found: string): string =>
+  `${at}: Invalid value: "${found}": ${at} in body must be of type ${wanted}: "${found}"`;
+const should = (value: string, rule: string): string =>
+  `spec.x: Invalid value: ${value}: spec.x in body should ${rule}`;
 
 describe("custom objects are judged by their schema", () => {
   it.each<[JSONSchemaProps, unknown, string[]]>([
     [int, "1", [type("spec.x", "integer", "string")]],
     [int, null, [type("spec.x", "integer", "null")]],
     [{ ...int, nullable: true }, null, []],
-    [int, 1.5, [type("spec.x", "integer", "number"), '<nil>: Invalid value: "": Checked value must be of type integer (default format) in spec.x']],
+    [
+      int,
+      1.5,
+      [
+        type("spec.x", "integer", "number"),
+        '<nil>: Invalid value: "": Checked value must be of type integer (default format) in spec.x',
+      ],
+    ],
     [
       { ...int, format: "int32" },
       1.5,
-      [type("spec.x", "int32", "float64"), '<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.x'],
+      [
+        type("spec.x", "int32", "float64"),
+        '<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.x',
+      ],
     ],
-    [{ ...int, format: "int32" }, 2 ** 31, ['<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.x']],
+    [
+      { ...int, format: "int32" },
+      2 ** 31,
+      ['<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.x'],
+    ],
     [{ "x-kubernetes-int-or-string": true }, true, [type("spec.x", "integer,string", "boolean")]],
     [{ ...int, minimum: 2, maximum: 4 }, 1, [should("1", "be greater than or equal to 2")]],
     [{ ...int, maximum: 4, exclusiveMaximum: true }, 4, [should("4", "be less than 4")]],
     [{ type: "number", maximum: 1_000_000 }, 2_000_000.5, [should("2.0000005e+06", "be less than or equal to 1e+06")]],
     [{ ...int, multipleOf: 5 }, 7, [should("7", "be a multiple of 5")]],
-    [{ type: "number", multipleOf: 0.5 }, 3, ["spec.x: Invalid value: 0: factor MultipleOf declared for spec.x must be positive: 0"]],
+    [
+      { type: "number", multipleOf: 0.5 },
+      3,
+      ["spec.x: Invalid value: 0: factor MultipleOf declared for spec.x must be positive: 0"],
+    ],
     [{ ...text, maxLength: 1 }, "é", []],
     [{ ...text, maxLength: 1 }, "ab", ["spec.x: Too long: may not be more than 1 byte"]],
     [{ ...text, minLength: 3, pattern: "^a" }, "b", [should('"b"', "be at least 3 chars long")]],
@@ -53,16 +91,37 @@ describe("custom objects are judged by their schema", () => {
     [
       { ...text, pattern: "(?=a)" },
       "b",
-      [should('"b"', "match '(?=a), but pattern is invalid: error parsing regexp: invalid or unsupported Perl syntax: `(?=`'")],
+      [
+        should(
+          '"b"',
+          "match '(?=a), but pattern is invalid: error parsing regexp: invalid or unsupported Perl syntax: `(?=`'",
+        ),
+      ],
     ],
     [{ ...text, format: "date" }, "today", [type("spec.x", "date", "today")]],
     [{ ...text, format: "unheard-of" }, "today", []],
-    [{ type: "object", additionalProperties: false }, { a: 1 }, ['spec.x: Invalid value: "a": spec.x.a in body is a forbidden property']],
+    [
+      { type: "object", additionalProperties: false },
+      { a: 1 },
+      ['spec.x: Invalid value: "a": spec.x.a in body is a forbidden property'],
+    ],
     [{ ...text, enum: ["a", "b"] }, "c", ['spec.x: Unsupported value: "c": supported values: "a", "b"']],
-    [{ ...text, enum: ["a"] }, 1, [type("spec.x", "string", "integer"), 'spec.x: Unsupported value: 1: supported values: "a"']],
-    [list(int, { minItems: 3 }), [1, "2"], [type("spec.x[1]", "integer", "string"), should("2", "have at least 3 items")]],
+    [
+      { ...text, enum: ["a"] },
+      1,
+      [type("spec.x", "string", "integer"), 'spec.x: Unsupported value: 1: supported values: "a"'],
+    ],
+    [
+      list(int, { minItems: 3 }),
+      [1, "2"],
+      [type("spec.x[1]", "integer", "string"), should("2", "have at least 3 items")],
+    ],
     [list(int, { maxItems: 1 }), [1, 2], ["spec.x: Too many: 2: must have at most 1 item"]],
-    [map({ a: text }, { required: ["a", "b"], minProperties: 3 }), { b: 1 }, [should("1", "have at least 3 properties"), "spec.x.a: Required value"]],
+    [
+      map({ a: text }, { required: ["a", "b"], minProperties: 3 }),
+      { b: 1 },
+      [should("1", "have at least 3 properties"), "spec.x.a: Required value"],
+    ],
     [{ type: "object", additionalProperties: int }, { k: "v" }, [type("spec.x.k", "integer", "string")]],
     [
       map({}, { oneOf: [{ required: ["a"] }, { required: ["b"] }], "x-kubernetes-preserve-unknown-fields": true }),
@@ -77,7 +136,10 @@ describe("custom objects are judged by their schema", () => {
     [
       { ...text, allOf: [{ minLength: 2 }, { maxLength: 5 }] },
       "a",
-      [should('"a"', "be at least 2 chars long"), '<nil>: Invalid value: "": "spec.x" must validate all the schemas (allOf)'],
+      [
+        should('"a"', "be at least 2 chars long"),
+        '<nil>: Invalid value: "": "spec.x" must validate all the schemas (allOf)',
+      ],
     ],
     [{ ...text, not: { enum: ["a"] } }, "a", ['<nil>: Invalid value: "": "spec.x" must not validate the schema (not)']],
     [set, ["a", "b", "a", "a"], ['spec.x[2]: Duplicate value: "a"']],
@@ -108,8 +170,12 @@ describe("custom objects are judged by their schema", () => {
 
   it("asks rules only when types and sizes are right", () => {
     const validateRules = (): FieldError[] => [invalid("spec", "object", "no")];
-    const judge = (schema: JSONSchemaProps, value: unknown): string[] => texts(validateObject({ schema: schemaOf(schema), validateRules }, thing(value)));
-    expect(judge({ ...int, minimum: 2 }, 1)).toEqual([should("1", "be greater than or equal to 2"), 'spec: Invalid value: "object": no']);
+    const judge = (schema: JSONSchemaProps, value: unknown): string[] =>
+      texts(validateObject({ schema: schemaOf(schema), validateRules }, thing(value)));
+    expect(judge({ ...int, minimum: 2 }, 1)).toEqual([
+      should("1", "be greater than or equal to 2"),
+      'spec: Invalid value: "object": no',
+    ]);
     expect(judge(int, "1")[1]).toBe(
       "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation",
     );
@@ -118,11 +184,20 @@ describe("custom objects are judged by their schema", () => {
   it.each<[unknown, string[]]>([
     [-1, [".spec.x: Invalid value: -1: should be a non-negative integer"]],
     ["a", [".spec.x: Invalid value: 0: .spec.x accessor error: a is of the type string, expected int64"]],
-    [{ a: 1 }, [".spec.x: Invalid value: 0: .spec.x accessor error: map[a:1] is of the type map[string]interface {}, expected int64"]],
+    [
+      { a: 1 },
+      [
+        ".spec.x: Invalid value: 0: .spec.x accessor error: map[a:1] is of the type map[string]interface {}, expected int64",
+      ],
+    ],
     [undefined, []],
   ])("wants a number of replicas that /scale can show: %j", (replicas, errors) => {
     const scale = { specReplicasPath: ".spec.x", statusReplicasPath: ".status.replicas" };
-    expect(texts(validateObject({ schema: schemaOf({ "x-kubernetes-preserve-unknown-fields": true }), scale }, thing(replicas)))).toEqual(errors);
+    expect(
+      texts(
+        validateObject({ schema: schemaOf({ "x-kubernetes-preserve-unknown-fields": true }), scale }, thing(replicas)),
+      ),
+    ).toEqual(errors);
   });
 });
 
@@ -153,7 +228,13 @@ describe("what was wrong before a schema got stricter", () => {
     ],
     ["counts for whole lists that are the same", list(short), [{ a: "long", b: "1" }], [{ a: "long", b: "1" }], 0],
     ["counts for what is in it twice", set, ["a", "a"], ["a", "a", "b"], 0],
-    ["is no excuse for alternatives below", map({ a: { ...text, allOf: [{ maxLength: 1 }] } }), { a: "long" }, { a: "longer" }, 2],
+    [
+      "is no excuse for alternatives below",
+      map({ a: { ...text, allOf: [{ maxLength: 1 }] } }),
+      { a: "long" },
+      { a: "longer" },
+      2,
+    ],
   ])("%s", (_, schema, old, now, errors) => {
     const rules = { schema: schemaOf(schema) };
     expect(validateObjectUpdate(rules, thing(now), thing(old))).toHaveLength(errors);
@@ -169,7 +250,11 @@ describe("what was wrong before a schema got stricter", () => {
 describe("formats of strings", () => {
   it.each<[string, string[], string[]]>([
     ["date", ["2024-02-29"], ["2023-02-29", "2024-2-1", ""]],
-    ["date-time", ["2024-02-29T10:00:00Z", "2024-02-29t10:00:00.5+01:00"], ["2024-02-29", "2024-02-29T24:00:00Z", "2024-02-29 10:00:00Z"]],
+    [
+      "date-time",
+      ["2024-02-29T10:00:00Z", "2024-02-29t10:00:00.5+01:00"],
+      ["2024-02-29", "2024-02-29T24:00:00Z", "2024-02-29 10:00:00Z"],
+    ],
     ["duration", ["1h30m", "0", "22 ns", "3 days", "1.5s"], ["", "1", "1 year", "h"]],
     ["email", ["a@b", "A B <a.b@c.d>", '"a b"@c', "a@[1.2.3.4]"], ["a", "a@", "a..b@c", "<a@b", "a@[1.2]"]],
     ["hostname", ["a", "a-b.example.com", "1.example.com"], ["", "-a", "a_b", "a.b", `${"a".repeat(64)}.com`]],
@@ -177,7 +262,11 @@ describe("formats of strings", () => {
     ["ipv6", ["::1", "::ffff:1.2.3.4"], ["1.2.3.4", "::g"]],
     ["cidr", ["10.0.0.0/8", "::/0"], ["10.0.0.0", "10.0.0.0/33"]],
     ["mac", ["00:00:5e:00:53:01", "00-00-5e-00-53-01", "0000.5e00.5301"], ["00:00:5e:00:53", "00:00:5e:00:53-01", "x"]],
-    ["uri", ["http://a/b?c#d", "/a", "mailto:x", "*", "http://[::1]:80"], ["", "a", "http://a b", "//%zz", "http://[1.2.3.4]"]],
+    [
+      "uri",
+      ["http://a/b?c#d", "/a", "mailto:x", "*", "http://[::1]:80"],
+      ["", "a", "http://a b", "//%zz", "http://[1.2.3.4]"],
+    ],
     ["uuid", ["12345678-1234-1234-1234-1234567890AB", "12345678123412341234123456789012"], ["12345678-1234"]],
     ["byte", ["YQ==", "YWJj"], ["", "YQ", "Y Q="]],
     ["isbn", ["0321751043", "978-0321751041"], ["0321751044"]],

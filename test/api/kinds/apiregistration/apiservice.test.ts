@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { planAvailability } from "../../../../controllers/apiservice/plan.js";
 import { apiService } from "../../../../api/kinds/apiregistration/apiservice/index.js";
 import { builtInPriority } from "../../../../api/kinds/apiregistration/priorities.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
+import { planAvailability } from "../../../../controllers/apiservice/plan.js";
 import { validateCreate } from "../../../../server/pipeline/strategy.js";
 import { cells, made, onCreate, texts } from "../support.js";
 
@@ -38,7 +38,16 @@ describe("APIService", () => {
       ],
     ],
     [
-      { spec: { group: "g.example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1, caBundle: "YWJj", insecureSkipTLSVerify: true } },
+      {
+        spec: {
+          group: "g.example.com",
+          version: "v1",
+          groupPriorityMinimum: 1,
+          versionPriority: 1,
+          caBundle: "YWJj",
+          insecureSkipTLSVerify: true,
+        },
+      },
       [
         'spec.caBundle: Invalid value: "3 bytes": local APIServices may not have a caBundle',
         "spec.insecureSkipTLSVerify: Invalid value: true: local APIServices may not have insecureSkipTLSVerify",
@@ -82,19 +91,27 @@ describe("APIService", () => {
       apiService.prepareForCreate?.(object, { now: 0, user: "" });
       return object.status;
     };
-    expect(create({})).toMatchObject({ conditions: [{ type: "Available", status: "True", reason: "Local", lastTransitionTime: "1970-01-01T00:00:00Z" }] });
+    expect(create({})).toMatchObject({
+      conditions: [{ type: "Available", status: "True", reason: "Local", lastTransitionTime: "1970-01-01T00:00:00Z" }],
+    });
     expect(create({ service: { name: "a", namespace: "b" } })).toEqual({});
   });
 
   it("shows its service and whether it is there", () => {
-    const shown = (conditions: object[], service?: object): unknown[] => cells(apiService, { spec: { ...spec, service }, status: { conditions } }).slice(1, 3);
+    const shown = (conditions: object[], service?: object): unknown[] =>
+      cells(apiService, { spec: { ...spec, service }, status: { conditions } }).slice(1, 3);
     expect(shown([])).toEqual(["Local", "Unknown"]);
-    expect(shown([{ type: "Available", status: "False", reason: "R" }], { name: "a", namespace: "b" })).toEqual(["b/a", "False (R)"]);
+    expect(shown([{ type: "Available", status: "False", reason: "R" }], { name: "a", namespace: "b" })).toEqual([
+      "b/a",
+      "False (R)",
+    ]);
     expect(shown([{ type: "Available", status: "True", reason: "R" }])).toEqual(["Local", "True"]);
   });
 
   it("has a place for every group the server has", () => {
-    const missing = KINDS.filter((k) => k.group !== "apiregistration.k8s.io" && !builtInPriority(k.group, k.version)).map((k) => k.group);
+    const missing = KINDS.filter(
+      (k) => k.group !== "apiregistration.k8s.io" && !builtInPriority(k.group, k.version),
+    ).map((k) => k.group);
     expect(missing).toEqual([]);
   });
 });
@@ -120,29 +137,66 @@ describe("availability of APIServices", () => {
     [undefined, [], "ServiceNotFound", 'service/s in "n" is not present'],
     [service({ ports: [] }), [], "ServicePortError", 'service/s in "n" is not listening on port 443'],
     [service(), [], "EndpointsNotFound", 'cannot find endpointslices for service/s in "n"'],
-    [service(), [slice("https", false)], "MissingEndpoints", 'endpointslices for service/s in "n" have no addresses with port name "https"'],
-    [service(), [slice("http", true)], "MissingEndpoints", 'endpointslices for service/s in "n" have no addresses with port name "https"'],
+    [
+      service(),
+      [slice("https", false)],
+      "MissingEndpoints",
+      'endpointslices for service/s in "n" have no addresses with port name "https"',
+    ],
+    [
+      service(),
+      [slice("http", true)],
+      "MissingEndpoints",
+      'endpointslices for service/s in "n" have no addresses with port name "https"',
+    ],
     [service(), [slice("https", true)], "FailedDiscoveryCheck", "it does not answer"],
   ])("%j with %j: %s", (found, slices, reason, message) => {
-    const condition = { type: "Available", status: "False", lastTransitionTime: "1970-01-01T00:00:00Z", reason, message };
-    expect(planAvailability(remote(), { service: found, slices }, 0, "it does not answer")).toEqual({ conditions: [condition] });
-    expect(planAvailability(remote({ conditions: [condition] }), { service: found, slices }, 5000, "it does not answer")).toBeUndefined();
+    const condition = {
+      type: "Available",
+      status: "False",
+      lastTransitionTime: "1970-01-01T00:00:00Z",
+      reason,
+      message,
+    };
+    expect(planAvailability(remote(), { service: found, slices }, 0, "it does not answer")).toEqual({
+      conditions: [condition],
+    });
+    expect(
+      planAvailability(remote({ conditions: [condition] }), { service: found, slices }, 5000, "it does not answer"),
+    ).toBeUndefined();
   });
 
   it("passes where the server answers, which needs no pods outside of the cluster", () => {
     const passed = {
-      conditions: [{ type: "Available", status: "True", lastTransitionTime: "1970-01-01T00:00:00Z", reason: "Passed", message: "all checks passed" }],
+      conditions: [
+        {
+          type: "Available",
+          status: "True",
+          lastTransitionTime: "1970-01-01T00:00:00Z",
+          reason: "Passed",
+          message: "all checks passed",
+        },
+      ],
     };
     expect(planAvailability(remote(), { service: service(), slices: [slice("https", true)] }, 0)).toEqual(passed);
     expect(planAvailability(remote(), { service: service(), slices: [], isOutside: true }, 0)).toEqual(passed);
   });
 
   it("keeps the time of what stays unavailable, and others' conditions", () => {
-    const old = { type: "Available", status: "False", lastTransitionTime: "1970-01-01T00:00:00Z", reason: "R", message: "m" };
-    expect(planAvailability(remote({ conditions: [{ type: "X", status: "True" }, old] }), { service: undefined, slices: [] }, 9000)?.conditions).toMatchObject([
-      { type: "X" },
-      { reason: "ServiceNotFound", lastTransitionTime: "1970-01-01T00:00:00Z" },
-    ]);
+    const old = {
+      type: "Available",
+      status: "False",
+      lastTransitionTime: "1970-01-01T00:00:00Z",
+      reason: "R",
+      message: "m",
+    };
+    expect(
+      planAvailability(
+        remote({ conditions: [{ type: "X", status: "True" }, old] }),
+        { service: undefined, slices: [] },
+        9000,
+      )?.conditions,
+    ).toMatchObject([{ type: "X" }, { reason: "ServiceNotFound", lastTransitionTime: "1970-01-01T00:00:00Z" }]);
     const local = { ...remote({ conditions: [old] }), spec };
     expect(planAvailability(local, { service: undefined, slices: [] }, 9000)?.conditions).toMatchObject([
       { reason: "Local", lastTransitionTime: "1970-01-01T00:00:09Z" },

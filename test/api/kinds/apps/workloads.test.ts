@@ -32,9 +32,14 @@ function created(kind: Kind, spec: object = {}, metadata: object = {}): KubeObje
   kind.prepareForCreate?.(object, CTX);
   return object;
 }
-const texts = (errors: readonly { field: string; message: string }[] = []) => errors.map((e) => `${e.field}: ${e.message}`);
+const texts = (errors: readonly { field: string; message: string }[] = []) =>
+  errors.map((e) => `${e.field}: ${e.message}`);
 const createErrors = (kind: Kind, spec: object = {}) => texts(kind.validate?.(created(kind, spec)));
-function updated(kind: Kind, old: KubeObject, change: (o: KubeObject) => void): { object: KubeObject; errors: string[]; moved: boolean } {
+function updated(
+  kind: Kind,
+  old: KubeObject,
+  change: (o: KubeObject) => void,
+): { object: KubeObject; errors: string[]; moved: boolean } {
   const object = structuredClone(old);
   change(object);
   kind.defaults?.(object);
@@ -64,16 +69,25 @@ describe("workload defaults", () => {
   });
 
   it.each(ALL.map((k) => [k.kind, k] as const))("%s: templates keep what pods alone would get", (_name, kind) => {
-    const object = raw(kind, { template: template({ containers: [{ name: "app", image: "i", resources: { limits: { cpu: "1" } } }] }) });
+    const object = raw(kind, {
+      template: template({ containers: [{ name: "app", image: "i", resources: { limits: { cpu: "1" } } }] }),
+    });
     kind.defaults?.(object);
     const { spec } = object.spec.template;
     expect(spec.enableServiceLinks).toBeUndefined();
     expect(spec.containers[0].resources).toEqual({ limits: { cpu: "1" } });
-    expect(spec).toMatchObject({ dnsPolicy: "ClusterFirst", restartPolicy: "Always", terminationGracePeriodSeconds: 30 });
+    expect(spec).toMatchObject({
+      dnsPolicy: "ClusterFirst",
+      restartPolicy: "Always",
+      terminationGracePeriodSeconds: 30,
+    });
   });
 
   it("StatefulSet", () => {
-    const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
+    const claim = {
+      metadata: { name: "data" },
+      spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+    };
     const { spec } = created(statefulSet, { volumeClaimTemplates: [claim] });
     expect(spec).toMatchObject({
       replicas: 1,
@@ -101,23 +115,49 @@ describe("workload defaults", () => {
   });
 
   it("DaemonSet", () => {
-    expect(created(daemonSet).spec.updateStrategy).toEqual({ type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } });
-    expect(created(daemonSet, { updateStrategy: { type: "OnDelete" } }).spec.updateStrategy).toEqual({ type: "OnDelete" });
+    expect(created(daemonSet).spec.updateStrategy).toEqual({
+      type: "RollingUpdate",
+      rollingUpdate: { maxUnavailable: 1, maxSurge: 0 },
+    });
+    expect(created(daemonSet, { updateStrategy: { type: "OnDelete" } }).spec.updateStrategy).toEqual({
+      type: "OnDelete",
+    });
   });
 });
 
-const MISMATCH = 'spec.template.metadata.labels: Invalid value: {"app":"web"}: `selector` does not match template `labels`';
+const MISMATCH =
+  'spec.template.metadata.labels: Invalid value: {"app":"web"}: `selector` does not match template `labels`';
 
 describe("workload validation", () => {
   it.each<[string, Kind, object, string[]]>([
     ["no selector", statefulSet, { selector: null }, ["spec.selector: Required value", MISMATCH]],
     ["no selector", replicaSet, { selector: null }, ["spec.selector: Required value", MISMATCH]],
     ["no selector", daemonSet, { selector: null }, [MISMATCH]],
-    ["empty selector", statefulSet, { selector: {} }, ["spec.selector: Invalid value: {}: empty selector is invalid for statefulset"]],
-    ["empty selector", replicaSet, { selector: {} }, ["spec.selector: Invalid value: {}: empty selector is invalid for deployment"]],
-    ["empty selector", daemonSet, { selector: {} }, ["spec.selector: Invalid value: {}: empty selector is invalid for daemonset"]],
+    [
+      "empty selector",
+      statefulSet,
+      { selector: {} },
+      ["spec.selector: Invalid value: {}: empty selector is invalid for statefulset"],
+    ],
+    [
+      "empty selector",
+      replicaSet,
+      { selector: {} },
+      ["spec.selector: Invalid value: {}: empty selector is invalid for deployment"],
+    ],
+    [
+      "empty selector",
+      daemonSet,
+      { selector: {} },
+      ["spec.selector: Invalid value: {}: empty selector is invalid for daemonset"],
+    ],
     ["another selector", deployment, { selector: { matchLabels: { app: "other" } } }, [MISMATCH]],
-    ["negative replicas", deployment, { replicas: -1 }, ["spec.replicas: Invalid value: -1: must be greater than or equal to 0"]],
+    [
+      "negative replicas",
+      deployment,
+      { replicas: -1 },
+      ["spec.replicas: Invalid value: -1: must be greater than or equal to 0"],
+    ],
     [
       "a pod that ends",
       replicaSet,
@@ -137,7 +177,9 @@ describe("workload validation", () => {
       "a rolling update on delete",
       statefulSet,
       { updateStrategy: { type: "OnDelete", rollingUpdate: { partition: 2 } } },
-      ['spec.updateStrategy.rollingUpdate: Invalid value: {"Partition":2,"MaxUnavailable":null}: only allowed for updateStrategy \'RollingUpdate\''],
+      [
+        'spec.updateStrategy.rollingUpdate: Invalid value: {"Partition":2,"MaxUnavailable":null}: only allowed for updateStrategy \'RollingUpdate\'',
+      ],
     ],
     [
       "a claim template without modes",
@@ -148,7 +190,12 @@ describe("workload validation", () => {
         'spec.volumeClaimTemplates[0].spec.resources[storage]: Invalid value: "0": must be greater than zero',
       ],
     ],
-    ["a bad service name", statefulSet, { serviceName: "a.b" }, ['spec.serviceName: Invalid value: "a.b": must not contain dots']],
+    [
+      "a bad service name",
+      statefulSet,
+      { serviceName: "a.b" },
+      ['spec.serviceName: Invalid value: "a.b": must not contain dots'],
+    ],
     [
       "no room to roll",
       deployment,
@@ -178,9 +225,19 @@ describe("workload validation", () => {
   });
 
   it("a claim template stands in for the template's volume of its name", () => {
-    const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }];
+    const volumeClaimTemplates = [
+      {
+        metadata: { name: "data" },
+        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+      },
+    ];
     const containers = [{ name: "app", image: "i", volumeDevices: [{ name: "data", devicePath: "/dev/x" }] }];
-    expect(createErrors(statefulSet, { volumeClaimTemplates, template: template({ containers, volumes: [{ name: "data", emptyDir: {} }] }) })).toEqual([]);
+    expect(
+      createErrors(statefulSet, {
+        volumeClaimTemplates,
+        template: template({ containers, volumes: [{ name: "data", emptyDir: {} }] }),
+      }),
+    ).toEqual([]);
   });
 });
 
@@ -200,34 +257,52 @@ describe("workload updates", () => {
       "spec: Forbidden: updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
     expect(updated(statefulSet, old, (o) => (o.spec.serviceName = "other")).errors).toEqual([message]);
     expect(updated(statefulSet, old, (o) => (o.spec.podManagementPolicy = "Parallel")).errors).toEqual([message]);
-    expect(updated(statefulSet, old, (o) => (o.spec.volumeClaimTemplates = [{ metadata: { name: "d" } }])).errors).toEqual([message]);
+    expect(
+      updated(statefulSet, old, (o) => (o.spec.volumeClaimTemplates = [{ metadata: { name: "d" } }])).errors,
+    ).toEqual([message]);
   });
 
   it("StatefulSet: maxUnavailable is dropped, its gate is off", () => {
-    expect(created(statefulSet, { updateStrategy: { rollingUpdate: { maxUnavailable: "120%" } } }).spec.updateStrategy.rollingUpdate).toEqual({ partition: 0 });
+    expect(
+      created(statefulSet, { updateStrategy: { rollingUpdate: { maxUnavailable: "120%" } } }).spec.updateStrategy
+        .rollingUpdate,
+    ).toEqual({ partition: 0 });
   });
 
-  it.each([deployment, replicaSet, daemonSet].map((k) => [k.kind, k] as const))("%s: the selector is immutable", (_name, kind) => {
-    const { errors } = updated(kind, created(kind), (o) => {
-      o.spec.selector = { matchLabels: { app: "z" } };
-      o.spec.template.metadata.labels.app = "z";
-    });
-    expect(errors).toEqual(['spec.selector: Invalid value: {"matchLabels":{"app":"z"}}: field is immutable']);
-  });
+  it.each([deployment, replicaSet, daemonSet].map((k) => [k.kind, k] as const))(
+    "%s: the selector is immutable",
+    (_name, kind) => {
+      const { errors } = updated(kind, created(kind), (o) => {
+        o.spec.selector = { matchLabels: { app: "z" } };
+        o.spec.template.metadata.labels.app = "z";
+      });
+      expect(errors).toEqual(['spec.selector: Invalid value: {"matchLabels":{"app":"z"}}: field is immutable']);
+    },
+  );
 
   it("generation: the spec by meaning; annotations count for Deployments only", () => {
-    const sized = { template: template({ containers: [{ name: "app", image: "i", resources: { limits: { cpu: "1" } } }] }) };
+    const sized = {
+      template: template({ containers: [{ name: "app", image: "i", resources: { limits: { cpu: "1" } } }] }),
+    };
     for (const kind of ALL) {
       const old = created(kind, sized);
-      expect(updated(kind, old, (o) => (o.spec.template.spec.containers[0].resources.limits.cpu = "1000m")).moved).toBe(false);
+      expect(updated(kind, old, (o) => (o.spec.template.spec.containers[0].resources.limits.cpu = "1000m")).moved).toBe(
+        false,
+      );
       expect(updated(kind, old, (o) => (o.spec.minReadySeconds = 1)).moved).toBe(true);
-      expect(updated(kind, old, (o) => (o.metadata.annotations = { ...o.metadata.annotations, note: "x" })).moved).toBe(kind === deployment);
+      expect(updated(kind, old, (o) => (o.metadata.annotations = { ...o.metadata.annotations, note: "x" })).moved).toBe(
+        kind === deployment,
+      );
     }
   });
 
   it("DaemonSet counts its templates in an annotation, and knows no other text in it than a number", () => {
     expect(daemonSet.conversionFault?.(raw(daemonSet))).toBeUndefined();
-    expect(daemonSet.conversionFault?.(raw(daemonSet, {}, { annotations: { "deprecated.daemonset.template.generation": "+7" } }))).toBeUndefined();
+    expect(
+      daemonSet.conversionFault?.(
+        raw(daemonSet, {}, { annotations: { "deprecated.daemonset.template.generation": "+7" } }),
+      ),
+    ).toBeUndefined();
     const key = "deprecated.daemonset.template.generation";
     const old = created(daemonSet);
     expect(old.metadata.annotations?.[key]).toBe("1");
@@ -264,8 +339,20 @@ describe("workload status", () => {
       {},
       ["status.availableReplicas: Invalid value: 1: cannot be greater than readyReplicas"],
     ],
-    ["negative", replicaSet, { replicas: -1 }, {}, ["status.replicas: Invalid value: -1: must be greater than or equal to 0"]],
-    ["a collision forgotten", deployment, { replicas: 0 }, { collisionCount: 1 }, ["status.collisionCount: Invalid value: 0: cannot be decremented"]],
+    [
+      "negative",
+      replicaSet,
+      { replicas: -1 },
+      {},
+      ["status.replicas: Invalid value: -1: must be greater than or equal to 0"],
+    ],
+    [
+      "a collision forgotten",
+      deployment,
+      { replicas: 0 },
+      { collisionCount: 1 },
+      ["status.collisionCount: Invalid value: 0: cannot be decremented"],
+    ],
   ])("%s", (_name, kind, status, before, errors) => {
     const got = statusErrors(kind, status, before);
     expect(got.slice(0, errors.length)).toEqual(errors);
@@ -282,7 +369,13 @@ describe("workload rows", () => {
   };
 
   it("print as kubectl shows them", () => {
-    expect(row(statefulSet, { replicas: 3 }, { readyReplicas: 2 })).toEqual(["web", "2/3", "2m", "app", "registry.local/app:1"]);
+    expect(row(statefulSet, { replicas: 3 }, { readyReplicas: 2 })).toEqual([
+      "web",
+      "2/3",
+      "2m",
+      "app",
+      "registry.local/app:1",
+    ]);
     expect(row(deployment, {}, { readyReplicas: 1, updatedReplicas: 1, availableReplicas: 1 })).toEqual([
       "web",
       "1/1",
@@ -293,7 +386,16 @@ describe("workload rows", () => {
       "registry.local/app:1",
       "app=web",
     ]);
-    expect(row(replicaSet, { replicas: 2 }, { replicas: 1 })).toEqual(["web", 2, 1, 0, "2m", "app", "registry.local/app:1", "app=web"]);
+    expect(row(replicaSet, { replicas: 2 }, { replicas: 1 })).toEqual([
+      "web",
+      2,
+      1,
+      0,
+      "2m",
+      "app",
+      "registry.local/app:1",
+      "app=web",
+    ]);
     expect(row(daemonSet, {}, { desiredNumberScheduled: 2, numberReady: 1 })).toEqual([
       "web",
       2,
@@ -311,27 +413,46 @@ describe("workload rows", () => {
 
   it("name a revision's controller with its group", () => {
     const object = {
-      metadata: { name: "web-1", ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: "u", controller: true }] },
+      metadata: {
+        name: "web-1",
+        ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: "u", controller: true }],
+      },
       revision: 3,
     };
-    expect(controllerRevision.printer?.row(object as KubeObject, CTX).cells.slice(0, 3)).toEqual(["web-1", "statefulset.apps/web", 3]);
+    expect(controllerRevision.printer?.row(object as KubeObject, CTX).cells.slice(0, 3)).toEqual([
+      "web-1",
+      "statefulset.apps/web",
+      3,
+    ]);
   });
 });
 
 describe("revisions and templates", () => {
-  const errors = (data: unknown) => texts(controllerRevision.validate?.({ metadata: { name: "r" }, revision: 1, data } as KubeObject));
+  const errors = (data: unknown) =>
+    texts(controllerRevision.validate?.({ metadata: { name: "r" }, revision: 1, data } as KubeObject));
 
   it("revisions carry an object that stays", () => {
     expect(errors({ spec: {} })).toEqual([]);
     expect(errors(undefined)).toEqual(["data: Required value: data is mandatory"]);
     expect(errors([1])).toEqual(["data: Required value: data must be a valid JSON object"]);
-    const old = { metadata: { name: "r", namespace: "n", resourceVersion: "1" }, revision: 1, data: { a: 1 } } as unknown as KubeObject;
-    expect(texts(controllerRevision.validateUpdate?.({ ...old, data: { a: 2 } }, old))).toEqual(['data: Invalid value: {"a":2}: field is immutable']);
+    const old = {
+      metadata: { name: "r", namespace: "n", resourceVersion: "1" },
+      revision: 1,
+      data: { a: 1 },
+    } as unknown as KubeObject;
+    expect(texts(controllerRevision.validateUpdate?.({ ...old, data: { a: 2 } }, old))).toEqual([
+      'data: Invalid value: {"a":2}: field is immutable',
+    ]);
   });
 
   it("pod templates are judged as workloads' are", () => {
-    const object = { metadata: { name: "t" }, template: template({ ephemeralContainers: [{ name: "e", image: "i" }] }) } as unknown as KubeObject;
+    const object = {
+      metadata: { name: "t" },
+      template: template({ ephemeralContainers: [{ name: "e", image: "i" }] }),
+    } as unknown as KubeObject;
     podTemplate.defaults?.(object);
-    expect(texts(podTemplate.validate?.(object))).toEqual(["template.spec.ephemeralContainers: Forbidden: ephemeral containers not allowed in pod template"]);
+    expect(texts(podTemplate.validate?.(object))).toEqual([
+      "template.spec.ephemeralContainers: Forbidden: ephemeral containers not allowed in pod template",
+    ]);
   });
 });

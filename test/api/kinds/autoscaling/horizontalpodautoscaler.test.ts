@@ -1,11 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { horizontalPodAutoscalerV1 as v1, horizontalPodAutoscaler as v2 } from "../../../../api/kinds/autoscaling/horizontalpodautoscaler/index.js";
+import {
+  horizontalPodAutoscalerV1 as v1,
+  horizontalPodAutoscaler as v2,
+} from "../../../../api/kinds/autoscaling/horizontalpodautoscaler/index.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { cells, made, onCreate, onUpdate } from "../support.js";
 
 const ref = { apiVersion: "apps/v1", kind: "Deployment", name: "d" };
 const spec = (changes: object = {}): object => ({ spec: { maxReplicas: 3, scaleTargetRef: ref, ...changes } });
-const cpu = (averageUtilization: number) => ({ type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } });
+const cpu = (averageUtilization: number) => ({
+  type: "Resource",
+  resource: { name: "cpu", target: { type: "Utilization", averageUtilization } },
+});
 const metrics = (...list: object[]): object => spec({ metrics: list });
 const AT = "spec.metrics[0]";
 
@@ -26,7 +32,10 @@ describe("HorizontalPodAutoscaler: validation", () => {
     [
       "negative bounds",
       spec({ minReplicas: -2, maxReplicas: -1 }),
-      ["spec.minReplicas: Invalid value: -2: must be greater than or equal to 1", "spec.maxReplicas: Invalid value: -1: must be greater than or equal to 1"],
+      [
+        "spec.minReplicas: Invalid value: -2: must be greater than or equal to 1",
+        "spec.maxReplicas: Invalid value: -1: must be greater than or equal to 1",
+      ],
     ],
     [
       "zero without what could wake it",
@@ -36,7 +45,11 @@ describe("HorizontalPodAutoscaler: validation", () => {
         "spec.metrics: Forbidden: must specify at least one Object or External metric to support scaling to zero replicas",
       ],
     ],
-    ["the core group, for the one kind it has", spec({ scaleTargetRef: { apiVersion: "v1", kind: "ReplicationController", name: "r" } }), []],
+    [
+      "the core group, for the one kind it has",
+      spec({ scaleTargetRef: { apiVersion: "v1", kind: "ReplicationController", name: "r" } }),
+      [],
+    ],
     [
       "a reference that is none",
       spec({ scaleTargetRef: { apiVersion: "a/b/c", kind: "x/y", name: "%" } }),
@@ -66,8 +79,14 @@ describe("HorizontalPodAutoscaler: validation", () => {
     [
       "both targets at once",
       metrics(
-        { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 1, averageValue: "1" } } },
-        { type: "External", external: { metric: { name: "q" }, target: { type: "Value", value: "0", averageValue: "-1" } } },
+        {
+          type: "Resource",
+          resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 1, averageValue: "1" } },
+        },
+        {
+          type: "External",
+          external: { metric: { name: "q" }, target: { type: "Value", value: "0", averageValue: "-1" } },
+        },
       ),
       [
         `${AT}.resource.target.averageValue: Forbidden: may not set both a target raw value and a target utilization`,
@@ -78,7 +97,10 @@ describe("HorizontalPodAutoscaler: validation", () => {
     ],
     [
       "a container that has no name",
-      metrics({ type: "ContainerResource", containerResource: { name: "pods", container: "", target: { type: "Rate", averageUtilization: 0 } } }),
+      metrics({
+        type: "ContainerResource",
+        containerResource: { name: "pods", container: "", target: { type: "Rate", averageUtilization: 0 } },
+      }),
       [
         `${AT}.containerResource.name: Invalid value: "pods": must be a standard resource for containers`,
         `${AT}.containerResource.container: Required value: must specify a container`,
@@ -88,14 +110,22 @@ describe("HorizontalPodAutoscaler: validation", () => {
     ],
     [
       "an object's metric without a target; its group may be empty",
-      metrics({ type: "Object", object: { describedObject: { kind: "Service", name: "s" }, metric: { name: "m" }, target: { type: "Value" } } }),
+      metrics({
+        type: "Object",
+        object: { describedObject: { kind: "Service", name: "s" }, metric: { name: "m" }, target: { type: "Value" } },
+      }),
       [`${AT}.object.target.averageValue: Required value: must set either a target value or averageValue`],
     ],
     [
       "behavior",
       spec({
         behavior: {
-          scaleUp: { stabilizationWindowSeconds: -1, selectPolicy: "Avg", policies: [{ type: "Nope", value: 0, periodSeconds: 2000 }], tolerance: "-1" },
+          scaleUp: {
+            stabilizationWindowSeconds: -1,
+            selectPolicy: "Avg",
+            policies: [{ type: "Nope", value: 0, periodSeconds: 2000 }],
+            tolerance: "-1",
+          },
           scaleDown: { policies: [] },
         },
       }),
@@ -120,9 +150,9 @@ describe("HorizontalPodAutoscaler: validation", () => {
       metrics: [{ type: "External", external: { metric: { name: "q" }, target: { type: "Value", value: "1" } } }],
     });
     expect(onUpdate(v2, bad as never, bad as never)).toEqual([]);
-    expect(onUpdate(v2, bad as never, spec({ scaleTargetRef: { ...ref, apiVersion: "", kind: "Other" } }) as never)).toEqual([
-      'spec.scaleTargetRef.apiVersion: Invalid value: "": apiVersion must specify API group',
-    ]);
+    expect(
+      onUpdate(v2, bad as never, spec({ scaleTargetRef: { ...ref, apiVersion: "", kind: "Other" } }) as never),
+    ).toEqual(['spec.scaleTargetRef.apiVersion: Invalid value: "": apiVersion must specify API group']);
   });
 });
 
@@ -143,9 +173,17 @@ describe("HorizontalPodAutoscaler: defaults and columns", () => {
 
   it.each<[object[], object[], string]>([
     [[cpu(50)], [], "cpu: <unknown>/50%"],
-    [[cpu(50)], [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: 7, averageValue: "1" } } }], "cpu: 7%/50%"],
     [
-      [{ type: "Pods", pods: { metric: { name: "q" }, target: { type: "AverageValue", averageValue: "10" } } }, cpu(1), cpu(2)],
+      [cpu(50)],
+      [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: 7, averageValue: "1" } } }],
+      "cpu: 7%/50%",
+    ],
+    [
+      [
+        { type: "Pods", pods: { metric: { name: "q" }, target: { type: "AverageValue", averageValue: "10" } } },
+        cpu(1),
+        cpu(2),
+      ],
       [],
       "<unknown>/10, cpu: <unknown>/1% + 1 more...",
     ],
@@ -155,7 +193,12 @@ describe("HorizontalPodAutoscaler: defaults and columns", () => {
       "4/5 (avg)",
     ],
     [
-      [{ type: "Object", object: { describedObject: ref, metric: { name: "m" }, target: { type: "Value", value: "2k" } } }],
+      [
+        {
+          type: "Object",
+          object: { describedObject: ref, metric: { name: "m" }, target: { type: "Value", value: "2k" } },
+        },
+      ],
       [{ type: "Object", object: { current: { value: "1k" } } }],
       "1k/2k",
     ],
@@ -185,10 +228,16 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
               target: { type: "AverageValue", value: "1", averageValue: "2" },
             },
           },
-          { type: "Object", object: { describedObject: ref, metric: { name: "n" }, target: { type: "Value", value: "2k" } } },
+          {
+            type: "Object",
+            object: { describedObject: ref, metric: { name: "n" }, target: { type: "Value", value: "2k" } },
+          },
           { type: "Pods", pods: { metric: { name: "q" }, target: { type: "AverageValue", averageValue: "10" } } },
           { type: "Resource", resource: { name: "memory", target: { type: "AverageValue", averageValue: "1Gi" } } },
-          { type: "ContainerResource", containerResource: { name: "cpu", container: "c", target: { type: "Utilization", averageUtilization: 9 } } },
+          {
+            type: "ContainerResource",
+            containerResource: { name: "cpu", container: "c", target: { type: "Utilization", averageUtilization: 9 } },
+          },
           {
             type: "External",
             external: {
@@ -200,7 +249,15 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
         status: {
           currentReplicas: 2,
           desiredReplicas: 3,
-          conditions: [{ type: "AbleToScale", status: "True", lastTransitionTime: "2024-01-01T00:00:00Z", reason: "R", message: "a < b & c" }],
+          conditions: [
+            {
+              type: "AbleToScale",
+              status: "True",
+              lastTransitionTime: "2024-01-01T00:00:00Z",
+              reason: "R",
+              message: "a < b & c",
+            },
+          ],
           currentMetrics: [
             { type: "Resource", resource: { name: "cpu", current: { averageUtilization: 7, averageValue: "100m" } } },
             { type: "External", external: { metric: { name: "e" }, current: { value: "3" } } },
@@ -209,7 +266,11 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
       } as never,
       { annotations: { own: "1" } },
     );
-    Object.assign(object.spec, { behavior: { scaleUp: { selectPolicy: "Min", policies: [{ type: "Pods", value: 1, periodSeconds: 2 }], tolerance: "100m" } } });
+    Object.assign(object.spec, {
+      behavior: {
+        scaleUp: { selectPolicy: "Min", policies: [{ type: "Pods", value: 1, periodSeconds: 2 }], tolerance: "100m" },
+      },
+    });
     const [first, ...others] = object.spec.metrics;
     expect(round(object)).toEqual(clean({ ...object, spec: { ...object.spec, metrics: [...others, first] } }));
     const one = fromStored(object);
@@ -218,7 +279,9 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
     expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/metrics"]).toContain(
       '"selector":{"matchLabels":{"a":"\\u003c\\u0026\\u003e"}},"averageValue":"2"',
     );
-    expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/conditions"]).toContain('"message":"a \\u003c b \\u0026 c"');
+    expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/conditions"]).toContain(
+      '"message":"a \\u003c b \\u0026 c"',
+    );
     expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/behavior"]).toBe(
       '{"ScaleUp":{"StabilizationWindowSeconds":null,"SelectPolicy":"Min","Policies":[{"Type":"Pods","Value":1,"PeriodSeconds":2}],"Tolerance":"100m"},"ScaleDown":null}',
     );
@@ -235,7 +298,10 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
     ['[{"type":"Pods"}', undefined],
     ["null", undefined],
   ])("reads an annotation as Go would: %s", (text, read) => {
-    const object = { metadata: { annotations: { "autoscaling.alpha.kubernetes.io/metrics": text } }, ...spec({ targetCPUUtilizationPercentage: 60 }) };
+    const object = {
+      metadata: { annotations: { "autoscaling.alpha.kubernetes.io/metrics": text } },
+      ...spec({ targetCPUUtilizationPercentage: 60 }),
+    };
     expect(clean(toStored(object as never)).spec.metrics).toEqual([...(read ?? []), cpu(60)]);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { cronJob } from "../../../../api/kinds/batch/cronjob/index.js";
 import { parseSchedule } from "../../../../api/kinds/batch/cronjob/schedule.js";
-import { loadLocation } from "../../../../api/machinery/time-zone.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
+import { loadLocation } from "../../../../api/machinery/time-zone.js";
 
 const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
 const template = { spec: { restartPolicy: "OnFailure", containers: [{ name: "c", image: "i:1" }] } };
@@ -16,15 +16,21 @@ function created(spec: object = {}, metadata: object = {}): KubeObject {
   cronJob.prepareForCreate?.(object, CTX);
   return object;
 }
-const texts = (errors: readonly { field: string; message: string }[] = []): string[] => errors.map((e) => `${e.field}: ${e.message}`);
-const createErrors = (spec: object, metadata: object = {}): string[] => texts(cronJob.validate?.(created(spec, metadata)));
+const texts = (errors: readonly { field: string; message: string }[] = []): string[] =>
+  errors.map((e) => `${e.field}: ${e.message}`);
+const createErrors = (spec: object, metadata: object = {}): string[] =>
+  texts(cronJob.validate?.(created(spec, metadata)));
 function updated(old: KubeObject, spec: object): { errors: string[]; warnings: string[]; moved: boolean } {
   const object = structuredClone(old);
   Object.assign(object.spec, spec);
   cronJob.defaults?.(object);
   cronJob.prepareForUpdate?.(object, old, CTX);
   const moved = typeof cronJob.generation === "function" && cronJob.generation(object, old);
-  return { errors: texts(cronJob.validateUpdate?.(object, old)), warnings: cronJob.warnings?.(object, old) ?? [], moved };
+  return {
+    errors: texts(cronJob.validateUpdate?.(object, old)),
+    warnings: cronJob.warnings?.(object, old) ?? [],
+    moved,
+  };
 }
 
 describe("cronjob: schedules that are none", () => {
@@ -42,16 +48,23 @@ describe("cronjob: schedules that are none", () => {
     ["*/0 * * * *", "step of range should be a positive number: */0"],
     ["x * * * *", 'failed to parse int from x: strconv.Atoi: parsing "x": invalid syntax'],
     ["* * * january *", 'failed to parse int from january: strconv.Atoi: parsing "january": invalid syntax'],
-    ["99999999999999999999 * * * *", 'failed to parse int from 99999999999999999999: strconv.Atoi: parsing "99999999999999999999": value out of range'],
+    [
+      "99999999999999999999 * * * *",
+      'failed to parse int from 99999999999999999999: strconv.Atoi: parsing "99999999999999999999": value out of range',
+    ],
     ["-5 * * * *", 'failed to parse int from : strconv.Atoi: parsing "": invalid syntax'],
     ["@often", "unrecognized descriptor: @often"],
     ["@every soon", 'failed to parse duration @every soon: time: invalid duration "soon"'],
   ])("%s", (schedule, message) => {
-    expect(createErrors({ schedule })).toEqual([`spec.schedule: Invalid value: ${JSON.stringify(schedule)}: ${message}`]);
+    expect(createErrors({ schedule })).toEqual([
+      `spec.schedule: Invalid value: ${JSON.stringify(schedule)}: ${message}`,
+    ]);
   });
   it("TZ in a schedule", () => {
     const forbidden = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
-    expect(createErrors({ schedule: "CRON_TZ=UTC 0 0 * * *" })).toEqual([`spec.schedule: Invalid value: "CRON_TZ=UTC 0 0 * * *": ${forbidden}`]);
+    expect(createErrors({ schedule: "CRON_TZ=UTC 0 0 * * *" })).toEqual([
+      `spec.schedule: Invalid value: "CRON_TZ=UTC 0 0 * * *": ${forbidden}`,
+    ]);
     expect(createErrors({ schedule: "TZ=Nowhere 0 0 * * *" })).toEqual([
       'spec.schedule: Invalid value: "TZ=Nowhere 0 0 * * *": provided bad location Nowhere: unknown time zone Nowhere',
       `spec.schedule: Invalid value: "TZ=Nowhere 0 0 * * *": ${forbidden}`,
@@ -63,7 +76,8 @@ describe("cronjob: schedules that are none", () => {
 });
 
 const at = (text: string): number => Date.parse(text);
-const iso = (ms: number | undefined): string | undefined => (ms === undefined ? undefined : new Date(ms).toISOString().replace(".000", ""));
+const iso = (ms: number | undefined): string | undefined =>
+  ms === undefined ? undefined : new Date(ms).toISOString().replace(".000", "");
 function times(schedule: string, from: string, count: number, zone = "UTC"): (string | undefined)[] {
   const parsed = parseSchedule(schedule, loadLocation(zone));
   const out: (number | undefined)[] = [at(from)];
@@ -79,7 +93,11 @@ describe("cronjob: when schedules fire", () => {
     ["0 12 1,15 * *", "2026-01-10T00:00:00Z", ["2026-01-15T12:00:00Z", "2026-02-01T12:00:00Z"]],
     ["0 0 29 2 *", "2026-01-01T00:00:00Z", ["2028-02-29T00:00:00Z"]],
     ["0 0 13 * fri", "2026-01-01T00:00:00Z", ["2026-01-02T00:00:00Z", "2026-01-09T00:00:00Z", "2026-01-13T00:00:00Z"]],
-    ["10/20 * * * *", "2026-01-01T00:00:00Z", ["2026-01-01T00:10:00Z", "2026-01-01T00:30:00Z", "2026-01-01T00:50:00Z", "2026-01-01T01:10:00Z"]],
+    [
+      "10/20 * * * *",
+      "2026-01-01T00:00:00Z",
+      ["2026-01-01T00:10:00Z", "2026-01-01T00:30:00Z", "2026-01-01T00:50:00Z", "2026-01-01T01:10:00Z"],
+    ],
     ["0 0 1 DEC ?", "2026-01-01T00:00:00Z", ["2026-12-01T00:00:00Z"]],
     ["@weekly", "2026-01-01T00:00:00Z", ["2026-01-04T00:00:00Z"]],
     ["@hourly", "2026-01-01T00:00:01Z", ["2026-01-01T01:00:00Z"]],
@@ -97,22 +115,46 @@ describe("cronjob: when schedules fire", () => {
   });
   it("an hour that is skipped is skipped, one that comes twice counts twice by the hour and once by the day", () => {
     expect(times("30 2 * * *", "2026-03-07T12:00:00Z", 1, "America/New_York")).toEqual(["2026-03-09T06:30:00Z"]);
-    expect(times("0 * * * *", "2026-03-08T06:00:00Z", 2, "America/New_York")).toEqual(["2026-03-08T07:00:00Z", "2026-03-08T08:00:00Z"]);
-    expect(times("30 1 * * *", "2026-11-01T04:00:00Z", 2, "America/New_York")).toEqual(["2026-11-01T05:30:00Z", "2026-11-01T06:30:00Z"]);
+    expect(times("0 * * * *", "2026-03-08T06:00:00Z", 2, "America/New_York")).toEqual([
+      "2026-03-08T07:00:00Z",
+      "2026-03-08T08:00:00Z",
+    ]);
+    expect(times("30 1 * * *", "2026-11-01T04:00:00Z", 2, "America/New_York")).toEqual([
+      "2026-11-01T05:30:00Z",
+      "2026-11-01T06:30:00Z",
+    ]);
   });
 });
 
 describe("cronjob: time zones", () => {
-  it.each(["UTC", "Etc/UTC", "Etc/UCT", "Zulu", "EST5EDT", "America/Port-au-Prince", "Europe/Berlin", "US/Pacific", "Etc/GMT+5", "GMT"])(
-    "%s is one",
-    (timeZone) => expect(createErrors({ timeZone })).toEqual([]),
-  );
-  it.each(["europe/berlin", "EUROPE/BERLIN", "US/PACIFIC", "Utc", "Europe/Atlantis", "+01:00", "Europe//Berlin", "../x", "-x", "Europe/AVeryLongCityName"])(
-    "%s is none",
-    (timeZone) => {
-      expect(createErrors({ timeZone })).toEqual([`spec.timeZone: Invalid value: "${timeZone}": unknown time zone ${timeZone}`]);
-    },
-  );
+  it.each([
+    "UTC",
+    "Etc/UTC",
+    "Etc/UCT",
+    "Zulu",
+    "EST5EDT",
+    "America/Port-au-Prince",
+    "Europe/Berlin",
+    "US/Pacific",
+    "Etc/GMT+5",
+    "GMT",
+  ])("%s is one", (timeZone) => expect(createErrors({ timeZone })).toEqual([]));
+  it.each([
+    "europe/berlin",
+    "EUROPE/BERLIN",
+    "US/PACIFIC",
+    "Utc",
+    "Europe/Atlantis",
+    "+01:00",
+    "Europe//Berlin",
+    "../x",
+    "-x",
+    "Europe/AVeryLongCityName",
+  ])("%s is none", (timeZone) => {
+    expect(createErrors({ timeZone })).toEqual([
+      `spec.timeZone: Invalid value: "${timeZone}": unknown time zone ${timeZone}`,
+    ]);
+  });
   it("the machine's own is none either", () => {
     const explicit = "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones";
     expect(createErrors({ timeZone: "Local" })).toEqual([`spec.timeZone: Invalid value: "Local": ${explicit}`]);
@@ -126,13 +168,22 @@ describe("cronjob: time zones", () => {
 describe("cronjob: the rest", () => {
   it("defaults; the job's own come with the job", () => {
     const { spec } = created();
-    expect(spec).toMatchObject({ concurrencyPolicy: "Allow", suspend: false, successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 1 });
+    expect(spec).toMatchObject({
+      concurrencyPolicy: "Allow",
+      suspend: false,
+      successfulJobsHistoryLimit: 3,
+      failedJobsHistoryLimit: 1,
+    });
     expect(Object.keys(spec.jobTemplate.spec)).toEqual(["template"]);
     expect(spec.jobTemplate.spec.template.spec.dnsPolicy).toBe("ClusterFirst");
   });
   it.each<[string, object, string[]]>([
     ["empty schedule", { schedule: "" }, ["spec.schedule: Required value"]],
-    ["policy", { concurrencyPolicy: "Maybe" }, ['spec.concurrencyPolicy: Unsupported value: "Maybe": supported values: "Allow", "Forbid", "Replace"']],
+    [
+      "policy",
+      { concurrencyPolicy: "Maybe" },
+      ['spec.concurrencyPolicy: Unsupported value: "Maybe": supported values: "Allow", "Forbid", "Replace"'],
+    ],
     [
       "numbers",
       { startingDeadlineSeconds: -1, successfulJobsHistoryLimit: -1, failedJobsHistoryLimit: -1 },
@@ -151,7 +202,9 @@ describe("cronjob: the rest", () => {
   ])("%s", (_, spec, want) => expect(createErrors(spec)).toEqual(want));
   it("names leave room for the time", () => {
     const name = "c".repeat(53);
-    expect(createErrors({}, { name })).toEqual([`metadata.name: Invalid value: "${name}": must be no more than 52 characters`]);
+    expect(createErrors({}, { name })).toEqual([
+      `metadata.name: Invalid value: "${name}": must be no more than 52 characters`,
+    ]);
     const old = created({}, { name });
     expect(updated(old, { suspend: true }).errors).toEqual([]);
   });
@@ -180,8 +233,20 @@ describe("cronjob: the rest", () => {
     ["empty labels", { jobTemplate: { metadata: { labels: {} }, spec: { template } } }, false],
   ])("generation: %s", (_, spec, moved) => expect(updated(created(), spec).moved).toBe(moved));
   it("columns", () => {
-    const object = { ...created({ timeZone: "UTC" }), status: { active: [{}, {}], lastScheduleTime: "2026-03-01T11:59:00Z" } };
+    const object = {
+      ...created({ timeZone: "UTC" }),
+      status: { active: [{}, {}], lastScheduleTime: "2026-03-01T11:59:00Z" },
+    };
     expect(cronJob.printer?.row(object, CTX).cells.slice(1, 6)).toEqual(["@daily", "UTC", "False", 2, "60s"]);
-    expect(cronJob.printer?.row(created(), CTX).cells.slice(2)).toEqual(["<none>", "False", 0, "<none>", "<unknown>", "c", "i:1", "<none>"]);
+    expect(cronJob.printer?.row(created(), CTX).cells.slice(2)).toEqual([
+      "<none>",
+      "False",
+      0,
+      "<none>",
+      "<unknown>",
+      "c",
+      "i:1",
+      "<none>",
+    ]);
   });
 });

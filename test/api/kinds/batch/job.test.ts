@@ -19,15 +19,24 @@ function created(spec: object = {}, metadata: object = {}): KubeObject {
   job.prepareForCreate?.(object, CTX);
   return object;
 }
-const texts = (errors: readonly { field: string; message: string }[] = []): string[] => [...new Set(errors.map((e) => `${e.field}: ${e.message}`))];
+const texts = (errors: readonly { field: string; message: string }[] = []): string[] => [
+  ...new Set(errors.map((e) => `${e.field}: ${e.message}`)),
+];
 const createErrors = (spec: object, metadata: object = {}): string[] => texts(job.validate?.(created(spec, metadata)));
 
-function updated(old: KubeObject, change: (object: KubeObject) => unknown): { object: KubeObject; errors: string[]; moved: boolean } {
+function updated(
+  old: KubeObject,
+  change: (object: KubeObject) => unknown,
+): { object: KubeObject; errors: string[]; moved: boolean } {
   const object = structuredClone(old);
   change(object);
   job.defaults?.(object);
   job.prepareForUpdate?.(object, old, CTX);
-  return { object, errors: texts(job.validateUpdate?.(object, old)), moved: typeof job.generation === "function" && job.generation(object, old) };
+  return {
+    object,
+    errors: texts(job.validateUpdate?.(object, old)),
+    moved: typeof job.generation === "function" && job.generation(object, old),
+  };
 }
 
 describe("job: defaults", () => {
@@ -47,8 +56,16 @@ describe("job: defaults", () => {
     ],
     ["parallelism alone leaves completions open", { parallelism: 3 }, { parallelism: 3 }],
     ["completions alone", { completions: 3 }, { completions: 3, parallelism: 1 }],
-    ["a limit per index lifts the job's", { completions: 2, completionMode: "Indexed", backoffLimitPerIndex: 1 }, { backoffLimit: 2147483647 }],
-    ["a failure policy replaces failed pods only", { podFailurePolicy: { rules: [] } }, { podReplacementPolicy: "Failed" }],
+    [
+      "a limit per index lifts the job's",
+      { completions: 2, completionMode: "Indexed", backoffLimitPerIndex: 1 },
+      { backoffLimit: 2147483647 },
+    ],
+    [
+      "a failure policy replaces failed pods only",
+      { podFailurePolicy: { rules: [] } },
+      { podReplacementPolicy: "Failed" },
+    ],
   ])("%s", (_, spec, want) => {
     expect(created(spec).spec).toMatchObject(want);
   });
@@ -63,7 +80,12 @@ describe("job: defaults", () => {
   });
 });
 
-const GENERATED = { "batch.kubernetes.io/controller-uid": "u1", "batch.kubernetes.io/job-name": "j", "controller-uid": "u1", "job-name": "j" };
+const GENERATED = {
+  "batch.kubernetes.io/controller-uid": "u1",
+  "batch.kubernetes.io/job-name": "j",
+  "controller-uid": "u1",
+  "job-name": "j",
+};
 
 describe("job: generated selector", () => {
   it("labels the template and the job, selects by uid", () => {
@@ -77,10 +99,16 @@ describe("job: generated selector", () => {
   });
   it("the template's labels become the job's, generated ones too; the job's own labels stay alone", () => {
     expect(created({ template: template({}, { a: "b" }) }).metadata.labels).toEqual({ a: "b", ...GENERATED });
-    expect(created({ template: template({}, { a: "b" }) }, { labels: { own: "1" } }).metadata.labels).toEqual({ own: "1" });
+    expect(created({ template: template({}, { a: "b" }) }, { labels: { own: "1" } }).metadata.labels).toEqual({
+      own: "1",
+    });
   });
   it("a manual selector is left as it is", () => {
-    const { spec } = created({ manualSelector: true, selector: { matchLabels: { a: "b" } }, template: template({}, { a: "b" }) });
+    const { spec } = created({
+      manualSelector: true,
+      selector: { matchLabels: { a: "b" } },
+      template: template({}, { a: "b" }),
+    });
     expect(spec.template.metadata.labels).toEqual({ a: "b" });
     expect(spec.selector).toEqual({ matchLabels: { a: "b" } });
   });
@@ -127,8 +155,16 @@ describe("job: validation on create", () => {
         "spec.ttlSecondsAfterFinished: Invalid value: -3: must be greater than or equal to 0",
       ],
     ],
-    ["mode", { completionMode: "Sorted" }, ['spec.completionMode: Unsupported value: "Sorted": supported values: "NonIndexed", "Indexed"']],
-    ["Indexed wants completions", { completionMode: "Indexed", parallelism: 1 }, ["spec.completions: Required value: when completion mode is Indexed"]],
+    [
+      "mode",
+      { completionMode: "Sorted" },
+      ['spec.completionMode: Unsupported value: "Sorted": supported values: "NonIndexed", "Indexed"'],
+    ],
+    [
+      "Indexed wants completions",
+      { completionMode: "Indexed", parallelism: 1 },
+      ["spec.completions: Required value: when completion mode is Indexed"],
+    ],
     [
       "per index needs Indexed",
       { backoffLimitPerIndex: 1, maxFailedIndexes: 1 },
@@ -190,13 +226,22 @@ describe("job: validation on create", () => {
     [
       "success policy without rules",
       { ...indexed, successPolicy: { rules: [] } },
-      ["spec.successPolicy.rules: Required value: at least one rules must be specified when the successPolicy is specified"],
+      [
+        "spec.successPolicy.rules: Required value: at least one rules must be specified when the successPolicy is specified",
+      ],
     ],
     [
       "success policy indexes",
       {
         ...indexed,
-        successPolicy: { rules: [{ succeededIndexes: "2-1" }, { succeededIndexes: "1,0" }, { succeededIndexes: "0-1-2" }, { succeededIndexes: "x" }] },
+        successPolicy: {
+          rules: [
+            { succeededIndexes: "2-1" },
+            { succeededIndexes: "1,0" },
+            { succeededIndexes: "0-1-2" },
+            { succeededIndexes: "x" },
+          ],
+        },
       },
       [
         'spec.successPolicy.rules[0].succeededIndexes: Invalid value: "2-1": error parsing succeededIndexes: non-increasing order, previous: 2, current: 1',
@@ -253,7 +298,11 @@ describe("job: updates", () => {
       "node affinity",
       (o) => {
         o.spec.template.spec.affinity = {
-          nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: "k", operator: "Exists" }] }] } },
+          nodeAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: {
+              nodeSelectorTerms: [{ matchExpressions: [{ key: "k", operator: "Exists" }] }],
+            },
+          },
         };
       },
       true,
@@ -276,7 +325,11 @@ describe("job: updates", () => {
       "pod affinity",
       (o) => {
         o.spec.template.spec.affinity = {
-          podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "k", labelSelector: { matchLabels: { a: "b" } } }] },
+          podAntiAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: [
+              { topologyKey: "k", labelSelector: { matchLabels: { a: "b" } } },
+            ],
+          },
         };
       },
       false,
@@ -286,12 +339,16 @@ describe("job: updates", () => {
     expect(updated(created({ suspend: true }), change).errors).toHaveLength(allowed ? 0 : 1);
     const running = updated(created(), change).errors;
     expect(running).toHaveLength(1);
-    expect(running[0]).toMatch(/^spec\.template: Invalid value: \{"labels":\{.*"Spec":\{"Volumes":null,.*\}\}: field is immutable$/);
+    expect(running[0]).toMatch(
+      /^spec\.template: Invalid value: \{"labels":\{.*"Spec":\{"Volumes":null,.*\}\}: field is immutable$/,
+    );
   });
   it("a suspended job that still runs pods keeps its template", () => {
     const old = created({ suspend: true });
     old.status = { startTime: "2026-01-01T00:00:00Z", active: 1 };
-    expect(updated(old, (o) => Object.assign(o.spec.template.spec, { nodeSelector: { a: "b" } })).errors).toHaveLength(1);
+    expect(updated(old, (o) => Object.assign(o.spec.template.spec, { nodeSelector: { a: "b" } })).errors).toHaveLength(
+      1,
+    );
     old.status = { startTime: "2026-01-01T00:00:00Z", conditions: [{ type: "Suspended", status: "True" }] };
     expect(updated(old, (o) => Object.assign(o.spec.template.spec, { nodeSelector: { a: "b" } })).errors).toEqual([]);
   });
@@ -333,7 +390,10 @@ describe("job: status", () => {
       { uncountedTerminatedPods: { succeeded: ["a", ""], failed: ["a"] } },
       {},
       {},
-      ['status.uncountedTerminatedPods.succeeded[1]: Invalid value: "": must not be empty', 'status.uncountedTerminatedPods.failed[0]: Duplicate value: "a"'],
+      [
+        'status.uncountedTerminatedPods.succeeded[1]: Invalid value: "": must not be empty',
+        'status.uncountedTerminatedPods.failed[0]: Duplicate value: "a"',
+      ],
     ],
     [
       "complete, and nothing else",
@@ -358,7 +418,11 @@ describe("job: status", () => {
     ],
     [
       "both ends",
-      { conditions: is("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"), startTime: START, completionTime: END },
+      {
+        conditions: is("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"),
+        startTime: START,
+        completionTime: END,
+      },
       {},
       {},
       [
@@ -380,7 +444,9 @@ describe("job: status", () => {
       { startTime: START, completionTime: END },
       {},
       {},
-      ['status.completionTime: Invalid value: "2026-01-01T01:00:00Z": cannot set completionTime when there is no Complete=True condition'],
+      [
+        'status.completionTime: Invalid value: "2026-01-01T01:00:00Z": cannot set completionTime when there is no Complete=True condition',
+      ],
     ],
     [
       "what is over stays over",
@@ -398,7 +464,10 @@ describe("job: status", () => {
       { failed: 1, succeeded: 1 },
       { failed: 2, succeeded: 2 },
       {},
-      ["status.failed: Invalid value: 1: cannot decrease the failed counter", "status.succeeded: Invalid value: 1: cannot decrease the succeeded counter"],
+      [
+        "status.failed: Invalid value: 1: cannot decrease the failed counter",
+        "status.succeeded: Invalid value: 1: cannot decrease the succeeded counter",
+      ],
     ],
     ["elastic jobs scale in", { succeeded: 1 }, { succeeded: 2 }, { ...indexed, parallelism: 3 }, []],
     [
@@ -425,7 +494,13 @@ describe("job: status", () => {
       {},
       [],
     ],
-    ["broken before: unrelated changes pass", { conditions: is("Complete"), failed: 1 }, { conditions: is("Complete") }, {}, []],
+    [
+      "broken before: unrelated changes pass",
+      { conditions: is("Complete"), failed: 1 },
+      { conditions: is("Complete") },
+      {},
+      [],
+    ],
   ])("%s", (_, status, before, spec, want) => {
     expect(statusErrors(status, before, spec)).toEqual(want);
   });
@@ -439,20 +514,28 @@ describe("job: columns and selectors", () => {
   it.each<[object, object, object, unknown[]]>([
     [{}, {}, {}, ["Running", "0/1", ""]],
     [{ succeeded: 1, startTime: "2026-03-01T11:59:30Z" }, { parallelism: 3 }, {}, ["Running", "1/1 of 3", "30s"]],
-    [{ startTime: START, completionTime: END, conditions: is("SuccessCriteriaMet", "Complete") }, { parallelism: 1 }, {}, ["Complete", "0/1", "60m"]],
+    [
+      { startTime: START, completionTime: END, conditions: is("SuccessCriteriaMet", "Complete") },
+      { parallelism: 1 },
+      {},
+      ["Complete", "0/1", "60m"],
+    ],
     [{ conditions: is("Suspended") }, {}, {}, ["Suspended", "0/1", ""]],
     [{ conditions: is("Suspended") }, {}, { deletionTimestamp: START }, ["Terminating", "0/1", ""]],
     [{ conditions: is("FailureTarget") }, {}, {}, ["FailureTarget", "0/1", ""]],
   ])("%j %j", (status, spec, metadata, want) => {
     expect(cells(status, spec, metadata)?.slice(1, 4)).toEqual(want);
   });
-  it("wide", () => expect(cells({})?.slice(5)).toEqual(["c", "registry.local/app:1", "batch.kubernetes.io/controller-uid=u1"]));
+  it("wide", () =>
+    expect(cells({})?.slice(5)).toEqual(["c", "registry.local/app:1", "batch.kubernetes.io/controller-uid=u1"]));
   it("status.successful is a number also when absent", () => {
     expect(job.selectable?.["status.successful"]?.({ metadata: {} })).toBe("0");
     expect(job.unselectable?.("spec.x")).toBe('field label "spec.x" not supported for Job');
   });
   it("warns of names that are no labels, and of what cannot be tracked", () => {
     expect(job.warnings?.(created({}, { name: "a.b" }))[0]).toMatch(/^metadata\.name: this is used in Pod names/);
-    expect(job.warnings?.(created({ completionMode: "Indexed", completions: 100_001, parallelism: 10_001 }))[0]).toMatch(/^spec: In Indexed Jobs/);
+    expect(
+      job.warnings?.(created({ completionMode: "Indexed", completions: 100_001, parallelism: 10_001 }))[0],
+    ).toMatch(/^spec: In Indexed Jobs/);
   });
 });

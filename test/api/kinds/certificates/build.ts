@@ -8,9 +8,12 @@ const keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
 export const requestKey = keys.privateKey.export({ type: "pkcs8", format: "pem" }).toString();
 
 /** DER of one attribute. */
-export const attribute = (type: string | Buffer, value: Buffer): Buffer => sequence([typeof type === "string" ? oid(type) : type, value]);
+export const attribute = (type: string | Buffer, value: Buffer): Buffer =>
+  sequence([typeof type === "string" ? oid(type) : type, value]);
 
-/** A request as it stands in the API's objects; `rdns` are sets of attributes, `attributes` those of the request itself. */
+/**
+ * A request as it stands in the API's objects; `rdns` are sets of attributes, `attributes` those of the request itself.
+ */
 export function requestFor(rdns: readonly (readonly Buffer[])[], attributes: Buffer = Buffer.alloc(0)): string {
   const key = keys.publicKey.export({ type: "spki", format: "der" });
   const tbs = sequence([unsigned(Buffer.from([0])), sequence(rdns.map(set)), key, context(0, attributes, true)]);

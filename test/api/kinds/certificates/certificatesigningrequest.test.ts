@@ -8,7 +8,8 @@ import { cells } from "../support.js";
 import { base64, CERTIFICATE, EC, ED25519, MASTERS, pem, RSA512, SECP256K1, turned } from "./samples.js";
 
 const bytes = (...values: number[]): Buffer => Buffer.from(values);
-const texts = (errors: readonly { field: string; message: string }[]): string[] => errors.map((e) => `${e.field}: ${e.message}`);
+const texts = (errors: readonly { field: string; message: string }[]): string[] =>
+  errors.map((e) => `${e.field}: ${e.message}`);
 const SPEC = { request: pem(EC), signerName: "example.com/x", usages: ["client auth"] };
 const made = (spec: object, status?: object): KubeObject => ({
   apiVersion: "certificates.k8s.io/v1",
@@ -35,11 +36,19 @@ describe("certificate requests in PKCS#10", () => {
     ["Ed25519", pem(ED25519), undefined],
     ["text around it", base64(`hello\n${Buffer.from(pem(EC), "base64")}bye`), undefined],
     ["headers", pem(EC, undefined, "A: b\n\n"), undefined],
-    ["a beginning without an end before it", base64(`-----BEGIN CERTIFICATE REQUEST-----\nabc\n${Buffer.from(pem(EC), "base64")}`), undefined],
+    [
+      "a beginning without an end before it",
+      base64(`-----BEGIN CERTIFICATE REQUEST-----\nabc\n${Buffer.from(pem(EC), "base64")}`),
+      undefined,
+    ],
     ["nothing", "", NO_PEM],
     ["no PEM", "bm9wZQ==", NO_PEM],
     ["another block", pem(CERTIFICATE, "CERTIFICATE"), NO_PEM],
-    ["another block first", base64(`${Buffer.from(pem(CERTIFICATE, "CERTIFICATE"), "base64")}${Buffer.from(pem(EC), "base64")}`), NO_PEM],
+    [
+      "another block first",
+      base64(`${Buffer.from(pem(CERTIFICATE, "CERTIFICATE"), "base64")}${Buffer.from(pem(EC), "base64")}`),
+      NO_PEM,
+    ],
     ["not at the start of a line", base64(`hello${Buffer.from(pem(EC), "base64")}`), NO_PEM],
     ["something after the end", base64(`${Buffer.from(pem(EC), "base64").toString().trimEnd()} x\n`), NO_PEM],
     ["no content", pem(""), "asn1: syntax error: sequence truncated"],
@@ -56,7 +65,11 @@ describe("certificate requests in PKCS#10", () => {
     ],
     ["another signature", pem(turned(EC, -1)), "x509: ECDSA verification failure"],
     ["another signature of Ed25519", pem(turned(ED25519, -1)), "x509: Ed25519 verification failure"],
-    ["a short key", pem(RSA512), "crypto/rsa: 512-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)"],
+    [
+      "a short key",
+      pem(RSA512),
+      "crypto/rsa: 512-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)",
+    ],
     ["an unknown curve", pem(SECP256K1), "x509: unsupported elliptic curve"],
   ])("%s", (_what, request, expected) => {
     expect(fault(request)).toBe(expected);
@@ -75,13 +88,17 @@ describe("certificate requests in PKCS#10", () => {
     ["empty blocks", "-----BEGIN A-----\n-----END A-----\n"],
     ["broken blocks", "-----BEGIN A-----\n*\n-----END A-----\n"],
   ])("is not held up by a body full of %s", (_what, part) => {
-    const body = base64(`-----BEGIN CERTIFICATE REQUEST-----\nx${part.repeat(3_000_000 / part.length)}\n-----END CERTIFICATE REQUEST-----\n`);
+    const body = base64(
+      `-----BEGIN CERTIFICATE REQUEST-----\nx${part.repeat(3_000_000 / part.length)}\n-----END CERTIFICATE REQUEST-----\n`,
+    );
     // in quadratic time, this would exceed the timeout
     expect(fault(body)).toBeDefined();
   });
 
   it("finds every block", () => {
-    const both = base64(`${Buffer.from(pem(EC), "base64")}text\n${Buffer.from(pem(CERTIFICATE, "X", "A: b\n\n"), "base64")}`);
+    const both = base64(
+      `${Buffer.from(pem(EC), "base64")}text\n${Buffer.from(pem(CERTIFICATE, "X", "A: b\n\n"), "base64")}`,
+    );
     expect(pemBlocks(both).map(({ type, hasHeaders }) => [type, hasHeaders])).toEqual([
       ["CERTIFICATE REQUEST", false],
       ["X", true],
@@ -99,25 +116,38 @@ describe("CertificateSigningRequest", () => {
     [{ signerName: "" }, ["spec.signerName: Required value"]],
     [{ signerName: "x" }, [`spec.signerName: Invalid value: "x": ${FQ}`]],
     [{ signerName: "a.b/c/d" }, [`spec.signerName: Invalid value: "a.b/c/d": ${FQ}`]],
-    [{ signerName: "a/b" }, ['spec.signerName: Invalid value: "a": should be a domain with at least two segments separated by dots']],
+    [
+      { signerName: "a/b" },
+      ['spec.signerName: Invalid value: "a": should be a domain with at least two segments separated by dots'],
+    ],
     [
       { signerName: "kubernetes.io/legacy-unknown" },
-      ['spec.signerName: Invalid value: "kubernetes.io/legacy-unknown": the legacy signerName is not allowed via this API version'],
+      [
+        'spec.signerName: Invalid value: "kubernetes.io/legacy-unknown": the legacy signerName is not allowed via this API version',
+      ],
     ],
     [{ expirationSeconds: 600 }, []],
-    [{ expirationSeconds: 599 }, ["spec.expirationSeconds: Invalid value: 599: may not specify a duration less than 600 seconds (10 minutes)"]],
+    [
+      { expirationSeconds: 599 },
+      ["spec.expirationSeconds: Invalid value: 599: may not specify a duration less than 600 seconds (10 minutes)"],
+    ],
   ])("%j", (spec, expected) => {
     expect(found({ ...SPEC, ...spec })).toEqual(expected);
   });
 
   it("looks for usages that are none before those that stand twice", () => {
     const [first, second, third] = found({ ...SPEC, usages: ["nope", "nope"] });
-    expect(first).toMatch(/^spec\.usages\[0\]: Unsupported value: "nope": supported values: "any", "cert sign", .*, "timestamping"$/);
+    expect(first).toMatch(
+      /^spec\.usages\[0\]: Unsupported value: "nope": supported values: "any", "cert sign", .*, "timestamping"$/,
+    );
     expect([second?.slice(0, 14), third]).toEqual(["spec.usages[1]", 'spec.usages[1]: Duplicate value: "nope"']);
   });
 
   it("is the requester's, whatever the body says, and undecided", () => {
-    const object = made({ ...SPEC, username: "eve", uid: "7", groups: ["x"], extra: { a: ["b"] } }, { conditions: [{ type: "Approved", status: "True" }] });
+    const object = made(
+      { ...SPEC, username: "eve", uid: "7", groups: ["x"], extra: { a: ["b"] } },
+      { conditions: [{ type: "Approved", status: "True" }] },
+    );
     kind.prepareForCreate?.(object, { now: 0, user: "me", groups: ["g"], extra: { k: ["v"] } });
     expect(object.spec).toEqual({ ...SPEC, username: "me", groups: ["g"], extra: { k: ["v"] } });
     expect(object.status).toEqual({});
@@ -145,7 +175,10 @@ describe("CertificateSigningRequest", () => {
   const refused = (text: string): string => `status.certificate: Invalid value: "<certificate data>": ${text}`;
 
   it("stays as it is but for its metadata", () => {
-    expect(through(undefined, { conditions: [decided] }, { certificate: cert })).toEqual({ status: { conditions: [decided] }, found: [] });
+    expect(through(undefined, { conditions: [decided] }, { certificate: cert })).toEqual({
+      status: { conditions: [decided] },
+      found: [],
+    });
   });
 
   it("is decided on by approval, which touches the conditions only", () => {
@@ -168,8 +201,14 @@ describe("CertificateSigningRequest", () => {
     [[yes, { ...yes, type: "Denied" }], [`status.conditions: Invalid value: "Denied": ${EXCLUSIVE}`]],
     [[{ ...yes, type: "Denied" }, yes], [`status.conditions: Invalid value: "Approved": ${EXCLUSIVE}`]],
     [[yes, yes], ['status.conditions[1].type: Duplicate value: "Approved"']],
-    [[{ ...yes, status: "False" }], ['status.conditions[0].status: Unsupported value: "False": supported values: "True"']],
-    [[{ type: "X", status: "what" }], ['status.conditions[0].status: Unsupported value: "what": supported values: "False", "True", "Unknown"']],
+    [
+      [{ ...yes, status: "False" }],
+      ['status.conditions[0].status: Unsupported value: "False": supported values: "True"'],
+    ],
+    [
+      [{ type: "X", status: "what" }],
+      ['status.conditions[0].status: Unsupported value: "what": supported values: "False", "True", "Unknown"'],
+    ],
     [[{}], ["status.conditions[0].type: Required value", "status.conditions[0].status: Required value"]],
   ])("refuses the decision %j", (given, expected) => {
     expect(through(approval, {}, { conditions: given }).found).toEqual(expected);
@@ -197,7 +236,10 @@ describe("CertificateSigningRequest", () => {
   });
 
   it("keeps decisions as they were taken when the status is written", () => {
-    expect(through(status, { conditions: [decided] }, { conditions: [{ ...yes, message: "mine" }] })).toEqual({ status: { conditions: [decided] }, found: [] });
+    expect(through(status, { conditions: [decided] }, { conditions: [{ ...yes, message: "mine" }] })).toEqual({
+      status: { conditions: [decided] },
+      found: [],
+    });
   });
 
   it.each<[status: object, expirationSeconds: number | undefined, shown: unknown[]]>([

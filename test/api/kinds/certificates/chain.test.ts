@@ -11,7 +11,13 @@ const read = ({ cert }: KeyAndCert): Certificate => readCertificate(new X509Cert
 const terms = (more: Terms = {}): Terms => ({ from: NOW - DAY, until: NOW + DAY, ...more });
 const root = authority("CN=root", terms({ until: NOW + 100 * DAY }));
 const judge = (certificate: KeyAndCert, others: readonly KeyAndCert[] = [], roots = [root], now = NOW): string => {
-  const verdict = verifyChain({ certificate: read(certificate), others: others.map(read), authorities: roots.map(read), purpose: CLIENT_AUTH, now });
+  const verdict = verifyChain({
+    certificate: read(certificate),
+    others: others.map(read),
+    authorities: roots.map(read),
+    purpose: CLIENT_AUTH,
+    now,
+  });
   return "fault" in verdict ? verdict.fault : `${verdict.chain.length} certificates`;
 };
 
@@ -37,7 +43,11 @@ describe("certificates of clients", () => {
       { extensions: [{ type: "1.2.3", critical: true, value: Buffer.from([5, 0]) }] },
       "x509: unhandled critical extension",
     ],
-    ["with something else that nobody knows", { extensions: [{ type: "1.2.3", value: Buffer.from([5, 0]) }] }, "2 certificates"],
+    [
+      "with something else that nobody knows",
+      { extensions: [{ type: "1.2.3", value: Buffer.from([5, 0]) }] },
+      "2 certificates",
+    ],
     ["whose key is for encryption only", { extensions: [keyUsage(0x20)] }, "2 certificates"],
   ])("one %s", (_, more, verdict) => {
     expect(judge(issue("CN=jane", terms(more), root))).toBe(verdict);
@@ -47,7 +57,9 @@ describe("certificates of clients", () => {
     const other = authority("CN=other", terms());
     expect(judge(issue("CN=jane", terms(), other))).toBe(UNKNOWN);
     expect(judge(issue("CN=jane", terms(), other), [other])).toBe(UNKNOWN);
-    expect(judge(issue("CN=jane", terms(), authority("CN=root", terms())))).toBe(`${UNKNOWN} (possibly because of "x509: ECDSA verification failure")`);
+    expect(judge(issue("CN=jane", terms(), authority("CN=root", terms())))).toBe(
+      `${UNKNOWN} (possibly because of "x509: ECDSA verification failure")`,
+    );
     expect(judge(issue("CN=jane", terms()))).toBe(UNKNOWN);
   });
 
@@ -59,7 +71,11 @@ describe("certificates of clients", () => {
     ["one whose key may not sign", { extensions: [keyUsage(0x80)] }, NO_SIGNER],
     ["one whose key may sign", { extensions: [keyUsage(0x04)] }, "3 certificates"],
     ["one for servers", { purposes: ["server"] }, USAGE],
-    ["one that has expired", { until: NOW - 1000 }, `${UNKNOWN} (possibly because of "${EXPIRED} after 2026-05-01T11:59:59Z")`],
+    [
+      "one that has expired",
+      { until: NOW - 1000 },
+      `${UNKNOWN} (possibly because of "${EXPIRED} after 2026-05-01T11:59:59Z")`,
+    ],
   ])("an authority in between: %s", (_, more, verdict) => {
     const between = authority("CN=between", terms(more), root);
     expect(judge(issue("CN=jane", terms(), between), [between])).toBe(verdict);
@@ -87,6 +103,8 @@ describe("certificates of clients", () => {
   it("authorities that sign each other lead nowhere, and not for long", () => {
     const signers = Array.from({ length: 8 }, () => authority("CN=loop", terms()));
     const all = signers.flatMap((key) => signers.map((by) => authority("CN=loop", terms({ key }), by)));
-    expect(judge(issue("CN=jane", terms(), signers[0]), all)).toBe("x509: signature check attempts limit reached while verifying certificate chain");
+    expect(judge(issue("CN=jane", terms(), signers[0]), all)).toBe(
+      "x509: signature check attempts limit reached while verifying certificate chain",
+    );
   });
 });

@@ -1,4 +1,7 @@
-/** Certificate requests and a certificate, made with openssl for these tests: DER in base64. The keys behind them are gone. */
+/**
+ * Certificate requests and a certificate, made with openssl for these tests: DER in base64. The keys behind them are
+ * gone.
+ */
 /** CN=me, O=one, O=two, a key on P-256. */
 export const EC =
   "MIHjMIGLAgEAMCkxCzAJBgNVBAMMAm1lMQwwCgYDVQQKDANvbmUxDDAKBgNVBAoMA3R3bzBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABPkI9AVXAzLBftdgUdMhA5fLuNMH7rsbrGes" +
@@ -49,7 +52,9 @@ export function pem(der: string | Buffer, type = "CERTIFICATE REQUEST", headers 
   const lines = Buffer.from(der as string, typeof der === "string" ? "base64" : undefined)
     .toString("base64")
     .match(/.{1,64}/g);
-  return base64(`-----BEGIN ${type}-----\n${headers}${(lines ?? []).map((line) => `${line}\n`).join("")}-----END ${type}-----\n`);
+  return base64(
+    `-----BEGIN ${type}-----\n${headers}${(lines ?? []).map((line) => `${line}\n`).join("")}-----END ${type}-----\n`,
+  );
 }
 
 export const base64 = (text: string): string => Buffer.from(text, "latin1").toString("base64");

@@ -12,12 +12,32 @@ describe("Node: what may still stand in annotations", () => {
     ['[{"key":"a","effect":"NoSchedule"}]', []],
     [
       '[{"Key":"a","Effect":"Sometimes"}]',
-      [`metadata.annotations.${TAINTS}[0].effect: Unsupported value: "Sometimes": supported values: "NoSchedule", "PreferNoSchedule", "NoExecute"`],
+      [
+        `metadata.annotations.${TAINTS}[0].effect: Unsupported value: "Sometimes": supported values: "NoSchedule", "PreferNoSchedule", "NoExecute"`,
+      ],
     ],
-    ["[", ['metadata.annotations: Invalid value: "scheduler.alpha.kubernetes.io/taints": unexpected end of JSON input']],
-    ["{}", [`metadata.annotations: Invalid value: "${TAINTS}": json: cannot unmarshal object into Go value of type []core.Taint`]],
-    ["[1]", [`metadata.annotations: Invalid value: "${TAINTS}": json: cannot unmarshal number into Go value of type core.Taint`]],
-    ['[{"key":1}]', [`metadata.annotations: Invalid value: "${TAINTS}": json: cannot unmarshal number into Go struct field Taint.Key of type string`]],
+    [
+      "[",
+      ['metadata.annotations: Invalid value: "scheduler.alpha.kubernetes.io/taints": unexpected end of JSON input'],
+    ],
+    [
+      "{}",
+      [
+        `metadata.annotations: Invalid value: "${TAINTS}": json: cannot unmarshal object into Go value of type []core.Taint`,
+      ],
+    ],
+    [
+      "[1]",
+      [
+        `metadata.annotations: Invalid value: "${TAINTS}": json: cannot unmarshal number into Go value of type core.Taint`,
+      ],
+    ],
+    [
+      '[{"key":1}]',
+      [
+        `metadata.annotations: Invalid value: "${TAINTS}": json: cannot unmarshal number into Go struct field Taint.Key of type string`,
+      ],
+    ],
     [
       "[null]",
       [
@@ -32,7 +52,12 @@ describe("Node: what may still stand in annotations", () => {
 
   it.each([
     ["{}", []],
-    ["x", [`metadata.annotations.AvoidPods: Invalid value: "${AVOID}": invalid character 'x' looking for beginning of value`]],
+    [
+      "x",
+      [
+        `metadata.annotations.AvoidPods: Invalid value: "${AVOID}": invalid character 'x' looking for beginning of value`,
+      ],
+    ],
     [
       '{"preferAvoidPods":"x"}',
       [
@@ -42,7 +67,9 @@ describe("Node: what may still stand in annotations", () => {
     ['{"preferAvoidPods":[{}]}', [`metadata.annotations.${AVOID}[0].PodSignature: Required value`]],
     [
       '{"preferAvoidPods":[{"podSignature":{"podController":{"controller":false}}}]}',
-      [`metadata.annotations.${AVOID}[0].PodSignature.PodController.Controller: Invalid value: false: must point to a controller`],
+      [
+        `metadata.annotations.${AVOID}[0].PodSignature.PodController.Controller: Invalid value: false: must point to a controller`,
+      ],
     ],
   ])("pods to avoid %s", (text, expected) => {
     expect(annotated(AVOID, text)).toEqual(expected);

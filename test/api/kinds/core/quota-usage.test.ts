@@ -1,10 +1,22 @@
 import { describe, expect, it } from "vitest";
-import { calculateUsage, changesCharge, evaluatorOf, type QuotaFacts } from "../../../../api/kinds/core/resourcequota/usage/index.js";
+import {
+  calculateUsage,
+  changesCharge,
+  evaluatorOf,
+  type QuotaFacts,
+} from "../../../../api/kinds/core/resourcequota/usage/index.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 
 const NOW = Date.UTC(2026, 0, 2);
-const object = (spec: object, rest: object = {}): KubeObject => ({ metadata: { name: "o", namespace: "ns", uid: "u", ...rest }, spec }) as KubeObject;
-const facts = (more: Partial<QuotaFacts> = {}): QuotaFacts => ({ now: NOW, deviceClasses: () => [], pod: () => undefined, resourceClaims: () => [], ...more });
+const object = (spec: object, rest: object = {}): KubeObject =>
+  ({ metadata: { name: "o", namespace: "ns", uid: "u", ...rest }, spec }) as KubeObject;
+const facts = (more: Partial<QuotaFacts> = {}): QuotaFacts => ({
+  now: NOW,
+  deviceClasses: () => [],
+  pod: () => undefined,
+  resourceClaims: () => [],
+  ...more,
+});
 const of = (id: string) => {
   const [group = "", resource = ""] = id.split("/");
   const found = evaluatorOf(group, resource);
@@ -12,7 +24,11 @@ const of = (id: string) => {
   return found;
 };
 const usage = (id: string, o: KubeObject, f = facts()) => of(id).usage(o, f);
-const container = (requests: object = {}, limits: object = {}, name = "c") => ({ name, image: "i", resources: { requests, limits } });
+const container = (requests: object = {}, limits: object = {}, name = "c") => ({
+  name,
+  image: "i",
+  resources: { requests, limits },
+});
 const pod = (containers: object[], spec: object = {}, status: object = {}, metadata: object = {}): KubeObject =>
   ({ ...object({ containers, ...spec }, metadata), status }) as KubeObject;
 
@@ -21,7 +37,10 @@ describe("quotas: what a pod costs", () => {
     ["being there", pod([container()]), { pods: "1" }],
     [
       "requests, under both names, and limits",
-      pod([container({ cpu: "100m", memory: "1Gi" }, { cpu: "1" }), container({ cpu: "0.9", "ephemeral-storage": "1k" })]),
+      pod([
+        container({ cpu: "100m", memory: "1Gi" }, { cpu: "1" }),
+        container({ cpu: "0.9", "ephemeral-storage": "1k" }),
+      ]),
       {
         pods: "1",
         cpu: "1",
@@ -35,7 +54,12 @@ describe("quotas: what a pod costs", () => {
     ],
     [
       "huge pages under both, extended resources and device classes under requests only",
-      pod([container({ "hugepages-2Mi": "4Mi", "example.com/gpu": "2", "deviceclass.resource.kubernetes.io/c": "1" }, { "example.com/gpu": "2" })]),
+      pod([
+        container(
+          { "hugepages-2Mi": "4Mi", "example.com/gpu": "2", "deviceclass.resource.kubernetes.io/c": "1" },
+          { "example.com/gpu": "2" },
+        ),
+      ]),
       {
         pods: "1",
         "hugepages-2Mi": "4Mi",
@@ -59,7 +83,15 @@ describe("quotas: what a pod costs", () => {
       pod(
         [container({ cpu: "1" }, { cpu: "1" })],
         {},
-        { containerStatuses: [{ name: "c", resources: { requests: { cpu: "3" }, limits: { cpu: "4" } }, allocatedResources: { cpu: "2" } }] },
+        {
+          containerStatuses: [
+            {
+              name: "c",
+              resources: { requests: { cpu: "3" }, limits: { cpu: "4" } },
+              allocatedResources: { cpu: "2" },
+            },
+          ],
+        },
       ),
       { pods: "1", cpu: "3", "requests.cpu": "3", "limits.cpu": "4" },
     ],
@@ -71,7 +103,12 @@ describe("quotas: what a pod costs", () => {
     ],
     [
       "nothing more when it is stuck",
-      pod([container()], {}, {}, { deletionTimestamp: new Date(NOW - 31_000).toISOString(), deletionGracePeriodSeconds: 30 }),
+      pod(
+        [container()],
+        {},
+        {},
+        { deletionTimestamp: new Date(NOW - 31_000).toISOString(), deletionGracePeriodSeconds: 30 },
+      ),
       {},
     ],
   ])("%s", (_, p, expected) => {
@@ -84,16 +121,25 @@ describe("quotas: what a pod costs", () => {
     [
       "by resource, containers by name",
       ["requests.cpu", "limits.memory"],
-      pod([container({}, {}, "b"), container({ cpu: "1" }, {}, "a")], { initContainers: [container({}, { memory: "1" }, "i")] }),
+      pod([container({}, {}, "b"), container({ cpu: "1" }, {}, "a")], {
+        initContainers: [container({}, { memory: "1" }, "i")],
+      }),
       "must specify limits.memory for: a,b; requests.cpu for: b,i",
     ],
-    ["said by the pod", ["requests.cpu"], pod([container()], { resources: { requests: { memory: "1Gi" } } }), undefined],
+    [
+      "said by the pod",
+      ["requests.cpu"],
+      pod([container()], { resources: { requests: { memory: "1Gi" } } }),
+      undefined,
+    ],
   ])("what it must say: %s", (_, required, p, expected) => {
     expect(of("/pods").missing?.(required, p)).toBe(expected);
   });
 
   const affinity = (term: object) => ({
-    affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }] } },
+    affinity: {
+      podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }] },
+    },
   });
   it.each<[string, string, string[] | undefined, KubeObject, boolean]>([
     ["Terminating", "Exists", undefined, pod([], { activeDeadlineSeconds: 0 }), true],
@@ -121,7 +167,12 @@ describe("quotas: what others cost", () => {
     ["a service", { ports }, "0", "0"],
     ["node ports, before they are given", { type: "NodePort", ports }, "2", "0"],
     ["a load balancer with node ports", { type: "LoadBalancer", ports }, "2", "1"],
-    ["a load balancer without but those it names", { type: "LoadBalancer", allocateLoadBalancerNodePorts: false, ports }, "1", "1"],
+    [
+      "a load balancer without but those it names",
+      { type: "LoadBalancer", allocateLoadBalancerNodePorts: false, ports },
+      "1",
+      "1",
+    ],
   ])("%s", (_, spec, nodePorts, balancers) => {
     expect(usage("/services", object(spec))).toEqual({
       "count/services": "1",
@@ -140,9 +191,17 @@ describe("quotas: what others cost", () => {
       "gold.storageclass.storage.k8s.io/persistentvolumeclaims": "1",
       "gold.storageclass.storage.k8s.io/requests.storage": "2",
     });
-    const growing = { ...object({ resources: { requests: { storage: "1Gi" } } }), status: { allocatedResources: { storage: "2Gi" } } } as KubeObject;
+    const growing = {
+      ...object({ resources: { requests: { storage: "1Gi" } } }),
+      status: { allocatedResources: { storage: "2Gi" } },
+    } as KubeObject;
     expect(usage("/persistentvolumeclaims", growing)["requests.storage"]).toBe("2Gi");
-    const names = ["requests.storage", "gold.storageclass.storage.k8s.io/requests.storage", "gold.storageclass.storage.k8s.io/other", "pods"];
+    const names = [
+      "requests.storage",
+      "gold.storageclass.storage.k8s.io/requests.storage",
+      "gold.storageclass.storage.k8s.io/other",
+      "pods",
+    ];
     expect(of("/persistentvolumeclaims").matching(names, facts())).toEqual(names.slice(0, 2));
   });
 
@@ -153,9 +212,12 @@ describe("quotas: what others cost", () => {
     ["NotIn", ["b"], {}, {}, true],
     ["DoesNotExist", undefined, { volumeAttributesClassName: "a" }, {}, false],
   ])("a claim's attributes class: %s %j", (operator, values, spec, status, expected) => {
-    expect(of("/persistentvolumeclaims").inScope?.({ scopeName: "VolumeAttributesClass", operator, values }, { ...object(spec), status } as KubeObject)).toBe(
-      expected,
-    );
+    expect(
+      of("/persistentvolumeclaims").inScope?.({ scopeName: "VolumeAttributesClass", operator, values }, {
+        ...object(spec),
+        status,
+      } as KubeObject),
+    ).toBe(expected);
   });
 
   const classes = [
@@ -163,14 +225,22 @@ describe("quotas: what others cost", () => {
     { metadata: { name: "plain" }, spec: {} },
   ] as KubeObject[];
   const devices = "deviceclass.resource.k8s.io/devices";
-  const exactly = (deviceClassName: string, more: object = { allocationMode: "ExactCount", count: 2 }) => ({ exactly: { deviceClassName, ...more } });
+  const exactly = (deviceClassName: string, more: object = { allocationMode: "ExactCount", count: 2 }) => ({
+    exactly: { deviceClassName, ...more },
+  });
   it("a resource claim: devices by class, at worst, under every name that the class has", () => {
     const claim = object({
       devices: {
         requests: [
           exactly("gpu"),
           exactly("plain", { allocationMode: "All" }),
-          { firstAvailable: [exactly("gpu").exactly, { ...exactly("gpu").exactly, count: 3 }, { ...exactly("plain").exactly, count: 1 }] },
+          {
+            firstAvailable: [
+              exactly("gpu").exactly,
+              { ...exactly("gpu").exactly, count: 3 },
+              { ...exactly("plain").exactly, count: 1 },
+            ],
+          },
         ],
       },
     });
@@ -182,13 +252,25 @@ describe("quotas: what others cost", () => {
       "requests.example.com/gpu": "5",
       "requests.deviceclass.resource.kubernetes.io/plain": "33",
     });
-    const names = [`x.${devices}`, "requests.deviceclass.resource.kubernetes.io/gpu", "requests.example.com/gpu", "requests.example.com/other", "pods"];
-    expect(of("resource.k8s.io/resourceclaims").matching(names, facts({ deviceClasses: () => classes }))).toEqual(names.slice(0, 3));
+    const names = [
+      `x.${devices}`,
+      "requests.deviceclass.resource.kubernetes.io/gpu",
+      "requests.example.com/gpu",
+      "requests.example.com/other",
+      "pods",
+    ];
+    expect(of("resource.k8s.io/resourceclaims").matching(names, facts({ deviceClasses: () => classes }))).toEqual(
+      names.slice(0, 3),
+    );
     expect(of("resource.k8s.io/resourceclaims").matching(names, facts())).toEqual(names.slice(0, 1));
   });
 
   it("what a pod pays for its extended resources, their claim does not pay again", () => {
-    const owner = pod([container({ "example.com/gpu": "2" })], {}, { extendedResourceClaimStatus: { resourceClaimName: "o" } });
+    const owner = pod(
+      [container({ "example.com/gpu": "2" })],
+      {},
+      { extendedResourceClaimStatus: { resourceClaimName: "o" } },
+    );
     const claim = object(
       { devices: { requests: [exactly("gpu")] } },
       {
@@ -197,21 +279,25 @@ describe("quotas: what others cost", () => {
       },
     );
     const paid = (p: KubeObject | undefined) =>
-      usage("resource.k8s.io/resourceclaims", claim, facts({ deviceClasses: () => classes, pod: () => p }))["requests.example.com/gpu"];
+      usage("resource.k8s.io/resourceclaims", claim, facts({ deviceClasses: () => classes, pod: () => p }))[
+        "requests.example.com/gpu"
+      ];
     expect(paid(owner)).toBeUndefined();
     expect(paid(undefined)).toBe("2");
     expect(paid({ ...owner, metadata: { ...owner.metadata, uid: "another" } })).toBe("2");
-    expect(paid({ ...owner, status: { extendedResourceClaimStatus: { resourceClaimName: "another" } } } as KubeObject)).toBe("2");
+    expect(
+      paid({ ...owner, status: { extendedResourceClaimStatus: { resourceClaimName: "another" } } } as KubeObject),
+    ).toBe("2");
   });
 
   it("anything else is counted, under an old name too where there is one; Events and answers are not", () => {
     expect(usage("apps/deployments", object({}))).toEqual({ "count/deployments.apps": "1" });
     expect(usage("/secrets", object({}))).toEqual({ "count/secrets": "1", secrets: "1" });
-    expect([evaluatorOf("", "events"), evaluatorOf("events.k8s.io", "events"), evaluatorOf("authorization.k8s.io", "localsubjectaccessreviews")]).toEqual([
-      undefined,
-      undefined,
-      undefined,
-    ]);
+    expect([
+      evaluatorOf("", "events"),
+      evaluatorOf("events.k8s.io", "events"),
+      evaluatorOf("authorization.k8s.io", "localsubjectaccessreviews"),
+    ]).toEqual([undefined, undefined, undefined]);
   });
 });
 
@@ -231,7 +317,9 @@ describe("quotas: counting a namespace", () => {
     const scopeSelector = { matchExpressions: [{ scopeName: "PriorityClass", operator: "In", values: ["high"] }] };
     expect(calculateUsage({ hard, scopeSelector }, measured, facts())).toEqual({ pods: "2", "requests.cpu": "1500m" });
     // kinds without scopes are in no scope
-    expect(calculateUsage({ hard: { secrets: "1" }, scopes: ["Terminating"] }, measured, facts())).toEqual({ secrets: "0" });
+    expect(calculateUsage({ hard: { secrets: "1" }, scopes: ["Terminating"] }, measured, facts())).toEqual({
+      secrets: "0",
+    });
   });
 
   it.each<[string, string, KubeObject, KubeObject, boolean]>([
@@ -246,8 +334,20 @@ describe("quotas: counting a namespace", () => {
       true,
     ],
     ["a service changes its type", "/services", object({ type: "ClusterIP" }), object({ type: "NodePort" }), true],
-    ["a service that is none the cheaper", "/services", object({ type: "ExternalName" }), object({ type: "ClusterIP" }), false],
-    ["a claim changes its class", "/persistentvolumeclaims", object({ volumeAttributesClassName: "a" }), object({}), true],
+    [
+      "a service that is none the cheaper",
+      "/services",
+      object({ type: "ExternalName" }),
+      object({ type: "ClusterIP" }),
+      false,
+    ],
+    [
+      "a claim changes its class",
+      "/persistentvolumeclaims",
+      object({ volumeAttributesClassName: "a" }),
+      object({}),
+      true,
+    ],
     ["a claim changes its labels", "/persistentvolumeclaims", object({}, { labels: { a: "b" } }), object({}), false],
     ["a secret changes", "/secrets", object({ a: 1 }), object({}), false],
   ])("counts again when %s: %s", (_, id, is, was, expected) => {

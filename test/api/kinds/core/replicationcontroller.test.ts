@@ -3,7 +3,10 @@ import { replicationController as kind } from "../../../../api/kinds/core/replic
 import type { KubeObject } from "../../../../api/kinds/object.js";
 
 const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
-const template = (extra: object = {}) => ({ metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "c", image: "i" }], ...extra } });
+const template = (extra: object = {}) => ({
+  metadata: { labels: { app: "web" } },
+  spec: { containers: [{ name: "c", image: "i" }], ...extra },
+});
 
 function created(spec: object = {}, metadata: object = {}): KubeObject {
   const object = {
@@ -14,20 +17,34 @@ function created(spec: object = {}, metadata: object = {}): KubeObject {
   kind.prepareForCreate?.(object, CTX);
   return object;
 }
-const texts = (errors: readonly { field: string; message: string }[] = []) => errors.map((e) => `${e.field}: ${e.message}`);
+const texts = (errors: readonly { field: string; message: string }[] = []) =>
+  errors.map((e) => `${e.field}: ${e.message}`);
 const errors = (spec: object) => texts(kind.validate?.(created(spec)));
-function updated(old: KubeObject, change: (o: KubeObject) => void): { object: KubeObject; errors: string[]; moved: unknown } {
+function updated(
+  old: KubeObject,
+  change: (o: KubeObject) => void,
+): { object: KubeObject; errors: string[]; moved: unknown } {
   const object = structuredClone(old);
   change(object);
   kind.defaults?.(object);
   kind.prepareForUpdate?.(object, old, CTX);
-  return { object, errors: texts(kind.validateUpdate?.(object, old)), moved: typeof kind.generation === "function" && kind.generation(object, old) };
+  return {
+    object,
+    errors: texts(kind.validateUpdate?.(object, old)),
+    moved: typeof kind.generation === "function" && kind.generation(object, old),
+  };
 }
 
 describe("ReplicationController", () => {
   it("takes selector and labels from its template, and one replica", () => {
     const { metadata, spec, status } = created();
-    expect([metadata.labels, spec.selector, spec.replicas, metadata.generation, status]).toEqual([{ app: "web" }, { app: "web" }, 1, 1, { replicas: 0 }]);
+    expect([metadata.labels, spec.selector, spec.replicas, metadata.generation, status]).toEqual([
+      { app: "web" },
+      { app: "web" },
+      1,
+      1,
+      { replicas: 0 },
+    ]);
     expect(created({ selector: { a: "b" }, replicas: 0 }, { labels: { c: "d" } })).toMatchObject({
       metadata: { labels: { c: "d" } },
       spec: { selector: { a: "b" }, replicas: 0 },
@@ -60,7 +77,10 @@ describe("ReplicationController", () => {
       o.spec.template.metadata.labels = { app: "new" };
     };
     expect(updated(created(), change)).toMatchObject({ errors: [], moved: true });
-    const odd = created({}, { annotations: { "non-convertible.kubernetes.io/selector": "x", "non-convertible.kubernetes.io/other": "y" } });
+    const odd = created(
+      {},
+      { annotations: { "non-convertible.kubernetes.io/selector": "x", "non-convertible.kubernetes.io/other": "y" } },
+    );
     expect(updated(odd, change).errors).toEqual([
       'other: Not found: "y": unknown non-convertible field',
       'spec.selector: Invalid value: {"app":"new"}: cannot update non-convertible selector',
@@ -80,7 +100,11 @@ describe("ReplicationController", () => {
     const object = created({ replicas: 2 });
     object.status = { replicas: 1, readyReplicas: 1 };
     object.metadata.creationTimestamp = "2026-03-01T11:59:00Z";
-    expect([kind.scale?.getReplicas(object), kind.scale?.getStatusReplicas(object), kind.scale?.getSelector(object)]).toEqual([2, 1, "app=web"]);
+    expect([
+      kind.scale?.getReplicas(object),
+      kind.scale?.getStatusReplicas(object),
+      kind.scale?.getSelector(object),
+    ]).toEqual([2, 1, "app=web"]);
     expect(kind.printer?.row(object, CTX).cells).toEqual(["web", 2, 1, 1, "60s", "c", "i", "app=web"]);
     expect(kind.selectable?.["status.replicas"]?.(object)).toBe("1");
   });

@@ -1,10 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { planUpkeep } from "../../../../controllers/flowcontrol/plan.js";
-import { AUTOUPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS, SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "../../../../api/kinds/flowcontrol/bootstrap.js";
+import {
+  AUTOUPDATE,
+  MANDATORY_LEVELS,
+  MANDATORY_SCHEMAS,
+  SUGGESTED_LEVELS,
+  SUGGESTED_SCHEMAS,
+} from "../../../../api/kinds/flowcontrol/bootstrap.js";
 import { danglingCondition } from "../../../../api/kinds/flowcontrol/dangling.js";
 import { flowSchema } from "../../../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
+import { planUpkeep } from "../../../../controllers/flowcontrol/plan.js";
 import { toTable } from "../../../../server/http/table.js";
 import { cells, made, onCreate } from "../support.js";
 
@@ -17,7 +23,13 @@ describe("FlowSchema", () => {
       ["spec.matchingPrecedence: Invalid value: 1: only the schema named 'exempt' may have matchingPrecedence 1"],
     ],
     [
-      { spec: { priorityLevelConfiguration: { name: "Bad_" }, matchingPrecedence: 10001, distinguisherMethod: { type: "X" } } },
+      {
+        spec: {
+          priorityLevelConfiguration: { name: "Bad_" },
+          matchingPrecedence: 10001,
+          distinguisherMethod: { type: "X" },
+        },
+      },
       [
         "spec.matchingPrecedence: Invalid value: 10001: must not be greater than 10000",
         'spec.distinguisherMethod.type: Unsupported value: {"Type":"X"}: supported values: "ByNamespace", "ByUser"',
@@ -87,19 +99,39 @@ describe("FlowSchema", () => {
   });
 
   it("is as it has to be where it is mandatory", () => {
-    for (const [name, spec] of Object.entries(MANDATORY_SCHEMAS)) expect(onCreate(flowSchema, { spec }, { name })).toEqual([]);
-    expect(onCreate(flowSchema, { spec: { priorityLevelConfiguration: { name: "exempt" }, matchingPrecedence: 1 } }, { name: "exempt" })).toEqual([
+    for (const [name, spec] of Object.entries(MANDATORY_SCHEMAS))
+      expect(onCreate(flowSchema, { spec }, { name })).toEqual([]);
+    expect(
+      onCreate(
+        flowSchema,
+        { spec: { priorityLevelConfiguration: { name: "exempt" }, matchingPrecedence: 1 } },
+        { name: "exempt" },
+      ),
+    ).toEqual([
       'spec: Invalid value: {"PriorityLevelConfiguration":{"Name":"exempt"},"MatchingPrecedence":1,"DistinguisherMethod":null,"Rules":null}: spec of \'exempt\' must equal the fixed value',
     ]);
   });
 
   it("lists in the order in which schemas are tried", () => {
     const objects = ["b", "a", "c"].map((name, i) =>
-      made(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" }, matchingPrecedence: i < 2 ? 9 : 2 } }, { name }),
+      made(
+        flowSchema,
+        { spec: { priorityLevelConfiguration: { name: "p" }, matchingPrecedence: i < 2 ? 9 : 2 } },
+        { name },
+      ),
     );
-    const { rows } = toTable(flowSchema, objects, {}, { now: 0, includeObject: "None", version: "v1" }) as { rows: { cells: unknown[] }[] };
+    const { rows } = toTable(flowSchema, objects, {}, { now: 0, includeObject: "None", version: "v1" }) as {
+      rows: { cells: unknown[] }[];
+    };
     expect(rows.map((row) => row.cells[0])).toEqual(["c", "a", "b"]);
-    expect(cells(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } })).toEqual(["x", "p", 1000, "<none>", "4m", "?"]);
+    expect(cells(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } })).toEqual([
+      "x",
+      "p",
+      1000,
+      "<none>",
+      "4m",
+      "?",
+    ]);
   });
 
   it("says whether its level is there, and when that changed", () => {
@@ -114,7 +146,11 @@ describe("FlowSchema", () => {
     });
     const told = { ...schema, status: { conditions: [missing] } };
     expect(danglingCondition(told, false, 1000)).toBe(missing);
-    expect(danglingCondition(told, true, 1000)).toMatchObject({ status: "False", reason: "Found", lastTransitionTime: "1970-01-01T00:00:01Z" });
+    expect(danglingCondition(told, true, 1000)).toMatchObject({
+      status: "False",
+      reason: "Found",
+      lastTransitionTime: "1970-01-01T00:00:01Z",
+    });
   });
 });
 
@@ -131,13 +167,21 @@ describe("PriorityLevelConfiguration", () => {
     ],
     [
       { spec: { type: "Limited", exempt: {} } },
-      ["spec.exempt: Forbidden: must be nil if the type is Limited", "spec.limited: Required value: must not be empty when type is Limited"],
+      [
+        "spec.exempt: Forbidden: must be nil if the type is Limited",
+        "spec.limited: Required value: must not be empty when type is Limited",
+      ],
     ],
     [
       {
         spec: {
           type: "Limited",
-          limited: { limitResponse: { type: "Reject" }, nominalConcurrencyShares: -1, lendablePercent: 101, borrowingLimitPercent: -1 },
+          limited: {
+            limitResponse: { type: "Reject" },
+            nominalConcurrencyShares: -1,
+            lendablePercent: 101,
+            borrowingLimitPercent: -1,
+          },
         },
       },
       [
@@ -148,14 +192,21 @@ describe("PriorityLevelConfiguration", () => {
     ],
     [
       { spec: { type: "Limited", limited: { limitResponse: { type: "Queue" } } } },
-      ["spec.limited.limitResponse.queuing: Required value: must not be empty if limited.limitResponse.type is Limited"],
+      [
+        "spec.limited.limitResponse.queuing: Required value: must not be empty if limited.limitResponse.type is Limited",
+      ],
     ],
     [
       { spec: { type: "Limited", limited: { limitResponse: { type: "Reject", queuing: {} } } } },
       ["spec.limited.limitResponse.queuing: Forbidden: must be nil if limited.limitResponse.type is not Limited"],
     ],
     [
-      { spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: { queues: -1, handSize: -1, queueLengthLimit: -1 } } } } },
+      {
+        spec: {
+          type: "Limited",
+          limited: { limitResponse: { type: "Queue", queuing: { queues: -1, handSize: -1, queueLengthLimit: -1 } } },
+        },
+      },
       [
         "spec.limited.limitResponse.queuing.queueLengthLimit: Invalid value: -1: must be positive",
         "spec.limited.limitResponse.queuing.queues: Invalid value: -1: must be positive",
@@ -167,29 +218,57 @@ describe("PriorityLevelConfiguration", () => {
       ["spec.limited.limitResponse.queuing.handSize: Invalid value: 5: should not be greater than queues (2)"],
     ],
     [
-      { spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: { queues: 10000001, handSize: 1 } } } } },
+      {
+        spec: {
+          type: "Limited",
+          limited: { limitResponse: { type: "Queue", queuing: { queues: 10000001, handSize: 1 } } },
+        },
+      },
       ["spec.limited.limitResponse.queuing.queues: Invalid value: 10000001: must not be greater than 10000000"],
     ],
     [
-      { spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: { queues: 1024, handSize: 7 } } } } },
-      ["spec.limited.limitResponse.queuing.handSize: Invalid value: 7: required entropy bits of deckSize 1024 and handSize 7 should not be greater than 60"],
+      {
+        spec: {
+          type: "Limited",
+          limited: { limitResponse: { type: "Queue", queuing: { queues: 1024, handSize: 7 } } },
+        },
+      },
+      [
+        "spec.limited.limitResponse.queuing.handSize: Invalid value: 7: required entropy bits of deckSize 1024 and handSize 7 should not be greater than 60",
+      ],
     ],
   ])("judges %j", (fields, expected) => {
     expect(onCreate(priorityLevelConfiguration, fields)).toEqual(expected);
   });
 
   it("is as it has to be where it is mandatory, but for what the exempt one lends", () => {
-    for (const [name, spec] of Object.entries(MANDATORY_LEVELS)) expect(onCreate(priorityLevelConfiguration, { spec }, { name })).toEqual([]);
-    expect(onCreate(priorityLevelConfiguration, { spec: { type: "Exempt", exempt: { nominalConcurrencyShares: 5 } } }, { name: "exempt" })).toEqual([]);
+    for (const [name, spec] of Object.entries(MANDATORY_LEVELS))
+      expect(onCreate(priorityLevelConfiguration, { spec }, { name })).toEqual([]);
     expect(
-      onCreate(priorityLevelConfiguration, { spec: { type: "Limited", limited: { limitResponse: { type: "Reject" } } } }, { name: "catch-all" }),
+      onCreate(
+        priorityLevelConfiguration,
+        { spec: { type: "Exempt", exempt: { nominalConcurrencyShares: 5 } } },
+        { name: "exempt" },
+      ),
+    ).toEqual([]);
+    expect(
+      onCreate(
+        priorityLevelConfiguration,
+        { spec: { type: "Limited", limited: { limitResponse: { type: "Reject" } } } },
+        { name: "catch-all" },
+      ),
     ).toHaveLength(1);
   });
 
   it("has defaults", () => {
-    const { spec } = made(priorityLevelConfiguration, { spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: {} } } } });
+    const { spec } = made(priorityLevelConfiguration, {
+      spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: {} } } },
+    });
     const queuing = { queues: 64, handSize: 8, queueLengthLimit: 50 };
-    expect(spec).toEqual({ type: "Limited", limited: { nominalConcurrencyShares: 30, lendablePercent: 0, limitResponse: { type: "Queue", queuing } } });
+    expect(spec).toEqual({
+      type: "Limited",
+      limited: { nominalConcurrencyShares: 30, lendablePercent: 0, limitResponse: { type: "Queue", queuing } },
+    });
     expect(cells(priorityLevelConfiguration, { spec })).toEqual(["x", "Limited", 30, 64, 8, 50, "4m"]);
   });
 });
@@ -197,13 +276,18 @@ describe("PriorityLevelConfiguration", () => {
 describe("flow control: the server's own objects", () => {
   const own = (specs: object, change: (o: KubeObject) => void = () => {}): KubeObject[] =>
     Object.entries(specs).map(([name, spec]) => {
-      const object: KubeObject = { metadata: { name, generation: 1, annotations: { [AUTOUPDATE]: "true" } }, spec: structuredClone(spec) };
+      const object: KubeObject = {
+        metadata: { name, generation: 1, annotations: { [AUTOUPDATE]: "true" } },
+        spec: structuredClone(spec),
+      };
       change(object);
       return object;
     });
   const all = { ...SUGGESTED_LEVELS, ...MANDATORY_LEVELS };
   const steps = (objects: KubeObject[]): string[] =>
-    planUpkeep("PriorityLevelConfiguration", objects).map((s) => `${s.action} ${s.action === "delete" ? s.name : s.object.metadata.name}`);
+    planUpkeep("PriorityLevelConfiguration", objects).map(
+      (s) => `${s.action} ${s.action === "delete" ? s.name : s.object.metadata.name}`,
+    );
 
   it("come back, and are left alone when they are right", () => {
     expect(steps([])).toHaveLength(Object.keys(all).length);
@@ -217,7 +301,11 @@ describe("flow control: the server's own objects", () => {
         own(all, (o) => {
           if (o.metadata.name !== "system") return;
           o.spec.limited.nominalConcurrencyShares = 1;
-          o.metadata = { ...o.metadata, generation, annotations: annotation === undefined ? {} : { [AUTOUPDATE]: annotation } };
+          o.metadata = {
+            ...o.metadata,
+            generation,
+            annotations: annotation === undefined ? {} : { [AUTOUPDATE]: annotation },
+          };
         }),
       );
     expect(changed("true", 2)).toEqual(["update system"]);
@@ -228,7 +316,14 @@ describe("flow control: the server's own objects", () => {
         "PriorityLevelConfiguration",
         own(all, (o) => o.metadata.name === "system" && Object.assign(o.metadata, { annotations: {}, generation: 2 })),
       ),
-    ).toEqual([{ action: "update", object: expect.objectContaining({ metadata: expect.objectContaining({ annotations: { [AUTOUPDATE]: "false" } }) }) }]);
+    ).toEqual([
+      {
+        action: "update",
+        object: expect.objectContaining({
+          metadata: expect.objectContaining({ annotations: { [AUTOUPDATE]: "false" } }),
+        }),
+      },
+    ]);
   });
 
   it("go when the server has them no more", () => {
@@ -237,6 +332,8 @@ describe("flow control: the server's own objects", () => {
   });
 
   it("may lend as the administrator says", () => {
-    expect(steps(own(all, (o) => o.metadata.name === "exempt" && Object.assign(o.spec.exempt, { lendablePercent: 50 })))).toEqual([]);
+    expect(
+      steps(own(all, (o) => o.metadata.name === "exempt" && Object.assign(o.spec.exempt, { lendablePercent: 50 }))),
+    ).toEqual([]);
   });
 });

@@ -4,14 +4,20 @@ import { ingressClass } from "../../../../api/kinds/networking/ingressclass/inde
 import { cells, made, onCreate, onUpdate, texts } from "../support.js";
 
 const service = { service: { name: "s", port: { number: 80 } } };
-const path = (changes: object): object => ({ spec: { rules: [{ http: { paths: [{ path: "/", pathType: "Prefix", backend: service, ...changes }] } }] } });
+const path = (changes: object): object => ({
+  spec: { rules: [{ http: { paths: [{ path: "/", pathType: "Prefix", backend: service, ...changes }] } }] },
+});
 const backend = (b: object): object => ({ spec: { defaultBackend: b } });
 const AT = "spec.rules[0].http.paths[0]";
 
 describe("Ingress", () => {
   it.each([
     ["nothing to do", {}, ["spec: Invalid value: null: either `defaultBackend` or `rules` must be specified"]],
-    ["an empty list", { spec: { rules: [] } }, ["spec: Invalid value: []: either `defaultBackend` or `rules` must be specified"]],
+    [
+      "an empty list",
+      { spec: { rules: [] } },
+      ["spec: Invalid value: []: either `defaultBackend` or `rules` must be specified"],
+    ],
     ["a backend", backend(service), []],
     ["no backend", backend({}), ['spec.defaultBackend: Invalid value: "": resource or service backend is required']],
     [
@@ -28,7 +34,11 @@ describe("Ingress", () => {
         "spec.defaultBackend.resource.name: Required value",
       ],
     ],
-    ["no port", backend({ service: { name: "s" } }), ["spec.defaultBackend: Required value: port name or number is required"]],
+    [
+      "no port",
+      backend({ service: { name: "s" } }),
+      ["spec.defaultBackend: Required value: port name or number is required"],
+    ],
     [
       "two ports",
       backend({ service: { name: "1s", port: { name: "a", number: 1 } } }),
@@ -79,12 +89,15 @@ describe("Ingress", () => {
 
   it("names its class once, or twice alike", () => {
     const annotated = { annotations: { "kubernetes.io/ingress.class": "a" } };
-    const warnings = (className?: string): string[] => ingress.warnings?.(made(ingress, { spec: { ingressClassName: className } }, annotated)) ?? [];
+    const warnings = (className?: string): string[] =>
+      ingress.warnings?.(made(ingress, { spec: { ingressClassName: className } }, annotated)) ?? [];
     expect(onCreate(ingress, { spec: { defaultBackend: service, ingressClassName: "b" } }, annotated)).toEqual([
       'annotations.kubernetes.io/ingress.class: Invalid value: "a": must match `ingressClassName` when both are specified',
     ]);
     expect(onCreate(ingress, { spec: { defaultBackend: service, ingressClassName: "a" } }, annotated)).toEqual([]);
-    expect(warnings()).toEqual([`annotation "kubernetes.io/ingress.class" is deprecated, please use 'spec.ingressClassName' instead`]);
+    expect(warnings()).toEqual([
+      `annotation "kubernetes.io/ingress.class" is deprecated, please use 'spec.ingressClassName' instead`,
+    ]);
     expect(warnings("a")).toEqual([]);
   });
 
@@ -94,14 +107,19 @@ describe("Ingress", () => {
     expect(onUpdate(ingress, tls("good"), tls("Worse"))).toHaveLength(1);
     const wild = (paths: object[]) => ({ spec: { rules: [{ host: "*.a.b", http: { paths } }] } });
     expect(onUpdate(ingress, wild([]), wild([]))).toEqual([]);
-    expect(onUpdate(ingress, { spec: { defaultBackend: service } }, wild([]))).toEqual(["spec.rules[0].http.paths: Required value"]);
+    expect(onUpdate(ingress, { spec: { defaultBackend: service } }, wild([]))).toEqual([
+      "spec.rules[0].http.paths: Required value",
+    ]);
   });
 
   it("judges what the load balancer reports", () => {
-    const at = (points: object[]) => made(ingress, { spec: { defaultBackend: service }, status: { loadBalancer: { ingress: points } } });
+    const at = (points: object[]) =>
+      made(ingress, { spec: { defaultBackend: service }, status: { loadBalancer: { ingress: points } } });
     const view = typeof ingress.status === "object" ? ingress.status : undefined;
     const old = at([{ ip: "010.0.0.1" }]);
-    expect(texts(view?.validateUpdate(at([{ ip: "010.0.0.1" }, { ip: "01.2.3.4" }, { hostname: "1.2.3.4" }]), old) ?? [])).toEqual([
+    expect(
+      texts(view?.validateUpdate(at([{ ip: "010.0.0.1" }, { ip: "01.2.3.4" }, { hostname: "1.2.3.4" }]), old) ?? []),
+    ).toEqual([
       'status.loadBalancer.ingress[1].ip: Invalid value: "01.2.3.4": must not have leading 0s',
       'status.loadBalancer.ingress[2].hostname: Invalid value: "1.2.3.4": must be a DNS name, not an IP address',
     ]);
@@ -112,8 +130,15 @@ describe("Ingress", () => {
 
   it("counts changes of its spec, and prints", () => {
     const counts = ingress.generation as (a: object, b: object) => boolean;
-    expect(counts(made(ingress, { spec: { defaultBackend: service, rules: [] } }), made(ingress, { spec: { defaultBackend: service } }))).toBe(false);
-    expect(counts(made(ingress, { spec: { rules: [{ host: "a" }] } }), made(ingress, { spec: { rules: [{ host: "b" }] } }))).toBe(true);
+    expect(
+      counts(
+        made(ingress, { spec: { defaultBackend: service, rules: [] } }),
+        made(ingress, { spec: { defaultBackend: service } }),
+      ),
+    ).toBe(false);
+    expect(
+      counts(made(ingress, { spec: { rules: [{ host: "a" }] } }), made(ingress, { spec: { rules: [{ host: "b" }] } })),
+    ).toBe(true);
     expect(cells(ingress, backend(service) as Record<string, unknown>)).toEqual(["x", "<none>", "*", "", "80", "4m"]);
     const many = { rules: ["a", "b", "c", "d"].map((host) => ({ host })), tls: [{}], ingressClassName: "k" };
     const points = [{ ip: "10.0.0.2" }, { hostname: "lb.example.com" }, { ip: "10.0.0.1" }, { ip: "10.0.0.2" }];
@@ -129,15 +154,29 @@ describe("Ingress", () => {
 });
 
 describe("IngressClass", () => {
-  const parameters = (p: object): Record<string, unknown> => ({ spec: { controller: "a.b/c", parameters: { kind: "K", name: "n", ...p } } });
+  const parameters = (p: object): Record<string, unknown> => ({
+    spec: { controller: "a.b/c", parameters: { kind: "K", name: "n", ...p } },
+  });
   it.each([
     [{}, ["spec.controller: Required value"]],
-    [{ spec: { controller: "noslash" } }, ['spec.controller: Invalid value: "noslash": must be a domain-prefixed path (such as "acme.io/foo")']],
+    [
+      { spec: { controller: "noslash" } },
+      ['spec.controller: Invalid value: "noslash": must be a domain-prefixed path (such as "acme.io/foo")'],
+    ],
     [{ spec: { controller: `a.b/${"c".repeat(250)}` } }, ["spec.controller: Too long: may not be more than 250 bytes"]],
     [parameters({}), []],
-    [parameters({ kind: "", name: "a%" }), ["spec.parameters.kind: Required value", "spec.parameters.name: Invalid value: \"a%\": may not contain '%'"]],
-    [parameters({ scope: "World" }), ['spec.parameters.scope: Unsupported value: "World": supported values: "Cluster", "Namespace"']],
-    [parameters({ scope: "Namespace" }), ["spec.parameters.namespace: Required value: `parameters.scope` is set to 'Namespace'"]],
+    [
+      parameters({ kind: "", name: "a%" }),
+      ["spec.parameters.kind: Required value", "spec.parameters.name: Invalid value: \"a%\": may not contain '%'"],
+    ],
+    [
+      parameters({ scope: "World" }),
+      ['spec.parameters.scope: Unsupported value: "World": supported values: "Cluster", "Namespace"'],
+    ],
+    [
+      parameters({ scope: "Namespace" }),
+      ["spec.parameters.namespace: Required value: `parameters.scope` is set to 'Namespace'"],
+    ],
     [parameters({ namespace: "x" }), ["spec.parameters.namespace: Forbidden: `parameters.scope` is set to 'Cluster'"]],
   ])("judges %j", (fields, expected) => {
     expect(onCreate(ingressClass, fields)).toEqual(expected);
@@ -151,7 +190,12 @@ describe("IngressClass", () => {
 
   it("prints which is the default", () => {
     const marked = { annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } };
-    expect(cells(ingressClass, parameters({ apiGroup: "g.h" }), marked)).toEqual(["x (default)", "a.b/c", "K.g.h/n", "4m"]);
+    expect(cells(ingressClass, parameters({ apiGroup: "g.h" }), marked)).toEqual([
+      "x (default)",
+      "a.b/c",
+      "K.g.h/n",
+      "4m",
+    ]);
     expect(cells(ingressClass, { spec: { controller: "a.b/c" } })).toEqual(["x", "a.b/c", "<none>", "4m"]);
   });
 });

@@ -19,20 +19,34 @@ describe("NetworkPolicy", () => {
 
   it.each([
     [{}, []],
-    [ports({ protocol: "ICMP" }), [`${PORT}.protocol: Unsupported value: "ICMP": supported values: "TCP", "UDP", "SCTP"`]],
+    [
+      ports({ protocol: "ICMP" }),
+      [`${PORT}.protocol: Unsupported value: "ICMP": supported values: "TCP", "UDP", "SCTP"`],
+    ],
     [ports({ port: 70000 }), [`${PORT}.port: Invalid value: 70000: must be between 1 and 65535, inclusive`]],
     [ports({ port: 9, endPort: 5 }), [`${PORT}.endPort: Invalid value: 9: must be greater than or equal to \`port\``]],
     [ports({ endPort: 5 }), [`${PORT}.endPort: Invalid value: 5: may not be specified when \`port\` is not specified`]],
-    [ports({ port: "web", endPort: 5 }), [`${PORT}.endPort: Invalid value: 5: may not be specified when \`port\` is non-numeric`]],
+    [
+      ports({ port: "web", endPort: 5 }),
+      [`${PORT}.endPort: Invalid value: 5: may not be specified when \`port\` is non-numeric`],
+    ],
     [ports({ port: "9" }), [`${PORT}.port: Invalid value: "9": must contain at least one letter (a-z)`]],
     [rule({ from: [{}] }), [`${PEER}: Required value: must specify a peer`]],
-    [rule({ from: [{ podSelector: {}, ipBlock: { cidr: "10.0.0.0/8" } }] }), [`${PEER}: Forbidden: may not specify both ipBlock and another peer`]],
+    [
+      rule({ from: [{ podSelector: {}, ipBlock: { cidr: "10.0.0.0/8" } }] }),
+      [`${PEER}: Forbidden: may not specify both ipBlock and another peer`],
+    ],
     [
       rule({ from: [{ podSelector: { matchExpressions: [{ key: "a", operator: "In" }] } }] }),
-      [`${PEER}.podSelector.matchExpressions[0].values: Required value: must be specified when \`operator\` is 'In' or 'NotIn'`],
+      [
+        `${PEER}.podSelector.matchExpressions[0].values: Required value: must be specified when \`operator\` is 'In' or 'NotIn'`,
+      ],
     ],
     [block({}), [`${PEER}.ipBlock.cidr: Required value`]],
-    [block({ cidr: "10.0.0.1/8" }), [`${PEER}.ipBlock.cidr: Invalid value: "10.0.0.1/8": must not have bits set beyond the prefix length`]],
+    [
+      block({ cidr: "10.0.0.1/8" }),
+      [`${PEER}.ipBlock.cidr: Invalid value: "10.0.0.1/8": must not have bits set beyond the prefix length`],
+    ],
     [
       block({ cidr: "10.0.0.0/8", except: ["11.0.0.0/16", "10.0.0.0/8", "10.1.0.0/16", "x"] }),
       [
@@ -45,13 +59,20 @@ describe("NetworkPolicy", () => {
       { spec: { policyTypes: ["Ingress", "Egress", "Other"] } },
       ['spec.policyTypes: Invalid value: ["Ingress","Egress","Other"]: may not specify more than two policyTypes'],
     ],
-    [{ spec: { policyTypes: ["Other"] } }, ['spec.policyTypes[0]: Unsupported value: "Other": supported values: "Ingress", "Egress"']],
+    [
+      { spec: { policyTypes: ["Other"] } },
+      ['spec.policyTypes[0]: Unsupported value: "Other": supported values: "Ingress", "Egress"'],
+    ],
   ])("judges %j", (fields, expected) => {
     expect(onCreate(networkPolicy, fields)).toEqual(expected);
   });
 
   it("lets stored CIDRs stay wherever they go", () => {
-    expect(onUpdate(networkPolicy, block({ cidr: "10.0.0.1/8" }), { spec: { egress: [{ to: [{ ipBlock: { cidr: "10.0.0.1/8" } }] }] } })).toEqual([]);
+    expect(
+      onUpdate(networkPolicy, block({ cidr: "10.0.0.1/8" }), {
+        spec: { egress: [{ to: [{ ipBlock: { cidr: "10.0.0.1/8" } }] }] },
+      }),
+    ).toEqual([]);
   });
 
   it("warns of what reads two ways", () => {

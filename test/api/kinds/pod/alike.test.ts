@@ -4,7 +4,11 @@ import type { KubeObject } from "../../../../api/kinds/object.js";
 
 const podOf = (token: string, spec: object = {}, metadata: object = {}): KubeObject => ({
   metadata: { name: "a", ...metadata },
-  spec: { containers: [{ name: "a", image: "a", volumeMounts: [{ name: token, mountPath: "/t" }] }], volumes: [{ name: token, emptyDir: {} }], ...spec },
+  spec: {
+    containers: [{ name: "a", image: "a", volumeMounts: [{ name: token, mountPath: "/t" }] }],
+    volumes: [{ name: token, emptyDir: {} }],
+    ...spec,
+  },
 });
 
 /** How often the check runs for these pods. */
@@ -29,7 +33,10 @@ describe("checks of pods that are alike", () => {
     ["the user has named the volume", [podOf("a"), podOf("b")]],
     [
       "a mount names no volume",
-      [podOf("kube-api-access-abcde"), podOf("kube-api-access-abcde", { volumes: [{ name: "kube-api-access-12345", emptyDir: {} }] })],
+      [
+        podOf("kube-api-access-abcde"),
+        podOf("kube-api-access-abcde", { volumes: [{ name: "kube-api-access-12345", emptyDir: {} }] }),
+      ],
     ],
     ["there are annotations", [1, 2].map(() => podOf("a", {}, { annotations: { a: "b" } }))],
     ["claims are named after the pod", [1, 2].map(() => podOf("a", { volumes: [{ name: "a", ephemeral: {} }] }))],

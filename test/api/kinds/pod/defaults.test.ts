@@ -24,14 +24,21 @@ const RICH = {
     { name: "a", azureDisk: { diskName: "d", diskURI: "u" } },
     {
       name: "p",
-      projected: { sources: [{ serviceAccountToken: { path: "t" } }, { downwardAPI: { items: [{ path: "n", fieldRef: { fieldPath: "metadata.name" } }] } }] },
+      projected: {
+        sources: [
+          { serviceAccountToken: { path: "t" } },
+          { downwardAPI: { items: [{ path: "n", fieldRef: { fieldPath: "metadata.name" } }] } },
+        ],
+      },
     },
     { name: "x", scaleIO: { gateway: "g", system: "s", secretRef: {} } },
     { name: "e", ephemeral: { volumeClaimTemplate: { spec: { resources: { requests: { storage: "1Gi" } } } } } },
     { name: "o", image: { reference: "registry.local/data" } },
   ],
   initContainers: [{ name: "init", image: "busybox", resources: { limits: { cpu: "1" } } }],
-  ephemeralContainers: [{ name: "dbg", image: "busybox@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef" }],
+  ephemeralContainers: [
+    { name: "dbg", image: "busybox@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef" },
+  ],
 };
 const RICH_CONTAINER = {
   ports: [{ containerPort: 80 }],
@@ -73,15 +80,25 @@ describe("pod defaults", () => {
   });
 
   it("know every volume source", () => {
-    const volumes = Object.fromEntries(defaulted(RICH).volumes.map(({ name, ...source }: { name: string }) => [name, source]));
+    const volumes = Object.fromEntries(
+      defaulted(RICH).volumes.map(({ name, ...source }: { name: string }) => [name, source]),
+    );
     expect(volumes.none).toEqual({ emptyDir: {} });
     expect(volumes.s.secret.defaultMode).toBe(420);
     expect(volumes.c.configMap.defaultMode).toBe(420);
     expect(volumes.h.hostPath.type).toBe("");
     expect(volumes.i.iscsi.iscsiInterface).toBe("default");
     expect(volumes.r.rbd).toMatchObject({ pool: "rbd", user: "admin", keyring: "/etc/ceph/keyring" });
-    expect(volumes.d.downwardAPI).toEqual({ defaultMode: 420, items: [{ path: "p", fieldRef: { apiVersion: "v1", fieldPath: "metadata.name" } }] });
-    expect(volumes.a.azureDisk).toMatchObject({ cachingMode: "ReadWrite", fsType: "ext4", readOnly: false, kind: "Shared" });
+    expect(volumes.d.downwardAPI).toEqual({
+      defaultMode: 420,
+      items: [{ path: "p", fieldRef: { apiVersion: "v1", fieldPath: "metadata.name" } }],
+    });
+    expect(volumes.a.azureDisk).toMatchObject({
+      cachingMode: "ReadWrite",
+      fsType: "ext4",
+      readOnly: false,
+      kind: "Shared",
+    });
     expect(volumes.p.projected.sources[0].serviceAccountToken.expirationSeconds).toBe(3600);
     expect(volumes.p.projected.sources[1].downwardAPI.items[0].fieldRef.apiVersion).toBe("v1");
     expect(volumes.x.scaleIO).toMatchObject({ storageMode: "ThinProvisioned", fsType: "xfs" });
@@ -111,7 +128,10 @@ describe("pod defaults", () => {
   });
 
   it("derive pod-level requests from containers, then from limits", () => {
-    const spec = defaulted({ resources: { limits: { cpu: "4", memory: "2Gi" } } }, { resources: { requests: { cpu: "500m" } } });
+    const spec = defaulted(
+      { resources: { limits: { cpu: "4", memory: "2Gi" } } },
+      { resources: { requests: { cpu: "500m" } } },
+    );
     expect(spec.resources.requests).toEqual({ cpu: "500m", memory: "2Gi" });
   });
 

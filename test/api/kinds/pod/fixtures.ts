@@ -1,6 +1,6 @@
 import { pod } from "../../../../api/kinds/core/pod/index.js";
-import type { FieldError } from "../../../../api/machinery/field.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { FieldError } from "../../../../api/machinery/field.js";
 
 export const NOW = Date.parse("2026-03-01T12:00:00Z");
 
@@ -16,7 +16,12 @@ export function rawPod(spec: object = {}, container: object = {}, metadata: obje
 
 /** A pod as it is stored: defaulted, prepared and valid. */
 export function storedPod(spec: object = {}, container: object = {}, metadata: object = {}): KubeObject {
-  const object = rawPod(spec, container, { uid: "u-1", resourceVersion: "7", creationTimestamp: "2026-03-01T11:00:00Z", ...metadata });
+  const object = rawPod(spec, container, {
+    uid: "u-1",
+    resourceVersion: "7",
+    creationTimestamp: "2026-03-01T11:00:00Z",
+    ...metadata,
+  });
   pod.defaults?.(object);
   object.metadata.generation = 1;
   pod.prepareForCreate?.(object, { now: NOW, user: "tester" });

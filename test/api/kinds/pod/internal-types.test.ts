@@ -13,15 +13,20 @@ const jsonNames = (line: string): string[] =>
     return json || go.charAt(0).toLowerCase() + go.slice(1);
   });
 
-/** The internal types have these in another place: SecurityContext, inlined metadata, or another type with this name. */
-const ELSEWHERE = /^PodSpec\.(serviceAccount|hostNetwork|hostPID|hostIPC|shareProcessNamespace|hostUsers)$|\.metadata$|^ResourceClaim\./;
+/**
+ * The internal types have these in another place: SecurityContext, inlined metadata, or another type with this name.
+ */
+const ELSEWHERE =
+  /^PodSpec\.(serviceAccount|hostNetwork|hostPID|hostIPC|shareProcessNamespace|hostUsers)$|\.metadata$|^ResourceClaim\./;
 
 it("the internal types have every field of the API's types, or updates could change one unnoticed", () => {
   const { structs } = JSON.parse(read("api/kinds/schema/facts.json")) as Facts;
   const missing = Object.entries(INTERNAL_TYPES).flatMap(([type, line]) => {
     const names = new Set(jsonNames(line));
     return Object.keys(structs)
-      .filter((name) => name.endsWith(`.${type}`) && /api\.(core|apps|batch|policy|resource|flowcontrol)\.v1\./.test(name))
+      .filter(
+        (name) => name.endsWith(`.${type}`) && /api\.(core|apps|batch|policy|resource|flowcontrol)\.v1\./.test(name),
+      )
       .flatMap((name) => structs[name].fields)
       .filter(({ name }) => !names.has(name) && !ELSEWHERE.test(`${type}.${name}`))
       .map(({ name }) => `${type}.${name}`);

@@ -12,7 +12,8 @@ import { made } from "../support.js";
 const MANY = 1000;
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
 const volumes = (count: number) => list(count, (i) => ({ name: `v${i}`, emptyDir: {} }));
-const withVolumes = (count = MANY): KubeObject => made(pod, { spec: { containers: [{ name: "a", image: "a" }], volumes: volumes(count) } });
+const withVolumes = (count = MANY): KubeObject =>
+  made(pod, { spec: { containers: [{ name: "a", image: "a" }], volumes: volumes(count) } });
 
 describe("pods with long lists", () => {
   it("a volume is asked for the sources that it has", () => {
@@ -32,7 +33,10 @@ describe("pods with long lists", () => {
     const around = { services: () => [], object: () => undefined } as unknown as PodEnvironment;
     const make = (count: number) => ({
       metadata: {},
-      spec: { volumes: volumes(count), containers: [{ name: "a", volumeMounts: list(count, (i) => ({ name: `v${i}`, mountPath: `/${i}` })) }] },
+      spec: {
+        volumes: volumes(count),
+        containers: [{ name: "a", volumeMounts: list(count, (i) => ({ name: `v${i}`, mountPath: `/${i}` })) }],
+      },
     });
     expect(growthOf(make, (object) => takeStartSnapshot(object, object.spec.containers[0], around))).toBeLessThan(5);
   });

@@ -10,9 +10,25 @@ const row = (status: object, spec: object = {}, metadata: object = {}) => {
 };
 const cells = (...args: Parameters<typeof row>) => row(...args).cells.slice(1, 4);
 
-const running = (name: string, ready = true) => ({ name, ready, started: true, restartCount: 0, state: { running: {} } });
-const ended = (name: string, exitCode: number, extra: object = {}) => ({ name, ready: false, restartCount: 0, state: { terminated: { exitCode, ...extra } } });
-const waiting = (name: string, reason: string) => ({ name, ready: false, restartCount: 0, state: { waiting: { reason } } });
+const running = (name: string, ready = true) => ({
+  name,
+  ready,
+  started: true,
+  restartCount: 0,
+  state: { running: {} },
+});
+const ended = (name: string, exitCode: number, extra: object = {}) => ({
+  name,
+  ready: false,
+  restartCount: 0,
+  state: { terminated: { exitCode, ...extra } },
+});
+const waiting = (name: string, reason: string) => ({
+  name,
+  ready: false,
+  restartCount: 0,
+  state: { waiting: { reason } },
+});
 const READY = [{ type: "Ready", status: "True" }];
 const INIT = {
   initContainers: [
@@ -25,15 +41,38 @@ const SIDECAR = { initContainers: [{ name: "side", image: "i", restartPolicy: "A
 const STATES: readonly (readonly [name: string, status: object, spec: object, cells: string[], metadata?: object])[] = [
   ["new", { phase: "Pending" }, {}, ["0/1", "Pending", "0"]],
   ["running", { conditions: READY, containerStatuses: [running("app")] }, {}, ["1/1", "Running", "0"]],
-  ["pulling fails", { phase: "Pending", containerStatuses: [waiting("app", "ImagePullBackOff")] }, {}, ["0/1", "ImagePullBackOff", "0"]],
+  [
+    "pulling fails",
+    { phase: "Pending", containerStatuses: [waiting("app", "ImagePullBackOff")] },
+    {},
+    ["0/1", "ImagePullBackOff", "0"],
+  ],
   [
     "crash loop",
-    { containerStatuses: [{ ...waiting("app", "CrashLoopBackOff"), restartCount: 3, lastState: { terminated: { exitCode: 1, finishedAt: ago(5) } } }] },
+    {
+      containerStatuses: [
+        {
+          ...waiting("app", "CrashLoopBackOff"),
+          restartCount: 3,
+          lastState: { terminated: { exitCode: 1, finishedAt: ago(5) } },
+        },
+      ],
+    },
     {},
     ["0/1", "CrashLoopBackOff", "3 (5s ago)"],
   ],
-  ["completed", { phase: "Succeeded", containerStatuses: [ended("app", 0, { reason: "Completed" })] }, {}, ["0/1", "Completed", "0"]],
-  ["killed by a signal", { phase: "Failed", containerStatuses: [ended("app", 137, { signal: 9 })] }, {}, ["0/1", "Signal:9", "0"]],
+  [
+    "completed",
+    { phase: "Succeeded", containerStatuses: [ended("app", 0, { reason: "Completed" })] },
+    {},
+    ["0/1", "Completed", "0"],
+  ],
+  [
+    "killed by a signal",
+    { phase: "Failed", containerStatuses: [ended("app", 137, { signal: 9 })] },
+    {},
+    ["0/1", "Signal:9", "0"],
+  ],
   ["failed without reason", { phase: "Failed", containerStatuses: [ended("app", 3)] }, {}, ["0/1", "ExitCode:3", "0"]],
   ["evicted", { phase: "Failed", reason: "Evicted" }, {}, ["0/1", "Evicted", "0"]],
   [
@@ -58,22 +97,55 @@ const STATES: readonly (readonly [name: string, status: object, spec: object, ce
     },
     ["1/2", "NotReady", "0"],
   ],
-  ["init under way", { phase: "Pending", initContainerStatuses: [ended("a", 0), waiting("b", "PodInitializing")] }, INIT, ["0/1", "Init:1/2", "0"]],
-  ["init fails", { phase: "Pending", initContainerStatuses: [{ ...ended("a", 1, { reason: "Error" }), restartCount: 2 }] }, INIT, ["0/1", "Init:Error", "2"]],
-  ["init back-off", { phase: "Pending", initContainerStatuses: [waiting("a", "CrashLoopBackOff")] }, INIT, ["0/1", "Init:CrashLoopBackOff", "0"]],
-  ["sidecar counts", { initContainerStatuses: [running("side")], containerStatuses: [running("app")] }, SIDECAR, ["2/2", "Running", "0"]],
+  [
+    "init under way",
+    { phase: "Pending", initContainerStatuses: [ended("a", 0), waiting("b", "PodInitializing")] },
+    INIT,
+    ["0/1", "Init:1/2", "0"],
+  ],
+  [
+    "init fails",
+    { phase: "Pending", initContainerStatuses: [{ ...ended("a", 1, { reason: "Error" }), restartCount: 2 }] },
+    INIT,
+    ["0/1", "Init:Error", "2"],
+  ],
+  [
+    "init back-off",
+    { phase: "Pending", initContainerStatuses: [waiting("a", "CrashLoopBackOff")] },
+    INIT,
+    ["0/1", "Init:CrashLoopBackOff", "0"],
+  ],
+  [
+    "sidecar counts",
+    { initContainerStatuses: [running("side")], containerStatuses: [running("app")] },
+    SIDECAR,
+    ["2/2", "Running", "0"],
+  ],
   [
     "only sidecars' restarts count once initialised",
     {
-      initContainerStatuses: [{ ...running("side"), restartCount: 4, lastState: { terminated: { exitCode: 1, finishedAt: ago(120) } } }],
+      initContainerStatuses: [
+        { ...running("side"), restartCount: 4, lastState: { terminated: { exitCode: 1, finishedAt: ago(120) } } },
+      ],
       containerStatuses: [running("app")],
     },
     SIDECAR,
     ["2/2", "Running", "4 (2m ago)"],
   ],
-  ["gated", { phase: "Pending", conditions: [{ type: "PodScheduled", status: "False", reason: "SchedulingGated" }] }, {}, ["0/1", "SchedulingGated", "0"]],
+  [
+    "gated",
+    { phase: "Pending", conditions: [{ type: "PodScheduled", status: "False", reason: "SchedulingGated" }] },
+    {},
+    ["0/1", "SchedulingGated", "0"],
+  ],
   ["going", { containerStatuses: [running("app")] }, {}, ["1/1", "Terminating", "0"], { deletionTimestamp: ago(1) }],
-  ["going from a lost node", { reason: "NodeLost", containerStatuses: [running("app")] }, {}, ["1/1", "Unknown", "0"], { deletionTimestamp: ago(1) }],
+  [
+    "going from a lost node",
+    { reason: "NodeLost", containerStatuses: [running("app")] },
+    {},
+    ["1/1", "Unknown", "0"],
+    { deletionTimestamp: ago(1) },
+  ],
   [
     "going but done",
     { phase: "Succeeded", containerStatuses: [ended("app", 0, { reason: "Completed" })] },
@@ -107,7 +179,9 @@ describe("pod rows", () => {
     expect(row({ phase: "Succeeded" }).conditions).toEqual([
       { type: "Completed", status: "True", reason: "Succeeded", message: "The pod has completed successfully." },
     ]);
-    expect(row({ phase: "Failed" }).conditions).toEqual([{ type: "Completed", status: "True", reason: "Failed", message: "The pod failed." }]);
+    expect(row({ phase: "Failed" }).conditions).toEqual([
+      { type: "Completed", status: "True", reason: "Failed", message: "The pod failed." },
+    ]);
     expect(row({}).conditions).toBeUndefined();
   });
 });

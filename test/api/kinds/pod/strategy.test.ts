@@ -11,7 +11,11 @@ const view = (name: string) => {
 };
 
 /** An update through a subresource: what is stored then, and the findings. */
-function through(name: string, old: KubeObject, change: (o: KubeObject) => void): { object: KubeObject; errors: string[] } {
+function through(
+  name: string,
+  old: KubeObject,
+  change: (o: KubeObject) => void,
+): { object: KubeObject; errors: string[] } {
   const object = structuredClone(old);
   change(object);
   pod.defaults?.(object);
@@ -28,7 +32,12 @@ describe("pod strategy", () => {
     ["limits for all", {}, res({}, { cpu: "1", memory: "1Gi" }), "Guaranteed"],
     ["requests equal by value", {}, res({ cpu: "1000m", memory: "1Gi" }, { cpu: "1", memory: "1024Mi" }), "Guaranteed"],
     ["a limit short", {}, res({}, { cpu: "1" }), "Burstable"],
-    ["an init container without", { initContainers: [{ name: "i", image: "i" }] }, res({}, { cpu: "1", memory: "1Gi" }), "Burstable"],
+    [
+      "an init container without",
+      { initContainers: [{ name: "i", image: "i" }] },
+      res({}, { cpu: "1", memory: "1Gi" }),
+      "Burstable",
+    ],
     ["pod-level amounts", { resources: { limits: { cpu: "1", memory: "1Gi" } } }, {}, "Guaranteed"],
   ])("QoS: %s", (_name, spec, container, qosClass) => {
     expect(storedPod(spec, container).status).toEqual({ phase: "Pending", qosClass });
@@ -36,7 +45,10 @@ describe("pod strategy", () => {
 
   it("drops status and fields of gates that are off", () => {
     const object = storedPod(
-      { schedulingGroup: { podGroupName: "g" }, volumes: [{ name: "p", projected: { sources: [{ clusterTrustBundle: { name: "b", path: "p" } }] } }] },
+      {
+        schedulingGroup: { podGroupName: "g" },
+        volumes: [{ name: "p", projected: { sources: [{ clusterTrustBundle: { name: "b", path: "p" } }] } }],
+      },
       { lifecycle: { stopSignal: "SIGUSR1" } },
     );
     expect(object.spec.schedulingGroup).toBeUndefined();
@@ -61,17 +73,30 @@ describe("pod strategy", () => {
     const selector = () => ({ matchLabels: { app: "a" } });
     const spec = {
       topologySpreadConstraints: [
-        { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector: selector(), matchLabelKeys: ["hash", "absent"] },
+        {
+          maxSkew: 1,
+          topologyKey: "zone",
+          whenUnsatisfiable: "DoNotSchedule",
+          labelSelector: selector(),
+          matchLabelKeys: ["hash", "absent"],
+        },
       ],
       affinity: {
-        podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "h", labelSelector: selector(), mismatchLabelKeys: ["hash"] }] },
+        podAntiAffinity: {
+          requiredDuringSchedulingIgnoredDuringExecution: [
+            { topologyKey: "h", labelSelector: selector(), mismatchLabelKeys: ["hash"] },
+          ],
+        },
       },
     };
     const object = storedPod(spec, {}, { labels: { hash: "x1" } });
-    expect(object.spec.topologySpreadConstraints[0].labelSelector.matchExpressions).toEqual([{ key: "hash", operator: "In", values: ["x1"] }]);
-    expect(object.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].labelSelector.matchExpressions).toEqual([
-      { key: "hash", operator: "NotIn", values: ["x1"] },
+    expect(object.spec.topologySpreadConstraints[0].labelSelector.matchExpressions).toEqual([
+      { key: "hash", operator: "In", values: ["x1"] },
     ]);
+    expect(
+      object.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].labelSelector
+        .matchExpressions,
+    ).toEqual([{ key: "hash", operator: "NotIn", values: ["x1"] }]);
   });
 
   it("turns AppArmor annotations into fields, with a warning", () => {
@@ -83,7 +108,10 @@ describe("pod strategy", () => {
       return [object.spec.containers[0].securityContext.appArmorProfile, warnings];
     };
     const appArmorProfile = { type: "Localhost", localhostProfile: "profile" };
-    expect(prepared({})).toEqual([appArmorProfile, [`metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`]]);
+    expect(prepared({})).toEqual([
+      appArmorProfile,
+      [`metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`],
+    ]);
     expect(prepared({ securityContext: { appArmorProfile } })).toEqual([appArmorProfile, []]);
   });
 
@@ -123,7 +151,11 @@ describe("pod strategy", () => {
 describe("pod subresources", () => {
   it("status cannot touch the spec, and keeps what clients forget", () => {
     const old = storedPod();
-    old.status = { ...old.status, observedGeneration: 3, conditions: [{ type: "Ready", status: "True", observedGeneration: 3 }] };
+    old.status = {
+      ...old.status,
+      observedGeneration: 3,
+      conditions: [{ type: "Ready", status: "True", observedGeneration: 3 }],
+    };
     const { object, errors } = through("status", old, (o) => {
       o.spec.nodeName = "elsewhere";
       o.status = { phase: "Running", podIP: "10.1.1.1", conditions: [{ type: "Ready", status: "False" }] };
@@ -144,7 +176,9 @@ describe("pod subresources", () => {
     const { errors } = through("status", old, (o) => {
       o.status.containerStatuses = [{ name: "app", state: { running: {} } }];
     });
-    expect(errors).toEqual(["status.containerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state"]);
+    expect(errors).toEqual([
+      "status.containerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state",
+    ]);
   });
 
   it("ephemeral containers only come", () => {
@@ -159,7 +193,11 @@ describe("pod subresources", () => {
       'spec.ephemeralContainers: Forbidden: existing ephemeral containers "dbg" may not be removed\n',
     ]);
     expect(
-      through("ephemeralcontainers", old, (o) => (o.spec.ephemeralContainers = [{ name: "dbg", image: "b", ports: [{ containerPort: 1 }] }])).errors,
+      through(
+        "ephemeralcontainers",
+        old,
+        (o) => (o.spec.ephemeralContainers = [{ name: "dbg", image: "b", ports: [{ containerPort: 1 }] }]),
+      ).errors,
     ).toEqual(["spec.ephemeralContainers[0].ports: Forbidden: cannot be set for an Ephemeral Container"]);
   });
 
@@ -172,12 +210,12 @@ describe("pod subresources", () => {
     expect(through("resize", old, (o) => delete o.spec.containers[0].resources.requests.cpu).errors).toEqual([
       "spec.containers[0].resources.requests: Forbidden: resource requests cannot be removed",
     ]);
-    expect(through("resize", old, (o) => (o.spec.containers[0].resources.limits = { cpu: "1", memory: "1Gi" })).errors).toEqual([
-      'spec: Invalid value: "Burstable": Pod QOS Class may not change as a result of resizing',
-    ]);
-    expect(through("resize", old, (o) => (o.spec.containers[0].resources.requests["example.com/gpu"] = "1")).errors).toContain(
-      "spec: Forbidden: only cpu and memory resources are mutable",
-    );
+    expect(
+      through("resize", old, (o) => (o.spec.containers[0].resources.limits = { cpu: "1", memory: "1Gi" })).errors,
+    ).toEqual(['spec: Invalid value: "Burstable": Pod QOS Class may not change as a result of resizing']);
+    expect(
+      through("resize", old, (o) => (o.spec.containers[0].resources.requests["example.com/gpu"] = "1")).errors,
+    ).toContain("spec: Forbidden: only cpu and memory resources are mutable");
   });
 });
 
@@ -205,7 +243,8 @@ describe("unified diff", () => {
 });
 
 describe("pod warnings", () => {
-  const warn = (spec: object, container: object = {}, metadata: object = {}) => pod.warnings?.(storedPod(spec, container, metadata));
+  const warn = (spec: object, container: object = {}, metadata: object = {}) =>
+    pod.warnings?.(storedPod(spec, container, metadata));
 
   it.each<[string, object, object, string[]]>([
     [
@@ -231,7 +270,12 @@ describe("pod warnings", () => {
       {},
       ['spec.nodeSelector[beta.kubernetes.io/os]: deprecated since v1.14; use "kubernetes.io/os" instead'],
     ],
-    ["a pull secret without name", { imagePullSecrets: [{ name: "" }] }, {}, ['spec.imagePullSecrets[0].name: invalid empty name ""']],
+    [
+      "a pull secret without name",
+      { imagePullSecrets: [{ name: "" }] },
+      {},
+      ['spec.imagePullSecrets[0].name: invalid empty name ""'],
+    ],
     [
       "ports that repeat",
       {},

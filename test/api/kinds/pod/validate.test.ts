@@ -6,8 +6,18 @@ const mount = (v: object, m: object) => [{ volumes: [v] }, { volumeMounts: [m] }
 /** Spec, container, what the server says. */
 const REFUSED: readonly (readonly [name: string, spec: object, container: object, errors: string[]])[] = [
   ["no containers", { containers: [] }, {}, ["spec.containers: Required value"]],
-  ["padded image", {}, { image: " app " }, ['spec.containers[0].image: Invalid value: " app ": must not have leading or trailing whitespace']],
-  ["a name twice among init containers", { initContainers: [{ name: "app", image: "i" }] }, {}, ['spec.initContainers[0].name: Duplicate value: "app"']],
+  [
+    "padded image",
+    {},
+    { image: " app " },
+    ['spec.containers[0].image: Invalid value: " app ": must not have leading or trailing whitespace'],
+  ],
+  [
+    "a name twice among init containers",
+    { initContainers: [{ name: "app", image: "i" }] },
+    {},
+    ['spec.initContainers[0].name: Duplicate value: "app"'],
+  ],
   [
     "a probe on an init container that ends",
     { initContainers: [{ name: "init", image: "i", startupProbe: { exec: { command: ["x"] } } }] },
@@ -24,7 +34,9 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     "a container's restart policy",
     {},
     { restartPolicy: "Sometimes" },
-    ['spec.containers[0].restartPolicy: Unsupported value: "Sometimes": supported values: "Always", "Never", "OnFailure"'],
+    [
+      'spec.containers[0].restartPolicy: Unsupported value: "Sometimes": supported values: "Always", "Never", "OnFailure"',
+    ],
   ],
   [
     "restart rules without policy",
@@ -32,7 +44,12 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     { restartPolicyRules: [{ action: "Restart", exitCodes: { operator: "In", values: [1] } }] },
     ["spec.containers[0].restartPolicy: Required value: must specify restartPolicy when restart rules are used"],
   ],
-  ["a mount without volume", {}, { volumeMounts: [{ name: "data", mountPath: "/d" }] }, ['spec.containers[0].volumeMounts[0].name: Not found: "data"']],
+  [
+    "a mount without volume",
+    {},
+    { volumeMounts: [{ name: "data", mountPath: "/d" }] },
+    ['spec.containers[0].volumeMounts[0].name: Not found: "data"'],
+  ],
   [
     "sub path that climbs; the path names the list",
     ...mount({ name: "d", emptyDir: {} }, { name: "d", mountPath: "/d", subPath: "../x" }),
@@ -64,7 +81,12 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
       volumes: [
         {
           name: "p",
-          projected: { sources: [{ secret: { name: "a", items: [{ key: "k", path: "f" }] } }, { configMap: { name: "b", items: [{ key: "k", path: "f" }] } }] },
+          projected: {
+            sources: [
+              { secret: { name: "a", items: [{ key: "k", path: "f" }] } },
+              { configMap: { name: "b", items: [{ key: "k", path: "f" }] } },
+            ],
+          },
         },
       ],
     },
@@ -100,7 +122,9 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     "a resource claim nobody made",
     {},
     { resources: { claims: [{ name: "gpu" }] } },
-    ['spec.containers[0].resources.claims[0]: Not found: "gpu": must be one of the names in pod.spec.resourceClaims which is empty'],
+    [
+      'spec.containers[0].resources.claims[0]: Not found: "gpu": must be one of the names in pod.spec.resourceClaims which is empty',
+    ],
   ],
   [
     "a security context that contradicts itself, printed as Go has it",
@@ -114,13 +138,17 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     "host sysctls",
     { hostNetwork: true, securityContext: { sysctls: [{ name: "net.core.somaxconn", value: "1" }] } },
     {},
-    ["spec.securityContext.sysctls[0].name: Invalid value: \"net.core.somaxconn\": may not be specified when 'hostNetwork' is true"],
+    [
+      "spec.securityContext.sysctls[0].name: Invalid value: \"net.core.somaxconn\": may not be specified when 'hostNetwork' is true",
+    ],
   ],
   [
     "a sleep longer than the grace period",
     { terminationGracePeriodSeconds: 5 },
     { lifecycle: { preStop: { sleep: { seconds: 9 } } } },
-    ["spec.containers[0].lifecycle.preStop.sleep: Invalid value: 9: must be non-negative and less than terminationGracePeriodSeconds (5)"],
+    [
+      "spec.containers[0].lifecycle.preStop.sleep: Invalid value: 9: must be non-negative and less than terminationGracePeriodSeconds (5)",
+    ],
   ],
   [
     "a toleration with a comparison (its gate is off)",
@@ -130,7 +158,14 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
   ],
   [
     "spread constraints that repeat",
-    { topologySpreadConstraints: [1, 2].map((maxSkew) => ({ maxSkew, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector: {} })) },
+    {
+      topologySpreadConstraints: [1, 2].map((maxSkew) => ({
+        maxSkew,
+        topologyKey: "zone",
+        whenUnsatisfiable: "DoNotSchedule",
+        labelSelector: {},
+      })),
+    },
     {},
     ['spec.topologySpreadConstraints[0].{topologyKey, whenUnsatisfiable}: Duplicate value: "{zone, DoNotSchedule}"'],
   ],
@@ -149,17 +184,32 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     {},
     ["spec.nodeName: Forbidden: cannot be set until all schedulingGates have been cleared"],
   ],
-  ["ephemeral containers", { ephemeralContainers: [{ name: "dbg", image: "i" }] }, {}, ["spec.ephemeralContainers: Forbidden: cannot be set on create"]],
+  [
+    "ephemeral containers",
+    { ephemeralContainers: [{ name: "dbg", image: "i" }] },
+    {},
+    ["spec.ephemeralContainers: Forbidden: cannot be set on create"],
+  ],
   [
     "a token without a service account",
     { volumes: [{ name: "p", projected: { sources: [{ serviceAccountToken: { path: "t" } }] } }] },
     {},
-    ["spec.volumes[0].projected.sources[0].serviceAccountToken: Forbidden: must not be specified when serviceAccountName is not set"],
+    [
+      "spec.volumes[0].projected.sources[0].serviceAccountToken: Forbidden: must not be specified when serviceAccountName is not set",
+    ],
   ],
 ];
 
 const ACCEPTED: readonly (readonly [name: string, spec: object, container: object])[] = [
-  ["a sidecar with probes", { initContainers: [{ name: "side", image: "i", restartPolicy: "Always", readinessProbe: { tcpSocket: { port: 1 } } }] }, {}],
+  [
+    "a sidecar with probes",
+    {
+      initContainers: [
+        { name: "side", image: "i", restartPolicy: "Always", readinessProbe: { tcpSocket: { port: 1 } } },
+      ],
+    },
+    {},
+  ],
   ["any scheduler's name", { schedulerName: "Not A Name" }, {}],
   ["a pull secret without name", { imagePullSecrets: [{}] }, {}],
   ["env names beyond C identifiers", {}, { env: [{ name: "a-b.c/d", value: "x" }] }],

@@ -3,9 +3,19 @@ import { detailsOf, findingsOf, reasonsOf } from "../../../../api/kinds/podsecur
 import type { PodSecurityLevel } from "../../../../api/kinds/podsecurity/standards.js";
 import type { PodSpec } from "../../../../api/kinds/schema/api/core.v1.js";
 
-const SAFE = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] }, runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } };
+const SAFE = {
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ["ALL"] },
+  runAsNonRoot: true,
+  seccompProfile: { type: "RuntimeDefault" },
+};
 /** A container that restricted allows, with changes to its security context and to itself. */
-const container = (name: string, context: object = {}, rest: object = {}) => ({ name, image: "i", securityContext: { ...SAFE, ...context }, ...rest });
+const container = (name: string, context: object = {}, rest: object = {}) => ({
+  name,
+  image: "i",
+  securityContext: { ...SAFE, ...context },
+  ...rest,
+});
 const only = (context: object, rest: object = {}) => ({ containers: [container("a", context, rest)] });
 
 interface Pod {
@@ -15,12 +25,18 @@ interface Pod {
 
 function judged(standard: string, { spec, annotations }: Pod, say: typeof detailsOf = detailsOf): string {
   const [level, version] = standard.split(":") as [PodSecurityLevel, string];
-  return say(findingsOf({ level, version }, { annotations }, { containers: [container("a")], ...spec } as unknown as PodSpec));
+  return say(
+    findingsOf({ level, version }, { annotations }, { containers: [container("a")], ...spec } as unknown as PodSpec),
+  );
 }
 
 /** What a standard says of a pod, and another one that allows it. */
 const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: string][] = [
-  ["baseline:latest", { spec: { hostNetwork: true, hostIPC: true } }, "host namespaces (hostNetwork=true, hostIPC=true)"],
+  [
+    "baseline:latest",
+    { spec: { hostNetwork: true, hostIPC: true } },
+    "host namespaces (hostNetwork=true, hostIPC=true)",
+  ],
   [
     "baseline:latest",
     { spec: { containers: [container("a", { privileged: true }), container("b", { privileged: true })] } },
@@ -42,7 +58,12 @@ const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: str
   ],
   [
     "baseline:latest",
-    { spec: only({}, { ports: [{ containerPort: 1, hostPort: 9 }, { containerPort: 2, hostPort: 80 }, { containerPort: 3 }] }) },
+    {
+      spec: only(
+        {},
+        { ports: [{ containerPort: 1, hostPort: 9 }, { containerPort: 2, hostPort: 80 }, { containerPort: 3 }] },
+      ),
+    },
     'hostPort (container "a" uses hostPorts 80, 9)',
   ],
   [
@@ -80,7 +101,11 @@ const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: str
     'allowPrivilegeEscalation != false (container "e" must set securityContext.allowPrivilegeEscalation=false)',
     "restricted:v1.7",
   ],
-  ["baseline:latest", { spec: only({ procMount: "Unmasked" }) }, 'procMount (container "a" must not set securityContext.procMount to "Unmasked")'],
+  [
+    "baseline:latest",
+    { spec: only({ procMount: "Unmasked" }) },
+    'procMount (container "a" must not set securityContext.procMount to "Unmasked")',
+  ],
   [
     "baseline:v1.34",
     { spec: { hostUsers: false, ...only({ procMount: "Unmasked" }) } },
@@ -94,7 +119,12 @@ const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: str
   ],
   [
     "baseline:latest",
-    { spec: { securityContext: { seLinuxOptions: { type: "x_t", user: "u" } }, ...only({ seLinuxOptions: { type: "container_t", role: "r" } }) } },
+    {
+      spec: {
+        securityContext: { seLinuxOptions: { type: "x_t", user: "u" } },
+        ...only({ seLinuxOptions: { type: "container_t", role: "r" } }),
+      },
+    },
     'seLinuxOptions (pod and container "a" set forbidden securityContext.seLinuxOptions: type "x_t"; user may not be set; role may not be set)',
   ],
   [
@@ -113,7 +143,10 @@ const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: str
     "baseline:v1.18",
     {
       spec: {},
-      annotations: { "container.seccomp.security.alpha.kubernetes.io/a": "unconfined", "seccomp.security.alpha.kubernetes.io/pod": "docker/default" },
+      annotations: {
+        "container.seccomp.security.alpha.kubernetes.io/a": "unconfined",
+        "seccomp.security.alpha.kubernetes.io/pod": "docker/default",
+      },
     },
     'seccompProfile (forbidden annotation container.seccomp.security.alpha.kubernetes.io/a="unconfined")',
     "baseline:v1.19",
@@ -126,12 +159,19 @@ const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: str
   ],
   [
     "baseline:latest",
-    { spec: only({ appArmorProfile: { type: "Unconfined" } }), annotations: { "container.apparmor.security.beta.kubernetes.io/a": "unconfined" } },
+    {
+      spec: only({ appArmorProfile: { type: "Unconfined" } }),
+      annotations: { "container.apparmor.security.beta.kubernetes.io/a": "unconfined" },
+    },
     'forbidden AppArmor profiles (container "a" and annotation must not set AppArmor profile type to "Unconfined", "container.apparmor.security.beta.kubernetes.io/a="unconfined"")',
   ],
   [
     "baseline:latest",
-    { spec: { securityContext: { sysctls: [{ name: "kernel.msgmax" }, { name: "net.ipv4.tcp_syncookies" }, { name: "a.b" }] } } },
+    {
+      spec: {
+        securityContext: { sysctls: [{ name: "kernel.msgmax" }, { name: "net.ipv4.tcp_syncookies" }, { name: "a.b" }] },
+      },
+    },
     "forbidden sysctls (kernel.msgmax, a.b)",
   ],
   ...(
@@ -169,7 +209,12 @@ const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: str
     'runAsUser=0 (pod and container "a" must not set runAsUser=0)',
     "restricted:v1.22",
   ],
-  ["restricted:v1.34", { spec: { hostUsers: false, ...only({ runAsUser: 0 }) } }, 'runAsUser=0 (container "a" must not set runAsUser=0)', "restricted:v1.35"],
+  [
+    "restricted:v1.34",
+    { spec: { hostUsers: false, ...only({ runAsUser: 0 }) } },
+    'runAsUser=0 (container "a" must not set runAsUser=0)',
+    "restricted:v1.35",
+  ],
 ];
 
 describe("Pod Security: checks", () => {
@@ -191,6 +236,8 @@ describe("Pod Security: checks", () => {
     );
     expect(judged("baseline:latest", pod, reasonsOf)).toBe("host namespaces");
     expect(judged("privileged:latest", pod, reasonsOf)).toBe("");
-    expect(judged("restricted:v1.25", { spec: { os: { name: "windows" }, ...plain } }, reasonsOf)).toBe("runAsNonRoot != true");
+    expect(judged("restricted:v1.25", { spec: { os: { name: "windows" }, ...plain } }, reasonsOf)).toBe(
+      "runAsNonRoot != true",
+    );
   });
 });

@@ -8,7 +8,8 @@ function created(spec: object): KubeObject {
   podDisruptionBudget.prepareForCreate?.(object, CTX);
   return object;
 }
-const texts = (errors: readonly { field: string; message: string }[] = []): string[] => errors.map((e) => `${e.field}: ${e.message}`);
+const texts = (errors: readonly { field: string; message: string }[] = []): string[] =>
+  errors.map((e) => `${e.field}: ${e.message}`);
 const moved = (spec: object, old: object): boolean =>
   typeof podDisruptionBudget.generation === "function" && podDisruptionBudget.generation(created(spec), created(old));
 
@@ -23,12 +24,18 @@ describe("poddisruptionbudget", () => {
         'spec: Invalid value: {"MinAvailable":"1%","Selector":{"matchLabels":{"a":"b"}},"MaxUnavailable":2,"UnhealthyPodEvictionPolicy":null}: minAvailable and maxUnavailable cannot be both set',
       ],
     ],
-    ["negative", { maxUnavailable: -1 }, ["spec.maxUnavailable: Invalid value: -1: must be greater than or equal to 0"]],
+    [
+      "negative",
+      { maxUnavailable: -1 },
+      ["spec.maxUnavailable: Invalid value: -1: must be greater than or equal to 0"],
+    ],
     ["over all", { minAvailable: "101%" }, ['spec.minAvailable: Invalid value: "101%": must not be greater than 100%']],
     [
       "policy",
       { unhealthyPodEvictionPolicy: "Never" },
-      ['spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"'],
+      [
+        'spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"',
+      ],
     ],
   ])("validation: %s", (_, spec, want) => expect(texts(podDisruptionBudget.validate?.(created(spec)))).toEqual(want));
 
@@ -65,7 +72,13 @@ describe("poddisruptionbudget", () => {
   });
 
   it("columns", () => {
-    expect(podDisruptionBudget.printer?.row(created({ minAvailable: "50%" }), CTX).cells).toEqual(["b", "50%", "N/A", 0, "<unknown>"]);
+    expect(podDisruptionBudget.printer?.row(created({ minAvailable: "50%" }), CTX).cells).toEqual([
+      "b",
+      "50%",
+      "N/A",
+      0,
+      "<unknown>",
+    ]);
     expect(podDisruptionBudget.allowUnconditionalUpdate).toBe(false);
   });
 });

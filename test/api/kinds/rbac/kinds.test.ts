@@ -25,13 +25,22 @@ describe("Role and ClusterRole", () => {
   });
   it("paths are for cluster roles, and for rules of their own", () => {
     const mixed = { rules: [{ verbs: ["get"], nonResourceURLs: ["/x", "/y"], resourceNames: ["n"] }] };
-    const both = 'rules[0].nonResourceURLs: Invalid value: ["/x","/y"]: rules cannot apply to both regular resources and non-resource URLs';
+    const both =
+      'rules[0].nonResourceURLs: Invalid value: ["/x","/y"]: rules cannot apply to both regular resources and non-resource URLs';
     expect(findings(clusterRole, mixed)).toEqual([both]);
-    expect(findings(role, mixed)).toEqual(['rules[0].nonResourceURLs: Invalid value: ["/x","/y"]: namespaced rules cannot apply to non-resource URLs', both]);
+    expect(findings(role, mixed)).toEqual([
+      'rules[0].nonResourceURLs: Invalid value: ["/x","/y"]: namespaced rules cannot apply to non-resource URLs',
+      both,
+    ]);
     expect(findings(clusterRole, { rules: [{ verbs: ["get"], nonResourceURLs: ["/x"] }] })).toEqual([]);
   });
   it.each([
-    [{}, ["aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil"]],
+    [
+      {},
+      [
+        "aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil",
+      ],
+    ],
     [
       { clusterRoleSelectors: [{ matchLabels: { a: "b" } }, { matchExpressions: [{ key: "k", operator: "Is" }] }] },
       [
@@ -39,9 +48,12 @@ describe("Role and ClusterRole", () => {
         "aggregationRule.clusterRoleSelectors[1]: Invalid value: null: invalid label selector.",
       ],
     ],
-  ])("aggregationRule %j", (aggregationRule, expected) => expect(findings(clusterRole, { aggregationRule })).toEqual(expected));
+  ])("aggregationRule %j", (aggregationRule, expected) =>
+    expect(findings(clusterRole, { aggregationRule })).toEqual(expected),
+  );
   it.each(["system:x", "a b", "A/b", "50%", "..", "Ünder_score"])("the name %j", (name) => {
-    const bad = { "A/b": ["may not contain '/'"], "50%": ["may not contain '%'"], "..": ["may not be '..'"] }[name] ?? [];
+    const bad =
+      { "A/b": ["may not contain '/'"], "50%": ["may not contain '%'"], "..": ["may not be '..'"] }[name] ?? [];
     expect(role.validateName?.(name, false)).toEqual(bad);
   });
 });
@@ -56,21 +68,45 @@ describe("RoleBinding and ClusterRoleBinding", () => {
     expect(object.subjects.map((s: { apiGroup?: string }) => s.apiGroup)).toEqual([GROUP, GROUP, undefined, undefined]);
   });
   it.each([
-    ["nothing", roleBinding, {}, ['roleRef.kind: Unsupported value: "": supported values: "Role", "ClusterRole"', "roleRef.name: Required value"]],
+    [
+      "nothing",
+      roleBinding,
+      {},
+      ['roleRef.kind: Unsupported value: "": supported values: "Role", "ClusterRole"', "roleRef.name: Required value"],
+    ],
     [
       "a role cluster-wide",
       clusterRoleBinding,
       { roleRef: { kind: "Role", name: "r" } },
       ['roleRef.kind: Unsupported value: "Role": supported values: "ClusterRole"'],
     ],
-    ["another group", roleBinding, { roleRef: { ...REF, apiGroup: "shop" } }, [`roleRef.apiGroup: Unsupported value: "shop": supported values: "${GROUP}"`]],
-    ["a name that is no path", roleBinding, { roleRef: { kind: "Role", name: "a%b" } }, ["roleRef.name: Invalid value: \"a%b\": may not contain '%'"]],
+    [
+      "another group",
+      roleBinding,
+      { roleRef: { ...REF, apiGroup: "shop" } },
+      [`roleRef.apiGroup: Unsupported value: "shop": supported values: "${GROUP}"`],
+    ],
+    [
+      "a name that is no path",
+      roleBinding,
+      { roleRef: { kind: "Role", name: "a%b" } },
+      ["roleRef.name: Invalid value: \"a%b\": may not contain '%'"],
+    ],
   ] as const)("roleRef: %s", (_name, kind, object, expected) => expect(findings(kind, object)).toEqual(expected));
   it.each([
-    [{ kind: "Robot", name: "r" }, ['kind: Unsupported value: "Robot": supported values: "ServiceAccount", "User", "Group"']],
+    [
+      { kind: "Robot", name: "r" },
+      ['kind: Unsupported value: "Robot": supported values: "ServiceAccount", "User", "Group"'],
+    ],
     [{ kind: "User" }, ["name: Required value"]],
-    [{ kind: "Group", name: "g", apiGroup: "shop" }, [`apiGroup: Unsupported value: "shop": supported values: "${GROUP}"`]],
-    [{ kind: "ServiceAccount", name: "a", apiGroup: GROUP, namespace: "n" }, [`apiGroup: Unsupported value: "${GROUP}": supported values: ""`]],
+    [
+      { kind: "Group", name: "g", apiGroup: "shop" },
+      [`apiGroup: Unsupported value: "shop": supported values: "${GROUP}"`],
+    ],
+    [
+      { kind: "ServiceAccount", name: "a", apiGroup: GROUP, namespace: "n" },
+      [`apiGroup: Unsupported value: "${GROUP}": supported values: ""`],
+    ],
     [{ kind: "User", name: "anything goes: %/\\" }, []],
   ])("subject %j", (subject, expected) => {
     for (const kind of [roleBinding, clusterRoleBinding])
@@ -85,7 +121,15 @@ describe("RoleBinding and ClusterRoleBinding", () => {
     );
   });
   it("the role stays", () => {
-    const meta = { metadata: { name: "b", namespace: "n", uid: "u", creationTimestamp: "2026-01-02T03:04:05Z", resourceVersion: "1" } };
+    const meta = {
+      metadata: {
+        name: "b",
+        namespace: "n",
+        uid: "u",
+        creationTimestamp: "2026-01-02T03:04:05Z",
+        resourceVersion: "1",
+      },
+    };
     const old = { ...meta, roleRef: { ...REF, apiGroup: GROUP } } as unknown as KubeObject;
     const now = { ...meta, roleRef: { ...REF, apiGroup: GROUP, name: "edit" } } as unknown as KubeObject;
     expect(roleBinding.validateUpdate?.(old, old)).toEqual([]);
@@ -95,8 +139,13 @@ describe("RoleBinding and ClusterRoleBinding", () => {
   });
   it("columns", () => {
     const at = { metadata: { name: "b", creationTimestamp: "2026-01-01T00:00:00Z" }, roleRef: REF };
-    const subjects = ["User u", "Group g", "ServiceAccount a", "User v"].map((s) => ({ kind: s.split(" ")[0], name: s.split(" ")[1] }));
-    const row = roleBinding.printer?.row({ ...at, subjects } as unknown as KubeObject, { now: Date.parse("2026-01-01T01:00:00Z") });
+    const subjects = ["User u", "Group g", "ServiceAccount a", "User v"].map((s) => ({
+      kind: s.split(" ")[0],
+      name: s.split(" ")[1],
+    }));
+    const row = roleBinding.printer?.row({ ...at, subjects } as unknown as KubeObject, {
+      now: Date.parse("2026-01-01T01:00:00Z"),
+    });
     expect(row?.cells).toEqual(["b", "ClusterRole/view", "60m", "u, v", "g", "/a"]);
     expect(clusterRoleBinding.printer?.columns.map((c) => [c.name, c.priority ?? 0])).toEqual([
       ["Name", 0],

@@ -11,7 +11,12 @@ const policy = bootstrapPolicy();
 const find = (kind: string, name: string, namespace?: string): KubeObject =>
   policy.find((o) => o.kind === kind && o.metadata.name === name && o.metadata.namespace === namespace) as KubeObject;
 const count = (kind: string): number => policy.filter((o) => o.kind === kind).length;
-const KINDS = { Role: role, RoleBinding: roleBinding, ClusterRole: clusterRole, ClusterRoleBinding: clusterRoleBinding } as const;
+const KINDS = {
+  Role: role,
+  RoleBinding: roleBinding,
+  ClusterRole: clusterRole,
+  ClusterRoleBinding: clusterRoleBinding,
+} as const;
 
 describe("RBAC: what a cluster begins with", () => {
   it("as many as 1.36 has, each once", () => {
@@ -25,7 +30,8 @@ describe("RBAC: what a cluster begins with", () => {
       kind.defaults?.(object);
       expect(object).toEqual(before);
       expect([object.metadata.name, kind.validate?.(object)]).toEqual([object.metadata.name, []]);
-      if (object.roleRef) expect(find(object.roleRef.kind, object.roleRef.name, object.metadata.namespace)).toBeDefined();
+      if (object.roleRef)
+        expect(find(object.roleRef.kind, object.roleRef.name, object.metadata.namespace)).toBeDefined();
     }
   });
   it("is marked as kept up to date", () => {
@@ -42,14 +48,30 @@ describe("RBAC: what a cluster begins with", () => {
         { verbs: ["*"], nonResourceURLs: ["*"] },
       ],
     ],
-    ["system:public-info-viewer", [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/livez", "/readyz", "/version", "/version/"] }]],
+    [
+      "system:public-info-viewer",
+      [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/livez", "/readyz", "/version", "/version/"] }],
+    ],
     [
       "system:certificates.k8s.io:legacy-unknown-approver",
-      [{ verbs: ["approve"], apiGroups: ["certificates.k8s.io"], resources: ["signers"], resourceNames: ["kubernetes.io/legacy-unknown"] }],
+      [
+        {
+          verbs: ["approve"],
+          apiGroups: ["certificates.k8s.io"],
+          resources: ["signers"],
+          resourceNames: ["kubernetes.io/legacy-unknown"],
+        },
+      ],
     ],
     [
       "system:controller:clusterrole-aggregation-controller",
-      [{ verbs: ["escalate", "get", "list", "patch", "update", "watch"], apiGroups: ["rbac.authorization.k8s.io"], resources: ["clusterroles"] }],
+      [
+        {
+          verbs: ["escalate", "get", "list", "patch", "update", "watch"],
+          apiGroups: ["rbac.authorization.k8s.io"],
+          resources: ["clusterroles"],
+        },
+      ],
     ],
     [
       "system:controller:root-ca-cert-publisher",
@@ -62,13 +84,25 @@ describe("RBAC: what a cluster begins with", () => {
   it("edit is part of admin, and made of what is marked for it", () => {
     const { metadata, aggregationRule } = find("ClusterRole", "edit");
     expect(metadata.labels?.["rbac.authorization.k8s.io/aggregate-to-admin"]).toBe("true");
-    expect(aggregationRule).toEqual({ clusterRoleSelectors: [{ matchLabels: { "rbac.authorization.k8s.io/aggregate-to-edit": "true" } }] });
+    expect(aggregationRule).toEqual({
+      clusterRoleSelectors: [{ matchLabels: { "rbac.authorization.k8s.io/aggregate-to-edit": "true" } }],
+    });
   });
   it.each([
-    ["ClusterRoleBinding", "system:public-info-viewer", undefined, ["Group/system:authenticated", "Group/system:unauthenticated"]],
+    [
+      "ClusterRoleBinding",
+      "system:public-info-viewer",
+      undefined,
+      ["Group/system:authenticated", "Group/system:unauthenticated"],
+    ],
     ["ClusterRoleBinding", "system:controller:job-controller", undefined, ["ServiceAccount/job-controller"]],
     ["ClusterRoleBinding", "system:node", undefined, []],
-    ["RoleBinding", "system::leader-locking-kube-scheduler", "kube-system", ["User/system:kube-scheduler", "ServiceAccount/kube-scheduler"]],
+    [
+      "RoleBinding",
+      "system::leader-locking-kube-scheduler",
+      "kube-system",
+      ["User/system:kube-scheduler", "ServiceAccount/kube-scheduler"],
+    ],
   ])("the subjects of %s %s", (kind, name, namespace, expected) => {
     const subjects: { kind: string; name: string; namespace?: string }[] = find(kind, name, namespace).subjects ?? [];
     expect(subjects.map((s) => `${s.kind}/${s.name}`)).toEqual(expected);
@@ -83,7 +117,9 @@ describe("RBAC: reconciliation at a start", () => {
   it("nothing missing is nothing done, whatever was added", () => {
     const more = { ...expected, rules: [{ verbs: ["get"], apiGroups: ["shop"], resources: ["carts"] }, ...rules] };
     expect(reconcilePolicy(more, expected)).toEqual({ action: "none" });
-    expect(reconcilePolicy({ ...binding, subjects: [...binding.subjects, { kind: "Group", name: "g" }] }, binding)).toEqual({ action: "none" });
+    expect(
+      reconcilePolicy({ ...binding, subjects: [...binding.subjects, { kind: "Group", name: "g" }] }, binding),
+    ).toEqual({ action: "none" });
   });
   it("adds what is missing, verb by verb, at the end", () => {
     const less = { ...expected, rules: [{ ...rules[0], verbs: ["get", "watch"] }] };
@@ -94,7 +130,10 @@ describe("RBAC: reconciliation at a start", () => {
     ]);
   });
   it("adds labels and annotations, keeps their values", () => {
-    const bare = { ...expected, metadata: { name: "system:heapster", labels: { mine: "x", "kubernetes.io/bootstrapping": "other" } } };
+    const bare = {
+      ...expected,
+      metadata: { name: "system:heapster", labels: { mine: "x", "kubernetes.io/bootstrapping": "other" } },
+    };
     const done = reconcilePolicy(bare, expected);
     expect(done.action === "update" && done.object.metadata).toEqual({
       name: "system:heapster",
@@ -107,7 +146,9 @@ describe("RBAC: reconciliation at a start", () => {
     expect(reconcilePolicy({ metadata: { name: "x", annotations }, rules: [] }, expected)).toEqual({ action: "none" });
   });
   it("makes a binding to another role anew", () => {
-    expect(reconcilePolicy({ ...binding, roleRef: { ...binding.roleRef, name: "view" } }, binding)).toEqual({ action: "recreate" });
+    expect(reconcilePolicy({ ...binding, roleRef: { ...binding.roleRef, name: "view" } }, binding)).toEqual({
+      action: "recreate",
+    });
   });
   it("aggregation: adds selectors, takes them from who has none", () => {
     const view = find("ClusterRole", "view");

@@ -68,32 +68,61 @@ describe("RBAC rules: what rules do not cover", () => {
     [
       "verbs put together again, things apart and sorted",
       [rule([""], ["secrets", "carts"], ["get", "update", "delete"])],
-      ['{APIGroups:[""], Resources:["carts"], Verbs:["get" "update" "delete"]}', '{APIGroups:[""], Resources:["secrets"], Verbs:["update" "delete"]}'].join(
-        "\n",
-      ),
+      [
+        '{APIGroups:[""], Resources:["carts"], Verbs:["get" "update" "delete"]}',
+        '{APIGroups:[""], Resources:["secrets"], Verbs:["update" "delete"]}',
+      ].join("\n"),
     ],
     ["all names", [rule([""], ["nodes"], ["get"])], '{APIGroups:[""], Resources:["nodes"], Verbs:["get"]}'],
-    ["a name it lacks", [rule([""], ["nodes"], ["get"], ["a", "c"])], '{APIGroups:[""], Resources:["nodes"], ResourceNames:["c"], Verbs:["get"]}'],
+    [
+      "a name it lacks",
+      [rule([""], ["nodes"], ["get"], ["a", "c"])],
+      '{APIGroups:[""], Resources:["nodes"], ResourceNames:["c"], Verbs:["get"]}',
+    ],
     ["stars", [rule(["*"], ["*"], ["*"])], '{APIGroups:["*"], Resources:["*"], Verbs:["*"]}'],
     [
       "a path beside, each verb",
       [urls(["/x", "/x/y"], ["get", "post"])],
-      ['{NonResourceURLs:["/x"], Verbs:["get"]}', '{NonResourceURLs:["/x"], Verbs:["post"]}', '{NonResourceURLs:["/x/y"], Verbs:["post"]}'].join("\n"),
+      [
+        '{NonResourceURLs:["/x"], Verbs:["get"]}',
+        '{NonResourceURLs:["/x"], Verbs:["post"]}',
+        '{NonResourceURLs:["/x/y"], Verbs:["post"]}',
+      ].join("\n"),
     ],
-  ])("%s", (_name, wanted, expected) => expect(describeMissing(findUncoveredRules(held, wanted as PolicyRule[]))).toBe(expected));
+  ])("%s", (_name, wanted, expected) =>
+    expect(describeMissing(findUncoveredRules(held, wanted as PolicyRule[]))).toBe(expected),
+  );
 });
 
 describe("RBAC rules: aggregation", () => {
-  const of = (name: string, labels: Record<string, string>, ...rules: PolicyRule[]) => ({ metadata: { name, labels }, rules });
+  const of = (name: string, labels: Record<string, string>, ...rules: PolicyRule[]) => ({
+    metadata: { name, labels },
+    rules,
+  });
   const [one, two, three] = [rule([""], ["a"], ["get"]), rule([""], ["b"], ["get"]), rule([""], ["c"], ["get"])];
-  const roles = [of("a", { set: "x" }, two, one), of("b", { set: "x", more: "y" }, { ...one, resourceNames: [] }, three), of("sum", { set: "x" }, three)];
+  const roles = [
+    of("a", { set: "x" }, two, one),
+    of("b", { set: "x", more: "y" }, { ...one, resourceNames: [] }, three),
+    of("sum", { set: "x" }, three),
+  ];
   it("selectors in their order, roles by name, each rule once, itself not", () => {
-    const sum = { metadata: { name: "sum" }, aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "x" } }, { matchLabels: { more: "y" } }] } };
+    const sum = {
+      metadata: { name: "sum" },
+      aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "x" } }, { matchLabels: { more: "y" } }] },
+    };
     expect(aggregatedRules(sum, roles)).toEqual([two, one, three]);
-    const turned = { ...sum, aggregationRule: { clusterRoleSelectors: [...sum.aggregationRule.clusterRoleSelectors].reverse() } };
+    const turned = {
+      ...sum,
+      aggregationRule: { clusterRoleSelectors: [...sum.aggregationRule.clusterRoleSelectors].reverse() },
+    };
     expect(aggregatedRules(turned, roles).map((r) => r.resources)).toEqual([["a"], ["c"], ["b"]]);
   });
   it("nothing selected is no rule", () => {
-    expect(aggregatedRules({ metadata: {}, aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "none" } }] } }, roles)).toEqual([]);
+    expect(
+      aggregatedRules(
+        { metadata: {}, aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "none" } }] } },
+        roles,
+      ),
+    ).toEqual([]);
   });
 });

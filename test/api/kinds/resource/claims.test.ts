@@ -1,11 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { FieldError } from "../../../../api/machinery/field.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { resourceClaim } from "../../../../api/kinds/resource/resourceclaim/index.js";
 import { resourceClaimTemplate } from "../../../../api/kinds/resource/resourceclaimtemplate/index.js";
+import type { FieldError } from "../../../../api/machinery/field.js";
 
-const text = (errors: readonly FieldError[] | undefined): string[] => (errors ?? []).map((e) => `${e.field}: ${e.message}`);
-const NAME_OF_REQUEST = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
+const text = (errors: readonly FieldError[] | undefined): string[] =>
+  (errors ?? []).map((e) => `${e.field}: ${e.message}`);
+const NAME_OF_REQUEST =
+  "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
 const claim = (devices: object, more: object = {}): KubeObject => {
   const object: KubeObject = {
@@ -35,7 +37,11 @@ describe("the spec of claims", () => {
       count: 1,
       tolerations: [{ key: "k", value: "v", operator: "Equal" }],
     });
-    expect(spec.devices.requests[1].firstAvailable[0]).toEqual({ name: "a", deviceClassName: "x", allocationMode: "All" });
+    expect(spec.devices.requests[1].firstAvailable[0]).toEqual({
+      name: "a",
+      deviceClassName: "x",
+      allocationMode: "All",
+    });
   });
 
   const table: readonly [what: string, devices: object, errors: readonly string[]][] = [
@@ -49,10 +55,16 @@ describe("the spec of claims", () => {
     [
       "a request that is both",
       { requests: [{ ...gpu, firstAvailable: either.firstAvailable }] },
-      ["spec.devices.requests[0]: Invalid value: null: exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set"],
+      [
+        "spec.devices.requests[0]: Invalid value: null: exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set",
+      ],
     ],
     ["a name twice", { requests: [gpu, gpu] }, ['spec.devices.requests[1]: Duplicate value: "r"']],
-    ["too many requests", { requests: Array(33).fill(gpu) }, ["spec.devices.requests: Too many: 33: must have at most 32 items"]],
+    [
+      "too many requests",
+      { requests: Array(33).fill(gpu) },
+      ["spec.devices.requests: Too many: 33: must have at most 32 items"],
+    ],
     [
       "modes and counts that do not go together",
       {
@@ -118,7 +130,11 @@ describe("the spec of claims", () => {
     [
       "configuration",
       {
-        config: [{}, { opaque: { parameters: [] } }, { opaque: { driver: "d.example.com", parameters: { a: "x".repeat(10 * 1024) } } }],
+        config: [
+          {},
+          { opaque: { parameters: [] } },
+          { opaque: { driver: "d.example.com", parameters: { a: "x".repeat(10 * 1024) } } },
+        ],
       },
       [
         "spec.devices.config[0].opaque: Required value",
@@ -198,7 +214,9 @@ describe("the status of claims", () => {
       withStatus({ allocation, reservedFor: [{}, {}] }),
       withStatus({ allocation }),
       [
-        ...[0, 1].flatMap((i) => ["resource", "name", "uid"].map((field) => `status.reservedFor[${i}].${field}: Required value`)),
+        ...[0, 1].flatMap((i) =>
+          ["resource", "name", "uid"].map((field) => `status.reservedFor[${i}].${field}: Required value`),
+        ),
         'status.reservedFor[1]: Duplicate value: ""',
       ],
     ],
@@ -206,7 +224,9 @@ describe("the status of claims", () => {
       "a new consumer of a claim that is going",
       withStatus({ allocation, reservedFor: [pod] }, { deletionTimestamp: "2024-05-01T00:00:00Z" }),
       withStatus({ allocation }, { deletionTimestamp: "2024-05-01T00:00:00Z" }),
-      ["status.reservedFor: Forbidden: new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set"],
+      [
+        "status.reservedFor: Forbidden: new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set",
+      ],
     ],
     [
       "a device that is not allocated",
@@ -224,7 +244,10 @@ describe("the status of claims", () => {
             pool: "p",
             device: "d1",
             data: "text",
-            networkData: { interfaceName: "e".repeat(257), ips: ["10.0.0.1/24", "010.0.0.1/24", "::ffff:10.0.0.1/120", "10.0.0.1"] },
+            networkData: {
+              interfaceName: "e".repeat(257),
+              ips: ["10.0.0.1/24", "010.0.0.1/24", "::ffff:10.0.0.1/120", "10.0.0.1"],
+            },
           },
         ],
       }),
@@ -243,7 +266,14 @@ describe("the status of claims", () => {
         allocation: {
           devices: {
             results: [
-              { request: "x", pool: "p/Q", device: "d1", driver: "d.example.com", shareID: "{A0000000-0000-4000-8000-000000000001}", bindingConditions: ["a"] },
+              {
+                request: "x",
+                pool: "p/Q",
+                device: "d1",
+                driver: "d.example.com",
+                shareID: "{A0000000-0000-4000-8000-000000000001}",
+                bindingConditions: ["a"],
+              },
             ],
             config: [{ source: "FromAfar", opaque: { driver: "d", parameters: {} } }, {}],
           },
@@ -264,7 +294,9 @@ describe("the status of claims", () => {
       "an allocation that changes",
       withStatus({ allocation: { devices: { results: [] } } }),
       withStatus({ allocation }),
-      ['status.allocation: Invalid value: {"Devices":{"Results":[],"Config":null},"NodeSelector":null,"AllocationTimestamp":null}: field is immutable'],
+      [
+        'status.allocation: Invalid value: {"Devices":{"Results":[],"Config":null},"NodeSelector":null,"AllocationTimestamp":null}: field is immutable',
+      ],
     ],
     ["an allocation that ends", withStatus({}), withStatus({ allocation }), []],
   ];
@@ -273,7 +305,10 @@ describe("the status of claims", () => {
   });
 
   it("keeps spec and metadata, and drops the statuses of devices that are given back", () => {
-    const old = withStatus({ allocation, devices: [{ driver: "d.example.com", pool: "p", device: "d1" }] }, { labels: { a: "b" } });
+    const old = withStatus(
+      { allocation, devices: [{ driver: "d.example.com", pool: "p", device: "d1" }] },
+      { labels: { a: "b" } },
+    );
     const next = withStatus({ devices: old.status.devices }, { labels: { a: "c" } });
     next.spec = {};
     status.prepareForUpdate(next, old, { now: 0, user: "u" });
@@ -290,6 +325,8 @@ describe("the status of claims", () => {
     expect(resourceClaim.printer?.row(claim({}, more), { now: 0 }).cells[1]).toBe(shown);
   });
   it("of a claim that is going is shown as deleted", () => {
-    expect(resourceClaim.printer?.row(withStatus({}, { deletionTimestamp: "2024-05-01T00:00:00Z" }), { now: 0 }).cells[1]).toBe("deleted");
+    expect(
+      resourceClaim.printer?.row(withStatus({}, { deletionTimestamp: "2024-05-01T00:00:00Z" }), { now: 0 }).cells[1],
+    ).toBe("deleted");
   });
 });

@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { FieldError } from "../../../../api/machinery/field.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { deviceClass } from "../../../../api/kinds/resource/deviceclass/index.js";
 import { resourceSlice } from "../../../../api/kinds/resource/resourceslice/index.js";
+import type { FieldError } from "../../../../api/machinery/field.js";
 
-const text = (errors: readonly FieldError[] | undefined): string[] => (errors ?? []).map((e) => `${e.field}: ${e.message}`);
+const text = (errors: readonly FieldError[] | undefined): string[] =>
+  (errors ?? []).map((e) => `${e.field}: ${e.message}`);
 const ctx = { now: Date.parse("2024-05-01T00:00:00.500Z"), user: "u" };
 const ONE_OF = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
 
@@ -42,10 +43,20 @@ describe("ResourceSlice", () => {
         'spec.nodeSelector.nodeSelectorTerms: Invalid value: [{"MatchExpressions":null,"MatchFields":null},{"MatchExpressions":null,"MatchFields":null}]: must have exactly one node selector term',
       ],
     ],
-    ["counters beside devices", slice({ devices: [], sharedCounters: [] }), ['spec: Invalid value: "": only one of `sharedCounters` or `devices` is allowed']],
+    [
+      "counters beside devices",
+      slice({ devices: [], sharedCounters: [] }),
+      ['spec: Invalid value: "": only one of `sharedCounters` or `devices` is allowed'],
+    ],
     [
       "counters",
-      slice({ sharedCounters: [{ name: "c", counters: { m: { value: "1" } } }, { name: "c", counters: { "M M": { value: "1" } } }, {}] }),
+      slice({
+        sharedCounters: [
+          { name: "c", counters: { m: { value: "1" } } },
+          { name: "c", counters: { "M M": { value: "1" } } },
+          {},
+        ],
+      }),
       [
         "spec.sharedCounters[1].counters: Invalid value: \"M M\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
         "spec.sharedCounters[2].name: Required value",
@@ -55,7 +66,15 @@ describe("ResourceSlice", () => {
     ],
     [
       "attributes",
-      device({ attributes: { a: {}, b: { int: 1, bool: true }, c: { version: "1.2" }, "example.com/d": { string: "x".repeat(65) }, "/e": { int: 1 } } }),
+      device({
+        attributes: {
+          a: {},
+          b: { int: 1, bool: true },
+          c: { version: "1.2" },
+          "example.com/d": { string: "x".repeat(65) },
+          "/e": { int: 1 },
+        },
+      }),
       [
         'spec.devices[0].attributes: Invalid value: "": the domain must not be empty',
         'spec.devices[0].attributes[a]: Invalid value: "": exactly one value must be specified',
@@ -72,7 +91,9 @@ describe("ResourceSlice", () => {
     ["128 devices", slice({ devices: Array.from({ length: 128 }, (_, i) => ({ name: `d${i}` })) }), []],
     [
       "as many with taints",
-      slice({ devices: Array.from({ length: 65 }, (_, i) => ({ name: `d${i}`, taints: [{ key: "k", effect: "None" }] })) }),
+      slice({
+        devices: Array.from({ length: 65 }, (_, i) => ({ name: `d${i}`, taints: [{ key: "k", effect: "None" }] })),
+      }),
       ["spec.devices: Too many: 65: must have at most 64 items"],
     ],
     [
@@ -117,9 +138,15 @@ describe("ResourceSlice", () => {
     [
       "values and a range",
       { validValues: ["1"], validRange: {} },
-      [': Forbidden: exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time'],
+      [
+        ': Forbidden: exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time',
+      ],
     ],
-    ["values without a default", { validValues: ["1"] }, [".default: Required value: required when validValues is defined"]],
+    [
+      "values without a default",
+      { validValues: ["1"] },
+      [".default: Required value: required when validValues is defined"],
+    ],
     [
       "values out of order, twice and too large",
       { default: "3", validValues: ["2", "1", "1", "20"] },
@@ -130,7 +157,11 @@ describe("ResourceSlice", () => {
         '.validValues: Invalid value: "3": default value is not valid according to the requestPolicy',
       ],
     ],
-    ["a range without a start", { default: "1", validRange: {} }, [".validRange.min: Required value: required when validRange is defined"]],
+    [
+      "a range without a start",
+      { default: "1", validRange: {} },
+      [".validRange.min: Required value: required when validRange is defined"],
+    ],
     [
       "a range and a default beyond everything",
       { default: "0", validRange: { min: "11", max: "12" } },
@@ -151,7 +182,9 @@ describe("ResourceSlice", () => {
   ];
   it.each(policies)("a capacity's policy: %s", (_, requestPolicy, errors) => {
     const object = device({ allowMultipleAllocations: true, capacity: { m: { value: "10", requestPolicy } } });
-    expect(text(resourceSlice.validate?.(object))).toEqual(errors.map((e) => `spec.devices[0].capacity[m].requestPolicy${e}`));
+    expect(text(resourceSlice.validate?.(object))).toEqual(
+      errors.map((e) => `spec.devices[0].capacity[m].requestPolicy${e}`),
+    );
   });
 
   it("has policies only for devices that are given out several times", () => {
@@ -161,7 +194,12 @@ describe("ResourceSlice", () => {
   });
 
   it("keeps its driver, its pool and its node", () => {
-    const next = slice({ driver: "e.example.com", nodeName: "n", allNodes: undefined, pool: { name: "q", generation: 1, resourceSliceCount: 1 } });
+    const next = slice({
+      driver: "e.example.com",
+      nodeName: "n",
+      allNodes: undefined,
+      pool: { name: "q", generation: 1, resourceSliceCount: 1 },
+    });
     expect(text(resourceSlice.validateUpdate?.(next, slice({})))).toEqual([
       'spec.pool.name: Invalid value: "q": field is immutable',
       'spec.driver: Invalid value: "e.example.com": field is immutable',
@@ -204,7 +242,10 @@ describe("DeviceClass", () => {
   it.each([
     ["example.com/gpu", []],
     ["gpu", ['spec.extendedResourceName: Invalid value: "gpu": must be a valid extended resource name']],
-    ["kubernetes.io/gpu", ['spec.extendedResourceName: Invalid value: "kubernetes.io/gpu": must be a valid extended resource name']],
+    [
+      "kubernetes.io/gpu",
+      ['spec.extendedResourceName: Invalid value: "kubernetes.io/gpu": must be a valid extended resource name'],
+    ],
   ])("extended resource %s", (extendedResourceName, errors) => {
     expect(text(deviceClass.validate?.(cls({ extendedResourceName })))).toEqual(errors);
   });
@@ -235,7 +276,9 @@ describe("DeviceClass", () => {
     const found = ["spec.config[0].opaque.parameters: Too long: may not be more than 10240 bytes"];
     expect(text(deviceClass.validate?.(cls(large)))).toEqual(found);
     expect(text(deviceClass.validateUpdate?.(cls(large), cls({})))).toEqual(found);
-    expect(text(deviceClass.validateUpdate?.(cls({ ...large, extendedResourceName: "a.b/c" }), cls(large)))).toEqual([]);
+    expect(text(deviceClass.validateUpdate?.(cls({ ...large, extendedResourceName: "a.b/c" }), cls(large)))).toEqual(
+      [],
+    );
   });
 
   it("judges the name, not what it was generated from", () => {

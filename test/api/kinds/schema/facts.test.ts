@@ -1,6 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { NEWEST } from "../../../../api/kinds/releases/index.js";
-import { facts, fieldFact, fieldsOf, goType, gvkType, mustStruct, structFact } from "../../../../api/kinds/schema/index.js";
+import {
+  facts,
+  fieldFact,
+  fieldsOf,
+  goType,
+  gvkType,
+  mustStruct,
+  structFact,
+} from "../../../../api/kinds/schema/index.js";
 import type { TypeRef } from "../../../../api/kinds/schema/types.js";
 
 const CORE = "io.k8s.api.core.v1";
@@ -19,7 +27,9 @@ describe("schema facts: the whole", () => {
 
   it("names only structs that are there", () => {
     const lost = structs.flatMap(([name, s]) =>
-      s.fields.flatMap((f) => ((t) => (t.k === "struct" && !structFact(t.name) ? [`${name}.${f.name}`] : []))(leaves(f.type))),
+      s.fields.flatMap((f) =>
+        ((t) => (t.k === "struct" && !structFact(t.name) ? [`${name}.${f.name}`] : []))(leaves(f.type)),
+      ),
     );
     expect(lost).toEqual([]);
   });
@@ -36,7 +46,8 @@ describe("schema facts: the whole", () => {
     for (const [name, s] of structs)
       for (const f of s.fields)
         if (f.listType === "map" && f.type.k === "list" && f.type.of.k === "struct")
-          for (const key of f.listMapKeys ?? ["none"]) expect(fieldFact(f.type.of.name, key), `${name}.${f.name} by ${key}`).toBeDefined();
+          for (const key of f.listMapKeys ?? ["none"])
+            expect(fieldFact(f.type.of.name, key), `${name}.${f.name} by ${key}`).toBeDefined();
   });
 
   it("knows each kind once", () => {

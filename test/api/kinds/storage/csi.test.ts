@@ -24,10 +24,22 @@ describe("CSIDriver", () => {
 
   it.each([
     [{}, []],
-    [{ fsGroupPolicy: "X" }, ['spec.fsGroupPolicy: Unsupported value: "X": supported values: "File", "None", "ReadWriteOnceWithFSType"']],
-    [{ volumeLifecycleModes: ["Forever"] }, ['spec.volumeLifecycleModes: Unsupported value: "Forever": supported values: "Persistent", "Ephemeral"']],
     [
-      { tokenRequests: [{ audience: "a" }, { audience: "a", expirationSeconds: 1 }, { audience: "b", expirationSeconds: 1 }] },
+      { fsGroupPolicy: "X" },
+      ['spec.fsGroupPolicy: Unsupported value: "X": supported values: "File", "None", "ReadWriteOnceWithFSType"'],
+    ],
+    [
+      { volumeLifecycleModes: ["Forever"] },
+      ['spec.volumeLifecycleModes: Unsupported value: "Forever": supported values: "Persistent", "Ephemeral"'],
+    ],
+    [
+      {
+        tokenRequests: [
+          { audience: "a" },
+          { audience: "a", expirationSeconds: 1 },
+          { audience: "b", expirationSeconds: 1 },
+        ],
+      },
       [
         'spec.tokenRequests[1].audience: Duplicate value: "a"',
         "spec.tokenRequests[2].expirationSeconds: Invalid value: 1: may not specify a duration less than 10 minutes",
@@ -35,22 +47,31 @@ describe("CSIDriver", () => {
     ],
     [
       { tokenRequests: [{ expirationSeconds: 5e9 }] },
-      ["spec.tokenRequests[0].expirationSeconds: Invalid value: 5000000000: may not specify a duration larger than 2^32 seconds"],
+      [
+        "spec.tokenRequests[0].expirationSeconds: Invalid value: 5000000000: may not specify a duration larger than 2^32 seconds",
+      ],
     ],
-    [{ nodeAllocatableUpdatePeriodSeconds: 9 }, ["spec.nodeAllocatableUpdatePeriodSeconds: Invalid value: 9: must be greater than or equal to 10 seconds"]],
+    [
+      { nodeAllocatableUpdatePeriodSeconds: 9 },
+      ["spec.nodeAllocatableUpdatePeriodSeconds: Invalid value: 9: must be greater than or equal to 10 seconds"],
+    ],
     [
       { serviceAccountTokenInSecrets: false },
-      ["spec.serviceAccountTokenInSecrets: Invalid value: false: serviceAccountTokenInSecrets is set but no tokenRequests are specified"],
+      [
+        "spec.serviceAccountTokenInSecrets: Invalid value: false: serviceAccountTokenInSecrets is set but no tokenRequests are specified",
+      ],
     ],
   ])("judges %j", (fields, expected) => {
     expect(onCreate(csiDriver, spec(fields))).toEqual(expected);
   });
 
   it("keeps how it attaches and what it is for", () => {
-    expect(onUpdate(csiDriver, spec({}), spec({ attachRequired: false, volumeLifecycleModes: ["Ephemeral"] }))).toEqual([
-      "spec.attachedRequired: Invalid value: false: field is immutable",
-      'spec.volumeLifecycleModes: Invalid value: ["Ephemeral"]: field is immutable',
-    ]);
+    expect(onUpdate(csiDriver, spec({}), spec({ attachRequired: false, volumeLifecycleModes: ["Ephemeral"] }))).toEqual(
+      [
+        "spec.attachedRequired: Invalid value: false: field is immutable",
+        'spec.volumeLifecycleModes: Invalid value: ["Ephemeral"]: field is immutable',
+      ],
+    );
   });
 
   it("counts changes from none on, and warns of tokens in the open", () => {
@@ -60,7 +81,9 @@ describe("CSIDriver", () => {
     expect(csiDriver.warnings?.(tokens)).toHaveLength(1);
     expect(csiDriver.warnings?.(tokens, structuredClone(tokens))).toEqual([]);
     expect(csiDriver.warnings?.(tokens, made(csiDriver, {}))).toHaveLength(1);
-    expect(csiDriver.warnings?.(made(csiDriver, spec({ tokenRequests: [{}], serviceAccountTokenInSecrets: false })))).toEqual([]);
+    expect(
+      csiDriver.warnings?.(made(csiDriver, spec({ tokenRequests: [{}], serviceAccountTokenInSecrets: false }))),
+    ).toEqual([]);
   });
 
   it("prints", () => {
@@ -69,9 +92,13 @@ describe("CSIDriver", () => {
   });
 
   it("drops what its gate forbids", () => {
-    expect(updated(csiDriver, spec({}), spec({ preventPodSchedulingIfMissing: true })).spec.preventPodSchedulingIfMissing).toBeUndefined();
+    expect(
+      updated(csiDriver, spec({}), spec({ preventPodSchedulingIfMissing: true })).spec.preventPodSchedulingIfMissing,
+    ).toBeUndefined();
     const old = spec({ preventPodSchedulingIfMissing: false });
-    expect(updated(csiDriver, old, spec({ preventPodSchedulingIfMissing: true })).spec.preventPodSchedulingIfMissing).toBe(true);
+    expect(
+      updated(csiDriver, old, spec({ preventPodSchedulingIfMissing: true })).spec.preventPodSchedulingIfMissing,
+    ).toBe(true);
   });
 });
 
@@ -82,8 +109,14 @@ describe("CSINode", () => {
     [[driver], []],
     [[{}], ["spec.drivers[0].name: Required value", "spec.drivers[0].nodeID: Required value"]],
     [[driver, driver], ['spec.drivers[1].name: Duplicate value: "d.example.com"']],
-    [[{ ...driver, nodeID: "n".repeat(257) }], [`spec.drivers[0].nodeID: Invalid value: "${"n".repeat(257)}": must be 256 characters or less`]],
-    [[{ ...driver, allocatable: { count: -1 } }], ["spec.drivers[0].allocatable.count: Invalid value: -1: must be greater than or equal to 0"]],
+    [
+      [{ ...driver, nodeID: "n".repeat(257) }],
+      [`spec.drivers[0].nodeID: Invalid value: "${"n".repeat(257)}": must be 256 characters or less`],
+    ],
+    [
+      [{ ...driver, allocatable: { count: -1 } }],
+      ["spec.drivers[0].allocatable.count: Invalid value: -1: must be greater than or equal to 0"],
+    ],
     [[{ ...driver, topologyKeys: ["a", "a"] }], ['spec.drivers[0]: Duplicate value: "a"']],
   ])("judges %j", (drivers, expected) => {
     expect(onCreate(csiNode, spec({ drivers }))).toEqual(expected);
@@ -118,15 +151,21 @@ describe("CSIStorageCapacity", () => {
       'nodeTopology: Invalid value: {"matchLabels":{"a":"1","b":"2"}}: field is immutable',
       'storageClassName: Invalid value: "t": field is immutable',
     ]);
-    expect(csiStorageCapacity.warnings?.(made(csiStorageCapacity, capacity({ nodeTopology: { matchLabels: { "beta.kubernetes.io/os": "x" } } })))).toEqual([
+    expect(
+      csiStorageCapacity.warnings?.(
+        made(csiStorageCapacity, capacity({ nodeTopology: { matchLabels: { "beta.kubernetes.io/os": "x" } } })),
+      ),
+    ).toEqual([
       'nodeTopology.matchLabels.beta.kubernetes.io/os: deprecated since v1.14; use "kubernetes.io/os" instead',
     ]);
   });
 });
 
 describe("VolumeAttachment", () => {
-  const at = (source: object, more: object = {}): Fields => spec({ attacher: "d.example.com", nodeName: "n", source, ...more });
-  const inline = (fields: object): Fields => at({ inlineVolumeSpec: { accessModes: ["ReadWriteOnce"], csi: { driver: "d", volumeHandle: "h" }, ...fields } });
+  const at = (source: object, more: object = {}): Fields =>
+    spec({ attacher: "d.example.com", nodeName: "n", source, ...more });
+  const inline = (fields: object): Fields =>
+    at({ inlineVolumeSpec: { accessModes: ["ReadWriteOnce"], csi: { driver: "d", volumeHandle: "h" }, ...fields } });
   const IN = "spec.source.inlineVolumeSpec";
   it.each([
     [at({ persistentVolumeName: "pv" }), []],
@@ -163,7 +202,9 @@ describe("VolumeAttachment", () => {
       'spec: Invalid value: {"Attacher":"d.example.com","Source":{"PersistentVolumeName":"b","InlineVolumeSpec":null},"NodeName":"n"}: field is immutable',
     ]);
     const status = { attachError: { message: "m".repeat(1025), errorCode: -1 } };
-    expect(onUpdate(volumeAttachment, at({ persistentVolumeName: "a" }), { ...at({ persistentVolumeName: "a" }), status })).toEqual([
+    expect(
+      onUpdate(volumeAttachment, at({ persistentVolumeName: "a" }), { ...at({ persistentVolumeName: "a" }), status }),
+    ).toEqual([
       "status.attachError.message: Too long: may not be more than 262144 bytes",
       "status.attachError.errorCode: Invalid value: -1: must be between 0 and 2147483647, inclusive",
     ]);
@@ -172,7 +213,10 @@ describe("VolumeAttachment", () => {
 
 describe("VolumeAttributesClass", () => {
   it("names a driver and at least one parameter, for good", () => {
-    expect(onCreate(volumeAttributesClass, {})).toEqual(["driverName: Required value", "parameters: Required value: must contain at least one key/value pair"]);
+    expect(onCreate(volumeAttributesClass, {})).toEqual([
+      "driverName: Required value",
+      "parameters: Required value: must contain at least one key/value pair",
+    ]);
     const at = (driverName: string, iops: string): Fields => ({ driverName, parameters: { iops } });
     expect(onUpdate(volumeAttributesClass, at("d", "1"), at("e", "2"))).toEqual([
       "driverName: Forbidden: updates to driverName are forbidden.",

@@ -3,8 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { Client, credentials } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import { restoreSnapshot } from "../../../../cluster/control/etcd/restore.js";
+import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import { openStore } from "../../../../storage/index.js";
 import { below, bytes, Etcd } from "../../../support/etcd.js";
 import type { Doc } from "../../../support/http.js";
@@ -34,7 +34,12 @@ const keysOf = ({ kvs }: Doc): string[] => kvs.map(({ key }: Doc) => Buffer.from
 describe("etcd's API: keys and values", () => {
   it("shows objects as JSON, without a resourceVersion", async () => {
     const found = await etcd.call("KV/Range", { key: bytes(`${MAP}first`) });
-    expect(JSON.parse(valuesOf(found)[0])).toMatchObject({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "first" }, data: { text: "1" } });
+    expect(JSON.parse(valuesOf(found)[0])).toMatchObject({
+      kind: "ConfigMap",
+      apiVersion: "v1",
+      metadata: { name: "first" },
+      data: { text: "1" },
+    });
     expect(JSON.parse(valuesOf(found)[0]).metadata.resourceVersion).toBeUndefined();
     const { resourceVersion } = (await cluster.get("configmap/first")).metadata;
     expect(String(found.kvs[0].modRevision)).toBe(resourceVersion);
@@ -42,7 +47,10 @@ describe("etcd's API: keys and values", () => {
   it("what is put is what the API server has, and what is deleted is gone", async () => {
     await etcd.call("KV/Put", { key: bytes(`${MAP}put`), value: bytes(map("put", "from etcd")) });
     expect((await cluster.get("configmap/put")).data).toEqual({ text: "from etcd" });
-    expect(await etcd.call("KV/DeleteRange", { key: bytes(`${MAP}put`), prevKv: true })).toMatchObject({ deleted: 1n, prevKvs: [{ version: 1n }] });
+    expect(await etcd.call("KV/DeleteRange", { key: bytes(`${MAP}put`), prevKv: true })).toMatchObject({
+      deleted: 1n,
+      prevKvs: [{ version: 1n }],
+    });
     await expect(cluster.get("configmap/put")).rejects.toThrow('configmaps "put" not found');
   });
   it.each([
@@ -54,13 +62,20 @@ describe("etcd's API: keys and values", () => {
     await expect(etcd.call("KV/Put", { key: bytes(key), value: bytes(value) })).rejects.toThrow(why);
   });
   it("keeps keys of others, whatever is in them, and lists them as etcd does", async () => {
-    for (const name of ["a", "b", "c", "한국"]) await etcd.call("KV/Put", { key: bytes(`own/${name}`), value: Buffer.from([0, 255]) });
+    for (const name of ["a", "b", "c", "한국"])
+      await etcd.call("KV/Put", { key: bytes(`own/${name}`), value: Buffer.from([0, 255]) });
     const ask = async (fields: object): Promise<Doc> => etcd.call("KV/Range", { ...below("own/"), ...fields });
     expect(keysOf(await ask({}))).toEqual(["own/a", "own/b", "own/c", "own/한국"]);
     expect(await ask({ limit: 2n, sortOrder: 2, keysOnly: true })).toMatchObject({ count: 4n, more: true });
     expect(keysOf(await ask({ limit: 2n, sortOrder: 2, sortTarget: 3 }))).toEqual(["own/한국", "own/c"]);
-    expect(keysOf(await etcd.call("KV/Range", { key: bytes("own/b"), rangeEnd: bytes("own/d") }))).toEqual(["own/b", "own/c"]);
-    expect(keysOf(await etcd.call("KV/Range", { key: bytes("own/c"), rangeEnd: Buffer.from([0]) }))).toEqual(["own/c", "own/한국"]);
+    expect(keysOf(await etcd.call("KV/Range", { key: bytes("own/b"), rangeEnd: bytes("own/d") }))).toEqual([
+      "own/b",
+      "own/c",
+    ]);
+    expect(keysOf(await etcd.call("KV/Range", { key: bytes("own/c"), rangeEnd: Buffer.from([0]) }))).toEqual([
+      "own/c",
+      "own/한국",
+    ]);
     expect(await ask({ countOnly: true })).toMatchObject({ count: 4n, kvs: [] });
     expect((await ask({})).kvs[0].value).toEqual(Buffer.from([0, 255]));
   });
@@ -70,32 +85,60 @@ describe("etcd's API: keys and values", () => {
     const { revision } = first.header;
     expect(valuesOf(await etcd.call("KV/Range", { key: bytes("old"), revision }))).toEqual(["1"]);
     await etcd.call("KV/Compact", { revision: revision + 1n });
-    await expect(etcd.call("KV/Range", { key: bytes("old"), revision })).rejects.toThrow("etcdserver: mvcc: required revision has been compacted");
-    await expect(etcd.call("KV/Compact", { revision })).rejects.toThrow("etcdserver: mvcc: required revision has been compacted");
-    await expect(etcd.call("KV/Range", { key: bytes("old"), revision: revision + 1000n })).rejects.toThrow("required revision is a future revision");
+    await expect(etcd.call("KV/Range", { key: bytes("old"), revision })).rejects.toThrow(
+      "etcdserver: mvcc: required revision has been compacted",
+    );
+    await expect(etcd.call("KV/Compact", { revision })).rejects.toThrow(
+      "etcdserver: mvcc: required revision has been compacted",
+    );
+    await expect(etcd.call("KV/Range", { key: bytes("old"), revision: revision + 1000n })).rejects.toThrow(
+      "required revision is a future revision",
+    );
   });
 });
 
 describe("etcd's API: transactions", () => {
-  const put = (key: string, value: string) => ({ request: { case: "requestPut", value: { key: bytes(key), value: bytes(value) } } });
+  const put = (key: string, value: string) => ({
+    request: { case: "requestPut", value: { key: bytes(key), value: bytes(value) } },
+  });
   const get = (key: string) => ({ request: { case: "requestRange", value: { key: bytes(key) } } });
-  const isNew = (key: string) => ({ key: bytes(key), target: 2, result: 0, targetUnion: { case: "modRevision", value: 0n } });
+  const isNew = (key: string) => ({
+    key: bytes(key),
+    target: 2,
+    result: 0,
+    targetUnion: { case: "modRevision", value: 0n },
+  });
 
   it("do one thing or the other, each read seeing the writes before it", async () => {
-    const transaction = { compare: [isNew("t/1")], success: [get("t/1"), put("t/1", "a"), get("t/1"), put("t/2", "b")], failure: [get("t/2")] };
+    const transaction = {
+      compare: [isNew("t/1")],
+      success: [get("t/1"), put("t/1", "a"), get("t/1"), put("t/2", "b")],
+      failure: [get("t/2")],
+    };
     const first = await etcd.call("KV/Txn", transaction);
     expect(first).toMatchObject({ succeeded: true });
-    expect(first.responses.map(({ response }: Doc) => response.value.kvs?.length)).toEqual([0, undefined, 1, undefined]);
+    expect(first.responses.map(({ response }: Doc) => response.value.kvs?.length)).toEqual([
+      0,
+      undefined,
+      1,
+      undefined,
+    ]);
     const second = await etcd.call("KV/Txn", transaction);
     expect(second).toMatchObject({ succeeded: false });
     expect(valuesOf(second.responses[0].response.value)).toEqual(["b"]);
   });
   it("of many at once, one is the first", async () => {
-    const all = await Promise.all(Array.from({ length: 20 }, (_, i) => etcd.call("KV/Txn", { compare: [isNew("lock")], success: [put("lock", String(i))] })));
+    const all = await Promise.all(
+      Array.from({ length: 20 }, (_, i) =>
+        etcd.call("KV/Txn", { compare: [isNew("lock")], success: [put("lock", String(i))] }),
+      ),
+    );
     expect(all.filter(({ succeeded }) => succeeded)).toHaveLength(1);
   });
   it("write no key twice, and change nothing when they are refused", async () => {
-    await expect(etcd.call("KV/Txn", { success: [put("t/3", "a"), put("t/3", "b")] })).rejects.toThrow("duplicate key given in txn request");
+    await expect(etcd.call("KV/Txn", { success: [put("t/3", "a"), put("t/3", "b")] })).rejects.toThrow(
+      "duplicate key given in txn request",
+    );
     expect(await etcd.call("KV/Range", { key: bytes("t/3") })).toMatchObject({ count: 0n });
   });
 });
@@ -106,12 +149,16 @@ describe("etcd's API: watches", () => {
     const call = etcd.talk("Watch/Watch");
     const answers = call[Symbol.asyncIterator]();
     const next = async (): Promise<Doc> => (await answers.next()).value;
-    call.write({ requestUnion: { case: "createRequest", value: { ...below("w/"), startRevision: header.revision, prevKv: true } } });
+    call.write({
+      requestUnion: { case: "createRequest", value: { ...below("w/"), startRevision: header.revision, prevKv: true } },
+    });
     expect(await next()).toMatchObject({ created: true, watchId: 0n });
     expect(await next()).toMatchObject({ events: [{ type: 0, kv: { value: bytes("a") } }] });
     const deleted = next();
     await etcd.call("KV/DeleteRange", { key: bytes("w/1") });
-    expect(await deleted).toMatchObject({ events: [{ type: 1, kv: { key: bytes("w/1") }, prevKv: { value: bytes("a") } }] });
+    expect(await deleted).toMatchObject({
+      events: [{ type: 1, kv: { key: bytes("w/1") }, prevKv: { value: bytes("a") } }],
+    });
     call.write({ requestUnion: { case: "cancelRequest", value: { watchId: 0n } } });
     expect(await next()).toMatchObject({ canceled: true, watchId: 0n });
     call.write({ requestUnion: { case: "createRequest", value: { key: bytes("w/1"), startRevision: 1n } } });
@@ -136,7 +183,12 @@ describe("etcd's API: backup and restore", () => {
             name: "v1",
             served: true,
             storage: true,
-            schema: { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties: { masts: { type: "integer" } } } } } },
+            schema: {
+              openAPIV3Schema: {
+                type: "object",
+                properties: { spec: { type: "object", properties: { masts: { type: "integer" } } } },
+              },
+            },
           },
         ],
       },
@@ -160,28 +212,38 @@ describe("etcd's API: backup and restore", () => {
     try {
       expect((await restored.get("ship/vasa")).spec).toEqual({ masts: 3 });
       expect((await restored.get("configmap/first")).data).toEqual({ text: "1" });
-      expect((await restored.get("configmap/first")).metadata.uid).toBe((await cluster.get("configmap/first")).metadata.uid);
+      expect((await restored.get("configmap/first")).metadata.uid).toBe(
+        (await cluster.get("configmap/first")).metadata.uid,
+      );
     } finally {
       await restored.stop();
     }
-    await expect(startCluster({ fromSnapshot: file, state: path.join(folder, "state") })).rejects.toThrow("there is a cluster in the state folder already");
+    await expect(startCluster({ fromSnapshot: file, state: path.join(folder, "state") })).rejects.toThrow(
+      "there is a cluster in the state folder already",
+    );
     // a start that fails leaves nothing in the way of the next
     const taken = { fromSnapshot: file, state: path.join(folder, "second"), port: cluster.port };
     await expect(startCluster(taken)).rejects.toThrow("EADDRINUSE");
     await (await startCluster({ ...taken, port: 0 })).stop();
     const damaged = Buffer.concat(pieces.map(({ blob }) => blob)).fill(1, 10_000, 10_010);
     writeFileSync(file, damaged);
-    await expect(startCluster({ fromSnapshot: file })).rejects.toThrow("the snapshot is damaged: its checksum is another one");
+    await expect(startCluster({ fromSnapshot: file })).rejects.toThrow(
+      "the snapshot is damaged: its checksum is another one",
+    );
   });
   it("says how it is", async () => {
     expect(await etcd.call("Maintenance/Status")).toMatchObject({ leader: expect.any(BigInt), errors: [] });
     expect(await etcd.call("Maintenance/Alarm")).toMatchObject({ alarms: [] });
-    expect(await etcd.call("Cluster/MemberList")).toMatchObject({ members: [{ name: "default", clientURLs: [`https://127.0.0.1:${cluster.etcd?.port}`] }] });
+    expect(await etcd.call("Cluster/MemberList")).toMatchObject({
+      members: [{ name: "default", clientURLs: [`https://127.0.0.1:${cluster.etcd?.port}`] }],
+    });
   });
   it("lets nobody in without a certificate of its own authority", async () => {
     const stranger = new Client(`127.0.0.1:${cluster.etcd?.port}`, credentials.createSsl(Buffer.from(cluster.ca)));
     await expect(
-      new Promise((resolve, reject) => stranger.waitForReady(Date.now() + 500, (error) => (error ? reject(error) : resolve(undefined)))),
+      new Promise((resolve, reject) =>
+        stranger.waitForReady(Date.now() + 500, (error) => (error ? reject(error) : resolve(undefined))),
+      ),
     ).rejects.toThrow();
     stranger.close();
   });

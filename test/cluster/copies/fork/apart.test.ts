@@ -11,7 +11,12 @@ let fork: Cluster;
 let api: Api;
 const events: AuditEvent[] = [];
 beforeAll(async () => {
-  wired = await wire({ nodes: 0, environment: "none", clock: "manual", audit: { onEvent: (event) => events.push(event) } });
+  wired = await wire({
+    nodes: 0,
+    environment: "none",
+    clock: "manual",
+    audit: { onEvent: (event) => events.push(event) },
+  });
   await wired.api.get(`${MAPS}/before`);
   fork = await wired.cluster.fork();
   api = new Api(fork.url, fork);
@@ -24,8 +29,12 @@ afterAll(async () => {
 
 describe("a fork and its origin", () => {
   it("have faults of their own", async () => {
-    const [here, there] = [wired.cluster.fault({ resource: "secrets", error: 503 }), fork.fault({ resource: "events", error: 500 })];
-    const codes = (client: Api) => Promise.all(["secrets", "events"].map(async (name) => (await client.get(`/api/v1/${name}`)).code));
+    const [here, there] = [
+      wired.cluster.fault({ resource: "secrets", error: 503 }),
+      fork.fault({ resource: "events", error: 500 }),
+    ];
+    const codes = (client: Api) =>
+      Promise.all(["secrets", "events"].map(async (name) => (await client.get(`/api/v1/${name}`)).code));
     expect([await codes(wired.api), await codes(api)]).toEqual([
       [503, 200],
       [200, 500],
@@ -34,7 +43,8 @@ describe("a fork and its origin", () => {
     await Promise.all([here.end(), there.end()]);
   });
   it("have lists of requests of their own: that of a fork begins empty", async () => {
-    const names = (cluster: Cluster) => cluster.requests({ resource: "configmaps", verb: "get" }).map(({ objectRef }) => objectRef?.name);
+    const names = (cluster: Cluster) =>
+      cluster.requests({ resource: "configmaps", verb: "get" }).map(({ objectRef }) => objectRef?.name);
     await wired.api.get(`${MAPS}/here`);
     await api.get(`${MAPS}/there`);
     expect([names(wired.cluster), names(fork)]).toEqual([["before", "here"], ["there"]]);
@@ -56,7 +66,8 @@ describe("a fork and its origin", () => {
       ["b", fork.url],
       ["c", inner.url],
     ]);
-    const at = (name: string) => Date.parse(events.find(({ objectRef }) => objectRef?.name === name)?.stageTimestamp ?? "");
+    const at = (name: string) =>
+      Date.parse(events.find(({ objectRef }) => objectRef?.name === name)?.stageTimestamp ?? "");
     expect(at("b") - at("a")).toBeGreaterThanOrEqual(3_600_000);
   });
 });

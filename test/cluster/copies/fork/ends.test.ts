@@ -25,7 +25,13 @@ describe("stop() of a cluster ends its forks", () => {
     await answer;
     await new Promise((resolve) => setImmediate(resolve));
     expect(used().length).toBeLessThanOrEqual(before);
-    expect(await Promise.all([origin, first, second, asleep, waking].map(listens))).toEqual([false, false, false, false, false]);
+    expect(await Promise.all([origin, first, second, asleep, waking].map(listens))).toEqual([
+      false,
+      false,
+      false,
+      false,
+      false,
+    ]);
     // a test that has come to its end after all
     await Promise.all([second.stop(), first.stop(), origin.stop()]);
   });
@@ -35,7 +41,12 @@ describe("stop() of a cluster ends its forks", () => {
     const early = [origin.fork(), fork.fork()];
     const stopped = origin.stop();
     const told = await Promise.allSettled([...early, origin.fork(), fork.fork()]);
-    expect(told.map((one) => one.status === "rejected" && one.reason.message)).toEqual([STOPPED, STOPPED, STOPPED, STOPPED]);
+    expect(told.map((one) => one.status === "rejected" && one.reason.message)).toEqual([
+      STOPPED,
+      STOPPED,
+      STOPPED,
+      STOPPED,
+    ]);
     await stopped;
     await expect(fork.fork()).rejects.toThrow(STOPPED);
   });

@@ -68,12 +68,19 @@ it("skips named pipes and sockets, and keeps links, modes and times", async () =
   }
   expect(readdirSync(to(""))).toEqual(["dangling", "file", "hard", "to-pipe"]);
   expect(readlinkSync(to("dangling"))).toBe("../nowhere");
-  expect(statSync(to("file"))).toMatchObject({ mode: 0o100700, mtimeMs: 2_000_000, ino: statSync(to("hard")).ino, nlink: 2 });
+  expect(statSync(to("file"))).toMatchObject({
+    mode: 0o100700,
+    mtimeMs: 2_000_000,
+    ino: statSync(to("hard")).ino,
+    nlink: 2,
+  });
 });
 
 // other systems refuse such names
 it.runIf(process.platform === "linux")("copies a file whose name is not UTF-8", () => {
-  const [from, to] = ["from", "to"].map((name) => Buffer.concat([Buffer.from(path.join(home, name, "volumes/caf")), Buffer.of(0xe9)]));
+  const [from, to] = ["from", "to"].map((name) =>
+    Buffer.concat([Buffer.from(path.join(home, name, "volumes/caf")), Buffer.of(0xe9)]),
+  );
   mkdirSync(path.join(home, "from/volumes"), { recursive: true });
   writeFileSync(from, "text");
   copyPodData(path.join(home, "from"), path.join(home, "to"));

@@ -1,24 +1,41 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
+import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import { Api, type Doc } from "../../../support/http.js";
 
 const NAMESPACE = "/api/v1/namespaces/default";
 const configMap = (name: string, data: object = {}): object => ({ metadata: { name }, data });
-const service = (name: string, more: object = {}): object => ({ metadata: { name }, spec: { ports: [{ port: 80 }], ...more } });
+const service = (name: string, more: object = {}): object => ({
+  metadata: { name },
+  spec: { ports: [{ port: 80 }], ...more },
+});
 const definition = {
   metadata: { name: "wheels.example.org" },
   spec: {
     group: "example.org",
     names: { plural: "wheels", kind: "Wheel" },
     scope: "Namespaced",
-    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } } }],
+    versions: [
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+      },
+    ],
   },
 };
 const pod = (name: string, spec: object = {}): object => ({
   metadata: { name },
   spec: {
-    containers: [{ name: "main", image: "busybox:1.36", command: ["sleep", "infinity"], volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+    containers: [
+      {
+        name: "main",
+        image: "busybox:1.36",
+        command: ["sleep", "infinity"],
+        volumeMounts: [{ name: "data", mountPath: "/data" }],
+      },
+    ],
     volumes: [{ name: "data", emptyDir: {} }],
     ...spec,
   },
@@ -54,7 +71,8 @@ async function fork(of = origin): Promise<Cluster> {
   ends.push(() => cluster.stop());
   return cluster;
 }
-const revisionOf = async (cluster: Cluster): Promise<string> => (await ask(cluster, "GET", "/api/v1/namespaces")).metadata.resourceVersion;
+const revisionOf = async (cluster: Cluster): Promise<string> =>
+  (await ask(cluster, "GET", "/api/v1/namespaces")).metadata.resourceVersion;
 
 describe("a fork has all of its origin", () => {
   it("the same objects at the same revision, over a port of its own, for the same token", async () => {
@@ -64,7 +82,9 @@ describe("a fork has all of its origin", () => {
     expect(await revisionOf(copy)).toBe(await revisionOf(origin));
     const at = `${NAMESPACE}/configmaps/shared`;
     expect(await ask(copy, "GET", at)).toEqual(await ask(origin, "GET", at));
-    expect(await copy.client.resource({ group: "", version: "v1", resource: "configmaps" }).get("default", "shared")).toMatchObject({
+    expect(
+      await copy.client.resource({ group: "", version: "v1", resource: "configmaps" }).get("default", "shared"),
+    ).toMatchObject({
       data: { from: "origin" },
     });
   });
@@ -77,7 +97,8 @@ describe("a fork has all of its origin", () => {
   });
   it("its controllers go on where those of the origin stand: what they have said and done is not repeated", async () => {
     const copy = await fork();
-    const leaseOf = async () => (await ask(copy, "GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-0")).spec.renewTime;
+    const leaseOf = async () =>
+      (await ask(copy, "GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-0")).spec.renewTime;
     const [before, renewed] = [Number(await revisionOf(copy)), await leaseOf()];
     await ask(copy, "POST", `${NAMESPACE}/configmaps`, configMap("first"));
     await copy.settle();
@@ -89,14 +110,20 @@ describe("a fork has all of its origin", () => {
   });
   it("its controllers act on what is written", async () => {
     const copy = await fork();
-    const template = { metadata: { labels: { app: "db" } }, spec: { containers: [{ name: "main", image: "nginx:1.27" }] } };
+    const template = {
+      metadata: { labels: { app: "db" } },
+      spec: { containers: [{ name: "main", image: "nginx:1.27" }] },
+    };
     await ask(copy, "POST", "/apis/apps/v1/namespaces/default/statefulsets", {
       metadata: { name: "db" },
       spec: { replicas: 3, serviceName: "db", selector: { matchLabels: { app: "db" } }, template },
     });
     await copy.time?.settle();
-    expect((await ask(copy, "GET", "/apis/apps/v1/namespaces/default/statefulsets/db")).status).toMatchObject({ readyReplicas: 3 });
-    const names = async (cluster: Cluster) => (await ask(cluster, "GET", `${NAMESPACE}/pods`)).items.map(({ metadata }: KubeObject) => metadata.name);
+    expect((await ask(copy, "GET", "/apis/apps/v1/namespaces/default/statefulsets/db")).status).toMatchObject({
+      readyReplicas: 3,
+    });
+    const names = async (cluster: Cluster) =>
+      (await ask(cluster, "GET", `${NAMESPACE}/pods`)).items.map(({ metadata }: KubeObject) => metadata.name);
     expect(await names(copy)).toEqual(["db-0", "db-1", "db-2", "web"]);
     expect(await names(origin)).toEqual(["web"]);
   });
@@ -113,7 +140,8 @@ describe("what is written into a cluster is not seen in its forks, nor the other
     async definitions(written, other) {
       await ask(written, "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition);
       await written.settle();
-      const kind = async (cluster: Cluster) => (await ask(cluster, "GET", "/apis/example.org/v1/namespaces/default/wheels"))?.kind;
+      const kind = async (cluster: Cluster) =>
+        (await ask(cluster, "GET", "/apis/example.org/v1/namespaces/default/wheels"))?.kind;
       return [(await kind(written)) === "WheelList" ? undefined : "missing", await kind(other)];
     },
     async roles(written, other) {
@@ -126,31 +154,45 @@ describe("what is written into a cluster is not seen in its forks, nor the other
       });
       const may = async (cluster: Cluster) => {
         const spec = { user: "jane", resourceAttributes: { verb: "list", resource: "pods" } };
-        return (await ask(cluster, "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec })).status.allowed;
+        return (await ask(cluster, "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec })).status
+          .allowed;
       };
       return [(await may(written)) ? undefined : "refused", (await may(other)) ? "allowed" : undefined];
     },
     async quotas(written, other) {
-      await ask(written, "POST", `${NAMESPACE}/resourcequotas`, { metadata: { name: "none" }, spec: { hard: { "count/secrets": "0" } } });
+      await ask(written, "POST", `${NAMESPACE}/resourcequotas`, {
+        metadata: { name: "none" },
+        spec: { hard: { "count/secrets": "0" } },
+      });
       await written.settle();
-      const add = async (cluster: Cluster) => (await ask(cluster, "POST", `${NAMESPACE}/secrets`, { metadata: { generateName: "s-" } })).code;
+      const add = async (cluster: Cluster) =>
+        (await ask(cluster, "POST", `${NAMESPACE}/secrets`, { metadata: { generateName: "s-" } })).code;
       return [(await add(written)) === 403 ? undefined : "created", await add(other)];
     },
     async "IP addresses"(written, other) {
       const take = async (cluster: Cluster, name: string) =>
         (await ask(cluster, "POST", `${NAMESPACE}/services`, service(name, { clusterIP: "10.96.7.7" }))).code;
-      return [((await take(written, "a")) ?? (await take(written, "b")) === 422) ? undefined : "taken twice", await take(other, "c")];
+      return [
+        ((await take(written, "a")) ?? (await take(written, "b")) === 422) ? undefined : "taken twice",
+        await take(other, "c"),
+      ];
     },
     async volumes(written, other) {
       await written.exec("pod/web", ["sh", "-c", "echo second > /data/file"]);
       const text = async (cluster: Cluster) => (await cluster.exec("pod/web", ["cat", "/data/file"])).stdout;
-      return [(await text(written)) === "second\n" ? undefined : "lost", (await text(other)) === "first\n" ? undefined : "changed"];
+      return [
+        (await text(written)) === "second\n" ? undefined : "lost",
+        (await text(other)) === "first\n" ? undefined : "changed",
+      ];
     },
     async time(written, other) {
       const before = [written.clock.now(), other.clock.now()];
       expect(before[0]).toBe(before[1]);
       await written.time?.advance(60_000);
-      return [written.clock.now() - before[0] === 60_000 ? undefined : "stands", other.clock.now() === before[1] ? undefined : "moved"];
+      return [
+        written.clock.now() - before[0] === 60_000 ? undefined : "stands",
+        other.clock.now() === before[1] ? undefined : "moved",
+      ];
     },
   };
   it.each(Object.entries(CASES))("%s", async (_name, act) => {

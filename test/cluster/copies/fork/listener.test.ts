@@ -30,11 +30,15 @@ afterAll(async () => {
 const whoAmI = ({ url, ca }: Cluster, shown: Partial<KeyAndCert>): Promise<string | undefined> =>
   new Promise((resolve, reject) => {
     const options = { ...shown, method: "POST", ca, agent: false, headers: { "content-type": "application/json" } };
-    const request = https.request(`${url}/apis/authentication.k8s.io/v1/selfsubjectreviews`, options, async (response) => {
-      let text = "";
-      for await (const piece of response) text += piece;
-      resolve(JSON.parse(text).status.userInfo?.username);
-    });
+    const request = https.request(
+      `${url}/apis/authentication.k8s.io/v1/selfsubjectreviews`,
+      options,
+      async (response) => {
+        let text = "";
+        for await (const piece of response) text += piece;
+        resolve(JSON.parse(text).status.userInfo?.username);
+      },
+    );
     request.on("error", reject).end("{}");
   });
 
@@ -48,10 +52,14 @@ describe("forks share their way in", () => {
         headers: { authorization: `Bearer ${fork.token}`, "content-type": "application/json" },
       });
       made.end(JSON.stringify({ metadata: { name: `of-${i}` } }));
-      await new Promise((resolve, reject) => made.on("error", reject).on("response", (response) => response.resume().on("end", resolve)));
+      await new Promise((resolve, reject) =>
+        made.on("error", reject).on("response", (response) => response.resume().on("end", resolve)),
+      );
     });
     await Promise.all(makes);
-    const names = await Promise.all(forks.map(async (fork) => (await fork.list("configmaps")).map(({ metadata }) => metadata.name)));
+    const names = await Promise.all(
+      forks.map(async (fork) => (await fork.list("configmaps")).map(({ metadata }) => metadata.name)),
+    );
     expect(names.map((all) => all.filter((name) => name.startsWith("of-")))).toEqual([["of-0"], ["of-1"]]);
   });
   it("clients show certificates to each, and other authorities count as soon as the file names them", async () => {
@@ -71,7 +79,9 @@ describe("forks share their way in", () => {
       headers: { authorization: `Bearer ${fork.token}` },
       origin: "http://localhost",
     });
-    const event = await new Promise<string>((resolve, reject) => socket.on("error", reject).once("message", (data) => resolve(String(data))));
+    const event = await new Promise<string>((resolve, reject) =>
+      socket.on("error", reject).once("message", (data) => resolve(String(data))),
+    );
     expect(JSON.parse(event)).toMatchObject({ type: "ADDED", object: { kind: "Namespace" } });
     socket.terminate();
   });

@@ -1,16 +1,23 @@
 import { describe, expect, it } from "vitest";
 import { readObjects } from "../../../../cluster/copies/import-export/read.js";
 
-const yaml = (name: string, style = "|"): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  k: ${style}\n    one\n    two`;
-const json = (k: string): string => JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { k } });
-const values = async (text: string): Promise<unknown[]> => (await readObjects(text, "a.yaml")).map(({ object }) => object.data?.k);
+const yaml = (name: string, style = "|"): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  k: ${style}\n    one\n    two`;
+const json = (k: string): string =>
+  JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { k } });
+const values = async (text: string): Promise<unknown[]> =>
+  (await readObjects(text, "a.yaml")).map(({ object }) => object.data?.k);
 const BOTH = ["one\ntwo\n", "one\ntwo\n"];
 
 describe("splitting a file into documents", () => {
   // the expected values are those of `kubectl label --local -o json -f`
   it.each<[string, string, string[]]>([
     ["a literal block before ---", `${yaml("a")}\n---\n${yaml("b")}\n`, BOTH],
-    ["a block that keeps empty lines", `${yaml("a", "|+")}\n\n\n---\n${yaml("b", "|+")}\n\n`, ["one\ntwo\n\n\n", "one\ntwo\n\n"]],
+    [
+      "a block that keeps empty lines",
+      `${yaml("a", "|+")}\n\n\n---\n${yaml("b", "|+")}\n\n`,
+      ["one\ntwo\n\n\n", "one\ntwo\n\n"],
+    ],
     ["a block that strips its newline", `${yaml("a", "|-")}\n---\n`, ["one\ntwo"]],
     ["a folded block", `${yaml("a", ">")}\n---`, ["one two\n"]],
     ["CRLF", `${yaml("a")}\n---\n${yaml("b", "|+")}\n`.replaceAll("\n", "\r\n"), BOTH],
@@ -22,21 +29,35 @@ describe("splitting a file into documents", () => {
     ["indented markers", `${yaml("a")}\n    ---\n    ...\n`, ["one\ntwo\n---\n...\n"]],
     ["JSON without white space between objects", json('}{ "}\\') + json("b"), ['}{ "}\\', "b"]],
     ["JSON with blank lines between objects", `${json("a")}\n\n  ${json("b")} ${json("c")}`, ["a", "b", "c"]],
-    ["JSON after white space, with escapes that YAML lacks", `\n ${json("?").replace("?", "\\/\\ud83d\\ude00")}\n`, ["/😀"]],
+    [
+      "JSON after white space, with escapes that YAML lacks",
+      `\n ${json("?").replace("?", "\\/\\ud83d\\ude00")}\n`,
+      ["/😀"],
+    ],
   ])("gives what kubectl gives for %s", async (_, text, expected) => expect(await values(text)).toEqual(expected));
 
   it.each<[string, string, string[]]>([
     ["a document after ...", `${yaml("a")}\n...\n${yaml("b")}\n`, BOTH],
     ["a JSON stream after a comment", `# two\n${json("a")}\n${json("b")}\n`, ["a", "b"]],
-    ["a JSON stream after a YAML document", `${yaml("a")}\n---\n${json("a")}\n${json("b")}\n`, ["one\ntwo\n", "a", "b"]],
+    [
+      "a JSON stream after a YAML document",
+      `${yaml("a")}\n---\n${json("a")}\n${json("b")}\n`,
+      ["one\ntwo\n", "a", "b"],
+    ],
   ])("reads %s, which kubectl drops", async (_, text, expected) => expect(await values(text)).toEqual(expected));
 
   it("does not split at braces in quotes or comments", async () => {
-    expect(await values("{apiVersion: v1, kind: ConfigMap, # }}{\n metadata: {name: a}, data: {k: '}}{'}}")).toEqual(["}}{"]);
+    expect(await values("{apiVersion: v1, kind: ConfigMap, # }}{\n metadata: {name: a}, data: {k: '}}{'}}")).toEqual([
+      "}}{",
+    ]);
   });
 
   it.each([
-    ["a field with less indentation than the first", "---\n  apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: a}\ndata: {k: v}\n", 5],
+    [
+      "a field with less indentation than the first",
+      "---\n  apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: a}\ndata: {k: v}\n",
+      5,
+    ],
     ["YAML after JSON", `${json("a")}\n${json("b")}\nkind: Pod\n`, 3],
     ["a second JSON array", `[${json("a")}]\n[${json("b")}]\n`, 2],
   ])("refuses %s instead of ignoring it", async (_, text, line) => {

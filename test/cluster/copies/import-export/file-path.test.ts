@@ -1,9 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { exportFilePath, escapePathSegment } from "../../../../cluster/copies/import-export/file-path.js";
+import { escapePathSegment, exportFilePath } from "../../../../cluster/copies/import-export/file-path.js";
 
 describe("where an object's file is", () => {
   it.each([
-    [{ apiVersion: "apps/v1", name: "statefulsets" }, { name: "web", namespace: "default" }, "default/statefulsets.apps/web.yaml"],
+    [
+      { apiVersion: "apps/v1", name: "statefulsets" },
+      { name: "web", namespace: "default" },
+      "default/statefulsets.apps/web.yaml",
+    ],
     [{ apiVersion: "v1", name: "configmaps" }, { name: "a.b-c", namespace: "shop" }, "shop/configmaps/a.b-c.yaml"],
     [{ apiVersion: "v1", name: "nodes" }, { name: "node-0" }, "_cluster/nodes/node-0.yaml"],
   ])("%j %j", (resource, metadata, place) => expect(exportFilePath(resource, { metadata })).toBe(place));
@@ -23,7 +27,17 @@ describe("where an object's file is", () => {
   ])("%s is %s", (name, expected) => expect(escapePathSegment(name)).toBe(expected));
 
   it("names are told apart where capitals are not, and where files have short names only", () => {
-    const names = ["shop", "Shop", "sHop", "SHOP", "shop~1", "a".repeat(253), `${"a".repeat(252)}b`, "A".repeat(253), "ä".repeat(250)];
+    const names = [
+      "shop",
+      "Shop",
+      "sHop",
+      "SHOP",
+      "shop~1",
+      "a".repeat(253),
+      `${"a".repeat(252)}b`,
+      "A".repeat(253),
+      "ä".repeat(250),
+    ];
     const files = names.map((name) => `${escapePathSegment(name)}.yaml`);
     expect(new Set(files.map((file) => file.toLowerCase())).size).toBe(names.length);
     expect(Math.max(...files.map((file) => Buffer.byteLength(file)))).toBeLessThan(256);

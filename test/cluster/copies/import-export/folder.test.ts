@@ -33,7 +33,9 @@ describe("a folder that is written again and again", () => {
     await write({ "old.yaml": "1\n", "open.yaml": "1\n" });
     const texts = new Map(["old.yaml", "new.yaml", "open.yaml"].map((place) => [place, "1\n"]));
     await syncExportFolder(folder, texts, { isSecret: (place) => place !== "open.yaml" });
-    const modes = await Promise.all([...texts.keys()].map(async (place) => (await stat(path.join(folder, place))).mode & 0o777));
+    const modes = await Promise.all(
+      [...texts.keys()].map(async (place) => (await stat(path.join(folder, place))).mode & 0o777),
+    );
     expect(modes).toEqual([0o600, 0o600, 0o666 & ~process.umask()]);
   });
   it("what is right is not touched", async () => {

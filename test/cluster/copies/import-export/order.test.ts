@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { isBuiltIn } from "../../../../cluster/copies/import-export/groups.js";
-import { sortByInstallOrder } from "../../../../cluster/copies/import-export/order.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import type { OwnerReference } from "../../../../api/kinds/object.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
+import { isBuiltIn } from "../../../../cluster/copies/import-export/groups.js";
+import { sortByInstallOrder } from "../../../../cluster/copies/import-export/order.js";
 
 /** `apps/v1 Deployment shop/web < v1 Pod shop/a`: what stands behind `<` owns it. */
 function parse(text: string) {
@@ -12,7 +12,9 @@ function parse(text: string) {
     const [namespace, name] = place.includes("/") ? place.split("/") : [undefined, place];
     return { apiVersion, kind, metadata: { name, namespace } };
   });
-  const ownerReferences = owner && [{ apiVersion: owner.apiVersion, kind: owner.kind, name: owner.metadata.name } as OwnerReference];
+  const ownerReferences = owner && [
+    { apiVersion: owner.apiVersion, kind: owner.kind, name: owner.metadata.name } as OwnerReference,
+  ];
   return { text, object: { ...self, metadata: { ...self.metadata, ownerReferences } } };
 }
 
@@ -31,11 +33,19 @@ describe("the order in which objects can be created", () => {
         "admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration a",
       ],
     ],
-    ["owners come before what they own", ["apps/v1 Deployment a/x", "apps/v1 ReplicaSet a/x < apps/v1 Deployment a/x", "v1 Pod a/x < apps/v1 ReplicaSet a/x"]],
+    [
+      "owners come before what they own",
+      [
+        "apps/v1 Deployment a/x",
+        "apps/v1 ReplicaSet a/x < apps/v1 Deployment a/x",
+        "v1 Pod a/x < apps/v1 ReplicaSet a/x",
+      ],
+    ],
     ["an owner may be of the whole cluster", ["example.com/v1 Shop x", "v1 ConfigMap a/x < example.com/v1 Shop x"]],
     ["an owner in another version", ["example.com/v2 Shop a/x", "v1 ConfigMap a/x < example.com/v1 Shop a/x"]],
   ])("%s", (_, expected) => {
-    for (const given of [expected, expected.toReversed()]) expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(expected);
+    for (const given of [expected, expected.toReversed()])
+      expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(expected);
   });
   it("all groups of the server are built in, and no others", () => {
     expect(KINDS.map(apiVersionOf).filter((apiVersion) => !isBuiltIn(apiVersion))).toEqual([]);

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readObjects, readPath } from "../../../../cluster/copies/import-export/read.js";
 
 const config = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n`;
-const names = async (content: string | Uint8Array): Promise<unknown[]> => (await readObjects(content, "a.yaml")).map(({ object }) => object.metadata.name);
+const names = async (content: string | Uint8Array): Promise<unknown[]> =>
+  (await readObjects(content, "a.yaml")).map(({ object }) => object.metadata.name);
 const utf16 = (text: string, big: boolean): Uint8Array => {
   const bytes = Buffer.from(`\ufeff${text}`, "utf16le");
   return big ? bytes.swap16() : bytes;
@@ -19,48 +20,102 @@ describe("files with objects, as people save them", () => {
     ["line ends of Windows", `${config("a")}---\n${config("b")}`.replaceAll("\n", "\r\n"), ["a", "b"]],
     ["UTF-16", utf16(config("ä"), false), ["ä"]],
     ["UTF-16, the other way", utf16(config("ä"), true), ["ä"]],
-    ["documents, comments and nothing between them", `# all\n---\n${config("a")}---\n\n---\n# none\n--- # b\n${config("b")}...\n`, ["a", "b"]],
-    ["a document on the line of its mark", `--- {apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n---\n${config("b")}`, ["a", "b"]],
+    [
+      "documents, comments and nothing between them",
+      `# all\n---\n${config("a")}---\n\n---\n# none\n--- # b\n${config("b")}...\n`,
+      ["a", "b"],
+    ],
+    [
+      "a document on the line of its mark",
+      `--- {apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n---\n${config("b")}`,
+      ["a", "b"],
+    ],
     ["a directive", `%YAML 1.1\n---\n${config("a")}`, ["a"]],
     ["nothing", "", []],
     ["only comments", "# nothing\n", []],
     ["JSON", '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}', ["a"]],
-    ["JSON after JSON", ["a", "b", "c"].map((name) => `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"${name}"}}\n`).join(""), ["a", "b", "c"]],
+    [
+      "JSON after JSON",
+      ["a", "b", "c"].map((name) => `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"${name}"}}\n`).join(""),
+      ["a", "b", "c"],
+    ],
     [
       "JSON after JSON, as kubectl prints it",
-      ["a", "b"].map((name) => `${JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } }, null, 4)}\n`).join(""),
+      ["a", "b"]
+        .map((name) => `${JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } }, null, 4)}\n`)
+        .join(""),
       ["a", "b"],
     ],
     ["a List", `apiVersion: v1\nkind: List\nitems:\n- ${config("a").trim().replaceAll("\n", "\n  ")}\n`, ["a"]],
-    ["a list of one kind", "apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n", ["a", "b"]],
-    ["braces that a program fills in while it runs", `${config("a")}data:\n  x: "{{ $labels.pod }} {{ .Values.x }}"\n`, ["a"]],
+    [
+      "a list of one kind",
+      "apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n",
+      ["a", "b"],
+    ],
+    [
+      "braces that a program fills in while it runs",
+      `${config("a")}data:\n  x: "{{ $labels.pod }} {{ .Values.x }}"\n`,
+      ["a"],
+    ],
     [
       "braces in custom objects",
       'apiVersion: argoproj.io/v1alpha1\nkind: Workflow\nmetadata: {name: a}\nspec: {args: ["{{inputs.parameters.x}}", "{{ .Values.x }}"]}\n',
       ["a"],
     ],
-    ["a list at the indentation of its key that goes on in brackets", `${config("a")}spec:\n  command: [\n  tar, xf, -]\n`, ["a"]],
-    ["a quoted text that goes on at the indentation of its key", `${config("a")}data:\n  x: "one\n  two"#for now\n  y: "it\\'s"\n`, ["a"]],
+    [
+      "a list at the indentation of its key that goes on in brackets",
+      `${config("a")}spec:\n  command: [\n  tar, xf, -]\n`,
+      ["a"],
+    ],
+    [
+      "a quoted text that goes on at the indentation of its key",
+      `${config("a")}data:\n  x: "one\n  two"#for now\n  y: "it\\'s"\n`,
+      ["a"],
+    ],
     ["line ends of old Macs", `${config("a")}---\n${config("b")}`.replaceAll("\n", "\r"), ["a", "b"]],
-    ["a byte order mark in the middle, where files were put together", `${config("a")}---\n\ufeff${config("b")}`, ["a", "b"]],
+    [
+      "a byte order mark in the middle, where files were put together",
+      `${config("a")}---\n\ufeff${config("b")}`,
+      ["a", "b"],
+    ],
   ])("%s", async (_, content, expected) => expect(await names(content)).toEqual(expected));
 
   it("items of a list say what they are", async () => {
-    const [found] = await readObjects("apiVersion: apps/v1\nkind: DeploymentList\nitems:\n- metadata: {name: a}\n", "a.yaml");
+    const [found] = await readObjects(
+      "apiVersion: apps/v1\nkind: DeploymentList\nitems:\n- metadata: {name: a}\n",
+      "a.yaml",
+    );
     expect(found.object).toEqual({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "a" } });
   });
 
-  const template = "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
+  const template =
+    "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
   it.each<[string, string | Uint8Array, string]>([
     ["a name in braces", config("{{ .Values.name }}"), `a.yaml, line 4: ${template}`],
     ["a name that ends in braces", config("web-{{ .Release.Name }}"), `a.yaml, line 4: ${template}`],
-    ["a name in quotes, in the second document", `${config("a")}---\n${config('"{{ .Values.name }}"')}`, `a.yaml, line 9: ${template}`],
+    [
+      "a name in quotes, in the second document",
+      `${config("a")}---\n${config('"{{ .Values.name }}"')}`,
+      `a.yaml, line 9: ${template}`,
+    ],
     ["a condition", `{{- if .Values.on }}\n${config("a")}{{- end }}\n`, `a.yaml, line 1: ${template}`],
-    ["an image", 'apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n  - image: "x:{{ .Values.tag }}"\n', `a.yaml, line 6: ${template}`],
+    [
+      "an image",
+      'apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n  - image: "x:{{ .Values.tag }}"\n',
+      `a.yaml, line 6: ${template}`,
+    ],
     ["bad YAML", `${config("a")}---\n${config("b")} x: 1\n`, "a.yaml: yaml: line 9: did not find expected key"],
-    ["a key that stands twice", `${config("a")}---\n${config("b")}kind: Pod\n`, 'a.yaml: yaml: line 10: key "kind" already set in map'],
+    [
+      "a key that stands twice",
+      `${config("a")}---\n${config("b")}kind: Pod\n`,
+      'a.yaml: yaml: line 10: key "kind" already set in map',
+    ],
     ["no kind", "replicas: 3\n", "a.yaml: this is no object of Kubernetes: it has no apiVersion and no kind"],
-    ["no kind in one of them", `${config("a")}---\napiVersion: v1\n`, "a.yaml, line 6: this is no object of Kubernetes: it has no kind"],
+    [
+      "no kind in one of them",
+      `${config("a")}---\napiVersion: v1\n`,
+      "a.yaml, line 6: this is no object of Kubernetes: it has no kind",
+    ],
     ["a text", "hello\n", "a.yaml: this is no object of Kubernetes"],
     ["no metadata", "apiVersion: v1\nkind: Pod\n", "a.yaml: Pod has no metadata"],
     [
@@ -68,7 +123,11 @@ describe("files with objects, as people save them", () => {
       Buffer.from(`${config("a")}data: {x: Grüße}\n`, "latin1"),
       "a.yaml, line 5: this is not valid UTF-8. Save the file as UTF-8",
     ],
-    ["the code page of Korea", Buffer.from([0x61, 0x3a, 0x20, 0xb0, 0xa1, 0x0a]), "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8"],
+    [
+      "the code page of Korea",
+      Buffer.from([0x61, 0x3a, 0x20, 0xb0, 0xa1, 0x0a]),
+      "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8",
+    ],
     ["no text", new Uint8Array([0x80, 0x81]), "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8"],
   ])("refuses %s", async (_, content, message) => {
     await expect(readObjects(content, "a.yaml")).rejects.toHaveProperty("message", message);
@@ -106,7 +165,9 @@ describe("folders with objects", () => {
   it("one file", async () => expect(await readPath(path.join(folder, "all/b.yaml"))).toHaveLength(1));
   it("what Helm and kustomize make objects of is refused, with the command that makes them", async () => {
     await expect(readPath(path.join(folder, "chart"))).rejects.toThrow(`helm template ${folder}/chart > all.yaml`);
-    await expect(readPath(path.join(folder, "kustomize"))).rejects.toThrow(`kubectl kustomize ${folder}/kustomize/base > all.yaml`);
+    await expect(readPath(path.join(folder, "kustomize"))).rejects.toThrow(
+      `kubectl kustomize ${folder}/kustomize/base > all.yaml`,
+    );
   });
   it("what is not there", async () => expect(readPath(path.join(folder, "none"))).rejects.toThrow(/ENOENT/));
 });

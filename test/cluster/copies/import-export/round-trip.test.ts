@@ -2,7 +2,13 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { exportTo, importInto, EXPORT_INDEX_FILE, readObjects, createJsonApiClient } from "../../../../cluster/copies/import-export/index.js";
+import {
+  createJsonApiClient,
+  EXPORT_INDEX_FILE,
+  exportTo,
+  importInto,
+  readObjects,
+} from "../../../../cluster/copies/import-export/index.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../../cluster/index.js";
 
 const OBJECTS = `
@@ -64,9 +70,13 @@ data: {"10": x, "9": "yes", text: "a\\n  b\\n"}
 
 /** All files of a folder by their places, but the list of them. */
 async function filesIn(folder: string): Promise<Record<string, string>> {
-  const entries = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile() && entry.name !== EXPORT_INDEX_FILE);
+  const entries = (await readdir(folder, { recursive: true, withFileTypes: true })).filter(
+    (entry) => entry.isFile() && entry.name !== EXPORT_INDEX_FILE,
+  );
   const files = entries.map(({ parentPath, name }) => path.join(parentPath, name)).sort();
-  return Object.fromEntries(await Promise.all(files.map(async (file) => [path.relative(folder, file), await readFile(file, "utf8")])));
+  return Object.fromEntries(
+    await Promise.all(files.map(async (file) => [path.relative(folder, file), await readFile(file, "utf8")])),
+  );
 }
 
 async function running<T>(options: ClusterOptions, use: (cluster: Cluster) => Promise<T>): Promise<T> {
@@ -84,7 +94,8 @@ async function exported(cluster: Cluster, folder: string, options = {}): Promise
   return filesIn(folder);
 }
 
-const resources = (cluster: Cluster, group: string, version: string, resource: string) => cluster.client.resource({ group, version, resource });
+const resources = (cluster: Cluster, group: string, version: string, resource: string) =>
+  cluster.client.resource({ group, version, resource });
 
 describe("a cluster as a folder, and back", () => {
   let folder = "";
@@ -128,14 +139,25 @@ describe("a cluster as a folder, and back", () => {
     ]);
   });
   it("says nothing that belongs to the old cluster", () => {
-    expect(Object.values(files).join("")).not.toMatch(/\b(uid|resourceVersion|managedFields|creationTimestamp|generation|controller-uid|kube-api-access)\b/);
-    expect(files["_cluster/namespaces/shop.yaml"]).toBe("apiVersion: v1\nkind: Namespace\nmetadata:\n  labels:\n    team: shop\n  name: shop\n");
+    expect(Object.values(files).join("")).not.toMatch(
+      /\b(uid|resourceVersion|managedFields|creationTimestamp|generation|controller-uid|kube-api-access)\b/,
+    );
+    expect(files["_cluster/namespaces/shop.yaml"]).toBe(
+      "apiVersion: v1\nkind: Namespace\nmetadata:\n  labels:\n    team: shop\n  name: shop\n",
+    );
     expect(files["shop/shops.example.com/main.yaml"]).toContain("size: 9007199254740993\nstatus:\n  phase: Open\n");
-    expect(files["shop/configmaps/of-shop.yaml"]).toContain('data:\n  "9": "yes"\n  "10": x\n  text: |\n    a\n      b\n');
+    expect(files["shop/configmaps/of-shop.yaml"]).toContain(
+      'data:\n  "9": "yes"\n  "10": x\n  text: |\n    a\n      b\n',
+    );
   });
   it("--all has the rest, too", () => {
     expect(Object.keys(everything)).toEqual(
-      expect.arrayContaining([...Object.keys(files), "shop/pods/db-0.yaml", "default/services/kubernetes.yaml", "default/configmaps/kube-root-ca.crt.yaml"]),
+      expect.arrayContaining([
+        ...Object.keys(files),
+        "shop/pods/db-0.yaml",
+        "default/services/kubernetes.yaml",
+        "default/configmaps/kube-root-ca.crt.yaml",
+      ]),
     );
   });
   it("a new cluster with the folder is the same, and gives the same folder", async () => {
@@ -143,7 +165,10 @@ describe("a cluster as a folder, and back", () => {
       expect(await exported(cluster, path.join(folder, "second"))).toEqual(files);
 
       const job = await resources(cluster, "batch", "v1", "jobs").get("shop", "migrate");
-      expect(job.status).toMatchObject({ succeeded: 1, conditions: expect.arrayContaining([expect.objectContaining({ type: "Complete", status: "True" })]) });
+      expect(job.status).toMatchObject({
+        succeeded: 1,
+        conditions: expect.arrayContaining([expect.objectContaining({ type: "Complete", status: "True" })]),
+      });
       const pods = (await resources(cluster, "", "v1", "pods").list("shop")).items;
       // what has run does not run again
       expect(pods.map(({ metadata, status }) => [metadata.name, status.phase])).toEqual([
@@ -156,7 +181,9 @@ describe("a cluster as a folder, and back", () => {
       expect((await resources(cluster, "", "v1", "persistentvolumes").list("")).items).toHaveLength(2);
       const shop = await resources(cluster, "example.com", "v1", "shops").get("shop", "main");
       const owned = await resources(cluster, "", "v1", "configmaps").get("shop", "of-shop");
-      expect(owned.metadata.ownerReferences).toEqual([expect.objectContaining({ name: "main", uid: shop.metadata.uid })]);
+      expect(owned.metadata.ownerReferences).toEqual([
+        expect.objectContaining({ name: "main", uid: shop.metadata.uid }),
+      ]);
     });
   });
   it("a volume that was released stays so: its claim's successor does not get it", async () => {
@@ -181,15 +208,29 @@ describe("objects come into a running cluster", () => {
     const wire = createJsonApiClient(cluster);
     return importInto(wire, await readObjects(text, "a.yaml"), { namespace }).finally(() => wire.close());
   };
-  const config = (name: string, more = ""): string => `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}}${more}}\n`;
+  const config = (name: string, more = ""): string =>
+    `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}}${more}}\n`;
 
   it("those that are there already change to what the files say", async () => {
-    expect(await bring(config("a", ", data: {x: '1', z: '1'}"), "shop")).toEqual({ created: 1, changed: 0, unchanged: 0, namespaces: ["shop"], refused: [] });
-    expect(await bring(config("a", ", data: {x: '2'}"), "shop")).toEqual({ created: 0, changed: 1, unchanged: 0, namespaces: [], refused: [] });
+    expect(await bring(config("a", ", data: {x: '1', z: '1'}"), "shop")).toEqual({
+      created: 1,
+      changed: 0,
+      unchanged: 0,
+      namespaces: ["shop"],
+      refused: [],
+    });
+    expect(await bring(config("a", ", data: {x: '2'}"), "shop")).toEqual({
+      created: 0,
+      changed: 1,
+      unchanged: 0,
+      namespaces: [],
+      refused: [],
+    });
     expect((await resources(cluster, "", "v1", "configmaps").get("shop", "a")).data).toEqual({ x: "2", z: "1" });
   });
   it("a second time changes nothing, also where other rules than those for names are in the way", async () => {
-    const ports = "[{name: a, port: 53, protocol: UDP, nodePort: 30053}, {name: b, port: 53, protocol: TCP, nodePort: 30054}]";
+    const ports =
+      "[{name: a, port: 53, protocol: UDP, nodePort: 30053}, {name: b, port: 53, protocol: TCP, nodePort: 30054}]";
     const text = `{apiVersion: v1, kind: Service, metadata: {name: dns}, spec: {type: NodePort, ports: ${ports}}}`;
     expect(await bring(text)).toMatchObject({ created: 1, refused: [] });
     expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, refused: [] });
@@ -201,14 +242,19 @@ describe("objects come into a running cluster", () => {
     expect(await bring(text)).toMatchObject({ created: 1, refused: [] });
     const volumes = resources(cluster, "", "v1", "persistentvolumes");
     await cluster.settle();
-    expect((await volumes.get("", "kept")).metadata.finalizers).toEqual(["example.org/mine", "kubernetes.io/pv-protection"]);
+    expect((await volumes.get("", "kept")).metadata.finalizers).toEqual([
+      "example.org/mine",
+      "kubernetes.io/pv-protection",
+    ]);
     expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, refused: [] });
   });
   it("a status that generators leave empty is not written", async () => {
     const names = "{kind: Thing, plural: things}";
     const version = "{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}";
     const definition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: things.example.net}, spec: {group: example.net, scope: Cluster, names: ${names}, versions: [${version}]}, status: {acceptedNames: {kind: "", plural: ""}, conditions: [], storedVersions: []}}`;
-    expect(await bring(`${definition}\n---\n{apiVersion: example.net/v1, kind: Thing, metadata: {name: a}}`)).toMatchObject({ created: 2, refused: [] });
+    expect(
+      await bring(`${definition}\n---\n{apiVersion: example.net/v1, kind: Thing, metadata: {name: a}}`),
+    ).toMatchObject({ created: 2, refused: [] });
   });
   it("what is refused does not stop the others, and each is told", async () => {
     const done = await bring(
@@ -223,16 +269,22 @@ describe("objects come into a running cluster", () => {
   });
   it("what kubectl get -o yaml has saved can be brought in", async () => {
     const { metadata } = await resources(cluster, "", "v1", "configmaps").get("default", "kube-root-ca.crt");
-    expect(await bring(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "copy" } }))).toMatchObject({
+    expect(
+      await bring(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "copy" } })),
+    ).toMatchObject({
       created: 1,
       refused: [],
     });
   });
   it("an owner that is nowhere owns nothing, or the object would be collected", async () => {
     const owner = "ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: none}]";
-    expect(await bring(`{apiVersion: v1, kind: ConfigMap, metadata: {name: orphan, ${owner}}}`)).toMatchObject({ created: 1 });
+    expect(await bring(`{apiVersion: v1, kind: ConfigMap, metadata: {name: orphan, ${owner}}}`)).toMatchObject({
+      created: 1,
+    });
     await cluster.settle();
-    expect((await resources(cluster, "", "v1", "configmaps").get("default", "orphan")).metadata.ownerReferences).toBeUndefined();
+    expect(
+      (await resources(cluster, "", "v1", "configmaps").get("default", "orphan")).metadata.ownerReferences,
+    ).toBeUndefined();
   });
 });
 
@@ -240,9 +292,14 @@ describe("startCluster({ from })", () => {
   it("a class of your own takes the place of one that the cluster would have, and the nodes stay", async () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "class-"));
     try {
-      await writeFile(path.join(folder, "a.yaml"), "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: gp2}, provisioner: example.com/mine}");
+      await writeFile(
+        path.join(folder, "a.yaml"),
+        "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: gp2}, provisioner: example.com/mine}",
+      );
       await running({ from: folder, nodes: 1 }, async (cluster) => {
-        expect((await resources(cluster, "storage.k8s.io", "v1", "storageclasses").get("", "gp2")).provisioner).toBe("example.com/mine");
+        expect((await resources(cluster, "storage.k8s.io", "v1", "storageclasses").get("", "gp2")).provisioner).toBe(
+          "example.com/mine",
+        );
         expect((await resources(cluster, "", "v1", "nodes").list("")).items).toHaveLength(1);
       });
     } finally {
@@ -256,7 +313,9 @@ describe("startCluster({ from })", () => {
         path.join(folder, "a.yaml"),
         "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: shop}, spec: {containers: [{name: a, image: nginx}]}}",
       );
-      const pods = await running({ from: folder, controllers: false }, (cluster) => resources(cluster, "", "v1", "pods").list("shop"));
+      const pods = await running({ from: folder, controllers: false }, (cluster) =>
+        resources(cluster, "", "v1", "pods").list("shop"),
+      );
       expect(pods.items.map(({ status }) => status.phase)).toEqual(["Pending"]);
     } finally {
       await rm(folder, { recursive: true, force: true });
@@ -267,8 +326,13 @@ describe("startCluster({ from })", () => {
     try {
       await expect(startCluster({ from: path.join(folder, "none") })).rejects.toThrow(/ENOENT/);
       await mkdir(path.join(folder, "bad"));
-      await writeFile(path.join(folder, "bad/a.yaml"), "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: []}}");
-      await expect(startCluster({ from: path.join(folder, "bad"), dnsPort: false })).rejects.toThrow(/bad\/a\.yaml: Pod a: .*spec\.containers: Required value/);
+      await writeFile(
+        path.join(folder, "bad/a.yaml"),
+        "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: []}}",
+      );
+      await expect(startCluster({ from: path.join(folder, "bad"), dnsPort: false })).rejects.toThrow(
+        /bad\/a\.yaml: Pod a: .*spec\.containers: Required value/,
+      );
     } finally {
       await rm(folder, { recursive: true, force: true });
     }

@@ -24,7 +24,10 @@ async function write(word: string) {
   await shell(`echo ${word} > /data/word`);
 }
 
-/** Nests folders up to the system's limit on paths, so that copying them to a longer path fails half way, as on a full disk. */
+/**
+ * Nests folders up to the system's limit on paths, so that copying them to a longer path fails half way, as on a full
+ * disk.
+ */
 function nestToTheLimit(folder: string) {
   mkdirSync(folder, { recursive: true });
   expect(() => {

@@ -9,13 +9,27 @@ const definition = {
     group: "example.org",
     names: { plural: "wheels", kind: "Wheel" },
     scope: "Namespaced",
-    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } } }],
+    versions: [
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+      },
+    ],
   },
 };
 const pod = {
   metadata: { name: "web" },
   spec: {
-    containers: [{ name: "main", image: "busybox:1.36", command: ["sleep", "infinity"], volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+    containers: [
+      {
+        name: "main",
+        image: "busybox:1.36",
+        command: ["sleep", "infinity"],
+        volumeMounts: [{ name: "data", mountPath: "/data" }],
+      },
+    ],
     volumes: [{ name: "data", emptyDir: {} }],
   },
 };
@@ -28,7 +42,9 @@ beforeAll(async () => {
   await api.ask("POST", `${NAMESPACE}/pods`, { body: pod });
   await api.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", { body: definition });
   await cluster.settle();
-  await api.ask("POST", WHEELS, { body: { apiVersion: "example.org/v1", kind: "Wheel", metadata: { name: "front" }, size: 28 } });
+  await api.ask("POST", WHEELS, {
+    body: { apiVersion: "example.org/v1", kind: "Wheel", metadata: { name: "front" }, size: 28 },
+  });
   await cluster.exec("pod/web", ["sh", "-c", "echo first > /data/file"]);
   await cluster.settle();
 });
@@ -45,7 +61,9 @@ describe("snapshots", () => {
         update: ({ metadata, data }) => void heard.push(`${metadata.name} ${data?.text}`),
         delete: ({ metadata }) => void heard.push(`${metadata.name} gone`),
       });
-      await api.ask("PUT", `${NAMESPACE}/configmaps/kept`, { body: { metadata: { name: "kept" }, data: { text: "second" } } });
+      await api.ask("PUT", `${NAMESPACE}/configmaps/kept`, {
+        body: { metadata: { name: "kept" }, data: { text: "second" } },
+      });
       await api.ask("POST", `${NAMESPACE}/configmaps`, { body: { metadata: { name: "new" } } });
       await cluster.exec("pod/web", ["sh", "-c", "echo second > /data/file"]);
       await api.ask("DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/wheels.example.org");
@@ -60,7 +78,11 @@ describe("snapshots", () => {
       leave();
       expect(heard).toEqual(["kept second", "kept first", "new gone"]);
       const { body } = await api.get(`${NAMESPACE}/configmaps/kept`);
-      expect([round, body.data, Number(body.metadata.resourceVersion) > before]).toEqual([round, { text: "first" }, true]);
+      expect([round, body.data, Number(body.metadata.resourceVersion) > before]).toEqual([
+        round,
+        { text: "first" },
+        true,
+      ]);
       expect((await api.get(`${NAMESPACE}/configmaps/new`)).code).toBe(404);
       expect((await api.get(`${WHEELS}/front`)).body).toMatchObject({ kind: "Wheel", size: 28 });
       expect((await cluster.exec("pod/web", ["cat", "/data/file"])).stdout).toBe("first\n");

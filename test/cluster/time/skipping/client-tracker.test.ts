@@ -18,7 +18,11 @@ describe("who has deleted a pod", () => {
     response.emit("close");
   };
   it.each([
-    ["watches it go", (socket: { destroyed: boolean }) => ask(socket, "GET", "/api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Dweb-0&watch=true")],
+    [
+      "watches it go",
+      (socket: { destroyed: boolean }) =>
+        ask(socket, "GET", "/api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Dweb-0&watch=true"),
+    ],
     [
       "leaves",
       (socket: { destroyed: boolean }) => {

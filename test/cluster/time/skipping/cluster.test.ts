@@ -31,12 +31,16 @@ const read = async (url: string): Promise<Doc> => (await w.api.get(url)).body;
 const pod = (command: readonly string[], restartPolicy = "Never"): Doc => ({
   spec: { restartPolicy, containers: [{ name: "a", image: "busybox", command }] },
 });
-const condition = ({ status }: Doc, type: string): string | undefined => status?.conditions?.find((c: Doc) => c.type === type)?.status;
+const condition = ({ status }: Doc, type: string): string | undefined =>
+  status?.conditions?.find((c: Doc) => c.type === type)?.status;
 
 describe("a cluster whose time skips", () => {
   it("ends a Job that takes an hour, and removes it a day later", async () => {
     const from = now();
-    await make(JOBS, { metadata: { name: "long" }, spec: { ttlSecondsAfterFinished: 86_400, template: pod(["sleep", "3600"]) } });
+    await make(JOBS, {
+      metadata: { name: "long" },
+      spec: { ttlSecondsAfterFinished: 86_400, template: pod(["sleep", "3600"]) },
+    });
     await until(
       () => w.api.get(`${JOBS}/long`),
       ({ code }) => code === 404,
@@ -44,9 +48,16 @@ describe("a cluster whose time skips", () => {
     expect(now() - from).toBeGreaterThan(25 * HOUR - SECOND);
   });
   it("does the same for those who wait in this process", async () => {
-    await w.cluster.apply({ apiVersion: "batch/v1", kind: "Job", metadata: { name: "here" }, spec: { template: pod(["sleep", "7200"]) } });
+    await w.cluster.apply({
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name: "here" },
+      spec: { template: pod(["sleep", "7200"]) },
+    });
     const { status } = await w.cluster.wait("job/here", "complete");
-    expect(Date.parse(status?.completionTime ?? "") - Date.parse(status?.startTime ?? "")).toBeGreaterThanOrEqual(2 * HOUR);
+    expect(Date.parse(status?.completionTime ?? "") - Date.parse(status?.startTime ?? "")).toBeGreaterThanOrEqual(
+      2 * HOUR,
+    );
   });
   it("lets an autoscaler look at what is new", async () => {
     const { spec } = pod(["sleep", "infinity"], "Always");
@@ -61,7 +72,11 @@ describe("a cluster whose time skips", () => {
         apiVersion: "autoscaling/v2",
         kind: "HorizontalPodAutoscaler",
         metadata: { name: "few" },
-        spec: { minReplicas: 3, maxReplicas: 5, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "few" } },
+        spec: {
+          minReplicas: 3,
+          maxReplicas: 5,
+          scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "few" },
+        },
       },
     ]);
     await w.cluster.wait("deployment/few", ({ status }) => status?.availableReplicas === 3);
@@ -83,7 +98,10 @@ describe("a cluster whose time skips", () => {
     );
     const node = `/api/v1/nodes/${spec.nodeName}`;
     const annotate = (value: string | null) =>
-      w.api.ask("PATCH", node, { body: { metadata: { annotations: { [STOPPED]: value } } }, type: "application/merge-patch+json" });
+      w.api.ask("PATCH", node, {
+        body: { metadata: { annotations: { [STOPPED]: value } } },
+        type: "application/merge-patch+json",
+      });
     await annotate("true");
     await until(
       () => read(node),
@@ -114,13 +132,17 @@ describe("a cluster whose time skips", () => {
     const asked = (headers: Record<string, string>, more: https.RequestOptions = {}): Promise<number | undefined> =>
       new Promise((resolve, reject) => {
         https
-          .get(`${w.cluster.url}/api`, { ca: w.cluster.ca, agent: false, headers, ...more }, (answer) => resolve(answer.resume().statusCode))
+          .get(`${w.cluster.url}/api`, { ca: w.cluster.ca, agent: false, headers, ...more }, (answer) =>
+            resolve(answer.resume().statusCode),
+          )
           .on("error", reject);
       });
     expect(await asked({ authorization: `Bearer ${status.token}` })).toBe(200);
     expect(await asked({}, { cert: user.cert, key: user.key })).toBe(200);
     const events = await read("/api/v1/namespaces/default/events");
-    expect(events.items.map(({ involvedObject, reason }: Doc) => `${involvedObject.name} ${reason}`)).toContain("lost Scheduled");
+    expect(events.items.map(({ involvedObject, reason }: Doc) => `${involvedObject.name} ${reason}`)).toContain(
+      "lost Scheduled",
+    );
   });
   it("goes on where it stood, when it starts anew", async () => {
     const state = await mkdtemp(path.join(os.tmpdir(), "skipping-"));

@@ -11,9 +11,17 @@ afterAll(() => rmSync(state, { recursive: true }));
 function servers(name: string) {
   const world = cluster(state);
   const start = async (ordinal: number, ...args: readonly string[]): Promise<Started> => {
-    const mounts = [{ path: "/data/db", source: { kind: "folder", folder: join(state, "volumes", `${name}-${ordinal}`) } }] as const;
+    const mounts = [
+      { path: "/data/db", source: { kind: "folder", folder: join(state, "volumes", `${name}-${ordinal}`) } },
+    ] as const;
     const address = `10.244.1.${ordinal + 2}`;
-    const started = world.start({ image: "docker.io/library/mongo:7", address, hostname: address, args: ["mongod", "--bind_ip_all", ...args], mounts });
+    const started = world.start({
+      image: "docker.io/library/mongo:7",
+      address,
+      hostname: address,
+      args: ["mongod", "--bind_ip_all", ...args],
+      mounts,
+    });
     await started.container.rest();
     return started;
   };
@@ -30,7 +38,8 @@ function servers(name: string) {
     const { out, error } = await work;
     return (out + error).trimEnd();
   };
-  const script = (server: Started, text: string): Promise<string> => run(server, ["mongosh", "--quiet", "--eval", text]);
+  const script = (server: Started, text: string): Promise<string> =>
+    run(server, ["mongosh", "--quiet", "--eval", text]);
   /** Lets time pass, in steps in which the servers can answer each other. */
   const pass = async (ms: number, all: readonly Started[]): Promise<void> => {
     for (let i = 0; i < ms; i += 100) {
@@ -57,7 +66,9 @@ describe("mongo: a replica set", () => {
     const { start, script, pass, run } = servers("set");
     const all = await Promise.all([0, 1, 2].map((i) => start(i, "--replSet", "rs0")));
     const [first, second, third] = all;
-    expect(await script(first, "rs.status()")).toBe("MongoServerError[NotYetInitialized]: no replset config has been received");
+    expect(await script(first, "rs.status()")).toBe(
+      "MongoServerError[NotYetInitialized]: no replset config has been received",
+    );
     expect(await script(first, "db.users.insertOne({})")).toBe("MongoServerError[NotWritablePrimary]: not primary");
     expect(await script(first, `rs.initiate({ _id: "rs0", members: [${MEMBERS}] }).ok`)).toBe("1");
     await pass(1000, all);
@@ -66,7 +77,14 @@ describe("mongo: a replica set", () => {
     await script(first, "db.users.insertMany([{ _id: 1, name: 'Ann' }, { _id: 2, name: 'Bob' }])");
     expect(await script(third, "db.users.find()")).toBe("[ { _id: 1, name: 'Ann' }, { _id: 2, name: 'Bob' } ]");
     expect(await script(third, "db.users.insertOne({})")).toBe("MongoServerError[NotWritablePrimary]: not primary");
-    expect(await run(third, ["mongosh", "mongodb://10.244.1.4,10.244.1.3/shop?replicaSet=rs0", "--eval", "db.hello().me + db"])).toBe("10.244.1.2:27017shop");
+    expect(
+      await run(third, [
+        "mongosh",
+        "mongodb://10.244.1.4,10.244.1.3/shop?replicaSet=rs0",
+        "--eval",
+        "db.hello().me + db",
+      ]),
+    ).toBe("10.244.1.2:27017shop");
 
     first.container.kill();
     await pass(7000, [second, third]);
@@ -100,7 +118,9 @@ describe("mongo: a replica set", () => {
     expect(await script(second, "rs.conf().members.map(m => [m._id, m.host, m.priority].join(' ')).join()")).toBe(
       "0 10.244.1.2:27017 1,1 10.244.1.3:27017 1,2 10.244.1.4:27017 0",
     );
-    expect(await script(second, "rs.add('10.244.1.9')")).toMatch(/^MongoServerError\[NotWritablePrimary\]: New config is rejected/);
+    expect(await script(second, "rs.add('10.244.1.9')")).toMatch(
+      /^MongoServerError\[NotWritablePrimary\]: New config is rejected/,
+    );
     expect(await script(first, "rs.add('10.244.1.3')")).toMatch(
       /^MongoServerError\[InvalidReplicaSetConfig\]: Found two member configurations with same host field/,
     );
@@ -114,13 +134,18 @@ describe("mongo: a replica set", () => {
   });
 
   it("has members that start when another one connects", () => {
-    expect(cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined)).toBe("waits");
+    expect(
+      cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined),
+    ).toBe("waits");
   });
 
   it("can be named in a file", async () => {
     const config = {
       path: "/etc/mongo",
-      source: { kind: "files", files: () => [{ path: "mongod.conf", content: "replication:\n  replSetName: shop\n", mode: 0o644 }] },
+      source: {
+        kind: "files",
+        files: () => [{ path: "mongod.conf", content: "replication:\n  replSetName: shop\n", mode: 0o644 }],
+      },
     } as const;
     const server = cluster().start({
       image: "docker.io/library/mongo:7",
@@ -140,14 +165,19 @@ describe("mongo: a replica set", () => {
     const { start, script } = servers("refused");
     const [first, other] = [await start(0, "--replSet", "rs0"), await start(1, "--replSet", "rs1")];
     const initiate = (set: string, ...hosts: readonly string[]): Promise<string> =>
-      script(first, `rs.initiate({ _id: "${set}", members: [${hosts.map((host, i) => `{ _id: ${i}, host: "${host}" }`).join()}] })`);
+      script(
+        first,
+        `rs.initiate({ _id: "${set}", members: [${hosts.map((host, i) => `{ _id: ${i}, host: "${host}" }`).join()}] })`,
+      );
     expect(await initiate("rs1", "10.244.1.2")).toBe(
       "MongoServerError[InvalidReplicaSetConfig]: Attempting to initiate a replica set with name rs1, but command line reports rs0; rejecting",
     );
     expect(await initiate("rs0", "10.244.1.2", "10.244.1.9")).toMatch(
       /^MongoServerError\[NodeNotFound\]: replSetInitiate quorum check failed because not all proposed set members responded affirmatively: 10\.244\.1\.9:27017 failed with /,
     );
-    expect(await initiate("rs0", "10.244.1.2", "10.244.1.3")).toContain("Our set name of rs0 does not match the remote host's set name of rs1");
+    expect(await initiate("rs0", "10.244.1.2", "10.244.1.3")).toContain(
+      "Our set name of rs0 does not match the remote host's set name of rs1",
+    );
     expect(await initiate("rs0", "10.244.1.3")).toContain("for replica set rs0 maps to this node");
     expect(await script(first, "rs.initiate({ _id: 'rs0', members: [{ host: 'a' }] })")).toContain(
       "BSON field 'MemberConfig._id' is missing but a required field",
@@ -167,12 +197,14 @@ const CASES: Readonly<Record<string, string>> = {
   "db.users.findOne({ 'home.city': 'Oslo' })": "{ _id: 1, name: 'Ann', age: 41, home: { city: 'Oslo' } }",
   "db.users.updateOne({ _id: 9 }, { $set: { a: 1 } }, { upsert: true }).upsertedCount": "1",
   "db.users.findOne({ _id: 10 })": "null",
-  "db.users.insertOne({ _id: 1 })": "MongoServerError: E11000 duplicate key error collection: test.users index: _id_ dup key: { _id: 1 }",
+  "db.users.insertOne({ _id: 1 })":
+    "MongoServerError: E11000 duplicate key error collection: test.users index: _id_ dup key: { _id: 1 }",
   "db.users.deleteMany({ _id: { $in: [1, 9] } })": "{ acknowledged: true, deletedCount: 2 }",
   "db.getSiblingDB('shop').orders.drop(); db.getCollectionNames()": "[ 'users' ]",
   "db.users.aggregate([])": "MongoshUnimplementedError: mockube does not simulate test.users.aggregate()",
   "db.createUser({ user: 'a' })": "MongoshUnimplementedError: mockube does not simulate db.createUser()",
-  "db.runCommand({ renameCollection: 'a' })": "MongoServerError[CommandNotFound]: mockube does not simulate the command 'renameCollection'",
+  "db.runCommand({ renameCollection: 'a' })":
+    "MongoServerError[CommandNotFound]: mockube does not simulate the command 'renameCollection'",
   "db.users.find({ $where: 'x' })": "MongoServerError[BadValue]: mockube does not simulate the operator $where",
   "try { rs.status().ok } catch (e) { e.codeName }": "NoReplicationEnabled",
   "const all = [3, 4]; let sum = 0; for (const one of all) { sum += one; } sum": "7",
@@ -184,7 +216,8 @@ const CASES: Readonly<Record<string, string>> = {
   "process.exit()": "ReferenceError: process is not defined",
   "[].constructor": "",
   "({ a: 1 }).constructor": "",
-  "'a'.constructor.constructor('return process')()": "TypeError: Cannot read properties of undefined (reading 'constructor')",
+  "'a'.constructor.constructor('return process')()":
+    "TypeError: Cannot read properties of undefined (reading 'constructor')",
   "const f = () => f(); f()": "RangeError: Maximum call stack size exceeded",
   "let s = 'ab'; while (true) { s += s; }": "RangeError: Invalid length",
 };
@@ -209,7 +242,13 @@ describe("mongosh", () => {
     const { start, script } = servers("typed");
     const server = await start(0, "--replSet", "rs0");
     await script(server, "rs.initiate()");
-    expect(await typed(server.container, ["mongosh"], ["use shop", "db.items.insertOne({", "_id: 1 })", "", "nonsense", "exit"])).toBe(
+    expect(
+      await typed(
+        server.container,
+        ["mongosh"],
+        ["use shop", "db.items.insertOne({", "_id: 1 })", "", "nonsense", "exit"],
+      ),
+    ).toBe(
       [
         "rs0 [direct: primary] test> use shop\nswitched to db shop",
         "rs0 [direct: primary] shop> db.items.insertOne({",
@@ -225,14 +264,18 @@ describe("mongosh", () => {
   it("reads lines from a pipe, and ends with the code of the script", async () => {
     const { start, run, disturb } = servers("pipe");
     const server = await start(0);
-    const lines = "use shop\\ndb.items.insertOne({\\n  _id: 1\\n})\\nshow collections\\nfoo\\ndb.items.countDocuments()\\n";
+    const lines =
+      "use shop\\ndb.items.insertOne({\\n  _id: 1\\n})\\nshow collections\\nfoo\\ndb.items.countDocuments()\\n";
     expect(await run(server, ["sh", "-c", `printf '${lines}' | mongosh 2>&1`])).toBe(
       "switched to db shop\n{ acknowledged: true, insertedId: 1 }\nitems\nReferenceError: foo is not defined\n1",
     );
     const check = "if (db.adminCommand('ping').ok) { quit(3) } else { quit(2) }";
     expect(await run(server, ["sh", "-c", `mongosh --eval "${check}"; echo $?`])).toBe("3");
-    expect(await run(server, ["mongosh", "--host", "10.244.1.77", "--eval", "1"])).toMatch(/^MongoNetworkError: connect E\w+ 10\.244\.1\.77:27017$/);
-    for (const text of ["GET / HTTP/1.1\n", "{}\n", '{"host":"a","to":"b"}\n', "\x10\x01\x00\x00"]) await disturb("10.244.1.2", text);
+    expect(await run(server, ["mongosh", "--host", "10.244.1.77", "--eval", "1"])).toMatch(
+      /^MongoNetworkError: connect E\w+ 10\.244\.1\.77:27017$/,
+    );
+    for (const text of ["GET / HTTP/1.1\n", "{}\n", '{"host":"a","to":"b"}\n', "\x10\x01\x00\x00"])
+      await disturb("10.244.1.2", text);
     expect(await run(server, ["mongosh", "--eval", "db.hello().ok"])).toBe("1");
     server.container.kill();
   });

@@ -10,7 +10,11 @@ interface Options {
 /** Members of a set that tell each other their news. */
 function members(...options: readonly Options[]) {
   const names = options.map((_, i) => `m${i}:27017`);
-  const config = readConfig({ _id: "rs0", term: 1, members: options.map((one, i) => ({ _id: i, host: names[i], ...one })) }, "rs0", 0);
+  const config = readConfig(
+    { _id: "rs0", term: 1, members: options.map((one, i) => ({ _id: i, host: names[i], ...one })) },
+    "rs0",
+    0,
+  );
   const views = names.map(() => new ReplicaSetView(() => {}));
   const positions = names.map(() => 0);
   const gone = new Set<number>();

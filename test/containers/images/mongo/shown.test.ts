@@ -29,7 +29,13 @@ describe("mongosh: how values look", () => {
     expect(shown(value)).toBe(inspect(value, { depth: 6, compact: 3, breakLength: 80 }));
   });
   it("types that JSON does not have", () => {
-    expect(shown({ _id: { $oid: "6b29557e83641e707d4d76d6" }, at: { $date: "2026-01-02T03:04:05.000Z" }, term: { $numberLong: "1" } })).toBe(
+    expect(
+      shown({
+        _id: { $oid: "6b29557e83641e707d4d76d6" },
+        at: { $date: "2026-01-02T03:04:05.000Z" },
+        term: { $numberLong: "1" },
+      }),
+    ).toBe(
       "{\n  _id: ObjectId('6b29557e83641e707d4d76d6'),\n  at: ISODate('2026-01-02T03:04:05.000Z'),\n  term: Long('1')\n}",
     );
     expect(shown({ $timestamp: { t: 5, i: 1 } })).toBe("Timestamp({ t: 5, i: 1 })");

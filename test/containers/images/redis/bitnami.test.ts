@@ -7,7 +7,10 @@ const [MAIN, REPLICA] = ["10.244.1.2", "10.244.1.3"];
 
 const files = (path: string, content: Readonly<Record<string, string>>): Mount => ({
   path,
-  source: { kind: "files", files: () => Object.entries(content).map(([name, text]) => ({ path: name, content: text, mode: 0o755 })) },
+  source: {
+    kind: "files",
+    files: () => Object.entries(content).map(([name, text]) => ({ path: name, content: text, mode: 0o755 })),
+  },
 });
 
 /** Written as its chart starts the server: with a script out of a ConfigMap, and settings that are included. */
@@ -33,9 +36,16 @@ describe("redis of Bitnami", () => {
     const command = ["/bin/bash", "-c", "/opt/bitnami/scripts/start-scripts/start.sh"];
     const main = start({ image: IMAGE, command, env, mounts, address: MAIN });
     await main.container.rest();
-    const replica = start({ image: IMAGE, command, env: { ...env, REDIS_MASTER_HOST: MAIN }, mounts, address: REPLICA });
+    const replica = start({
+      image: IMAGE,
+      command,
+      env: { ...env, REDIS_MASTER_HOST: MAIN },
+      mounts,
+      address: REPLICA,
+    });
     await replica.container.rest();
-    const ask = async (line: string): Promise<string> => (await execute(replica.container, ["sh", "-c", `REDISCLI_AUTH=secret redis-cli ${line}`])).out;
+    const ask = async (line: string): Promise<string> =>
+      (await execute(replica.container, ["sh", "-c", `REDISCLI_AUTH=secret redis-cli ${line}`])).out;
     expect(await ask("CONFIG GET maxmemory")).toBe("maxmemory\n3145728\n");
     expect(await ask("INFO replication")).toContain("master_link_status:up");
     for (const { container } of [main, replica]) container.kill();

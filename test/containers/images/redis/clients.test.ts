@@ -16,7 +16,13 @@ async function server() {
 describe("redis-cli", () => {
   it("talks to whoever types", async () => {
     const { container } = await server();
-    expect(await typed(container, ["redis-cli"], ["SET color 'dark blue'", "get color", 'echo "a\\nb', "select 2", "multi", "incr n", "exec", "quit"])).toBe(
+    expect(
+      await typed(
+        container,
+        ["redis-cli"],
+        ["SET color 'dark blue'", "get color", 'echo "a\\nb', "select 2", "multi", "incr n", "exec", "quit"],
+      ),
+    ).toBe(
       [
         "127.0.0.1:6379> SET color 'dark blue'\nOK",
         '127.0.0.1:6379> get color\n"dark blue"',
@@ -94,7 +100,13 @@ describe("redis: what it is made of", () => {
   it("reads words quickly, whatever is typed", () => {
     // in quadratic time, this would exceed the timeout
     const size = 1_000_000;
-    const texts = ['"'.repeat(size), "'a".repeat(size), " ".repeat(size), `"${"\\".repeat(size + 1)}`, 'a"'.repeat(size)];
+    const texts = [
+      '"'.repeat(size),
+      "'a".repeat(size),
+      " ".repeat(size),
+      `"${"\\".repeat(size + 1)}`,
+      'a"'.repeat(size),
+    ];
     expect(texts.map((text) => wordsOf(text)?.length)).toEqual([undefined, undefined, 0, undefined, 1]);
   });
   it("writes what it can read again", () => {
@@ -112,14 +124,18 @@ describe("redis: what it is made of", () => {
     const found: RdbRecord[] = [];
     const { facts } = read(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (one) => found.push(one));
     expect(facts.get("redis-ver")).toBe("7.4.7");
-    expect(found).toEqual(data.map((one, i) => ({ db: 1, key: `key ${i}`, data: one, ...(i === 1 ? { until: 1e12 } : {}) })));
+    expect(found).toEqual(
+      data.map((one, i) => ({ db: 1, key: `key ${i}`, data: one, ...(i === 1 ? { until: 1e12 } : {}) })),
+    );
   });
   it("always knows how much it holds", async () => {
     const { container } = await server();
-    const fill = "SET a 123; APPEND a 4; SETRANGE a 9 x; INCR n; RPUSH l a b cc d; LSET l 0 long; LREM l 0 cc; LTRIM l 1 -1; LMOVE l o LEFT LEFT";
+    const fill =
+      "SET a 123; APPEND a 4; SETRANGE a 9 x; INCR n; RPUSH l a b cc d; LSET l 0 long; LREM l 0 cc; LTRIM l 1 -1; LMOVE l o LEFT LEFT";
     const more =
       "HSET h a 1 b 2; HSET h a 100; HINCRBY h b 7; HDEL h a; SADD s a b b; SMOVE s t a; SPOP s; ZADD z 1 a 2 b; ZINCRBY z 1 a; ZREM z b; RENAME a q";
-    const size = async (): Promise<number> => Number(/used_memory_dataset:(\d+)/.exec((await execute(container, ["redis-cli", "INFO", "memory"])).out)?.[1]);
+    const size = async (): Promise<number> =>
+      Number(/used_memory_dataset:(\d+)/.exec((await execute(container, ["redis-cli", "INFO", "memory"])).out)?.[1]);
     for (const line of `${fill}; ${more}`.split("; ")) await execute(container, ["redis-cli", ...line.split(" ")]);
     expect(await size()).toBeGreaterThan(100);
     await execute(container, ["redis-cli", "DEL", "a", "n", "l", "o", "h", "s", "t", "z", "q"]);

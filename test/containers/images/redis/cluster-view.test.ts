@@ -6,15 +6,36 @@ import { shareSlots } from "../../../../containers/images/redis/manager/create.j
 
 const TIMEOUT = 1000;
 
-/** Nodes that know each other: `slots` has the first and the last slot of each master; others follow the master that is named. */
-function nodes(members: Readonly<Record<string, readonly [number, number] | string>>, rules: { readonly needsAllSlots?: boolean } = {}) {
+/**
+ * Nodes that know each other: `slots` has the first and the last slot of each master; others follow the master that is
+ * named.
+ */
+function nodes(
+  members: Readonly<Record<string, readonly [number, number] | string>>,
+  rules: { readonly needsAllSlots?: boolean } = {},
+) {
   const views = new Map<string, ClusterView>();
   const logs: string[] = [];
   for (const [i, [id, role]] of Object.entries(members).entries()) {
     const main = typeof role === "string" ? { main: role } : {};
-    const facts = { id, host: `10.0.0.${i}`, port: 6379, busPort: 16_379, hostname: "", epoch: main.main ? 0 : i + 1, ...main };
+    const facts = {
+      id,
+      host: `10.0.0.${i}`,
+      port: 6379,
+      busPort: 16_379,
+      hostname: "",
+      epoch: main.main ? 0 : i + 1,
+      ...main,
+    };
     const log = (text: string): void => void logs.push(`${id}: ${text}`);
-    const view = new ClusterView(facts, { timeout: TIMEOUT, needsAllSlots: true, mayReplaceMain: true, delay: () => 0, log, ...rules });
+    const view = new ClusterView(facts, {
+      timeout: TIMEOUT,
+      needsAllSlots: true,
+      mayReplaceMain: true,
+      delay: () => 0,
+      log,
+      ...rules,
+    });
     if (typeof role !== "string") for (let slot = role[0]; slot <= role[1]; slot++) view.slots.give(slot, id);
     views.set(id, view);
   }
@@ -24,7 +45,8 @@ function nodes(members: Readonly<Record<string, readonly [number, number] | stri
   const settle = (now: number): void => {
     for (let round = 0; round < 5; round++) {
       for (const [, view] of present()) view.judge(now);
-      for (const [from, view] of present()) for (const [to, other] of present()) if (from !== to) other.hear({ ...view.tell(), offset: 0, to }, now);
+      for (const [from, view] of present())
+        for (const [to, other] of present()) if (from !== to) other.hear({ ...view.tell(), offset: 0, to }, now);
     }
   };
   const lose = (id: string, now: number): void => {
@@ -32,7 +54,14 @@ function nodes(members: Readonly<Record<string, readonly [number, number] | stri
     for (const [, view] of present()) view.lose(id, now);
   };
   settle(0);
-  return { views, logs, settle, lose, view: (id: string): ClusterView => views.get(id) as ClusterView, back: (id: string) => gone.delete(id) };
+  return {
+    views,
+    logs,
+    settle,
+    lose,
+    view: (id: string): ClusterView => views.get(id) as ClusterView,
+    back: (id: string) => gone.delete(id),
+  };
 }
 
 const THREE = { a: [0, 5000], b: [5001, 10_000], c: [10_001, 16_383] } as const;
@@ -100,11 +129,11 @@ describe("redis: what a node knows of its cluster", () => {
   it("messages for other nodes, and from forgotten ones, are not accepted", () => {
     const { view } = nodes(THREE);
     const message = { ...view("b").tell(), offset: 0 };
-    expect([view("a").accepts({ ...message, to: "a" }, 0), view("a").accepts({ ...message, to: "x" }, 0), view("b").accepts(message, 0)]).toEqual([
-      true,
-      false,
-      false,
-    ]);
+    expect([
+      view("a").accepts({ ...message, to: "a" }, 0),
+      view("a").accepts({ ...message, to: "x" }, 0),
+      view("b").accepts(message, 0),
+    ]).toEqual([true, false, false]);
     view("a").forget("b", 0);
     expect([59_999, 60_000].map((now) => view("a").accepts({ ...message, to: "a" }, now))).toEqual([false, true]);
     expect(view("a").accepts(message, 0)).toBe(true);
@@ -139,6 +168,10 @@ describe("redis: what a node knows of its cluster", () => {
         },
       ],
     });
-    expect(["nonsense\n", "", `${id("a")} 1:2@3 master - 0 0 0 connected\n`].map(readNodesFile)).toEqual([undefined, undefined, undefined]);
+    expect(["nonsense\n", "", `${id("a")} 1:2@3 master - 0 0 0 connected\n`].map(readNodesFile)).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
   });
 });

@@ -22,7 +22,10 @@ function pods(name: string, config = CONFIG) {
   const start = async (ordinal: number): Promise<Node> => {
     const address = `10.244.1.${++last}`;
     const volume = { path: "/data", source: { kind: "folder", folder: folderOf(ordinal) } } as const;
-    const settings = { path: "/conf", source: { kind: "files", files: () => [{ path: "redis.conf", content: config, mode: 0o644 }] } } as const;
+    const settings = {
+      path: "/conf",
+      source: { kind: "files", files: () => [{ path: "redis.conf", content: config, mode: 0o644 }] },
+    } as const;
     const args = ["redis-server", "/conf/redis.conf"];
     const started = world.start({ image: "docker.io/library/redis:7.2", address, args, mounts: [volume, settings] });
     await started.container.rest();
@@ -48,10 +51,16 @@ function pods(name: string, config = CONFIG) {
   };
   const cli = (node: Node, line: string): Promise<string> => run(node, `redis-cli ${line}`);
   /** A cluster of so many nodes. */
-  const create = async (count: number, replicas = 0): Promise<{ readonly nodes: readonly Node[]; readonly out: string }> => {
+  const create = async (
+    count: number,
+    replicas = 0,
+  ): Promise<{ readonly nodes: readonly Node[]; readonly out: string }> => {
     const nodes = await Promise.all(Array.from({ length: count }, (_, i) => start(i)));
     const places = nodes.map(({ address }) => `${address}:6379`).join(" ");
-    return { nodes, out: await cli(nodes[0], `--cluster create --cluster-replicas ${replicas} --cluster-yes ${places}`) };
+    return {
+      nodes,
+      out: await cli(nodes[0], `--cluster create --cluster-replicas ${replicas} --cluster-yes ${places}`),
+    };
   };
   return { start, cli, run, pass, create, folderOf };
 }
@@ -67,7 +76,9 @@ describe("redis: a cluster", () => {
     const ids = await Promise.all(nodes.map((node) => cli(node, "cluster myid")));
     const shown = ids.reduce((text, id, i) => text.replaceAll(id, `<${i}>`), out);
     const check = shown.slice(shown.indexOf(">>> Performing Cluster Check"));
-    expect(shown.slice(0, shown.indexOf(">>> Performing Cluster Check"))).toBe(`>>> Performing hash slots allocation on 6 nodes...
+    expect(
+      shown.slice(0, shown.indexOf(">>> Performing Cluster Check")),
+    ).toBe(`>>> Performing hash slots allocation on 6 nodes...
 Master[0] -> Slots 0 - 5460
 Master[1] -> Slots 5461 - 10922
 Master[2] -> Slots 10923 - 16383
@@ -92,7 +103,9 @@ S: <5> 10.244.1.7:6379
 Waiting for the cluster to join
 
 `);
-    expect(check).toContain("M: <0> 10.244.1.2:6379\n   slots:[0-5460] (5461 slots) master\n   1 additional replica(s)\n");
+    expect(check).toContain(
+      "M: <0> 10.244.1.2:6379\n   slots:[0-5460] (5461 slots) master\n   1 additional replica(s)\n",
+    );
     expect(check).toContain("S: <5> 10.244.1.7:6379\n   slots: (0 slots) slave\n   replicates <1>\n");
     expect(check).toMatch(
       /\[OK\] All nodes agree about slots configuration\.\n>>> Check for open slots\.\.\.\n>>> Check slots coverage\.\.\.\n\[OK\] All 16384 slots covered\.$/,
@@ -105,13 +118,17 @@ Waiting for the cluster to join
         `^${ids[0]} 10.244.1.2:6379@16379 myself,master - 0 0 1 connected 0-5460\n${ids[1]} 10.244.1.3:6379@16379 master - 0 \\d+ 2 connected 5461-10922\n`,
       ),
     );
-    expect(await cli(nodes[0], "cluster slots")).toMatch(new RegExp(`^0\n5460\n10.244.1.2\n6379\n${ids[0]}\n\n10.244.1.6\n6379\n${ids[4]}\n\n5461\n`));
+    expect(await cli(nodes[0], "cluster slots")).toMatch(
+      new RegExp(`^0\n5460\n10.244.1.2\n6379\n${ids[0]}\n\n10.244.1.6\n6379\n${ids[4]}\n\n5461\n`),
+    );
     expect(await cli(nodes[0], "cluster shards")).toMatch(
-      new RegExp(`^slots\n0\n5460\nnodes\nid\n${ids[0]}\nport\n6379\nip\n10.244.1.2\nendpoint\n10.244.1.2\nrole\nmaster\n`),
+      new RegExp(
+        `^slots\n0\n5460\nnodes\nid\n${ids[0]}\nport\n6379\nip\n10.244.1.2\nendpoint\n10.244.1.2\nrole\nmaster\n`,
+      ),
     );
-    expect(await cli(nodes[0], `--cluster create ${nodes.map(({ address }) => `${address}:6379`).join(" ")} --cluster-yes`)).toContain(
-      "10.244.1.2:6379 is not empty.",
-    );
+    expect(
+      await cli(nodes[0], `--cluster create ${nodes.map(({ address }) => `${address}:6379`).join(" ")} --cluster-yes`),
+    ).toContain("10.244.1.2:6379 is not empty.");
     end(nodes);
   });
 
@@ -131,7 +148,9 @@ Waiting for the cluster to join
     expect(await cli(first, "replicaof no one")).toBe("ERR REPLICAOF not allowed in cluster mode.");
     await pass(2000, nodes);
     expect(await cli(follower, "get a{hello}")).toBe("MOVED 866 10.244.1.2:6379");
-    expect(await run(follower, "printf 'readonly\\nget a{hello}\\nset a{hello} 2\\n' | redis-cli")).toBe("OK\n1\nMOVED 866 10.244.1.2:6379");
+    expect(await run(follower, "printf 'readonly\\nget a{hello}\\nset a{hello} 2\\n' | redis-cli")).toBe(
+      "OK\n1\nMOVED 866 10.244.1.2:6379",
+    );
     expect(await cli(first, "--cluster info 10.244.1.2:6379")).toMatch(
       /^10\.244\.1\.2:6379 \(.{8}\.\.\.\) -> 2 keys \| 5461 slots \| 1 slaves\.\n[\s\S]*\[OK\] 3 keys in 3 masters\.\n0\.00 keys per slot/,
     );
@@ -198,20 +217,29 @@ Waiting for the cluster to join
       />>> Send CLUSTER MEET to node 10\.244\.1\.5:6379 to make it join the cluster\.\n\[OK\] New node added correctly\.$/,
     );
     const from = await cli(first, "cluster myid");
-    const out = await cli(first, `--cluster reshard ${place} --cluster-from ${from} --cluster-to ${id} --cluster-slots 20 --cluster-yes`);
+    const out = await cli(
+      first,
+      `--cluster reshard ${place} --cluster-from ${from} --cluster-to ${id} --cluster-slots 20 --cluster-yes`,
+    );
     expect(out).toContain(`    Moving slot 19 from ${from}\n`);
     expect(out).toContain(`Moving slot 0 from ${place} to ${fourth.address}:6379: ..\nMoving slot 1 from`);
     expect(await cli(first, "get a{k596}")).toBe(`MOVED 0 ${fourth.address}:6379`);
     expect(await cli(fourth, "mget a{k596} b{k596}")).toBe("1\n2");
     expect(await cli(first, "dbsize")).toBe("0");
-    expect(await cli(first, `--cluster del-node ${place} ${id}`)).toContain(`[ERR] Node ${fourth.address}:6379 is not empty! Reshard data away and try again.`);
+    expect(await cli(first, `--cluster del-node ${place} ${id}`)).toContain(
+      `[ERR] Node ${fourth.address}:6379 is not empty! Reshard data away and try again.`,
+    );
     expect(await cli(first, `--cluster check ${place}`)).toMatch(/\[OK\] All 16384 slots covered\.$/);
     end([...nodes, fourth]);
   });
 
   it("has nodes that run before a client connects, as they must notice that others go", () => {
-    const natureOf = (...args: readonly string[]): string => cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args);
-    expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server", "--save", "")]).toEqual(["acts", "waits"]);
+    const natureOf = (...args: readonly string[]): string =>
+      cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args);
+    expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server", "--save", "")]).toEqual([
+      "acts",
+      "waits",
+    ]);
   });
 
   it("says what is wrong", async () => {
@@ -224,10 +252,23 @@ Waiting for the cluster to join
       "*** ERROR: Invalid configuration for cluster creation.\n*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with 2 nodes and 1 replicas per node.\n*** At least 6 nodes are required.",
     );
     expect(await cli(nodes[0], "--cluster create redis-0")).toBe("Invalid address format: redis-0");
-    expect(await cli(nodes[0], "--cluster create 10.244.1.99:6379")).toContain("Could not connect to Redis at 10.244.1.99:6379: ");
+    expect(await cli(nodes[0], "--cluster create 10.244.1.99:6379")).toContain(
+      "Could not connect to Redis at 10.244.1.99:6379: ",
+    );
     expect(await cli(nodes[0], "--cluster nonsense a")).toBe("Unknown --cluster subcommand");
-    expect(await cli(nodes[0], "--cluster fix a:1")).toBe("redis-cli: this Redis is simulated by mockube: it has no --cluster fix");
-    const errors = ["addslots 16384", "addslots 1 1", "setslot 1 node x", "replicate x", "meet redis-1 6379", "nonsense", "myid x", "addslotsrange 5 1"];
+    expect(await cli(nodes[0], "--cluster fix a:1")).toBe(
+      "redis-cli: this Redis is simulated by mockube: it has no --cluster fix",
+    );
+    const errors = [
+      "addslots 16384",
+      "addslots 1 1",
+      "setslot 1 node x",
+      "replicate x",
+      "meet redis-1 6379",
+      "nonsense",
+      "myid x",
+      "addslotsrange 5 1",
+    ];
     const found: string[] = [];
     for (const line of errors) found.push(await cli(nodes[0], `cluster ${line}`));
     expect(found).toEqual([
@@ -253,7 +294,9 @@ Waiting for the cluster to join
     expect(await container.exited).toBe(1);
     expect(out.text).toContain("# Unrecoverable error: corrupted cluster config file.\n");
     const alone = cluster().start({ image: "docker.io/library/redis:7" });
-    expect((await execute(alone.container, ["redis-cli", "cluster", "info"])).out.trim()).toBe("ERR This instance has cluster support disabled");
+    expect((await execute(alone.container, ["redis-cli", "cluster", "info"])).out.trim()).toBe(
+      "ERR This instance has cluster support disabled",
+    );
     expect((await execute(alone.container, ["redis-cli", "--cluster", "check", "127.0.0.1:6379"])).out).toBe(
       "[ERR] Node 127.0.0.1:6379 is not configured as a cluster node.\n",
     );

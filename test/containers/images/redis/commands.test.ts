@@ -6,7 +6,8 @@ async function answers(lines: readonly string[], image = "redis:7"): Promise<str
   const { container } = cluster().start({ image: `docker.io/library/${image}` });
   await container.rest();
   const found: string[] = [];
-  for (const line of lines) found.push((await execute(container, ["sh", "-c", `redis-cli --no-raw ${line}`])).out.trimEnd());
+  for (const line of lines)
+    found.push((await execute(container, ["sh", "-c", `redis-cli --no-raw ${line}`])).out.trimEnd());
   container.kill();
   return found;
 }

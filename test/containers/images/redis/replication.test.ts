@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { RunningContainer, ContainerConfig } from "../../../../containers/container.js";
+import type { ContainerConfig, RunningContainer } from "../../../../containers/container.js";
 import { cluster, execute, type Started } from "../../containers.js";
 
 const state = mkdtempSync(join(tmpdir(), "redis-"));
@@ -19,7 +19,12 @@ function servers(image = "redis:7") {
   return {
     clock: world.clock,
     async start(address: string, name: string, ...args: readonly string[]): Promise<Started> {
-      const started = world.start({ image: `docker.io/library/${image}`, address, args: ["redis-server", ...args], ...volume(name) });
+      const started = world.start({
+        image: `docker.io/library/${image}`,
+        address,
+        args: ["redis-server", ...args],
+        ...volume(name),
+      });
       await started.container.rest();
       return started;
     },
@@ -99,7 +104,9 @@ describe("redis: replication", () => {
       "AUTH failed: WRONGPASS invalid username-password pair or user is disabled.",
     );
     const stranger = await start("10.244.1.9", "word-9", "--replicaof", MAIN, "6379");
-    expect(stranger.out.text).toContain("# MASTER aborted replication with an error: NOAUTH Authentication required.\n");
+    expect(stranger.out.text).toContain(
+      "# MASTER aborted replication with an error: NOAUTH Authentication required.\n",
+    );
     const replica = await start(REPLICA, "word-1", "--replicaof", MAIN, "6379", "--masterauth", "secret");
     expect(await ask(replica.container, "GET a")).toBe("1");
     for (const { container } of [main, stranger, replica]) container.kill();
@@ -130,11 +137,21 @@ describe("redis: data in its volume", () => {
     if (how === "kill") first.container.kill();
     else await end(first);
     const second = await start(MAIN, name, ...args);
-    const read = ["GET text", "LRANGE list 0 -1", "HGETALL hash", "SMEMBERS set", "ZRANGE scores 0 -1 WITHSCORES", "-n 2 GET there", "TTL brief"];
+    const read = [
+      "GET text",
+      "LRANGE list 0 -1",
+      "HGETALL hash",
+      "SMEMBERS set",
+      "ZRANGE scores 0 -1 WITHSCORES",
+      "-n 2 GET there",
+      "TTL brief",
+    ];
     const found: string[] = [];
     for (const line of read) found.push(await ask(second.container, line));
     expect(found).toEqual(["a b", "2\n3", "k\nv", "m", "m\n1.5", "1", "5"]);
-    expect(second.out.text).toContain(args.includes("--appendonly") ? "* DB loaded from append only file: " : "* DB loaded from disk: ");
+    expect(second.out.text).toContain(
+      args.includes("--appendonly") ? "* DB loaded from append only file: " : "* DB loaded from disk: ",
+    );
     second.container.kill();
   });
   it("saves in the background when a rule is met", async () => {
@@ -161,7 +178,9 @@ describe("redis: data in its volume", () => {
     expect(await ask(container, "SAVE")).toBe("ERR");
     expect(await ask(container, "BGSAVE")).toBe("Background saving started");
     expect(await ask(container, "SET a 1")).toBe("OK");
-    expect(out.text).toContain("# Failed opening the temp RDB file temp-1.rdb (in server root dir /data) for saving: Read-only file system\n");
+    expect(out.text).toContain(
+      "# Failed opening the temp RDB file temp-1.rdb (in server root dir /data) for saving: Read-only file system\n",
+    );
     expect(out.text).toContain("# Background saving error\n");
     container.kill();
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { allocate, cel, claim, device, DRIVER, either, gpuClass, holds, request, slice, tell } from "./support.js";
+import { allocate, cel, claim, DRIVER, device, either, gpuClass, holds, request, slice, tell } from "./support.js";
 
 const NONE = "cannot allocate all claims";
 const big = device("big", { memory: 80, model: "A100" });
@@ -11,11 +11,31 @@ describe("devices for claims", () => {
   it.each<[string, Parameters<typeof tell>[0], string]>([
     ["one of one", { slices: [slice("p", ["a"])], claims: [claim("c", [request("r")])] }, "r=p/a"],
     ["none without slices", { slices: [], claims: [claim("c", [request("r")])] }, NONE],
-    ["none of another node", { slices: [slice("p", ["a"], { nodeName: "node-2" })], claims: [claim("c", [request("r")])] }, NONE],
-    ["no device that another claim has", { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r")])], held: [holds("p", "a")] }, "r=p/b"],
-    ["several for one request", { slices: [slice("p", ["a", "b", "c"])], claims: [claim("c", [request("r", { count: 2 })])] }, "r=p/a r=p/b"],
-    ["none when one is missing", { slices: [slice("p", ["a"])], claims: [claim("c", [request("r", { count: 2 })])] }, NONE],
-    ["those that match", { slices: [slice("p", [small, big])], claims: [claim("c", [request("r", memory(40))])] }, "r=p/big"],
+    [
+      "none of another node",
+      { slices: [slice("p", ["a"], { nodeName: "node-2" })], claims: [claim("c", [request("r")])] },
+      NONE,
+    ],
+    [
+      "no device that another claim has",
+      { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r")])], held: [holds("p", "a")] },
+      "r=p/b",
+    ],
+    [
+      "several for one request",
+      { slices: [slice("p", ["a", "b", "c"])], claims: [claim("c", [request("r", { count: 2 })])] },
+      "r=p/a r=p/b",
+    ],
+    [
+      "none when one is missing",
+      { slices: [slice("p", ["a"])], claims: [claim("c", [request("r", { count: 2 })])] },
+      NONE,
+    ],
+    [
+      "those that match",
+      { slices: [slice("p", [small, big])], claims: [claim("c", [request("r", memory(40))])] },
+      "r=p/big",
+    ],
     [
       "those that match the class, too",
       { slices: [slice("p", [small, big])], claims: [claim("c", [request("r")])], classes: [gpuClass(memory(40))] },
@@ -28,14 +48,29 @@ describe("devices for claims", () => {
     ],
     [
       "the same across claims",
-      { slices: [slice("p", [big, small])], claims: [claim("c", [request("any")]), claim("d", [request("large", memory(40))])] },
+      {
+        slices: [slice("p", [big, small])],
+        claims: [claim("c", [request("any")]), claim("d", [request("large", memory(40))])],
+      },
       "any=p/small; large=p/big",
     ],
-    ["all", { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r", { allocationMode: "All" })])] }, "r=p/a r=p/b"],
-    ["not all when there are none", { slices: [], claims: [claim("c", [request("r", { allocationMode: "All" })])] }, NONE],
+    [
+      "all",
+      { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r", { allocationMode: "All" })])] },
+      "r=p/a r=p/b",
+    ],
+    [
+      "not all when there are none",
+      { slices: [], claims: [claim("c", [request("r", { allocationMode: "All" })])] },
+      NONE,
+    ],
     [
       "not all when one is in use",
-      { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r", { allocationMode: "All" })])], held: [holds("p", "b")] },
+      {
+        slices: [slice("p", ["a", "b"])],
+        claims: [claim("c", [request("r", { allocationMode: "All" })])],
+        held: [holds("p", "b")],
+      },
       NONE,
     ],
     [
@@ -58,20 +93,35 @@ describe("devices for claims", () => {
     ],
     [
       "another alternative, when a later request needs the device",
-      { slices: [slice("p", [small, big])], claims: [claim("c", [either("r", ["large", memory(40)], ["any", {}]), request("s", memory(40))])] },
+      {
+        slices: [slice("p", [small, big])],
+        claims: [claim("c", [either("r", ["large", memory(40)], ["any", {}]), request("s", memory(40))])],
+      },
       "r/any=p/small s=p/big",
     ],
     [
       "devices in use for admin access",
-      { slices: [slice("p", ["a"])], claims: [claim("c", [request("r", { adminAccess: true })])], held: [holds("p", "a")] },
+      {
+        slices: [slice("p", ["a"])],
+        claims: [claim("c", [request("r", { adminAccess: true })])],
+        held: [holds("p", "a")],
+      },
       "r=p/a",
     ],
     [
       "devices that only an administrator looks at",
-      { slices: [slice("p", ["a"])], claims: [claim("c", [request("r")])], held: [holds("p", "a", { adminAccess: true })] },
+      {
+        slices: [slice("p", ["a"])],
+        claims: [claim("c", [request("r")])],
+        held: [holds("p", "a", { adminAccess: true })],
+      },
       "r=p/a",
     ],
-    ["no tainted device", { slices: [slice("p", [device("a", {}, { taints: [taint] }), "b"])], claims: [claim("c", [request("r")])] }, "r=p/b"],
+    [
+      "no tainted device",
+      { slices: [slice("p", [device("a", {}, { taints: [taint] }), "b"])], claims: [claim("c", [request("r")])] },
+      "r=p/b",
+    ],
     [
       "a tainted device for a request that tolerates it",
       {
@@ -115,7 +165,13 @@ describe("devices for claims", () => {
             Array.from({ length: 40 }, (_, i) => `d${i}`),
           ),
         ],
-        claims: [claim("c", [request("r", { count: 12 }), request("s", { count: 12 }), request("t", { selectors: [cel("false")] })])],
+        claims: [
+          claim("c", [
+            request("r", { count: 12 }),
+            request("s", { count: 12 }),
+            request("t", { selectors: [cel("false")] }),
+          ]),
+        ],
       },
       "node node-1: timed out trying to allocate devices",
     ],
@@ -127,14 +183,20 @@ describe("constraints", () => {
   const numa = (name: string, node: number) => device(name, { numa: node });
   const match = { constraints: [{ matchAttribute: `${DRIVER}/numa` }] };
   it.each<[string, Parameters<typeof tell>[0], string]>([
-    ["match", { slices: [slice("p", [numa("a", 0), numa("b", 1), numa("c", 1)])], claims: [claim("c", pair, match)] }, "r=p/b r=p/c"],
+    [
+      "match",
+      { slices: [slice("p", [numa("a", 0), numa("b", 1), numa("c", 1)])], claims: [claim("c", pair, match)] },
+      "r=p/b r=p/c",
+    ],
     ["do not match", { slices: [slice("p", [numa("a", 0), numa("b", 1)])], claims: [claim("c", pair, match)] }, NONE],
     ["need the attribute", { slices: [slice("p", ["a", "b"])], claims: [claim("c", pair, match)] }, NONE],
     [
       "are about the named requests only",
       {
         slices: [slice("p", [numa("a", 0), numa("b", 1)])],
-        claims: [claim("c", [request("r"), request("s")], { constraints: [{ ...match.constraints[0], requests: ["r"] }] })],
+        claims: [
+          claim("c", [request("r"), request("s")], { constraints: [{ ...match.constraints[0], requests: ["r"] }] }),
+        ],
       },
       "r=p/a s=p/b",
     ],
@@ -154,15 +216,20 @@ describe("parts of devices", () => {
     sharedCounters: [{ name: "gpu", counters: { memory: { value: "40Gi" } } }],
     pool: { name: "p", generation: 1, resourceSliceCount: 2 },
   });
-  const part = (name: string, value: string) => device(name, {}, { consumesCounters: [{ counterSet: "gpu", counters: { memory: { value } } }] });
+  const part = (name: string, value: string) =>
+    device(name, {}, { consumesCounters: [{ counterSet: "gpu", counters: { memory: { value } } }] });
   const parts = slice("parts", [part("whole", "40Gi"), part("half-0", "20Gi"), part("half-1", "20Gi")], {
     pool: { name: "p", generation: 1, resourceSliceCount: 2 },
   });
   it("share the counters of their pool", () => {
     const two = [claim("c", [request("r", { count: 2 })])];
     expect(tell({ slices: [counters, parts], claims: two })).toBe("r=p/half-0 r=p/half-1");
-    expect(tell({ slices: [counters, parts], claims: [claim("c", [request("r")])], held: [holds("p", "half-1")] })).toBe("r=p/half-0");
-    expect(tell({ slices: [counters, parts], claims: [claim("c", [request("r")])], held: [holds("p", "whole")] })).toBe(NONE);
+    expect(
+      tell({ slices: [counters, parts], claims: [claim("c", [request("r")])], held: [holds("p", "half-1")] }),
+    ).toBe("r=p/half-0");
+    expect(tell({ slices: [counters, parts], claims: [claim("c", [request("r")])], held: [holds("p", "whole")] })).toBe(
+      NONE,
+    );
   });
 
   const shared = slice("p", [
@@ -171,17 +238,27 @@ describe("parts of devices", () => {
       {},
       {
         allowMultipleAllocations: true,
-        capacity: { bandwidth: { value: "10Gi", requestPolicy: { default: "1Gi", validRange: { min: "1Gi", step: "1Gi" } } } },
+        capacity: {
+          bandwidth: { value: "10Gi", requestPolicy: { default: "1Gi", validRange: { min: "1Gi", step: "1Gi" } } },
+        },
       },
     ),
   ]);
-  const wants = (bandwidth?: string) => [claim("c", [request("r", bandwidth ? { capacity: { requests: { bandwidth } } } : {})])];
+  const wants = (bandwidth?: string) => [
+    claim("c", [request("r", bandwidth ? { capacity: { requests: { bandwidth } } } : {})]),
+  ];
   it.each([
     ["the default", undefined, "1Gi"],
     ["the next step", "2500Mi", "3Gi"],
   ])("have capacity for several claims: %s", (_, wanted, got) => {
-    const found = allocate({ slices: [shared], claims: wants(wanted), held: [holds("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })] });
-    expect(found).toMatchObject([{ devices: { results: [{ device: "nic", shareID: "share", consumedCapacity: { bandwidth: got } }] } }]);
+    const found = allocate({
+      slices: [shared],
+      claims: wants(wanted),
+      held: [holds("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })],
+    });
+    expect(found).toMatchObject([
+      { devices: { results: [{ device: "nic", shareID: "share", consumedCapacity: { bandwidth: got } }] } },
+    ]);
   });
   it("are refused when too little is left, or the capacity does not exist", () => {
     const held = [holds("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })];

@@ -1,22 +1,44 @@
 /** Slices, classes and claims in a few words, and what the allocator makes of them. */
+
+import { SelectorPrograms } from "../../../../api/kinds/resource/matching.js";
+import type {
+  AllocationResult,
+  Device,
+  DeviceClaim,
+  DeviceRequest,
+  ExactDeviceRequest,
+  ResourceSliceSpec,
+} from "../../../../api/kinds/schema/api/resource.v1.js";
+import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../client/helpers/resource-claims.js";
 import { AllocatedDevices } from "../../../../controllers/scheduler/allocator/allocated.js";
 import { type AllocatorFacts, allocateDevices } from "../../../../controllers/scheduler/allocator/index.js";
 import { createSearchBudget } from "../../../../controllers/scheduler/allocator/search.js";
-import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../client/helpers/resource-claims.js";
-import { SelectorPrograms } from "../../../../api/kinds/resource/matching.js";
-import type { AllocationResult, Device, DeviceClaim, DeviceRequest, ExactDeviceRequest, ResourceSliceSpec } from "../../../../api/kinds/schema/api/resource.v1.js";
 
 export const DRIVER = "gpu.example.com";
 export const cel = (expression: string) => ({ cel: { expression } });
 
 /** A device with attributes as plain values. */
-export function device(name: string, values: Readonly<Record<string, string | number | boolean>> = {}, extra: Partial<Device> = {}): Device {
+export function device(
+  name: string,
+  values: Readonly<Record<string, string | number | boolean>> = {},
+  extra: Partial<Device> = {},
+): Device {
   const types = { string: "string", number: "int", boolean: "bool" } as Record<string, string>;
-  return { name, attributes: Object.fromEntries(Object.entries(values).map(([key, value]) => [key, { [types[typeof value]]: value }])), ...extra };
+  return {
+    name,
+    attributes: Object.fromEntries(
+      Object.entries(values).map(([key, value]) => [key, { [types[typeof value]]: value }]),
+    ),
+    ...extra,
+  };
 }
 
 /** A slice of node-1, in a pool of one slice that has its name. */
-export const slice = (name: string, devices: readonly (Device | string)[], spec: Partial<ResourceSliceSpec> = {}): ResourceSlice => ({
+export const slice = (
+  name: string,
+  devices: readonly (Device | string)[],
+  spec: Partial<ResourceSliceSpec> = {},
+): ResourceSlice => ({
   apiVersion: "resource.k8s.io/v1",
   kind: "ResourceSlice",
   metadata: { name },
@@ -31,14 +53,29 @@ export const slice = (name: string, devices: readonly (Device | string)[], spec:
 
 export const request = (name: string, exactly: Partial<ExactDeviceRequest> = {}): DeviceRequest => ({
   name,
-  exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", ...(exactly.allocationMode === "All" ? {} : { count: 1 }), ...exactly },
+  exactly: {
+    deviceClassName: "gpu",
+    allocationMode: "ExactCount",
+    ...(exactly.allocationMode === "All" ? {} : { count: 1 }),
+    ...exactly,
+  },
 });
 export const either = (name: string, ...options: readonly [string, Partial<ExactDeviceRequest>][]): DeviceRequest => ({
   name,
-  firstAvailable: options.map(([own, one]) => ({ name: own, deviceClassName: "gpu", allocationMode: "ExactCount", count: 1, ...one })),
+  firstAvailable: options.map(([own, one]) => ({
+    name: own,
+    deviceClassName: "gpu",
+    allocationMode: "ExactCount",
+    count: 1,
+    ...one,
+  })),
 });
 
-export const claim = (name: string, requests: readonly DeviceRequest[], devices: Partial<DeviceClaim> = {}): ResourceClaim => ({
+export const claim = (
+  name: string,
+  requests: readonly DeviceRequest[],
+  devices: Partial<DeviceClaim> = {},
+): ResourceClaim => ({
   apiVersion: "resource.k8s.io/v1",
   kind: "ResourceClaim",
   metadata: { name, namespace: "default", uid: name },
@@ -61,7 +98,11 @@ interface DeviceWorld {
 }
 
 /** What the allocator knows of a cluster with these slices and classes. */
-export function deviceFacts(slices: readonly ResourceSlice[], classes: readonly DeviceClass[], held: readonly AllocationResult[] = []): AllocatorFacts {
+export function deviceFacts(
+  slices: readonly ResourceSlice[],
+  classes: readonly DeviceClass[],
+  held: readonly AllocationResult[] = [],
+): AllocatorFacts {
   const allocated = new AllocatedDevices();
   for (const [i, allocation] of held.entries()) allocated.set(`held-${i}`, allocation);
   return {
@@ -77,14 +118,21 @@ export function deviceFacts(slices: readonly ResourceSlice[], classes: readonly 
 }
 
 export const allocate = ({ slices, claims, classes = [gpuClass()], held }: DeviceWorld) =>
-  allocateDevices(claims, { name: "node-1", labels: { zone: "a" } }, deviceFacts(slices, classes, held), createSearchBudget());
+  allocateDevices(
+    claims,
+    { name: "node-1", labels: { zone: "a" } },
+    deviceFacts(slices, classes, held),
+    createSearchBudget(),
+  );
 
 /** `request=pool/device` for each result, claims apart; or why there is none. */
 export function tell(world: DeviceWorld): string {
   try {
     const found = allocate(world);
     if (typeof found === "string") return found;
-    return found.map(({ devices }) => (devices?.results ?? []).map((one) => `${one.request}=${one.pool}/${one.device}`).join(" ")).join("; ");
+    return found
+      .map(({ devices }) => (devices?.results ?? []).map((one) => `${one.request}=${one.pool}/${one.device}`).join(" "))
+      .join("; ");
   } catch (error) {
     return `error: ${(error as Error).message}`;
   }

@@ -1,11 +1,15 @@
-/** One StatefulSet over the real pipeline and store, its pods' kubelet and the garbage collector in the test's hands, and the rules asked after every step. */
-import { createClient, createInformers } from "../../../../client/index.js";
+/**
+ * One StatefulSet over the real pipeline and store, its pods' kubelet and the garbage collector in the test's hands,
+ * and the rules asked after every step.
+ */
+
+import { storagePrefix } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import { createControllerContext, silentLog } from "../../../../client/component/context.js";
 import { createEventNameGenerator } from "../../../../client/events/names.js";
 import { timestamp } from "../../../../client/helpers/time.js";
+import { createClient, createInformers } from "../../../../client/index.js";
 import { statefulSetController } from "../../../../controllers/statefulset/index.js";
-import { storagePrefix } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { decodeEntry } from "../../../../server/pipeline/objects.js";
 import { type World, type WorldOptions, world } from "../../../server/pipeline/world.js";
 import { type Fault, type Write, watched } from "./faults.js";
@@ -14,7 +18,10 @@ import { complete, isReady, judge, standing, type View } from "./rules.js";
 /** An image that never starts. */
 export const BROKEN = "broken";
 type Resource = "pods" | "persistentvolumeclaims" | "controllerrevisions" | "statefulsets";
-/** Retries in a row that change nothing, after which the set is at rest for good: a name that a stranger holds is tried for ever. */
+/**
+ * Retries in a row that change nothing, after which the set is at rest for good: a name that a stranger holds is tried
+ * for ever.
+ */
 const PATIENCE = 8;
 
 interface Incarnation {
@@ -32,14 +39,23 @@ interface Task {
 interface ArenaOptions {
   /** Default: a store in memory. */
   readonly file?: string;
-  /** Each write is decided once, as in a real cluster, and not twice as in other worlds. For runs whose writes another one makes, too. */
+  /**
+   * Each write is decided once, as in a real cluster, and not twice as in other worlds. For runs whose writes another
+   * one makes, too.
+   */
   readonly decidesOnce?: boolean;
 }
 
-const worldOptions = ({ file, decidesOnce }: ArenaOptions): WorldOptions => ({ file, ...(decidesOnce ? { store: (store) => store } : {}) });
+const worldOptions = ({ file, decidesOnce }: ArenaOptions): WorldOptions => ({
+  file,
+  ...(decidesOnce ? { store: (store) => store } : {}),
+});
 
 export class Arena {
-  /** Things that happened, after each of which the rules were asked: what users, kubelet, collector and clock did, and each write of the controller. */
+  /**
+   * Things that happened, after each of which the rules were asked: what users, kubelet, collector and clock did, and
+   * each write of the controller.
+   */
   steps = 0;
   /** Writes of the controller so far, failed ones too. */
   writes = 0;
@@ -60,7 +76,11 @@ export class Arena {
   ) {}
 
   static async open(options: ArenaOptions = {}): Promise<Arena> {
-    const arena = new Arena(await world(worldOptions(options)), { dead: true, stop() {}, idle: async () => {} }, options);
+    const arena = new Arena(
+      await world(worldOptions(options)),
+      { dead: true, stop() {}, idle: async () => {} },
+      options,
+    );
     arena.running = arena.begin();
     return arena;
   }
@@ -126,11 +146,14 @@ export class Arena {
     };
     for (const pod of pods) {
       const name = pod.metadata.name ?? "";
-      const task = (what: string, run: () => Promise<unknown>): void => void tasks.push({ what: `${name} ${what}`, run });
+      const task = (what: string, run: () => Promise<unknown>): void =>
+        void tasks.push({ what: `${name} ${what}`, run });
       if (pod.metadata.deletionTimestamp) task("ends", () => this.at.remove(`pods/${name}`, { gracePeriodSeconds: 0 }));
       else if (orphaned(pod)) task("is collected", () => this.at.remove(`pods/${name}`, { gracePeriodSeconds: 0 }));
-      else if (pod.status.phase === "Pending" && pod.spec.containers[0].image !== BROKEN) task("starts", () => this.report(name, "Running", true));
-      else if (pod.status.phase === "Running" && !isReady(pod)) task("is Ready again", () => this.report(name, "Running", true));
+      else if (pod.status.phase === "Pending" && pod.spec.containers[0].image !== BROKEN)
+        task("starts", () => this.report(name, "Running", true));
+      else if (pod.status.phase === "Running" && !isReady(pod))
+        task("is Ready again", () => this.report(name, "Running", true));
     }
     for (const claim of claims) {
       const name = claim.metadata.name ?? "";
@@ -140,7 +163,8 @@ export class Arena {
     }
     for (const revision of this.list("controllerrevisions")) {
       const name = revision.metadata.name ?? "";
-      if (orphaned(revision)) tasks.push({ what: `${name} is collected`, run: () => this.at.remove(`controllerrevisions/${name}`) });
+      if (orphaned(revision))
+        tasks.push({ what: `${name} is collected`, run: () => this.at.remove(`controllerrevisions/${name}`) });
     }
     return tasks;
   }
@@ -193,7 +217,14 @@ export class Arena {
     return {
       status: set?.status,
       spec: set?.spec,
-      pods: pods.map((p) => [p.metadata.name, p.metadata.labels, p.spec.containers[0].image, p.status.phase, isReady(p), refs(p)]),
+      pods: pods.map((p) => [
+        p.metadata.name,
+        p.metadata.labels,
+        p.spec.containers[0].image,
+        p.status.phase,
+        isReady(p),
+        refs(p),
+      ]),
       claims: claims.map((c) => [c.metadata.name, c.metadata.labels, refs(c)]),
       revisions: this.list("controllerrevisions").map((r) => [r.metadata.name, r.revision, refs(r)]),
     };
@@ -206,7 +237,9 @@ export class Arena {
   /** Changes when anything but an Event does. */
   private versions(): string {
     const { set, pods, claims } = this.view();
-    return [set, ...pods, ...claims, ...this.list("controllerrevisions")].map((object) => object?.metadata.resourceVersion).join();
+    return [set, ...pods, ...claims, ...this.list("controllerrevisions")]
+      .map((object) => object?.metadata.resourceVersion)
+      .join();
   }
 
   private begin(): Incarnation {
@@ -229,7 +262,14 @@ export class Arena {
         return life.dead;
       },
     });
-    const context = createControllerContext({ client, informers, clock, log: silentLog, random: () => services.random(), eventNames: this.eventNames });
+    const context = createControllerContext({
+      client,
+      informers,
+      clock,
+      log: silentLog,
+      random: () => services.random(),
+      eventNames: this.eventNames,
+    });
     const running = statefulSetController.start(context);
     return life;
   }
@@ -246,7 +286,9 @@ export class Arena {
   private witness(write: Write): Fault | undefined {
     this.steps++;
     const fault = this.fault(write, this.writes++);
-    this.history.push(`  controller: ${write.verb} ${write.resource} ${write.name} ${write.subresource}${fault ? ` (${fault})` : ""}`);
+    this.history.push(
+      `  controller: ${write.verb} ${write.resource} ${write.name} ${write.subresource}${fault ? ` (${fault})` : ""}`,
+    );
     const view = this.view();
     this.ask([...judge(write, view), ...standing(view)]);
     return fault;
@@ -263,7 +305,8 @@ export class Arena {
   /** Claims are never others than they were, unless the collector took them as their owners bade it. */
   private remember(): void {
     const there = new Map(this.list("persistentvolumeclaims").map((c) => [c.metadata.name ?? "", c.metadata.uid]));
-    for (const [name, uid] of this.ledger) if (there.get(name) !== uid) this.ask([`the claim ${name} is not the one it was`]);
+    for (const [name, uid] of this.ledger)
+      if (there.get(name) !== uid) this.ask([`the claim ${name} is not the one it was`]);
     for (const [name, uid] of there) this.ledger.set(name, uid);
   }
 
@@ -276,6 +319,8 @@ export class Arena {
 
   /** Whether a pod has the claim among its volumes. */
   private mounted(claim: string): boolean {
-    return this.list("pods").some((pod) => (pod.spec.volumes ?? []).some((v: KubeObject) => v.persistentVolumeClaim?.claimName === claim));
+    return this.list("pods").some((pod) =>
+      (pod.spec.volumes ?? []).some((v: KubeObject) => v.persistentVolumeClaim?.claimName === claim),
+    );
   }
 }

@@ -1,7 +1,11 @@
-/** A client that can fail: as an API server that refuses, that does what it is asked and does not say so, or whose caller dies. */
-import type { Client, ResourceClient, ResourceRef } from "../../../../client/client.js";
-import { bindResource } from "../../../../client/bind.js";
+/**
+ * A client that can fail: as an API server that refuses, that does what it is asked and does not say so, or whose
+ * caller dies.
+ */
+
 import type { KubeObject } from "../../../../api/kinds/object.js";
+import { bindResource } from "../../../../client/bind.js";
+import type { Client, ResourceClient, ResourceRef } from "../../../../client/client.js";
 import { conflict, internalError, OPTIMISTIC_LOCK, timeout } from "../../../../server/errors.js";
 
 export const FAULTS = ["conflict", "timeout", "error", "restart before", "restart after"] as const;
@@ -30,7 +34,8 @@ class Dead extends Error {}
 export function watched(client: Client, man: Watchman): Client {
   return {
     as: (user, manager) => watched(client.as(user, manager), man),
-    resource: <T extends KubeObject>(ref: ResourceRef) => guard(client.resource(ref), ref, man) as unknown as ResourceClient<T>,
+    resource: <T extends KubeObject>(ref: ResourceRef) =>
+      guard(client.resource(ref), ref, man) as unknown as ResourceClient<T>,
   };
 }
 
@@ -60,17 +65,25 @@ function guard(inner: ResourceClient, ref: ResourceRef, man: Watchman): Resource
   });
   return {
     ...bindResource(inner),
-    create: (namespace, object, options) => perform(write("create", object.metadata.name, object), () => inner.create(namespace, object, options)),
-    update: (namespace, object, options) => perform(write("update", object.metadata.name, object), () => inner.update(namespace, object, options)),
+    create: (namespace, object, options) =>
+      perform(write("create", object.metadata.name, object), () => inner.create(namespace, object, options)),
+    update: (namespace, object, options) =>
+      perform(write("update", object.metadata.name, object), () => inner.update(namespace, object, options)),
     updateStatus: (namespace, object, options) =>
-      perform(write("update", object.metadata.name, object, "status"), () => inner.updateStatus(namespace, object, options)),
+      perform(write("update", object.metadata.name, object, "status"), () =>
+        inner.updateStatus(namespace, object, options),
+      ),
     modify: async (namespace, name, change, options) => {
       const next = change(await inner.get(namespace, name));
       if (!next) return inner.get(namespace, name);
-      return perform(write("update", name, next, options?.subresource), () => inner.modify(namespace, name, change, options));
+      return perform(write("update", name, next, options?.subresource), () =>
+        inner.modify(namespace, name, change, options),
+      );
     },
     patch: (namespace, name, type, patch, options) =>
-      perform(write("patch", name, undefined, options?.subresource), () => inner.patch(namespace, name, type, patch, options)),
+      perform(write("patch", name, undefined, options?.subresource), () =>
+        inner.patch(namespace, name, type, patch, options),
+      ),
     delete: (namespace, name, options) => perform(write("delete", name), () => inner.delete(namespace, name, options)),
   };
 }

@@ -7,7 +7,10 @@ import { type Deed, perform, SCENARIOS, SETTINGS } from "./scenarios.js";
 const LONG = longRun(1) > 0;
 
 /** Without a fault it also shows that each decision would be the same again; with faults the same writes follow. */
-async function play(deeds: readonly Deed[], fault?: (index: number) => Fault | undefined): Promise<{ outcome: unknown; writes: number }> {
+async function play(
+  deeds: readonly Deed[],
+  fault?: (index: number) => Fault | undefined,
+): Promise<{ outcome: unknown; writes: number }> {
   const arena = await Arena.open({ decidesOnce: fault !== undefined });
   try {
     if (fault) arena.fault = (_, index) => fault(index);
@@ -26,27 +29,33 @@ const faultsOf = (name: string, setting: (typeof SETTINGS)[number]): readonly (r
 };
 
 describe.each(SETTINGS)("statefulset invariants: $management, $strategy", (setting) => {
-  it.each(Object.keys(SCENARIOS))("%s ends the same although every third write conflicts, fails, times out or is the controller's last", async (name) => {
-    const deeds = SCENARIOS[name](setting);
-    const clean = await play(deeds);
-    expect(clean.writes).toBeGreaterThan(15);
-    for (const [n, fault] of faultsOf(name, setting)) {
-      const { outcome } = await play(deeds, (index) => ((index + n) % 3 === 0 ? fault : undefined));
-      expect(outcome, fault).toEqual(clean.outcome);
-    }
-  });
+  it.each(Object.keys(SCENARIOS))(
+    "%s ends the same although every third write conflicts, fails, times out or is the controller's last",
+    async (name) => {
+      const deeds = SCENARIOS[name](setting);
+      const clean = await play(deeds);
+      expect(clean.writes).toBeGreaterThan(15);
+      for (const [n, fault] of faultsOf(name, setting)) {
+        const { outcome } = await play(deeds, (index) => ((index + n) % 3 === 0 ? fault : undefined));
+        expect(outcome, fault).toEqual(clean.outcome);
+      }
+    },
+  );
 });
 
 // a test that is not run would count as skipped: these are there for those who ask for them
-describe.each(LONG ? SETTINGS : [])("statefulset invariants, each write failing alone: $management, $strategy", (setting) => {
-  it.each(Object.keys(SCENARIOS))("%s", { timeout: 600_000 }, async (name) => {
-    const deeds = SCENARIOS[name](setting);
-    const clean = await play(deeds);
-    for (const fault of FAULTS) {
-      for (let at = 0; at < clean.writes; at++) {
-        const { outcome } = await play(deeds, (index) => (index === at ? fault : undefined));
-        expect(outcome, `${fault} at write ${at}`).toEqual(clean.outcome);
+describe.each(LONG ? SETTINGS : [])(
+  "statefulset invariants, each write failing alone: $management, $strategy",
+  (setting) => {
+    it.each(Object.keys(SCENARIOS))("%s", { timeout: 600_000 }, async (name) => {
+      const deeds = SCENARIOS[name](setting);
+      const clean = await play(deeds);
+      for (const fault of FAULTS) {
+        for (let at = 0; at < clean.writes; at++) {
+          const { outcome } = await play(deeds, (index) => (index === at ? fault : undefined));
+          expect(outcome, `${fault} at write ${at}`).toEqual(clean.outcome);
+        }
       }
-    }
-  });
-});
+    });
+  },
+);

@@ -9,7 +9,10 @@ import { change, create, type Deed, image, retention, SETTINGS, scale, template 
 const STEPS = Math.max(longRun(500_000), 6_000);
 /** Steps after which a run is brought to rest and another seed begins. */
 const RUN = 300;
-/** Each run of so many also shows that every decision would be the same again. Coprime to the number of settings: each has its turn. */
+/**
+ * Each run of so many also shows that every decision would be the same again. Coprime to the number of settings: each
+ * has its turn.
+ */
 const DECIDES_TWICE = 5;
 
 type Random = () => number;
@@ -29,20 +32,29 @@ function deed(random: Random, arena: Arena): Deed {
     retention(keep(), keep()),
     change("start", { ordinals: { start: Math.floor(random() * 3) } }),
     change("minReadySeconds", { minReadySeconds: pick(random, [0, 0, 10]) }),
-    ...(type === "RollingUpdate" ? [change("partition", { updateStrategy: { type, rollingUpdate: { partition: Math.floor(random() * 4) } } })] : []),
+    ...(type === "RollingUpdate"
+      ? [change("partition", { updateStrategy: { type, rollingUpdate: { partition: Math.floor(random() * 4) } } })]
+      : []),
   ];
   if (pod) {
-    deeds.push([`delete ${name} by hand`, (w) => w.remove(`pods/${name}`)], [`${name} vanishes`, (w) => w.remove(`pods/${name}`, { gracePeriodSeconds: 0 })]);
+    deeds.push(
+      [`delete ${name} by hand`, (w) => w.remove(`pods/${name}`)],
+      [`${name} vanishes`, (w) => w.remove(`pods/${name}`, { gracePeriodSeconds: 0 })],
+    );
     deeds.push([`${name} loses its owner`, (w) => w.patch(`pods/${name}`, { metadata: { ownerReferences: null } })]);
     if (pod.status.phase === "Running") {
-      for (const phase of ["Failed", "Succeeded"]) deeds.push([`${name} ${phase}`, () => arena.report(name, phase, false)]);
+      for (const phase of ["Failed", "Succeeded"])
+        deeds.push([`${name} ${phase}`, () => arena.report(name, phase, false)]);
       deeds.push([`${name} is not Ready`, () => arena.report(name, "Running", false)]);
     }
   }
   return pick(random, deeds);
 }
 
-/** Users, kubelet, collector, clock and failures in no order; then no more failures, a good image, and pods that will never be well deleted by hand. */
+/**
+ * Users, kubelet, collector, clock and failures in no order; then no more failures, a good image, and pods that will
+ * never be well deleted by hand.
+ */
 async function run(seed: number): Promise<number> {
   const random = seededRandom(seed);
   const arena = await Arena.open({ decidesOnce: seed % DECIDES_TWICE !== 0 });
@@ -66,13 +78,21 @@ async function run(seed: number): Promise<number> {
     // Under a partition a pod comes back at the old revision, which may be the broken one.
     const { type } = arena.set?.spec.updateStrategy ?? {};
     const updateStrategy = type === "RollingUpdate" ? { type, rollingUpdate: { partition: 0 } } : { type };
-    await arena.step("a good image", (w) => w.patch("statefulsets/web", { spec: { updateStrategy, template: template("nginx:9") } }));
+    await arena.step("a good image", (w) =>
+      w.patch("statefulsets/web", { spec: { updateStrategy, template: template("nginx:9") } }),
+    );
     await arena.converge();
-    // As upstream, an ordered set does not scale past two condemned pods that have ended: only the lowest unwell one may go as it is.
+    // As upstream, an ordered set does not scale past two condemned pods that have ended: only the lowest unwell one
+    // may go as it is.
     const ended = (phase: string): boolean => phase === "Failed" || phase === "Succeeded";
-    const broken = arena.list("pods").filter((pod) => pod.spec.containers[0].image === BROKEN || ended(pod.status.phase));
+    const broken = arena
+      .list("pods")
+      .filter((pod) => pod.spec.containers[0].image === BROKEN || ended(pod.status.phase));
     for (const { metadata } of broken) {
-      await arena.step(`delete ${metadata.name} by hand`, (w) => w.has(`pods/${metadata.name}`) && w.remove(`pods/${metadata.name}`));
+      await arena.step(
+        `delete ${metadata.name} by hand`,
+        (w) => w.has(`pods/${metadata.name}`) && w.remove(`pods/${metadata.name}`),
+      );
       await arena.converge();
     }
     await arena.expectComplete();

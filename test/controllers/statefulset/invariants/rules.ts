@@ -1,4 +1,7 @@
-/** What must hold of a StatefulSet whenever one looks, and of each write at the moment it is made. Pure: what there is in, complaints out. */
+/**
+ * What must hold of a StatefulSet whenever one looks, and of each write at the moment it is made. Pure: what there is
+ * in, complaints out.
+ */
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { Write } from "./faults.js";
 
@@ -16,12 +19,15 @@ export interface View {
 const PARENT = /^(.*)-(\d+)$/;
 export const ordinalOf = (name: string): number => Number(PARENT.exec(name)?.[2] ?? -1);
 const startOf = (set: KubeObject): number => set.spec.ordinals?.start ?? 0;
-export const rangeOf = (set: KubeObject): number[] => Array.from({ length: set.spec.replicas }, (_, i) => startOf(set) + i);
-const inRange = (set: KubeObject, ordinal: number): boolean => ordinal >= startOf(set) && ordinal < startOf(set) + set.spec.replicas;
+export const rangeOf = (set: KubeObject): number[] =>
+  Array.from({ length: set.spec.replicas }, (_, i) => startOf(set) + i);
+const inRange = (set: KubeObject, ordinal: number): boolean =>
+  ordinal >= startOf(set) && ordinal < startOf(set) + set.spec.replicas;
 const ordered = (set: KubeObject): boolean => set.spec.podManagementPolicy === "OrderedReady";
 const partitionOf = (set: KubeObject): number => set.spec.updateStrategy.rollingUpdate?.partition ?? 0;
 
-export const owned = (object: KubeObject, owner: KubeObject): boolean => (object.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid);
+export const owned = (object: KubeObject, owner: KubeObject): boolean =>
+  (object.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid);
 export const revisionOf = (pod: KubeObject): string | undefined => pod.metadata.labels?.[REVISION];
 
 export function isReady(pod: KubeObject | undefined): boolean {
@@ -54,10 +60,12 @@ function judgeCreate({ name, object }: Write, { pods, claims, now }: View, set: 
   const byName = new Map(pods.map((pod) => [pod.metadata.name, pod]));
   if (set.metadata.deletionTimestamp) said.push(`creates ${name} although the set is being deleted`);
   if (!inRange(set, ordinal)) said.push(`creates ${name}, which is none of its ordinals`);
-  if (pods.some((pod) => owned(pod, set) && ordinalOf(pod.metadata.name ?? "") === ordinal)) said.push(`creates ${name} beside the one there is`);
+  if (pods.some((pod) => owned(pod, set) && ordinalOf(pod.metadata.name ?? "") === ordinal))
+    said.push(`creates ${name} beside the one there is`);
   if (ordered(set)) {
     for (const below of rangeOf(set)) {
-      if (below < ordinal && !isWell(byName.get(`${SET}-${below}`), set, now)) said.push(`creates ${name} although ${SET}-${below} is not well`);
+      if (below < ordinal && !isWell(byName.get(`${SET}-${below}`), set, now))
+        said.push(`creates ${name} although ${SET}-${below} is not well`);
     }
   }
   for (const claim of claimNames(set, ordinal)) {
@@ -81,7 +89,9 @@ function judgeDelete(name: string, { pods, claims, now }: View, set: KubeObject)
     if (ordered(set)) {
       const unwell = rangeOf(set).filter((n) => !isWell(at(n), set, now));
       if (unwell.length > 0) said.push(`scales ${name} away although ${unwell} are not well`);
-      const above = mine.filter((p) => !inRange(set, ordinalOf(p.metadata.name ?? "")) && ordinalOf(p.metadata.name ?? "") > ordinal);
+      const above = mine.filter(
+        (p) => !inRange(set, ordinalOf(p.metadata.name ?? "")) && ordinalOf(p.metadata.name ?? "") > ordinal,
+      );
       if (above.length > 0) said.push(`scales ${name} away before ${above.map((p) => p.metadata.name)}`);
     }
     for (const claim of claimNames(set, ordinal).map((n) => claims.find((c) => c.metadata.name === n))) {
@@ -106,17 +116,27 @@ function judgeClaim({ verb, name, object }: Write, { claims, pods }: View, set: 
   return object ? owners(object, set, pod) : [];
 }
 
-/** Whether a claim's owners are those of the policy: persistentVolumeClaimRetentionPolicy's four combinations. What belongs to a predecessor is let be, as upstream. */
+/**
+ * Whether a claim's owners are those of the policy: persistentVolumeClaimRetentionPolicy's four combinations. What
+ * belongs to a predecessor is let be, as upstream.
+ */
 export function owners(claim: KubeObject, set: KubeObject, pod: KubeObject | undefined): string[] {
   const stale = (owner: KubeObject, kind: string): boolean =>
-    (claim.metadata.ownerReferences ?? []).some((r) => r.kind === kind && r.name === owner.metadata.name && r.uid !== owner.metadata.uid);
+    (claim.metadata.ownerReferences ?? []).some(
+      (r) => r.kind === kind && r.name === owner.metadata.name && r.uid !== owner.metadata.uid,
+    );
   if (stale(set, "StatefulSet") || (pod && stale(pod, "Pod"))) return [];
   const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy;
   const gone = !inRange(set, ordinalOf(claim.metadata.name ?? ""));
   const byPod = whenScaled === "Delete" && gone && pod !== undefined;
   const bySet = whenDeleted === "Delete" && !(whenScaled === "Delete" && gone);
-  const have = (claim.metadata.ownerReferences ?? []).map((r) => `${r.kind} ${r.name} ${r.controller} ${r.blockOwnerDeletion}`);
-  const want = [...(bySet ? [`StatefulSet ${SET} true true`] : []), ...(byPod ? [`Pod ${pod.metadata.name} true true`] : [])];
+  const have = (claim.metadata.ownerReferences ?? []).map(
+    (r) => `${r.kind} ${r.name} ${r.controller} ${r.blockOwnerDeletion}`,
+  );
+  const want = [
+    ...(bySet ? [`StatefulSet ${SET} true true`] : []),
+    ...(byPod ? [`Pod ${pod.metadata.name} true true`] : []),
+  ];
   return `${have}` === `${want}` ? [] : [`${claim.metadata.name} is owned by [${have}], not [${want}]`];
 }
 
@@ -134,8 +154,8 @@ export function identity(pod: KubeObject, set: KubeObject): string[] {
     pod.spec.subdomain === set.spec.serviceName,
     (set.spec.volumeClaimTemplates ?? []).every(
       (t: KubeObject) =>
-        (volumes.get(t.metadata.name) as { persistentVolumeClaim?: { claimName: string } })?.persistentVolumeClaim?.claimName ===
-        `${t.metadata.name}-${SET}-${ordinal}`,
+        (volumes.get(t.metadata.name) as { persistentVolumeClaim?: { claimName: string } })?.persistentVolumeClaim
+          ?.claimName === `${t.metadata.name}-${SET}-${ordinal}`,
     ),
   ];
   return said.every(Boolean) ? [] : [`${name} is not who it should be: ${said}`];
@@ -153,7 +173,9 @@ export function standing({ set, pods }: View): string[] {
 /** Complaints about a set at rest whose every pod can become Ready. */
 export function complete({ set, pods, claims, now }: View): string[] {
   if (!set) return [];
-  const mine = pods.filter((pod) => owned(pod, set)).sort((a, b) => ordinalOf(a.metadata.name ?? "") - ordinalOf(b.metadata.name ?? ""));
+  const mine = pods
+    .filter((pod) => owned(pod, set))
+    .sort((a, b) => ordinalOf(a.metadata.name ?? "") - ordinalOf(b.metadata.name ?? ""));
   const want = rangeOf(set).map((n) => `${SET}-${n}`);
   const have = mine.map((pod) => pod.metadata.name);
   const said: string[] = `${have}` === `${want}` ? [] : [`pods [${have}], not [${want}]`];
@@ -169,11 +191,13 @@ export function complete({ set, pods, claims, now }: View): string[] {
     updatedReplicas: updated,
     currentReplicas: current,
   };
-  for (const [field, value] of Object.entries(counts)) if ((status[field] ?? 0) !== value) said.push(`${field} ${status[field]}, not ${value}`);
+  for (const [field, value] of Object.entries(counts))
+    if ((status[field] ?? 0) !== value) said.push(`${field} ${status[field]}, not ${value}`);
   if (set.spec.updateStrategy.type === "RollingUpdate") {
     const old = mine.slice(partitionOf(set)).filter((pod) => revisionOf(pod) !== status.updateRevision);
     if (old.length > 0) said.push(`not updated: ${old.map((pod) => pod.metadata.name)}`);
-    if (updated === want.length && status.currentRevision !== status.updateRevision) said.push("the update is not completed");
+    if (updated === want.length && status.currentRevision !== status.updateRevision)
+      said.push("the update is not completed");
   }
   for (const ordinal of rangeOf(set)) {
     for (const name of claimNames(set, ordinal)) {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ExternalAttacher } from "../../../../controllers/volume/attachdetach/attacher.js";
 import { VOLUME_ATTACHMENTS } from "../../../../client/api.js";
 import { VOLUMES } from "../../../../controllers/volume/api.js";
+import { ExternalAttacher } from "../../../../controllers/volume/attachdetach/attacher.js";
 import type { VolumeDriver } from "../../../../controllers/volume/driver/driver.js";
 import { Cluster, volume } from "../support.js";
 
@@ -27,7 +27,10 @@ describe("the external attacher", () => {
     failure = undefined;
     cluster = new Cluster();
     cluster.create("persistentvolumes", volume("v"));
-    cluster.create("volumeattachments", { metadata: { name: "a" }, spec: { attacher: "disk", nodeName: "n", source: { persistentVolumeName: "v" } } });
+    cluster.create("volumeattachments", {
+      metadata: { name: "a" },
+      spec: { attacher: "disk", nodeName: "n", source: { persistentVolumeName: "v" } },
+    });
   });
   afterEach(() => cluster.close());
 

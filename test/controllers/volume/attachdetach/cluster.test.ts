@@ -3,7 +3,13 @@ import { type Cluster, type KubeObject, manualClock, startCluster } from "../../
 import { attachmentName } from "../../../../controllers/volume/attachdetach/plan.js";
 
 const ref = (group: string, resource: string) => ({ group, version: "v1", resource });
-const [NODES, PODS, CLAIMS, VOLUMES, EVENTS] = ["nodes", "pods", "persistentvolumeclaims", "persistentvolumes", "events"].map((r) => ref("", r));
+const [NODES, PODS, CLAIMS, VOLUMES, EVENTS] = [
+  "nodes",
+  "pods",
+  "persistentvolumeclaims",
+  "persistentvolumes",
+  "events",
+].map((r) => ref("", r));
 const ATTACHMENTS = ref("storage.k8s.io", "volumeattachments");
 const clusters: Cluster[] = [];
 afterEach(async () => {
@@ -20,12 +26,18 @@ async function start(environment: "eks" | "aks" | "none" = "eks", nodes = 3): Pr
   await pass(cluster, 1);
   return cluster;
 }
-const pass = (cluster: Cluster, seconds: number): Promise<unknown> => Promise.resolve(cluster.time?.advance(seconds * 1000));
+const pass = (cluster: Cluster, seconds: number): Promise<unknown> =>
+  Promise.resolve(cluster.time?.advance(seconds * 1000));
 const claim = (name: string, spec: object = {}): KubeObject => ({
   apiVersion: "v1",
   kind: "PersistentVolumeClaim",
   metadata: { name, namespace: "default" },
-  spec: { accessModes: ["ReadWriteOnce"], storageClassName: "gp2", resources: { requests: { storage: "1Gi" } }, ...spec },
+  spec: {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "gp2",
+    resources: { requests: { storage: "1Gi" } },
+    ...spec,
+  },
 });
 const pod = (name: string, claimName: string, nodeName?: string): KubeObject => ({
   apiVersion: "v1",
@@ -38,16 +50,21 @@ const pod = (name: string, claimName: string, nodeName?: string): KubeObject => 
     ...(nodeName && { nodeName }),
   },
 });
-const listOf = async (cluster: Cluster, kind: typeof PODS): Promise<readonly KubeObject[]> => (await cluster.client.resource(kind).list("")).items;
+const listOf = async (cluster: Cluster, kind: typeof PODS): Promise<readonly KubeObject[]> =>
+  (await cluster.client.resource(kind).list("")).items;
 const eventsOf = async (cluster: Cluster, name: string): Promise<string[]> =>
-  (await listOf(cluster, EVENTS)).filter((e) => e.involvedObject.name === name).map((e) => `${e.source.component} ${e.type} ${e.reason}: ${e.message}`);
+  (await listOf(cluster, EVENTS))
+    .filter((e) => e.involvedObject.name === name)
+    .map((e) => `${e.source.component} ${e.type} ${e.reason}: ${e.message}`);
 const create = (cluster: Cluster, kind: typeof PODS, object: KubeObject): Promise<KubeObject> =>
   cluster.client.resource(kind).create(object.metadata.namespace ?? "", object);
 const nodeOf = (cluster: Cluster, name: string): Promise<KubeObject> => cluster.client.resource(NODES).get("", name);
-const phase = async (cluster: Cluster, name: string): Promise<string> => (await cluster.client.resource(PODS).get("default", name)).status.phase;
+const phase = async (cluster: Cluster, name: string): Promise<string> =>
+  (await cluster.client.resource(PODS).get("default", name)).status.phase;
 const patchNode = (cluster: Cluster, name: string, patch: object): Promise<KubeObject> =>
   cluster.client.resource(NODES).patch("", name, "application/merge-patch+json", patch);
-const force = (cluster: Cluster, name: string): Promise<void> => cluster.client.resource(PODS).delete("default", name, { gracePeriodSeconds: 0 });
+const force = (cluster: Cluster, name: string): Promise<void> =>
+  cluster.client.resource(PODS).delete("default", name, { gracePeriodSeconds: 0 });
 
 /** A pod with a volume, running. */
 async function running(cluster: Cluster): Promise<{ node: string; volume: KubeObject }> {
@@ -89,7 +106,11 @@ describe("attaching and detaching", () => {
     expect(more).toEqual([]);
     expect(attachment.metadata.name).toBe(attachmentName({ driver: "ebs.csi.aws.com", handle, uniqueName: "" }, node));
     expect(attachment.metadata.finalizers).toEqual(["external-attacher/ebs-csi-aws-com"]);
-    expect(attachment.spec).toEqual({ attacher: "ebs.csi.aws.com", nodeName: node, source: { persistentVolumeName: name } });
+    expect(attachment.spec).toEqual({
+      attacher: "ebs.csi.aws.com",
+      nodeName: node,
+      source: { persistentVolumeName: name },
+    });
     expect(attachment.status).toEqual({ attached: true });
     expect(volume.metadata.finalizers).toContain("external-attacher/ebs-csi-aws-com");
     const unique = `kubernetes.io/csi/ebs.csi.aws.com^${handle}`;
@@ -98,7 +119,9 @@ describe("attaching and detaching", () => {
     expect(used.status.volumesInUse).toEqual([unique]);
     expect(used.status.volumesAttached).toEqual([{ name: unique, devicePath: "" }]);
     const events = await eventsOf(cluster, "web");
-    const at = events.indexOf(`attachdetach-controller Normal SuccessfulAttachVolume: AttachVolume.Attach succeeded for volume "${name}" `);
+    const at = events.indexOf(
+      `attachdetach-controller Normal SuccessfulAttachVolume: AttachVolume.Attach succeeded for volume "${name}" `,
+    );
     expect(at).toBeGreaterThanOrEqual(0);
     expect(at).toBeLessThan(events.findIndex((e) => e.includes(" Started: ")));
 
@@ -173,13 +196,20 @@ describe("attaching and detaching", () => {
     expect((await listOf(cluster, ATTACHMENTS)).map((a) => a.status)).toEqual([{ attached: false }]);
     expect(await eventsOf(cluster, "web")).not.toContainEqual(expect.stringContaining("FailedAttachVolume"));
     await pass(cluster, 30);
-    const text = 'AttachVolume.Attach failed for volume "own" : timed out waiting for external-attacher of csi.example.com CSI driver to attach volume h';
+    const text =
+      'AttachVolume.Attach failed for volume "own" : timed out waiting for external-attacher of csi.example.com CSI driver to attach volume h';
     expect(await eventsOf(cluster, "web")).toContain(`attachdetach-controller Warning FailedAttachVolume: ${text}`);
     // somebody's own attacher
     const [{ metadata }] = await listOf(cluster, ATTACHMENTS);
     await cluster.client
       .resource(ATTACHMENTS)
-      .patch("", metadata.name ?? "", "application/merge-patch+json", { status: { attached: true } }, { subresource: "status" });
+      .patch(
+        "",
+        metadata.name ?? "",
+        "application/merge-patch+json",
+        { status: { attached: true } },
+        { subresource: "status" },
+      );
     await pass(cluster, 10);
     expect(await phase(cluster, "web")).toBe("Running");
   });
@@ -188,7 +218,12 @@ describe("attaching and detaching", () => {
     const cluster = await start("aks");
     await create(cluster, CLAIMS, claim("data", { storageClassName: "azurefile-csi", accessModes: ["ReadWriteMany"] }));
     await create(cluster, PODS, pod("web", "data"));
-    const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: "own", hostPath: { path: "/d" } };
+    const spec = {
+      capacity: { storage: "1Gi" },
+      accessModes: ["ReadWriteOnce"],
+      storageClassName: "own",
+      hostPath: { path: "/d" },
+    };
     await create(cluster, VOLUMES, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "own" }, spec });
     await create(cluster, CLAIMS, claim("own", { storageClassName: "own" }));
     await create(cluster, PODS, pod("own", "own"));
@@ -200,7 +235,12 @@ describe("attaching and detaching", () => {
   it("an attachment somebody made under a name of its own is left alone", async () => {
     const cluster = await start();
     const spec = { attacher: "csi.example.com", nodeName: "node-0", source: { persistentVolumeName: "none" } };
-    await create(cluster, ATTACHMENTS, { apiVersion: "storage.k8s.io/v1", kind: "VolumeAttachment", metadata: { name: "own" }, spec });
+    await create(cluster, ATTACHMENTS, {
+      apiVersion: "storage.k8s.io/v1",
+      kind: "VolumeAttachment",
+      metadata: { name: "own" },
+      spec,
+    });
     await pass(cluster, 600);
     expect((await listOf(cluster, ATTACHMENTS)).map((a) => a.metadata.name)).toEqual(["own"]);
   });
@@ -208,7 +248,9 @@ describe("attaching and detaching", () => {
   it("a node's limit counts what is still attached", async () => {
     const cluster = await start("none");
     const driver = { name: "driver.longhorn.io", nodeID: "node-0", topologyKeys: [], allocatable: { count: 1 } };
-    await cluster.client.resource(ref("storage.k8s.io", "csinodes")).modify("", "node-0", (now) => ({ ...now, spec: { drivers: [driver] } }));
+    await cluster.client
+      .resource(ref("storage.k8s.io", "csinodes"))
+      .modify("", "node-0", (now) => ({ ...now, spec: { drivers: [driver] } }));
     for (const name of ["a", "b"]) {
       const csi = { driver: driver.name, volumeHandle: name };
       const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: "own", csi };

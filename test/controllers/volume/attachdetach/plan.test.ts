@@ -13,11 +13,18 @@ import {
   volumesAttached,
 } from "../../../../controllers/volume/attachdetach/plan.js";
 
-const attachable = { driver: "ebs.csi.aws.com", handle: "vol-1", uniqueName: "kubernetes.io/csi/ebs.csi.aws.com^vol-1" };
+const attachable = {
+  driver: "ebs.csi.aws.com",
+  handle: "vol-1",
+  uniqueName: "kubernetes.io/csi/ebs.csi.aws.com^vol-1",
+};
 // biome-ignore lint/suspicious/noExplicitAny: parts of objects
 type Part = any;
 const volume = (...accessModes: string[]): Part => ({ metadata: { name: "pvc-1" }, spec: { accessModes } });
-const pod = (name: string, nodeName: string, namespace = "default"): Part => ({ metadata: { name, namespace }, spec: { nodeName } });
+const pod = (name: string, nodeName: string, namespace = "default"): Part => ({
+  metadata: { name, namespace },
+  spec: { nodeName },
+});
 const attachment = (nodeName: string, attached = true, extra: Part = {}): Part => ({
   metadata: { name: attachmentName(attachable, nodeName), ...extra },
   spec: { nodeName, attacher: attachable.driver },
@@ -39,7 +46,8 @@ const plan = (facts: Partial<AttachFacts>): AttachPlan =>
     now: 0,
     ...facts,
   });
-const texts = (p: AttachPlan): string[] => p.refuse.flatMap((r) => r.texts.map(([of, text]) => `${r.node} ${of.metadata.name}: ${text}`));
+const texts = (p: AttachPlan): string[] =>
+  p.refuse.flatMap((r) => r.texts.map(([of, text]) => `${r.node} ${of.metadata.name}: ${text}`));
 
 describe("which volume is attached where", () => {
   it("an attachment is named by volume, driver and node", () => {
@@ -52,7 +60,10 @@ describe("which volume is attached where", () => {
   it.each([
     [{ csi: { driver: "x.y", volumeHandle: "h" } }, "kubernetes.io/csi/x.y^h"],
     [{ awsElasticBlockStore: { volumeID: "aws://eu-1a/vol-9" } }, "kubernetes.io/csi/ebs.csi.aws.com^vol-9"],
-    [{ gcePersistentDisk: { pdName: "d" } }, "kubernetes.io/csi/pd.csi.storage.gke.io^projects/UNSPECIFIED/zones/z1/disks/d"],
+    [
+      { gcePersistentDisk: { pdName: "d" } },
+      "kubernetes.io/csi/pd.csi.storage.gke.io^projects/UNSPECIFIED/zones/z1/disks/d",
+    ],
     [{ azureDisk: { diskURI: "/sub/d" } }, "kubernetes.io/csi/disk.csi.azure.com^/sub/d"],
     [{ hostPath: { path: "/d" } }, undefined],
     [{ local: { path: "/d" } }, undefined],
@@ -79,12 +90,19 @@ describe("which volume is attached where", () => {
     expect(plan({ pods, volume: volume("ReadWriteMany") }).attach).toEqual(["n1", "n2"]);
   });
   it("who cannot have it is told who has; pods of other namespaces are not named", () => {
-    const refused = (...pods: Part[]) => texts(plan({ pods: [...pods, pod("late", "n2")], attachments: [attachment("n1")], node: () => node(true) }));
+    const refused = (...pods: Part[]) =>
+      texts(plan({ pods: [...pods, pod("late", "n2")], attachments: [attachment("n1")], node: () => node(true) }));
     const text = 'n2 late: Multi-Attach error for volume "pvc-1" ';
     expect(refused(pod("a", "n1"), pod("b", "n1"))).toEqual([`${text}Volume is already used by pod(s) a, b`]);
-    expect(refused(pod("a", "n1", "other"))).toEqual([`${text}Volume is already used by 1 pod(s) in different namespaces`]);
-    expect(refused(pod("a", "n1"), pod("b", "n1", "other"))).toEqual([`${text}Volume is already used by pod(s) a and 1 pod(s) in different namespaces`]);
-    expect(refused()).toEqual([`${text}Volume is already exclusively attached to one node and can't be attached to another`]);
+    expect(refused(pod("a", "n1", "other"))).toEqual([
+      `${text}Volume is already used by 1 pod(s) in different namespaces`,
+    ]);
+    expect(refused(pod("a", "n1"), pod("b", "n1", "other"))).toEqual([
+      `${text}Volume is already used by pod(s) a and 1 pod(s) in different namespaces`,
+    ]);
+    expect(refused()).toEqual([
+      `${text}Volume is already exclusively attached to one node and can't be attached to another`,
+    ]);
   });
   it("nothing is told while something is under way", () => {
     const pods = [pod("a", "n1"), pod("late", "n2")];
@@ -92,7 +110,11 @@ describe("which volume is attached where", () => {
     const going = attachment("n1", true, { deletionTimestamp: "2025-01-01T00:00:00Z" });
     expect(plan({ pods: [pod("late", "n2")], attachments: [going] })).toEqual({ attach: [], detach: [], refuse: [] });
     const free = attachment("n1");
-    expect(plan({ pods: [pod("late", "n2")], attachments: [free] })).toEqual({ attach: [], detach: [free], refuse: [] });
+    expect(plan({ pods: [pod("late", "n2")], attachments: [free] })).toEqual({
+      attach: [],
+      detach: [free],
+      refuse: [],
+    });
   });
   it("a volume in use stays, for six minutes where its node is not healthy; out of service it goes at once", () => {
     const attachments = [attachment("n1")];
@@ -105,7 +127,9 @@ describe("which volume is attached where", () => {
     expect(left(node(true), 10 * MAX_WAIT_FOR_UNMOUNT_MS)).toBe(undefined);
     expect(left(node(true, "Unknown"), 60_000)).toBe(300_000);
     expect(left(node(true, "Unknown"), MAX_WAIT_FOR_UNMOUNT_MS)).toBe("detached");
-    expect(left(node(true, "True", [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }]))).toBe("detached");
+    expect(left(node(true, "True", [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }]))).toBe(
+      "detached",
+    );
   });
   it("an attempt waits two minutes, then again after a back-off", () => {
     expect([0, 1, 2].map((n) => givesUpAt(0, n))).toEqual([120_000, 240_500, 361_500]);

@@ -1,8 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import { CLAIMS, STATEFUL_SETS } from "../../../../client/api.js";
+import { type Cluster, startCluster } from "../../../../cluster/index.js";
 
-const claimSpec = { accessModes: ["ReadWriteOnce"], storageClassName: "standard-rwo", resources: { requests: { storage: "2Gi" } } };
+const claimSpec = {
+  accessModes: ["ReadWriteOnce"],
+  storageClassName: "standard-rwo",
+  resources: { requests: { storage: "2Gi" } },
+};
 const labels = { app: "db" };
 const database = {
   apiVersion: "apps/v1",
@@ -14,7 +18,16 @@ const database = {
     selector: { matchLabels: labels },
     template: {
       metadata: { labels },
-      spec: { containers: [{ name: "redis", image: "redis:7", args: ["--appendonly", "yes"], volumeMounts: [{ name: "data", mountPath: "/data" }] }] },
+      spec: {
+        containers: [
+          {
+            name: "redis",
+            image: "redis:7",
+            args: ["--appendonly", "yes"],
+            volumeMounts: [{ name: "data", mountPath: "/data" }],
+          },
+        ],
+      },
     },
     volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec }],
   },
@@ -27,7 +40,8 @@ describe("a database on a StatefulSet", () => {
     cluster = await startCluster({ environment: "gke", pace: "instant", nodes: 1, dnsPort: false, clock: "manual" });
   });
   afterAll(() => cluster.stop());
-  const redis = async (...command: string[]): Promise<string> => (await cluster.exec("pod/db-0", ["redis-cli", ...command])).stdout.trim();
+  const redis = async (...command: string[]): Promise<string> =>
+    (await cluster.exec("pod/db-0", ["redis-cli", ...command])).stdout.trim();
 
   it("comes back from a snapshot of its volume as it was at that moment", async () => {
     await cluster.apply([
@@ -54,7 +68,15 @@ describe("a database on a StatefulSet", () => {
     await cluster.wait("pvc/data-db-0", "deleted");
 
     const dataSource = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "monday" };
-    await cluster.apply([{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data-db-0" }, spec: { ...claimSpec, dataSource } }, database]);
+    await cluster.apply([
+      {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name: "data-db-0" },
+        spec: { ...claimSpec, dataSource },
+      },
+      database,
+    ]);
     await cluster.wait("pod/db-0", "ready");
     expect(await redis("GET", "order")).toBe("precious");
   });

@@ -2,8 +2,8 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, type ClusterOptions, type KubeObject, startCluster } from "../../../../cluster/index.js";
 import { CLAIMS, EVENTS, VOLUMES } from "../../../../client/api.js";
+import { type Cluster, type ClusterOptions, type KubeObject, startCluster } from "../../../../cluster/index.js";
 import { SNAPSHOT_CLASSES, SNAPSHOT_CONTENTS, SNAPSHOTS } from "../../../../controllers/volume/snapshots/api.js";
 import { snapshotDefinitions } from "../../../../controllers/volume/snapshots/definitions.js";
 
@@ -11,7 +11,12 @@ const DRIVER = "pd.csi.storage.gke.io";
 const GROUP = { apiVersion: "snapshot.storage.k8s.io/v1" };
 const start = (options: ClusterOptions = {}): Promise<Cluster> =>
   startCluster({ environment: "gke", pace: "instant", nodes: 1, dnsPort: false, clock: "manual", ...options });
-const storage = (name: string, provisioner = DRIVER): object => ({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, provisioner });
+const storage = (name: string, provisioner = DRIVER): object => ({
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name },
+  provisioner,
+});
 const snapshotClass = (name: string, more: object = {}): object => ({
   ...GROUP,
   kind: "VolumeSnapshotClass",
@@ -24,7 +29,12 @@ const claim = (name: string, size: string, more: object = {}): object => ({
   apiVersion: "v1",
   kind: "PersistentVolumeClaim",
   metadata: { name },
-  spec: { accessModes: ["ReadWriteOnce"], storageClassName: "disk", resources: { requests: { storage: size } }, ...more },
+  spec: {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "disk",
+    resources: { requests: { storage: size } },
+    ...more,
+  },
 });
 const snapshot = (name: string, persistentVolumeClaimName: string, volumeSnapshotClassName?: string): object => ({
   ...GROUP,
@@ -32,7 +42,9 @@ const snapshot = (name: string, persistentVolumeClaimName: string, volumeSnapsho
   metadata: { name },
   spec: { source: { persistentVolumeClaimName }, volumeSnapshotClassName },
 });
-const from = (name: string): object => ({ dataSource: { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name } });
+const from = (name: string): object => ({
+  dataSource: { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name },
+});
 
 class Tried {
   constructor(readonly cluster: Cluster) {}
@@ -52,21 +64,29 @@ class Tried {
   }
   async events(name: string): Promise<string[]> {
     const { items } = await this.cluster.client.resource(EVENTS).list("");
-    return items.filter((event) => event.involvedObject.name === name).map(({ source, reason, message }) => `${source.component} ${reason}: ${message}`);
+    return items
+      .filter((event) => event.involvedObject.name === name)
+      .map(({ source, reason, message }) => `${source.component} ${reason}: ${message}`);
   }
   /** The file `data` in the volume of a claim. */
   async file(name: string): Promise<string> {
     const { spec } = await this.get(CLAIMS, name);
     return join(this.cluster.volumesDir, spec.volumeName, "data");
   }
-  stored = async (): Promise<string[]> => (await readdir(this.cluster.volumesDir)).filter((name) => name.startsWith("snapshot"));
+  stored = async (): Promise<string[]> =>
+    (await readdir(this.cluster.volumesDir)).filter((name) => name.startsWith("snapshot"));
 }
 
 describe("volume snapshots", () => {
   let at: Tried;
   beforeAll(async () => {
     at = new Tried(await start());
-    await at.apply(storage("disk"), snapshotClass("pd"), snapshotClass("kept", { deletionPolicy: "Retain" }), claim("src", "2Gi"));
+    await at.apply(
+      storage("disk"),
+      snapshotClass("pd"),
+      snapshotClass("kept", { deletionPolicy: "Retain" }),
+      claim("src", "2Gi"),
+    );
     await writeFile(await at.file("src"), "monday");
   });
   afterAll(() => at.cluster.stop());
@@ -75,7 +95,12 @@ describe("volume snapshots", () => {
     await at.apply(snapshot("told", "src", "pd"));
     const { metadata, status } = await at.get(SNAPSHOTS, "told");
     const name = `snapcontent-${metadata.uid}`;
-    expect(status).toEqual({ boundVolumeSnapshotContentName: name, readyToUse: true, restoreSize: "2Gi", creationTime: expect.stringMatching(/^\d{4}-.*Z$/) });
+    expect(status).toEqual({
+      boundVolumeSnapshotContentName: name,
+      readyToUse: true,
+      restoreSize: "2Gi",
+      creationTime: expect.stringMatching(/^\d{4}-.*Z$/),
+    });
     expect(metadata.finalizers).toEqual([
       "snapshot.storage.kubernetes.io/volumesnapshot-as-source-protection",
       "snapshot.storage.kubernetes.io/volumesnapshot-bound-protection",
@@ -94,14 +119,17 @@ describe("volume snapshots", () => {
       readyToUse: true,
       restoreSize: 2 * 2 ** 30,
       snapshotHandle: `projects/mockube/global/snapshots/snapshot-${metadata.uid}`,
-      creationTime: BigInt(Date.parse(status.creationTime)) * 1_000_000n + BigInt(at.cluster.clock.now() % 1000) * 1_000_000n,
+      creationTime:
+        BigInt(Date.parse(status.creationTime)) * 1_000_000n + BigInt(at.cluster.clock.now() % 1000) * 1_000_000n,
     });
     expect(await at.events("told")).toEqual([
       "snapshot-controller CreatingSnapshot: Waiting for a snapshot default/told to be created by the CSI driver.",
       "snapshot-controller SnapshotCreated: Snapshot default/told was successfully created by the CSI driver.",
       "snapshot-controller SnapshotReady: Snapshot default/told is ready to use.",
     ]);
-    expect((await at.get(CLAIMS, "src")).metadata.finalizers).not.toContain("snapshot.storage.kubernetes.io/pvc-as-source-protection");
+    expect((await at.get(CLAIMS, "src")).metadata.finalizers).not.toContain(
+      "snapshot.storage.kubernetes.io/pvc-as-source-protection",
+    );
   });
 
   it("a claim gets the files of that moment, and may not be smaller than the snapshot", async () => {
@@ -115,7 +143,9 @@ describe("volume snapshots", () => {
     );
     // the claim that waits holds the snapshot
     await at.remove(SNAPSHOTS, "then");
-    expect(await at.events("then")).toContain("snapshot-controller SnapshotDeletePending: Snapshot is being used to restore a PVC");
+    expect(await at.events("then")).toContain(
+      "snapshot-controller SnapshotDeletePending: Snapshot is being used to restore a PVC",
+    );
     await at.remove(CLAIMS, "small");
     expect(await at.names(SNAPSHOTS)).not.toContain("then");
   });
@@ -125,7 +155,10 @@ describe("volume snapshots", () => {
     await at.apply(snapshot("gone", "src", "pd"), snapshot("stays", "src", "kept"));
     expect(await at.stored()).toHaveLength(before.length + 2);
     const contents = await at.names(SNAPSHOT_CONTENTS);
-    const kept = await at.get(SNAPSHOT_CONTENTS, (await at.get(SNAPSHOTS, "stays")).status.boundVolumeSnapshotContentName);
+    const kept = await at.get(
+      SNAPSHOT_CONTENTS,
+      (await at.get(SNAPSHOTS, "stays")).status.boundVolumeSnapshotContentName,
+    );
     await at.remove(SNAPSHOTS, "gone");
     await at.remove(SNAPSHOTS, "stays");
     expect(await at.names(SNAPSHOTS)).toEqual(["told"]);
@@ -135,13 +168,27 @@ describe("volume snapshots", () => {
     expect(await at.names(SNAPSHOT_CONTENTS)).toHaveLength(contents.length - 2);
 
     const { snapshotHandle } = kept.status;
-    const spec = { deletionPolicy: "Delete", driver: DRIVER, source: { snapshotHandle }, volumeSnapshotRef: { namespace: "default", name: "again" } };
+    const spec = {
+      deletionPolicy: "Delete",
+      driver: DRIVER,
+      source: { snapshotHandle },
+      volumeSnapshotRef: { namespace: "default", name: "again" },
+    };
     await at.apply(
       { ...GROUP, kind: "VolumeSnapshotContent", metadata: { name: "by-hand" }, spec },
-      { ...GROUP, kind: "VolumeSnapshot", metadata: { name: "again" }, spec: { source: { volumeSnapshotContentName: "by-hand" } } },
+      {
+        ...GROUP,
+        kind: "VolumeSnapshot",
+        metadata: { name: "again" },
+        spec: { source: { volumeSnapshotContentName: "by-hand" } },
+      },
       claim("from-hand", "2Gi", from("again")),
     );
-    expect((await at.get(SNAPSHOTS, "again")).status).toMatchObject({ boundVolumeSnapshotContentName: "by-hand", readyToUse: true, restoreSize: "2Gi" });
+    expect((await at.get(SNAPSHOTS, "again")).status).toMatchObject({
+      boundVolumeSnapshotContentName: "by-hand",
+      readyToUse: true,
+      restoreSize: "2Gi",
+    });
     expect(await readFile(await at.file("from-hand"), "utf8")).toBe("tuesday");
     await at.remove(SNAPSHOTS, "again");
     expect(await at.stored()).toHaveLength(before.length);
@@ -153,7 +200,11 @@ describe("volume snapshots", () => {
       snapshot("s", "src", "none"),
       'Failed to get snapshot class with error volumesnapshotclass.snapshot.storage.k8s.io "none" not found',
     ],
-    ["no default class", snapshot("s", "src"), "Failed to set default snapshot class with error cannot find default snapshot class"],
+    [
+      "no default class",
+      snapshot("s", "src"),
+      "Failed to set default snapshot class with error cannot find default snapshot class",
+    ],
     [
       "a claim that does not exist",
       snapshot("s", "none", "pd"),
@@ -161,7 +212,12 @@ describe("volume snapshots", () => {
     ],
     [
       "a content that does not exist",
-      { ...GROUP, kind: "VolumeSnapshot", metadata: { name: "s" }, spec: { source: { volumeSnapshotContentName: "none" } } },
+      {
+        ...GROUP,
+        kind: "VolumeSnapshot",
+        metadata: { name: "s" },
+        spec: { source: { volumeSnapshotContentName: "none" } },
+      },
       "VolumeSnapshotContent is missing",
     ],
   ])("%s: the status says so", async (_, object, message) => {
@@ -175,11 +231,22 @@ describe("volume snapshots", () => {
   });
 
   it("the driver says what it does not know", async () => {
-    const spec = { deletionPolicy: "Retain", driver: DRIVER, source: { snapshotHandle: "lost" }, volumeSnapshotRef: { namespace: "default", name: "x" } };
+    const spec = {
+      deletionPolicy: "Retain",
+      driver: DRIVER,
+      source: { snapshotHandle: "lost" },
+      volumeSnapshotRef: { namespace: "default", name: "x" },
+    };
     await at.apply({ ...GROUP, kind: "VolumeSnapshotContent", metadata: { name: "unknown" }, spec });
-    const message = 'Failed to check and update snapshot content: failed to list snapshot for content unknown: "can not find snapshot for snapshotID lost"';
-    expect((await at.get(SNAPSHOT_CONTENTS, "unknown")).status).toMatchObject({ readyToUse: false, error: { message } });
-    expect(await at.events("unknown")).toEqual([`csi-snapshotter ${DRIVER} SnapshotContentCheckandUpdateFailed: ${message}`]);
+    const message =
+      'Failed to check and update snapshot content: failed to list snapshot for content unknown: "can not find snapshot for snapshotID lost"';
+    expect((await at.get(SNAPSHOT_CONTENTS, "unknown")).status).toMatchObject({
+      readyToUse: false,
+      error: { message },
+    });
+    expect(await at.events("unknown")).toEqual([
+      `csi-snapshotter ${DRIVER} SnapshotContentCheckandUpdateFailed: ${message}`,
+    ]);
     await at.remove(SNAPSHOT_CONTENTS, "unknown");
     expect(await at.names(SNAPSHOT_CONTENTS)).not.toContain("unknown");
   });
@@ -191,7 +258,10 @@ describe("volume snapshots", () => {
       snapshotClass("other", { driver: "x.example.com", metadata: { name: "other", annotations } }),
     );
     await at.apply(snapshot("classless", "src"));
-    expect(await at.get(SNAPSHOTS, "classless")).toMatchObject({ spec: { volumeSnapshotClassName: "default" }, status: { readyToUse: true } });
+    expect(await at.get(SNAPSHOTS, "classless")).toMatchObject({
+      spec: { volumeSnapshotClassName: "default" },
+      status: { readyToUse: true },
+    });
   });
 });
 
@@ -206,7 +276,11 @@ describe("where the kinds come from", () => {
     await at.apply(snapshotClass("ebs", { driver: "ebs.csi.aws.com" }), snapshot("s", "src", "ebs"));
     expect((await at.get(SNAPSHOTS, "s")).status).toMatchObject({ readyToUse: true });
     expect((await at.get(CLAIMS, "early")).status.phase).toBe("Bound");
-    const definitions = at.cluster.client.resource({ group: "apiextensions.k8s.io", version: "v1", resource: "customresourcedefinitions" });
+    const definitions = at.cluster.client.resource({
+      group: "apiextensions.k8s.io",
+      version: "v1",
+      resource: "customresourcedefinitions",
+    });
     for (const { metadata } of snapshotDefinitions()) await definitions.delete("", metadata.name ?? "");
     await at.cluster.time?.advance(60_000);
     await at.cluster.settle();
@@ -224,7 +298,10 @@ describe("where the kinds come from", () => {
         spec: { ...spec, versions: [{ name: "v1", served: true, storage: true, schema: loose }] },
       })),
     );
-    await at.apply({ ...GROUP, kind: "VolumeSnapshot", metadata: { name: "empty" } }, { ...GROUP, kind: "VolumeSnapshotContent", metadata: { name: "empty" } });
+    await at.apply(
+      { ...GROUP, kind: "VolumeSnapshot", metadata: { name: "empty" } },
+      { ...GROUP, kind: "VolumeSnapshotContent", metadata: { name: "empty" } },
+    );
     await at.apply(snapshot("s", "none", "none"));
     expect((await at.get(SNAPSHOTS, "s")).status.error.message).toContain('"none" not found');
     expect(await at.names(SNAPSHOTS)).toEqual(["empty", "s"]);

@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../../controllers/volume/api.js";
 import { modelOf } from "../../../../controllers/volume/driver/models.js";
-import type { VolumeSnapshot, VolumeSnapshotClass, VolumeSnapshotContent } from "../../../../controllers/volume/snapshots/api.js";
+import type {
+  VolumeSnapshot,
+  VolumeSnapshotClass,
+  VolumeSnapshotContent,
+} from "../../../../controllers/volume/snapshots/api.js";
 import { planContentStep } from "../../../../controllers/volume/snapshots/content-plan.js";
 import { planSnapshot, type SnapshotFacts } from "../../../../controllers/volume/snapshots/plan.js";
 
@@ -33,7 +37,12 @@ const content = (spec: object = {}, metadata: object = {}, status?: object): Vol
   },
   ...(status && { status }),
 });
-const volumeClass = (name: string, more: object = {}): VolumeSnapshotClass => ({ metadata: { name }, driver: DRIVER, deletionPolicy: "Delete", ...more });
+const volumeClass = (name: string, more: object = {}): VolumeSnapshotClass => ({
+  metadata: { name },
+  driver: DRIVER,
+  deletionPolicy: "Delete",
+  ...more,
+});
 const claim = (metadata: object = {}, phase = "Bound"): PersistentVolumeClaim => ({
   metadata: { name: "c", namespace: "default", uid: "cu", finalizers: [CLAIM_PROTECTION], ...metadata },
   spec: { volumeName: "v" },
@@ -129,7 +138,10 @@ describe("the next step for a snapshot", () => {
       "VolumeSnapshotContent is missing",
     ],
   ])("%s: an error", (_, object, world, reason, message) => {
-    expect(planSnapshot(object, factsOf(world))).toMatchObject({ do: "fail", event: { type: "Warning", reason, message } });
+    expect(planSnapshot(object, factsOf(world))).toMatchObject({
+      do: "fail",
+      event: { type: "Warning", reason, message },
+    });
   });
 
   it.each<[string, VolumeSnapshot, World, object]>([
@@ -139,7 +151,10 @@ describe("the next step for a snapshot", () => {
       "then the content is made",
       snapshot(),
       {},
-      { do: "create-content", content: { metadata: { name: "snapcontent-u" }, spec: { source: { volumeHandle: "vol-1" } } } },
+      {
+        do: "create-content",
+        content: { metadata: { name: "snapcontent-u" }, spec: { source: { volumeHandle: "vol-1" } } },
+      },
     ],
     [
       "the content has an error",
@@ -160,7 +175,12 @@ describe("the next step for a snapshot", () => {
       { do: "wait", event: { reason: "SnapshotDeletePending" } },
     ],
     ["deleted: the content is marked", snapshot({}, DELETED), { contents: [content()] }, { do: "mark-content" }],
-    ["then deleted", snapshot({}, DELETED), { contents: [content({}, { annotations: { [BEING_DELETED]: "yes" } })] }, { do: "delete-content" }],
+    [
+      "then deleted",
+      snapshot({}, DELETED),
+      { contents: [content({}, { annotations: { [BEING_DELETED]: "yes" } })] },
+      { do: "delete-content" },
+    ],
     [
       "while it goes, the snapshot stays",
       snapshot({}, { ...DELETED, finalizers: [AS_SOURCE, BOUND] }),
@@ -185,7 +205,9 @@ describe("the next step for a content", () => {
     [
       "then taken, without the parameters for Secrets",
       content(),
-      { snapshotClass: volumeClass("k", { parameters: { a: "b", "csi.storage.k8s.io/snapshotter-secret-name": "x" } }) },
+      {
+        snapshotClass: volumeClass("k", { parameters: { a: "b", "csi.storage.k8s.io/snapshotter-secret-name": "x" } }),
+      },
       { do: "take", volumeHandle: "vol-1", parameters: { a: "b" } },
     ],
     [
@@ -204,21 +226,41 @@ describe("the next step for a content", () => {
       { snapshotClass: undefined },
       {
         do: "fail",
-        error: 'failed to get input parameters to create snapshot for content snapcontent-u: "volumesnapshotclass.snapshot.storage.k8s.io \\"k\\" not found"',
+        error:
+          'failed to get input parameters to create snapshot for content snapcontent-u: "volumesnapshotclass.snapshot.storage.k8s.io \\"k\\" not found"',
       },
     ],
     ["not taken without a driver", content(), { hasDriver: false }, { do: "nothing" }],
-    ["nor with the class of another driver", content(), { snapshotClass: volumeClass("k", { driver: "other" }) }, { do: "nothing" }],
+    [
+      "nor with the class of another driver",
+      content(),
+      { snapshotClass: volumeClass("k", { driver: "other" }) },
+      { do: "nothing" },
+    ],
     ["deleted by a user, and not by its snapshot", content({}, DELETED, taken), {}, { do: "nothing" }],
     ["deleted with its snapshot", content({}, going, taken), {}, { do: "delete", snapshotHandle: "snap-1" }],
     ["once the driver has deleted it", content({}, going, {}), {}, { do: "release" }],
     ["Retain", content({ deletionPolicy: "Retain" }, going, taken), {}, { do: "release" }],
-  ])("%s", (_, object, facts, expected) => expect(planContentStep(object, { hasDriver: true, snapshotClass: volumeClass("k"), ...facts })).toEqual(expected));
+  ])("%s", (_, object, facts, expected) =>
+    expect(planContentStep(object, { hasDriver: true, snapshotClass: volumeClass("k"), ...facts })).toEqual(expected),
+  );
 
   it.each([
-    [DRIVER, { tagSpecification_1: "a=b", fastSnapshotRestoreAvailabilityZones: "a" }, "InvalidArgument desc = Invalid parameter key x for CreateSnapshot"],
-    ["disk.csi.azure.com", { incremental: "true" }, "Internal desc = AzureDisk - invalid option x in VolumeSnapshotClass"],
-    ["pd.csi.storage.gke.io", { "storage-locations": "eu" }, 'InvalidArgument desc = Invalid snapshot parameters: parameters contains invalid option "x"'],
+    [
+      DRIVER,
+      { tagSpecification_1: "a=b", fastSnapshotRestoreAvailabilityZones: "a" },
+      "InvalidArgument desc = Invalid parameter key x for CreateSnapshot",
+    ],
+    [
+      "disk.csi.azure.com",
+      { incremental: "true" },
+      "Internal desc = AzureDisk - invalid option x in VolumeSnapshotClass",
+    ],
+    [
+      "pd.csi.storage.gke.io",
+      { "storage-locations": "eu" },
+      'InvalidArgument desc = Invalid snapshot parameters: parameters contains invalid option "x"',
+    ],
   ])("%s refuses parameters that it does not know", (name, known, message) => {
     const model = modelOf(name);
     expect(model?.snapshotHandle?.("snapshot-u", known)).toMatch(/snap/);

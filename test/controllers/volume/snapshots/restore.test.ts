@@ -11,14 +11,26 @@ function restore(change: (objects: ReturnType<typeof ready>) => unknown) {
   const objects = ready();
   change(objects);
   const { claim, snapshot, content } = objects;
-  return snapshotSource(claim as PersistentVolumeClaim, DISK, snapshot as VolumeSnapshot, content as VolumeSnapshotContent);
+  return snapshotSource(
+    claim as PersistentVolumeClaim,
+    DISK,
+    snapshot as VolumeSnapshot,
+    content as VolumeSnapshotContent,
+  );
 }
 
 function ready() {
   const metadata = { namespace: "default", name: "snap", uid: "1" };
   return {
-    claim: { metadata: { namespace: "default", name: "c" }, spec: { volumeMode: "Filesystem", resources: { requests: { storage: "1Ki" } } } },
-    snapshot: { metadata: { ...metadata }, spec: { source: {} }, status: { boundVolumeSnapshotContentName: "content", readyToUse: true, restoreSize: "1Ki" } },
+    claim: {
+      metadata: { namespace: "default", name: "c" },
+      spec: { volumeMode: "Filesystem", resources: { requests: { storage: "1Ki" } } },
+    },
+    snapshot: {
+      metadata: { ...metadata },
+      spec: { source: {} },
+      status: { boundVolumeSnapshotContentName: "content", readyToUse: true, restoreSize: "1Ki" },
+    },
     content: {
       metadata: { name: "content", annotations: {} as Record<string, string> },
       spec: { driver: DISK.provisioner, volumeSnapshotRef: { ...metadata }, sourceVolumeMode: "Filesystem" },
@@ -33,11 +45,17 @@ describe("restoring a snapshot into a claim", () => {
   });
 
   it.each<[string, Parameters<typeof restore>[0]]>([
-    ["snapshot snap is being deleted", ({ snapshot }) => Object.assign(snapshot.metadata, { deletionTimestamp: "2026-01-01T00:00:00Z" })],
+    [
+      "snapshot snap is being deleted",
+      ({ snapshot }) => Object.assign(snapshot.metadata, { deletionTimestamp: "2026-01-01T00:00:00Z" }),
+    ],
     ["snapshot snap not bound", ({ snapshot }) => Object.assign(snapshot, { status: undefined })],
     ["error getting snapshotcontent content", (objects) => Object.assign(objects, { content: undefined })],
     ["is bound to a different snapshot", ({ snapshot }) => Object.assign(snapshot.metadata, { uid: "2" })],
-    ["is not handled by CSI driver of StorageClass disk", ({ content }) => Object.assign(content.spec, { driver: "other" })],
+    [
+      "is not handled by CSI driver of StorageClass disk",
+      ({ content }) => Object.assign(content.spec, { driver: "other" }),
+    ],
     ["snapshot snap is not Ready", ({ snapshot }) => Object.assign(snapshot.status, { readyToUse: false })],
     ["snapshot handle snap is not available", ({ content }) => Object.assign(content, { status: {} })],
     ["size 1024 is less than the size 2048", ({ snapshot }) => Object.assign(snapshot.status, { restoreSize: "2Ki" })],

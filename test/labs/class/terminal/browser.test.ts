@@ -3,10 +3,10 @@ import os from "node:os";
 import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { CHROMIUM, openChromium } from "../../../../scripts/bench/browser.js";
 import { type LabClass, openClass } from "../../../../labs/class/class.js";
-import { barriersOn, troublesOf } from "../../../support/chromium.js";
+import { CHROMIUM, openChromium } from "../../../../scripts/bench/browser.js";
 import { buildOnce } from "../../../cli/mockube.js";
+import { barriersOn, troublesOf } from "../../../support/chromium.js";
 import { describeSandboxed, SANDBOX } from "./sandbox.js";
 
 const PATIENCE = { timeout: 60_000 };
@@ -14,7 +14,8 @@ const STEPS = 3;
 
 const shown = (page: Page, text: string): Promise<void> => page.getByText(text).first().waitFor(PATIENCE);
 const press = (page: Page, name: string): Promise<void> => page.getByRole("button", { name, exact: true }).click();
-const onScreen = (page: Page, text: string | RegExp): Promise<void> => page.locator(".xterm-rows", { hasText: text }).waitFor(PATIENCE);
+const onScreen = (page: Page, text: string | RegExp): Promise<void> =>
+  page.locator(".xterm-rows", { hasText: text }).waitFor(PATIENCE);
 
 /** A check waits only some seconds for the cluster. On a busy machine, the learner has to ask again. */
 function checked(page: Page): Promise<void> {
@@ -39,67 +40,79 @@ async function play(page: Page): Promise<void> {
   await shown(page, "✓ All steps are done.");
 }
 
-(CHROMIUM ? describeSandboxed : describe.runIf(false))("a class in browsers, without any program on the machines of the learners", () => {
-  let folder: string;
-  let opened: LabClass;
-  let browser: Browser;
-  const pages: Page[] = [];
-  beforeAll(async () => {
-    buildOnce();
-    folder = mkdtempSync(path.join(os.tmpdir(), "class-"));
-    const address = { listen: "127.0.0.1", host: "127.0.0.1" };
-    const names = ["Ana", "김민수", "Eve"];
-    [opened, browser] = await Promise.all([
-      openClass({ folder, address, names, lab: "deployment-or-statefulset", port: 0, language: "en", pace: "brisk", sandbox: SANDBOX }),
-      openChromium(),
-    ]);
-  });
-  afterAll(async () => {
-    await browser?.close();
-    await opened?.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+(CHROMIUM ? describeSandboxed : describe.runIf(false))(
+  "a class in browsers, without any program on the machines of the learners",
+  () => {
+    let folder: string;
+    let opened: LabClass;
+    let browser: Browser;
+    const pages: Page[] = [];
+    beforeAll(async () => {
+      buildOnce();
+      folder = mkdtempSync(path.join(os.tmpdir(), "class-"));
+      const address = { listen: "127.0.0.1", host: "127.0.0.1" };
+      const names = ["Ana", "김민수", "Eve"];
+      [opened, browser] = await Promise.all([
+        openClass({
+          folder,
+          address,
+          names,
+          lab: "deployment-or-statefulset",
+          port: 0,
+          language: "en",
+          pace: "brisk",
+          sandbox: SANDBOX,
+        }),
+        openChromium(),
+      ]);
+    });
+    afterAll(async () => {
+      await browser?.close();
+      await opened?.stop();
+      rmSync(folder, { recursive: true, force: true });
+    });
 
-  it("lets learners in who type their codes, and nobody else", async () => {
-    for (const { code } of opened.learners) {
+    it("lets learners in who type their codes, and nobody else", async () => {
+      for (const { code } of opened.learners) {
+        const page = await browser.newPage();
+        pages.push(page);
+        await page.goto(opened.url);
+        if (pages.length === 1) expect(await barriersOn(page)).toEqual([]);
+        await page.getByLabel("Your code:").fill("aaa aaa");
+        await page.keyboard.press("Enter");
+        await shown(page, "No page has this code.");
+        await page.getByLabel("Your code:").fill(` ${code.replace("-", "").toUpperCase()}`);
+        await press(page, "Open my page");
+        await onScreen(page, "~$");
+      }
+    });
+    it("goes from the first step to the last", async () => {
+      await Promise.all(pages.slice(0, 2).map(play));
+      // the third learner has done nothing
+      await shown(pages[2], `Step 1 of ${STEPS}`);
+    }, 150_000);
+    it("leads back to one's place in another tab, with what was typed", async () => {
       const page = await browser.newPage();
-      pages.push(page);
-      await page.goto(opened.url);
-      if (pages.length === 1) expect(await barriersOn(page)).toEqual([]);
-      await page.getByLabel("Your code:").fill("aaa aaa");
-      await page.keyboard.press("Enter");
-      await shown(page, "No page has this code.");
-      await page.getByLabel("Your code:").fill(` ${code.replace("-", "").toUpperCase()}`);
-      await press(page, "Open my page");
+      const troubles = troublesOf(page);
+      await page.goto(pages[0].url());
+      await shown(page, "✓ All steps are done.");
       await onScreen(page, "~$");
-    }
-  });
-  it("goes from the first step to the last", async () => {
-    await Promise.all(pages.slice(0, 2).map(play));
-    // the third learner has done nothing
-    await shown(pages[2], `Step 1 of ${STEPS}`);
-  }, 150_000);
-  it("leads back to one's place in another tab, with what was typed", async () => {
-    const page = await browser.newPage();
-    const troubles = troublesOf(page);
-    await page.goto(pages[0].url());
-    await shown(page, "✓ All steps are done.");
-    await onScreen(page, "~$");
-    await page.locator(".xterm-helper-textarea").focus();
-    await page.keyboard.press("ArrowUp");
-    await onScreen(page, `echo ended-$((${STEPS} * 7))`);
-    expect(await barriersOn(page)).toEqual([]);
-    expect(troubles).toEqual([]);
-  });
-  it("is on the board of the teacher, also on a phone", async () => {
-    const page = await browser.newPage({ viewport: { width: 360, height: 700 } });
-    await page.goto(opened.link);
-    await shown(page, "3 learners, 2 done, 0 stuck");
-    await shown(page, opened.learners[1].code);
-    expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(360);
-    expect(await page.evaluate<number>("document.querySelector('.board').scrollWidth")).toBe(360);
-    expect(await barriersOn(page)).toEqual([]);
-    // the token of the board is not in the address
-    expect(page.url()).toBe(opened.url);
-  });
-});
+      await page.locator(".xterm-helper-textarea").focus();
+      await page.keyboard.press("ArrowUp");
+      await onScreen(page, `echo ended-$((${STEPS} * 7))`);
+      expect(await barriersOn(page)).toEqual([]);
+      expect(troubles).toEqual([]);
+    });
+    it("is on the board of the teacher, also on a phone", async () => {
+      const page = await browser.newPage({ viewport: { width: 360, height: 700 } });
+      await page.goto(opened.link);
+      await shown(page, "3 learners, 2 done, 0 stuck");
+      await shown(page, opened.learners[1].code);
+      expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(360);
+      expect(await page.evaluate<number>("document.querySelector('.board').scrollWidth")).toBe(360);
+      expect(await barriersOn(page)).toEqual([]);
+      // the token of the board is not in the address
+      expect(page.url()).toBe(opened.url);
+    });
+  },
+);

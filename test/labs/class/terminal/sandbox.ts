@@ -1,4 +1,7 @@
-/** Tests for machines that can keep the kubectl of learners in a sandbox. On others, they check that mockube says why there is none. */
+/**
+ * Tests for machines that can keep the kubectl of learners in a sandbox. On others, they check that mockube says why
+ * there is none.
+ */
 import { describe, expect, it } from "vitest";
 import { sandboxFor } from "../../../../labs/class/sandbox/index.js";
 import { KUBECTL } from "../../../support/kubectl.js";
@@ -6,7 +9,8 @@ import { KUBECTL } from "../../../support/kubectl.js";
 const made = KUBECTL ? await sandboxFor(KUBECTL) : "there is no kubectl";
 export const SANDBOX = typeof made === "function" ? made : undefined;
 
-const REASONS = /^(only Linux|these programs are missing: |the optional package|this machine lets you make no namespaces|there is no kubectl$)/;
+const REASONS =
+  /^(only Linux|these programs are missing: |the optional package|this machine lets you make no namespaces|there is no kubectl$)/;
 
 export function describeSandboxed(name: string, tests: () => void): void {
   if (SANDBOX) describe(name, tests);

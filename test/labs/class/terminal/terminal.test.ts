@@ -4,12 +4,13 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { type LabClass, openClass } from "../../../../labs/class/class.js";
-import type { CheckResult } from "../../../../ui/lab/state.js";
 import { serverWith } from "../../../../ui/api.js";
+import type { CheckResult } from "../../../../ui/lab/state.js";
 import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../../ui/terminal/protocol.js";
 import { describeSandboxed, SANDBOX } from "./sandbox.js";
 
-const LAB = "level: beginner\nminutes: 10\nsteps:\n- checks: [{name: note, run: cat note, prints: kept}]\n  solution: echo kept > note\n";
+const LAB =
+  "level: beginner\nminutes: 10\nsteps:\n- checks: [{name: note, run: cat note, prints: kept}]\n  solution: echo kept > note\n";
 const WORDS = "# Maps\n\n## One\n\nCreate it.\n\n### Missing: note\nno note\n";
 const MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: first}\n";
 
@@ -25,7 +26,9 @@ class Screen {
 
   constructor(link: string) {
     const { origin, hash } = new URL(link);
-    this.socket = new WebSocket(`${origin.replace("http", "ws")}/terminal`, [SOCKET_PROTOCOL, hash.slice(1)], { origin });
+    this.socket = new WebSocket(`${origin.replace("http", "ws")}/terminal`, [SOCKET_PROTOCOL, hash.slice(1)], {
+      origin,
+    });
     this.socket.on("open", () => this.say({ columns: 100, rows: 30 }));
     this.socket.on("message", (data) => {
       this.text += String(data).replace(CONTROL, "");
@@ -123,14 +126,24 @@ describeSandboxed("a learner's terminal", () => {
     );
     expect(await screen.run("mockube why deployment/web")).toContain("web");
     expect(await screen.run("mockube why -n default deployment/web")).toContain('"web" not found\n=1=');
-    expect(await screen.run("kubectl config set-context --current --namespace=; mockube lab check")).toContain("use the buttons on the page.\n=1=");
+    expect(await screen.run("kubectl config set-context --current --namespace=; mockube lab check")).toContain(
+      "use the buttons on the page.\n=1=",
+    );
   });
   it("edits objects with the learner's editor", async () => {
-    expect(await screen.run("export KUBE_EDITOR='sed -i s/second/third/'; kubectl create --edit -f map.yaml")).toContain("Edit cancelled");
-    expect(await screen.run("export KUBE_EDITOR='sed -i s/first/third/'; kubectl create --edit -f map.yaml")).toBe("configmap/third created\n=0=");
-    expect(await screen.run("export KUBE_EDITOR=false; kubectl edit configmap first")).toContain("there was a problem with the editor");
+    expect(
+      await screen.run("export KUBE_EDITOR='sed -i s/second/third/'; kubectl create --edit -f map.yaml"),
+    ).toContain("Edit cancelled");
+    expect(await screen.run("export KUBE_EDITOR='sed -i s/first/third/'; kubectl create --edit -f map.yaml")).toBe(
+      "configmap/third created\n=0=",
+    );
+    expect(await screen.run("export KUBE_EDITOR=false; kubectl edit configmap first")).toContain(
+      "there was a problem with the editor",
+    );
     // kubectl keeps what could not be saved
-    expect(await screen.run("unset KUBE_EDITOR; rm -r .kube/tmp; EDITOR=cat kubectl edit configmap first")).toMatch(/name: first[\s\S]*Edit cancelled/);
+    expect(await screen.run("unset KUBE_EDITOR; rm -r .kube/tmp; EDITOR=cat kubectl edit configmap first")).toMatch(
+      /name: first[\s\S]*Edit cancelled/,
+    );
   });
   it("has the files that a check looks at", async () => {
     const { origin, hash } = new URL(opened.learners[0].link);
@@ -143,12 +156,18 @@ describeSandboxed("a learner's terminal", () => {
   });
   it("shows what apply would change", async () => {
     expect(await screen.run("kubectl diff -f map.yaml")).toBe("=0=");
-    const changed = await screen.run("(cat map.yaml; echo 'data: {color: red}') | kubectl diff --server-side --field-manager=kubectl-client-side-apply -f -");
+    const changed = await screen.run(
+      "(cat map.yaml; echo 'data: {color: red}') | kubectl diff --server-side --field-manager=kubectl-client-side-apply -f -",
+    );
     expect(changed).toMatch(/\n\+data:\n\+ {2}color: red\n[\s\S]*=1=$/);
-    expect(await screen.run("kubectl diff -f nothing.yaml; ls .kube/tmp")).toContain('"nothing.yaml" does not exist\n=0=');
+    expect(await screen.run("kubectl diff -f nothing.yaml; ls .kube/tmp")).toContain(
+      '"nothing.yaml" does not exist\n=0=',
+    );
   });
   it("enters a container with raw keys, the size of the window and the exit code", async () => {
-    expect(await screen.run("kubectl run web --image nginx && kubectl wait pod/web --for=condition=Ready")).toContain("met\n=0=");
+    expect(await screen.run("kubectl run web --image nginx && kubectl wait pod/web --for=condition=Ready")).toContain(
+      "met\n=0=",
+    );
     screen.type("kubectl exec -it web -- bash\r");
     await screen.shows(/root@web:\/# /);
     screen.type("stty size; sleep 100\r");
@@ -176,10 +195,14 @@ describeSandboxed("a learner's terminal", () => {
     await screen.run("until grep -q 127.0.0.1:8080 forwarded; do sleep 0.1; done");
     expect(await screen.run("curl -s localhost:8080 | grep -c Welcome")).toBe("2\n=0=");
     expect(await screen.run("kill %1; wait; curl -s localhost:8080")).toContain("=7=");
-    expect(await screen.run("curl -sS kubernetes.default")).toContain("Could not resolve host: kubernetes.default\n=6=");
+    expect(await screen.run("curl -sS kubernetes.default")).toContain(
+      "Could not resolve host: kubernetes.default\n=6=",
+    );
   });
   it("says why kubectl does not find a file outside of the home folder", async () => {
-    expect(await screen.run("cp map.yaml /tmp; cd /tmp; kubectl apply -f map.yaml; cd")).toBe("kubectl: only files in /home/you can be used\n=0=");
+    expect(await screen.run("cp map.yaml /tmp; cd /tmp; kubectl apply -f map.yaml; cd")).toBe(
+      "kubectl: only files in /home/you can be used\n=0=",
+    );
   });
   it("has its files and lines after a reload", async () => {
     await screen.run("echo kept > note; rm map.yaml forwarded");
@@ -215,7 +238,9 @@ describeSandboxed("a learner's terminal", () => {
   it("is another machine for each learner", async () => {
     const other = new Screen(opened.learners[1].link);
     await other.shows(/김민수:~\$ /);
-    expect(await other.run("ls; kubectl get configmap first")).toContain('map.yaml\nError from server (NotFound): configmaps "first" not found');
+    expect(await other.run("ls; kubectl get configmap first")).toContain(
+      'map.yaml\nError from server (NotFound): configmaps "first" not found',
+    );
     await other.close();
   });
 });

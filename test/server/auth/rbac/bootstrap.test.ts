@@ -9,7 +9,11 @@ describe("RBAC: the policy in the store", () => {
     const w = await world();
     const before = w.store.revision;
     const commits: number[] = [];
-    w.store.watch({ prefix: "/registry/clusterrole", after: before, onEvents: (events) => commits.push(events.length) });
+    w.store.watch({
+      prefix: "/registry/clusterrole",
+      after: before,
+      onEvents: (events) => commits.push(events.length),
+    });
     w.store.watch({ prefix: "/registry/role", after: before, onEvents: (events) => commits.push(events.length) });
     await ensurePolicy(w.services, true);
     expect(commits.sort()).toEqual([119, 14]);
@@ -43,7 +47,11 @@ describe("RBAC: the policy in the store", () => {
             "f:aggregationRule": { ".": {}, "f:clusterRoleSelectors": {} },
             "f:metadata": {
               "f:annotations": { ".": {}, [`f:${AUTO}`]: {} },
-              "f:labels": { ".": {}, "f:kubernetes.io/bootstrapping": {}, "f:rbac.authorization.k8s.io/aggregate-to-edit": {} },
+              "f:labels": {
+                ".": {},
+                "f:kubernetes.io/bootstrapping": {},
+                "f:rbac.authorization.k8s.io/aggregate-to-edit": {},
+              },
             },
           },
         },
@@ -69,8 +77,14 @@ describe("RBAC: the policy in the store", () => {
       const { store, ...other } = await world();
       const made = await other.create(path, { ...stored, metadata }, { fieldManager: "kube-apiserver" });
       expect(store.revision).toBeGreaterThan(1);
-      const comparable = ({ uid, resourceVersion, ...rest }: typeof stored.metadata) => ({ ...rest, uid: typeof uid, resourceVersion: typeof resourceVersion });
-      expect(JSON.stringify({ ...made, metadata: comparable(made.metadata) })).toBe(JSON.stringify({ ...stored, metadata: comparable(stored.metadata) }));
+      const comparable = ({ uid, resourceVersion, ...rest }: typeof stored.metadata) => ({
+        ...rest,
+        uid: typeof uid,
+        resourceVersion: typeof resourceVersion,
+      });
+      expect(JSON.stringify({ ...made, metadata: comparable(made.metadata) })).toBe(
+        JSON.stringify({ ...stored, metadata: comparable(stored.metadata) }),
+      );
     }
   });
 
@@ -96,7 +110,9 @@ describe("RBAC: the policy in the store", () => {
     await w.create("clusterrolebindings/system:node", { roleRef: { ...node.roleRef, name: "view" }, subjects: [] });
     await ensurePolicy(w.services, true);
     expect(w.get("clusterroles/view").rules.length).toBeGreaterThan(5);
-    expect(w.get("clusterrolebindings/system:kube-dns").subjects).toEqual([{ kind: "ServiceAccount", name: "kube-dns", namespace: "kube-system" }]);
+    expect(w.get("clusterrolebindings/system:kube-dns").subjects).toEqual([
+      { kind: "ServiceAccount", name: "kube-dns", namespace: "kube-system" },
+    ]);
     expect(w.get("clusterroles/system:heapster").rules).toHaveLength(15);
     expect(w.get("clusterroles/system:kube-dns").rules).toBeNull();
     expect(w.get("clusterrolebindings/system:node").roleRef).toEqual(node.roleRef);

@@ -3,10 +3,15 @@ import { describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../../server/auth/ca.js";
 import { generateSigningKey, publicKeys, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
 
-const pem = (key: string, type: "pkcs1" | "pkcs8" | "sec1" = "pkcs8") => createPrivateKey(key).export({ format: "pem", type }).toString();
-const open = (key: string, type: "pkcs1" | "spki" = "spki") => createPublicKey(key).export({ format: "pem", type }).toString();
-const ec = (namedCurve: string) => generateKeyPairSync("ec", { namedCurve }).privateKey.export({ format: "pem", type: "sec1" }).toString();
-const rsa = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "pem", type: "pkcs8" }).toString();
+const pem = (key: string, type: "pkcs1" | "pkcs8" | "sec1" = "pkcs8") =>
+  createPrivateKey(key).export({ format: "pem", type }).toString();
+const open = (key: string, type: "pkcs1" | "spki" = "spki") =>
+  createPublicKey(key).export({ format: "pem", type }).toString();
+const ec = (namedCurve: string) =>
+  generateKeyPairSync("ec", { namedCurve }).privateKey.export({ format: "pem", type: "sec1" }).toString();
+const rsa = generateKeyPairSync("rsa", { modulusLength: 2048 })
+  .privateKey.export({ format: "pem", type: "pkcs8" })
+  .toString();
 const [p256, p384, p521] = ["prime256v1", "secp384r1", "secp521r1"].map(ec) as [string, string, string];
 const edwards = generateKeyPairSync("ed25519").privateKey.export({ format: "pem", type: "pkcs8" }).toString();
 const NO_PUBLIC = "data does not contain any valid RSA or ECDSA public keys";
@@ -20,12 +25,19 @@ describe("keys of service account tokens", () => {
     ["P-256 in PKCS #8", pem(p256), "ES256", "sha256"],
     ["P-384", p384, "ES384", "sha384"],
     ["P-521", p521, "ES512", "sha512"],
-    ["parameters before it", `-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n${p256}`, "ES256", "sha256"],
+    [
+      "parameters before it",
+      `-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n${p256}`,
+      "ES256",
+      "sha256",
+    ],
     ["the cluster's own", generateSigningKey(), "ES256", "sha256"],
   ])("sign as their kind wants it: %s", (_name, text, algorithm, hash) => {
     const key = signingKey(text);
     expect(key.algorithm).toBe(algorithm);
-    expect(verify(hash, Buffer.from("text"), { key: createPublicKey(text), dsaEncoding: "ieee-p1363" }, key.sign("text"))).toBe(true);
+    expect(
+      verify(hash, Buffer.from("text"), { key: createPublicKey(text), dsaEncoding: "ieee-p1363" }, key.sign("text")),
+    ).toBe(true);
   });
   it.each([
     ["a public key", open(rsa), NO_PRIVATE],
@@ -43,8 +55,14 @@ describe("keys of service account tokens", () => {
   it.each([
     ["public keys", open(rsa) + open(p384), ["RS256", "ES384"]],
     ["private keys", pem(rsa) + pem(rsa, "pkcs1") + p521, ["RS256", "RS256", "ES512"]],
-    ["what is none stands between them", `note\n${edwards}${open(p256)}-----BEGIN X-----\nAAAA\n-----END X-----\n`, ["ES256"]],
-  ])("are found in a file: %s", (_name, text, algorithms) => expect(publicKeys(text).map((key) => key.algorithm)).toEqual(algorithms));
+    [
+      "what is none stands between them",
+      `note\n${edwards}${open(p256)}-----BEGIN X-----\nAAAA\n-----END X-----\n`,
+      ["ES256"],
+    ],
+  ])("are found in a file: %s", (_name, text, algorithms) =>
+    expect(publicKeys(text).map((key) => key.algorithm)).toEqual(algorithms),
+  );
   it("are found in a certificate", async () => {
     const { ca } = await generateCertificates([], [], Date.now());
     expect(publicKeys(ca.cert).map(({ id }) => id)).toEqual(publicKeys(open(ca.key)).map(({ id }) => id));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { generateSigningKey, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
-import { type SecretClaims, createSecretClaims } from "../../../../server/auth/serviceaccounts/secret-tokens.js";
+import { createSecretClaims, type SecretClaims } from "../../../../server/auth/serviceaccounts/secret-tokens.js";
 import { serviceAccountTokenAuthenticator } from "../../../../server/auth/serviceaccounts/verify.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
@@ -18,9 +18,15 @@ function token(claims: object = {}): string {
 }
 
 /** `secret`, `account`: what is there instead of a Secret with the token, and its account. */
-function world(text: string, { secret, account, issuers = ["us"] }: { secret?: object | null; account?: object | null; issuers?: string[] } = {}) {
+function world(
+  text: string,
+  { secret, account, issuers = ["us"] }: { secret?: object | null; account?: object | null; issuers?: string[] } = {},
+) {
   const there: Record<string, unknown> = {
-    "secrets/shop/key": secret === null ? undefined : { metadata: { labels: TODAY }, data: { token: Buffer.from(text).toString("base64") }, ...secret },
+    "secrets/shop/key":
+      secret === null
+        ? undefined
+        : { metadata: { labels: TODAY }, data: { token: Buffer.from(text).toString("base64") }, ...secret },
     "serviceaccounts/shop/robot": account === null ? undefined : { ...ACCOUNT, ...account },
   };
   const notes: string[][] = [];
@@ -33,11 +39,21 @@ function world(text: string, { secret, account, issuers = ["us"] }: { secret?: o
     now: () => NOW,
     track: async (_secret, labels) => void tracked.push(labels),
   });
-  return { notes, tracked, ask: async (...audiences: string[]) => knows(text, audiences.length ? audiences : ["api"], (...note) => notes.push(note)) };
+  return {
+    notes,
+    tracked,
+    ask: async (...audiences: string[]) =>
+      knows(text, audiences.length ? audiences : ["api"], (...note) => notes.push(note)),
+  };
 }
 
 describe("tokens that stand in Secrets", () => {
-  const user = { name: "system:serviceaccount:shop:robot", uid: "u1", groups: ["system:serviceaccounts", "system:serviceaccounts:shop"], extra: {} };
+  const user = {
+    name: "system:serviceaccount:shop:robot",
+    uid: "u1",
+    groups: ["system:serviceaccounts", "system:serviceaccounts:shop"],
+    extra: {},
+  };
 
   it("are their account's, and for the API server only", async () => {
     const { ask, notes } = world(token());
@@ -73,27 +89,53 @@ describe("tokens that stand in Secrets", () => {
     ["without a UID", { [`${IN}service-account.uid`]: undefined }, {}, "serviceAccountUID claim is missing"],
     ["of two accounts", { sub: "system:serviceaccount:shop:boss" }, {}, "sub claim is invalid"],
     ["a Secret that has gone", {}, { secret: null }, "Token has been invalidated"],
-    ["a Secret that is going", {}, { secret: { metadata: { deletionTimestamp: "2026-01-02T03:04:05Z" } } }, "Token has been invalidated"],
+    [
+      "a Secret that is going",
+      {},
+      { secret: { metadata: { deletionTimestamp: "2026-01-02T03:04:05Z" } } },
+      "Token has been invalidated",
+    ],
     ["a Secret with another", {}, { secret: { data: { token: "eA==" } } }, "Token does not match server's copy"],
     ["an account that has gone", {}, { account: null }, 'serviceaccounts "robot" not found'],
-    ["an account that is going", {}, { account: { metadata: { deletionTimestamp: "2026-01-02T03:04:05Z" } } }, "ServiceAccount shop/robot has been deleted"],
-    ["an account made anew", {}, { account: { metadata: { uid: "u9" } } }, "ServiceAccount UID (u9) does not match claim (u1)"],
+    [
+      "an account that is going",
+      {},
+      { account: { metadata: { deletionTimestamp: "2026-01-02T03:04:05Z" } } },
+      "ServiceAccount shop/robot has been deleted",
+    ],
+    [
+      "an account made anew",
+      {},
+      { account: { metadata: { uid: "u9" } } },
+      "ServiceAccount UID (u9) does not match claim (u1)",
+    ],
     [
       "taken back",
       {},
       { secret: { metadata: { labels: { "kubernetes.io/legacy-token-invalid-since": "2026-01-01" } } } },
       "the token in secret shop/key for service account shop/robot has been marked invalid.",
     ],
-    ["a number as its Secret", { [`${IN}secret.name`]: 5 }, {}, "json: cannot unmarshal number into Go value of type string"],
+    [
+      "a number as its Secret",
+      { [`${IN}secret.name`]: 5 },
+      {},
+      "json: cannot unmarshal number into Go value of type string",
+    ],
   ])("are no good: %s", async (_name, claims, there, message) => {
     const text = token(claims);
-    const secret = there?.secret && !("data" in there.secret) ? { ...there.secret, data: { token: Buffer.from(text).toString("base64") } } : there?.secret;
+    const secret =
+      there?.secret && !("data" in there.secret)
+        ? { ...there.secret, data: { token: Buffer.from(text).toString("base64") } }
+        : there?.secret;
     await expect(world(text, { ...there, secret }).ask()).rejects.toThrow(message);
   });
 
   it("may have the name of the cluster's issuer", async () => {
     const issuers = ["kubernetes/serviceaccount"];
-    const bound = { "kubernetes.io": { namespace: "shop", serviceaccount: { name: "robot", uid: "u1" } }, aud: ["api"] };
+    const bound = {
+      "kubernetes.io": { namespace: "shop", serviceaccount: { name: "robot", uid: "u1" } },
+      aud: ["api"],
+    };
     await expect(world(token(bound), { secret: null }).ask()).rejects.toThrow("Token has been invalidated");
     expect(await world(token(bound), { issuers, secret: null }).ask()).toMatchObject({ user });
     expect(await world(token(), { issuers }).ask()).toMatchObject({ user });

@@ -1,16 +1,26 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { ObjectFinder } from "../../../../server/auth/serviceaccounts/claims.js";
-import { type SigningKey, generateSigningKey, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
+import { generateSigningKey, type SigningKey, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
 import { serviceAccountTokenAuthenticator } from "../../../../server/auth/serviceaccounts/verify.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const AT = NOW / 1000;
 const [key, other] = [generateSigningKey(), generateSigningKey()].map(signingKey) as [SigningKey, SigningKey];
-const encoded = (part: unknown): string => Buffer.from(typeof part === "string" ? part : JSON.stringify(part)).toString("base64url");
+const encoded = (part: unknown): string =>
+  Buffer.from(typeof part === "string" ? part : JSON.stringify(part)).toString("base64url");
 const HEADER = { alg: "ES256", kid: key.id };
 const BOUND = { namespace: "shop", serviceaccount: { name: "robot", uid: "u1" } };
-const CLAIMS = { aud: ["api"], exp: AT + 600, iat: AT, iss: "us", jti: "7", "kubernetes.io": BOUND, nbf: AT, sub: "system:serviceaccount:shop:robot" };
+const CLAIMS = {
+  aud: ["api"],
+  exp: AT + 600,
+  iat: AT,
+  iss: "us",
+  jti: "7",
+  "kubernetes.io": BOUND,
+  nbf: AT,
+  sub: "system:serviceaccount:shop:robot",
+};
 
 function token(claims: object | string = {}, header: object = HEADER, by = key): string {
   const text = `${encoded(header)}.${encoded(typeof claims === "string" ? claims : { ...CLAIMS, ...claims })}`;
@@ -20,13 +30,21 @@ const bound = (more: object) => token({ "kubernetes.io": { ...BOUND, ...more } }
 
 /** What is there: `pods/shop/web`, and its UID. */
 function world(objects: Record<string, string | KubeObject["metadata"]> = {}) {
-  const there = new Map<string, string | KubeObject["metadata"]>(Object.entries({ "serviceaccounts/shop/robot": "u1", ...objects }));
+  const there = new Map<string, string | KubeObject["metadata"]>(
+    Object.entries({ "serviceaccounts/shop/robot": "u1", ...objects }),
+  );
   const time = { now: NOW };
   const find: ObjectFinder = (resource, namespace, name) => {
     const found = there.get([resource, namespace, name].filter(Boolean).join("/"));
     return found === undefined ? undefined : { metadata: typeof found === "string" ? { uid: found } : found };
   };
-  const knows = serviceAccountTokenAuthenticator({ issuers: ["us", "we"], audiences: ["api"], keys: () => [other, key], find, now: () => time.now });
+  const knows = serviceAccountTokenAuthenticator({
+    issuers: ["us", "we"],
+    audiences: ["api"],
+    keys: () => [other, key],
+    find,
+    now: () => time.now,
+  });
   return { there, time, knows };
 }
 const PREFIX = "authentication.kubernetes.io/";
@@ -34,7 +52,9 @@ const user = (extra: Record<string, string> = {}) => ({
   name: "system:serviceaccount:shop:robot",
   uid: "u1",
   groups: ["system:serviceaccounts", "system:serviceaccounts:shop"],
-  extra: Object.fromEntries(Object.entries({ "credential-id": "JTI=7", ...extra }).map(([name, value]) => [PREFIX + name, [value]])),
+  extra: Object.fromEntries(
+    Object.entries({ "credential-id": "JTI=7", ...extra }).map(([name, value]) => [PREFIX + name, [value]]),
+  ),
 });
 
 describe("service account tokens: whose they are", () => {
@@ -42,7 +62,12 @@ describe("service account tokens: whose they are", () => {
     ["an account's", token(), {}, user()],
     ["one of an issuer before", token({ iss: "we" }), {}, user()],
     ["one that names no key", token({}, { alg: "ES256" }), {}, user()],
-    ["bound to a pod", bound({ pod: { name: "web", uid: "u2" } }), { "pods/shop/web": "u2" }, user({ "pod-name": "web", "pod-uid": "u2" })],
+    [
+      "bound to a pod",
+      bound({ pod: { name: "web", uid: "u2" } }),
+      { "pods/shop/web": "u2" },
+      user({ "pod-name": "web", "pod-uid": "u2" }),
+    ],
     [
       "bound to a pod whose node has gone",
       bound({ pod: { name: "web", uid: "u2" }, node: { name: "n", uid: "u3" } }),
@@ -50,7 +75,12 @@ describe("service account tokens: whose they are", () => {
       user({ "node-name": "n", "node-uid": "u3", "pod-name": "web", "pod-uid": "u2" }),
     ],
     ["bound to a secret", bound({ secret: { name: "s", uid: "u4" } }), { "secrets/shop/s": "u4" }, user()],
-    ["bound to a node", bound({ node: { name: "n", uid: "u3" } }), { "nodes/n": "u3" }, user({ "node-name": "n", "node-uid": "u3" })],
+    [
+      "bound to a node",
+      bound({ node: { name: "n", uid: "u3" } }),
+      { "nodes/n": "u3" },
+      user({ "node-name": "n", "node-uid": "u3" }),
+    ],
   ])("%s", async (_name, text, objects, expected) => {
     const { knows } = world(objects);
     const owner = { user: expected, audiences: ["api"] };
@@ -74,7 +104,9 @@ describe("service account tokens: whose they are", () => {
     ["with a signature that is no text", `${head}.${body}.!`],
     ["with a payload that is no object", `${head}.${encoded("[]")}.${signature}`],
     ["with a number as its algorithm", `${encoded({ alg: 5 })}.${body}.${signature}`],
-  ])("is somebody else's to know: %s", async (_name, text) => expect(await world().knows(text, ["api"])).toBeUndefined());
+  ])("is somebody else's to know: %s", async (_name, text) =>
+    expect(await world().knows(text, ["api"])).toBeUndefined(),
+  );
 
   const BROKEN = "go-jose/go-jose: error in cryptographic primitive";
   const PRIMITIVE = [
@@ -92,13 +124,30 @@ describe("service account tokens: whose they are", () => {
     ["late", token({ exp: AT - 61 }), "service account token has expired"],
     ["early", token({ nbf: AT + 61 }), "service account token is not valid yet"],
     ["from the future", token({ iat: AT + 61 }), "service account token is issued in the future"],
-    ["a time that is none", token({ exp: "soon" }), "go-jose/go-jose/jwt: expected number value to unmarshal NumericDate"],
-    ["an audience that is none", token({ aud: [5] }), "go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience"],
+    [
+      "a time that is none",
+      token({ exp: "soon" }),
+      "go-jose/go-jose/jwt: expected number value to unmarshal NumericDate",
+    ],
+    [
+      "an audience that is none",
+      token({ aud: [5] }),
+      "go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience",
+    ],
     ["an ID that is none", token({ jti: 5 }), "json: cannot unmarshal number into Go value of type string"],
-    ["an account that is none", bound({ serviceaccount: [] }), "json: cannot unmarshal array into Go value of type serviceaccount.ref"],
+    [
+      "an account that is none",
+      bound({ serviceaccount: [] }),
+      "json: cannot unmarshal array into Go value of type serviceaccount.ref",
+    ],
     ["of nobody", token({ "kubernetes.io": null }), "resource name may not be empty"],
     ["an account that has gone", bound({ serviceaccount: { name: "x" } }), 'serviceaccounts "x" not found'],
-    ["an account made anew", token(), "service account UID (u9) does not match claim (u1)", { "serviceaccounts/shop/robot": "u9" }],
+    [
+      "an account made anew",
+      token(),
+      "service account UID (u9) does not match claim (u1)",
+      { "serviceaccounts/shop/robot": "u9" },
+    ],
     ["a pod that has gone", bound({ pod: { name: "web", uid: "u2" } }), gone],
     [
       "a pod made anew",
@@ -135,13 +184,19 @@ describe("service account tokens: whose they are", () => {
     await show();
     time.now = NOW + 90_000;
     await show();
-    expect(notes).toEqual([["authentication.k8s.io/stale-token", "subject: system:serviceaccount:shop:robot, seconds after warning threshold: 30"]]);
+    expect(notes).toEqual([
+      [
+        "authentication.k8s.io/stale-token",
+        "subject: system:serviceaccount:shop:robot, seconds after warning threshold: 30",
+      ],
+    ]);
   });
   it("of many, those that are in use are known at once", async () => {
     const { knows } = world();
     const used = token();
     await knows(used, ["api"]);
-    const show = (from: number, to: number) => Promise.all(Array.from({ length: to - from }, (_, i) => knows(token({ jti: `${from + i}` }), ["api"])));
+    const show = (from: number, to: number) =>
+      Promise.all(Array.from({ length: to - from }, (_, i) => knows(token({ jti: `${from + i}` }), ["api"])));
     for (const [from, to] of [
       [0, 550],
       [550, 1100],

@@ -4,13 +4,16 @@ import { describe, expect, it } from "vitest";
 import yaml from "yaml";
 import { decodeMessage } from "../../../../server/codec/protobuf/decode.js";
 import { unwrap } from "../../../../server/codec/protobuf/envelope.js";
-import { appOf, world } from "../../pipeline/world.js";
 import { longRun } from "../../../support/long.js";
+import { appOf, world } from "../../pipeline/world.js";
 import { beginnings, requests } from "./requests.js";
 
-/** Every error beyond 499 that upstream gives for what a client sends, by the rule that gives it. Anything else is ours. */
+/**
+ * Every error beyond 499 that upstream gives for what a client sends, by the rule that gives it. Anything else is ours.
+ */
 const ALLOWED: readonly RegExp[] = [
-  // storage.APIObjectVersioner.ParseResourceVersion, of a GET's or a watch's parameter and of the metadata of what is written
+  // storage.APIObjectVersioner.ParseResourceVersion, of a GET's or a watch's parameter and of the metadata of what is
+  // written
   /^(resourceVersion: Invalid value: "[^"]*": )?strconv\.ParseUint: parsing ".*": (invalid syntax|value out of range)$/,
   /^resourceVersion should not be set on objects to be created$/,
   // storage.NewTooLargeResourceVersionError
@@ -55,9 +58,12 @@ async function fuzz(seed: number, count: number): Promise<void> {
       [
         `seed ${seed}: ${request.method} ${request.url} ${JSON.stringify(request.headers)}`,
         `${answer.statusCode} ${answer.body.slice(0, 1000)}`,
-        request.payload?.toString(String(request.headers["content-type"]).includes("protobuf") ? "base64" : "utf8").slice(0, 4000),
+        request.payload
+          ?.toString(String(request.headers["content-type"]).includes("protobuf") ? "base64" : "utf8")
+          .slice(0, 4000),
       ].join("\n");
-    if (internal.length > 0) expect.fail(`${internal.map(({ error }) => (error as Error).stack).join("\n")}\n${what()}`);
+    if (internal.length > 0)
+      expect.fail(`${internal.map(({ error }) => (error as Error).stack).join("\n")}\n${what()}`);
     if (performance.now() - begun > HANG_MS) expect.fail(`${performance.now() - begun} ms: ${what()}`);
     if (answer.statusCode < 500) continue;
     const message = messageOf(answer.rawPayload, String(answer.headers["content-type"]));
@@ -65,7 +71,12 @@ async function fuzz(seed: number, count: number): Promise<void> {
   }
   expect(Object.keys(Object.prototype)).toEqual([]);
   const payload = '{"metadata":{"name":"after"}}';
-  const last = await app.inject({ method: "POST", url: "/api/v1/namespaces", payload, headers: { "content-type": "application/json" } });
+  const last = await app.inject({
+    method: "POST",
+    url: "/api/v1/namespaces",
+    payload,
+    headers: { "content-type": "application/json" },
+  });
   expect(last.statusCode).toBe(201);
   await app.close();
 }
@@ -96,7 +107,9 @@ describe("bad input is answered", () => {
         heap.push(used());
       }
       const [settled, last] = [heap[Math.min(4, heap.length - 1)] as number, heap.at(-1) as number];
-      console.log(`heap after garbage collection, in MB: ${heap.map((bytes) => Math.round(bytes / 2 ** 20)).join(" ")}`);
+      console.log(
+        `heap after garbage collection, in MB: ${heap.map((bytes) => Math.round(bytes / 2 ** 20)).join(" ")}`,
+      );
       // caches fill up at first; a world that stays alive would be several MB, forty times
       expect(last - settled).toBeLessThan(40 * 2 ** 20);
     }, 3_600_000);
@@ -117,27 +130,51 @@ describe("bad input: single cases", () => {
       (await app.inject({ method, url, payload, headers: { "content-type": type } })).json().data;
     const entries = async (data: Promise<Record<string, string>>) => Object.entries(await data).map((e) => e.join("="));
     const at = `${CONFIGMAPS}/p`;
-    expect(await entries(send("POST", CONFIGMAPS, '{"metadata":{"name":"p"},"data":{"__proto__":"1"}}'))).toEqual(["__proto__=1"]);
-    expect(await entries(send("PUT", at, '{"metadata":{"name":"p"},"data":{"__proto__":"1","toString":"2"}}'))).toEqual(["__proto__=1", "toString=2"]);
+    expect(await entries(send("POST", CONFIGMAPS, '{"metadata":{"name":"p"},"data":{"__proto__":"1"}}'))).toEqual([
+      "__proto__=1",
+    ]);
+    expect(await entries(send("PUT", at, '{"metadata":{"name":"p"},"data":{"__proto__":"1","toString":"2"}}'))).toEqual(
+      ["__proto__=1", "toString=2"],
+    );
     const merge = '{"data":{"__proto__":"3","constructor":"4"}}';
-    expect(await entries(send("PATCH", at, merge, "application/merge-patch+json"))).toEqual(["__proto__=3", "constructor=4", "toString=2"]);
+    expect(await entries(send("PATCH", at, merge, "application/merge-patch+json"))).toEqual([
+      "__proto__=3",
+      "constructor=4",
+      "toString=2",
+    ]);
     const strategic = '{"data":{"__proto__":"5","toString":null}}';
-    expect(await entries(send("PATCH", at, strategic, "application/strategic-merge-patch+json"))).toEqual(["__proto__=5", "constructor=4"]);
+    expect(await entries(send("PATCH", at, strategic, "application/strategic-merge-patch+json"))).toEqual([
+      "__proto__=5",
+      "constructor=4",
+    ]);
     const ops = '[{"op":"replace","path":"/data/__proto__","value":"6"},{"op":"remove","path":"/data/constructor"}]';
     expect(await entries(send("PATCH", at, ops, "application/json-patch+json"))).toEqual(["__proto__=6"]);
-    const applied = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"p"},"data":{"__proto__":"7","valueOf":"8"}}';
-    expect(await entries(send("PATCH", `${at}?fieldManager=f&force=true`, applied, "application/apply-patch+yaml"))).toEqual(["__proto__=7", "valueOf=8"]);
+    const applied =
+      '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"p"},"data":{"__proto__":"7","valueOf":"8"}}';
+    expect(
+      await entries(send("PATCH", `${at}?fieldManager=f&force=true`, applied, "application/apply-patch+yaml")),
+    ).toEqual(["__proto__=7", "valueOf=8"]);
   });
 
   it("does not let a refused patch write into what all objects inherit", async () => {
     const { app } = await speak();
-    await app.inject({ method: "POST", url: CONFIGMAPS, payload: '{"metadata":{"name":"p"},"data":{"a":"1"}}', headers: JSON_TYPE });
+    await app.inject({
+      method: "POST",
+      url: CONFIGMAPS,
+      payload: '{"metadata":{"name":"p"},"data":{"a":"1"}}',
+      headers: JSON_TYPE,
+    });
     const text = JSON.stringify([
       { op: "add", path: "/kind", value: "X" },
       { op: "add", path: "/data/__proto__", value: { polluted: {} } },
       { op: "add", path: "/data/__proto__/polluted/x", value: 1 },
     ]);
-    const answer = await app.inject({ method: "PATCH", url: `${CONFIGMAPS}/p`, payload: text, headers: { "content-type": "application/json-patch+json" } });
+    const answer = await app.inject({
+      method: "PATCH",
+      url: `${CONFIGMAPS}/p`,
+      payload: text,
+      headers: { "content-type": "application/json-patch+json" },
+    });
     expect(answer.statusCode).toBe(422);
     expect(Object.getOwnPropertyNames(Object.prototype)).not.toContain("polluted");
   });
@@ -154,23 +191,48 @@ describe("bad input: single cases", () => {
     ["JSON without end", `{"data":${'{"a":'.repeat(11_000)}1${"}".repeat(11_001)}`, "exceeded max depth"],
   ])("refuses YAML with %s", async (_what, payload, message) => {
     const { app } = await speak();
-    const answer = await app.inject({ method: "POST", url: CONFIGMAPS, payload, headers: { "content-type": "application/yaml" } });
+    const answer = await app.inject({
+      method: "POST",
+      url: CONFIGMAPS,
+      payload,
+      headers: { "content-type": "application/yaml" },
+    });
     expect([answer.statusCode, answer.json().message]).toEqual([400, expect.stringContaining(message)]);
   });
 
   it("limits what the copies of one JSON patch may add", async () => {
     const { app } = await speak();
-    await app.inject({ method: "POST", url: CONFIGMAPS, payload: `{"metadata":{"name":"p"},"data":{"a":"${"x".repeat(5000)}"}}`, headers: JSON_TYPE });
-    const payload = JSON.stringify(Array.from({ length: 1000 }, (_, i) => ({ op: "copy", from: "/data/a", path: `/data/b${i}` })));
-    const answer = await app.inject({ method: "PATCH", url: `${CONFIGMAPS}/p`, payload, headers: { "content-type": "application/json-patch+json" } });
-    expect([answer.statusCode, answer.json().message]).toEqual([422, "the server rejected our request due to an error in our request"]);
+    await app.inject({
+      method: "POST",
+      url: CONFIGMAPS,
+      payload: `{"metadata":{"name":"p"},"data":{"a":"${"x".repeat(5000)}"}}`,
+      headers: JSON_TYPE,
+    });
+    const payload = JSON.stringify(
+      Array.from({ length: 1000 }, (_, i) => ({ op: "copy", from: "/data/a", path: `/data/b${i}` })),
+    );
+    const answer = await app.inject({
+      method: "PATCH",
+      url: `${CONFIGMAPS}/p`,
+      payload,
+      headers: { "content-type": "application/json-patch+json" },
+    });
+    expect([answer.statusCode, answer.json().message]).toEqual([
+      422,
+      "the server rejected our request due to an error in our request",
+    ]);
   });
 
   it("puts warnings into headers as bytes, leaves out what a header cannot hold, and cuts them when they are many", async () => {
     const { app } = await speak();
     const warnings = async (fields: object) => {
       const payload = JSON.stringify({ metadata: { generateName: "w-" }, ...fields });
-      const { headers, statusCode } = await app.inject({ method: "POST", url: CONFIGMAPS, payload, headers: JSON_TYPE });
+      const { headers, statusCode } = await app.inject({
+        method: "POST",
+        url: CONFIGMAPS,
+        payload,
+        headers: JSON_TYPE,
+      });
       expect(statusCode).toBe(201);
       return [headers.warning ?? []].flat().map((text) => Buffer.from(String(text), "latin1").toString());
     };
@@ -178,7 +240,9 @@ describe("bad input: single cases", () => {
       '299 - "unknown field \\"日本\\""',
       '299 - "unknown field \\"a\\\\r\\\\nSet-Cookie: b\\""',
     ]);
-    const long = await warnings(Object.fromEntries(Array.from({ length: 9 }, (_, i) => [`k${i}${"x".repeat(500)}`, 1])));
+    const long = await warnings(
+      Object.fromEntries(Array.from({ length: 9 }, (_, i) => [`k${i}${"x".repeat(500)}`, 1])),
+    );
     expect(long).toHaveLength(9);
     expect(new Set(long.map((text) => text.length))).toEqual(new Set([256 + '299 - ""'.length + 1]));
   });
@@ -189,7 +253,11 @@ describe("bad input: single cases", () => {
   ])("refuses the path %s as net/http does", async (url, code, body) => {
     const { app } = await speak();
     const answer = await app.inject(url);
-    expect([answer.statusCode, answer.body, answer.headers["content-type"]]).toEqual([code, body, "text/plain; charset=utf-8"]);
+    expect([answer.statusCode, answer.body, answer.headers["content-type"]]).toEqual([
+      code,
+      body,
+      "text/plain; charset=utf-8",
+    ]);
   });
 
   it.each([

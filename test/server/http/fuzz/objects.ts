@@ -1,4 +1,7 @@
-/** An object of every kind that is fine, and what its subresources are sent: what a fuzzed request carries is one of these after an accident. */
+/**
+ * An object of every kind that is fine, and what its subresources are sent: what a fuzzed request carries is one of
+ * these after an accident.
+ */
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import { EC } from "../../../api/kinds/certificates/samples.js";
@@ -33,10 +36,14 @@ const podSpec = {
   tolerations: [{ key: "a", operator: "Exists", effect: "NoExecute", tolerationSeconds: 3 }],
   affinity: {
     nodeAffinity: {
-      requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: "a", operator: "In", values: ["b"] }] }] },
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [{ matchExpressions: [{ key: "a", operator: "In", values: ["b"] }] }],
+      },
     },
   },
-  topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "z", whenUnsatisfiable: "DoNotSchedule", labelSelector: selector }],
+  topologySpreadConstraints: [
+    { maxSkew: 1, topologyKey: "z", whenUnsatisfiable: "DoNotSchedule", labelSelector: selector },
+  ],
 };
 const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } };
 const once = { metadata: { labels }, spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
@@ -49,14 +56,22 @@ const webhook = {
   failurePolicy: "Ignore",
   rules: [{ operations: ["CREATE"], apiGroups: ["never.io"], apiVersions: ["v1"], resources: ["nothings"] }],
 };
-const matchConstraints = { resourceRules: [{ apiGroups: ["never.io"], apiVersions: ["v1"], operations: ["CREATE"], resources: ["nothings"] }] };
-const deviceRequests = { devices: { requests: [{ name: "r", exactly: { deviceClassName: "a", selectors: [{ cel: { expression: "true" } }] } }] } };
+const matchConstraints = {
+  resourceRules: [{ apiGroups: ["never.io"], apiVersions: ["v1"], operations: ["CREATE"], resources: ["nothings"] }],
+};
+const deviceRequests = {
+  devices: {
+    requests: [{ name: "r", exactly: { deviceClassName: "a", selectors: [{ cel: { expression: "true" } }] } }],
+  },
+};
 const access = { resourceAttributes: { verb: "get", resource: "pods", namespace: "default" } };
 const rules = [{ verbs: ["get"], apiGroups: [""], resources: ["pods"] }];
 const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" };
 const subjects = [{ kind: "User", apiGroup: "rbac.authorization.k8s.io", name: "u" }];
 const event = { metadata: { name: "a", namespace: "default" }, reason: "R", type: "Normal" };
-const csr = Buffer.from(`-----BEGIN CERTIFICATE REQUEST-----\n${EC}\n-----END CERTIFICATE REQUEST-----\n`).toString("base64");
+const csr = Buffer.from(`-----BEGIN CERTIFICATE REQUEST-----\n${EC}\n-----END CERTIFICATE REQUEST-----\n`).toString(
+  "base64",
+);
 
 /** By group, version and resource, without the name. */
 const OBJECTS: Readonly<Record<string, Fields>> = {
@@ -71,12 +86,20 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
     firstTimestamp: "2026-01-01T00:00:00Z",
     source: { component: "c" },
   },
-  "v1/limitranges": { spec: { limits: [{ type: "Container", max: { cpu: "4" }, default: { cpu: "1" }, maxLimitRequestRatio: { cpu: "20" } }] } },
+  "v1/limitranges": {
+    spec: {
+      limits: [{ type: "Container", max: { cpu: "4" }, default: { cpu: "1" }, maxLimitRequestRatio: { cpu: "20" } }],
+    },
+  },
   "v1/namespaces": { spec: { finalizers: ["kubernetes"] } },
   "v1/nodes": {
     metadata: { labels: { z: "1" } },
     spec: { podCIDR: "10.0.0.0/24", taints: [{ key: "k", effect: "NoSchedule" }] },
-    status: { capacity: { cpu: "1" }, conditions: [{ type: "Ready", status: "True" }], addresses: [{ type: "InternalIP", address: "1.2.3.4" }] },
+    status: {
+      capacity: { cpu: "1" },
+      conditions: [{ type: "Ready", status: "True" }],
+      addresses: [{ type: "InternalIP", address: "1.2.3.4" }],
+    },
   },
   "v1/persistentvolumeclaims": { spec: claim },
   "v1/persistentvolumes": {
@@ -92,11 +115,20 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
   "v1/podtemplates": { template },
   "v1/replicationcontrollers": { spec: { replicas: 1, selector: labels, template } },
   "v1/resourcequotas": {
-    spec: { hard: { "requests.nvidia.com/gpu": "5" }, scopeSelector: { matchExpressions: [{ scopeName: "PriorityClass", operator: "In", values: ["p"] }] } },
+    spec: {
+      hard: { "requests.nvidia.com/gpu": "5" },
+      scopeSelector: { matchExpressions: [{ scopeName: "PriorityClass", operator: "In", values: ["p"] }] },
+    },
   },
   "v1/secrets": { type: "Opaque", stringData: { k: "v" }, data: { a: "dg==" } },
   "v1/serviceaccounts": { secrets: [{ name: "s" }], imagePullSecrets: [{ name: "p" }] },
-  "v1/services": { spec: { selector: labels, type: "NodePort", ports: [{ port: 80, targetPort: "http", nodePort: 30080, protocol: "TCP" }] } },
+  "v1/services": {
+    spec: {
+      selector: labels,
+      type: "NodePort",
+      ports: [{ port: 80, targetPort: "http", nodePort: 30080, protocol: "TCP" }],
+    },
+  },
   "apiregistration.k8s.io/v1/apiservices": {
     metadata: { name: "v1.a.b" },
     spec: {
@@ -145,36 +177,78 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
       maxReplicas: 3,
       metrics: [
         { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 50 } } },
-        { type: "Pods", pods: { metric: { name: "m", selector }, target: { type: "AverageValue", averageValue: "1" } } },
-        { type: "Object", object: { metric: { name: "m" }, describedObject: { kind: "X", name: "x" }, target: { type: "Value", value: "2k" } } },
+        {
+          type: "Pods",
+          pods: { metric: { name: "m", selector }, target: { type: "AverageValue", averageValue: "1" } },
+        },
+        {
+          type: "Object",
+          object: {
+            metric: { name: "m" },
+            describedObject: { kind: "X", name: "x" },
+            target: { type: "Value", value: "2k" },
+          },
+        },
       ],
-      behavior: { scaleUp: { policies: [{ type: "Pods", value: 1, periodSeconds: 15 }], stabilizationWindowSeconds: 3 } },
+      behavior: {
+        scaleUp: { policies: [{ type: "Pods", value: 1, periodSeconds: 15 }], stabilizationWindowSeconds: 3 },
+      },
     },
   },
   "autoscaling/v1/horizontalpodautoscalers": {
-    metadata: { annotations: { "autoscaling.alpha.kubernetes.io/metrics": '[{"type":"Resource","resource":{"name":"memory","targetAverageValue":"1"}}]' } },
-    spec: { scaleTargetRef: { kind: "Deployment", name: "a", apiVersion: "apps/v1" }, maxReplicas: 3, targetCPUUtilizationPercentage: 40 },
+    metadata: {
+      annotations: {
+        "autoscaling.alpha.kubernetes.io/metrics":
+          '[{"type":"Resource","resource":{"name":"memory","targetAverageValue":"1"}}]',
+      },
+    },
+    spec: {
+      scaleTargetRef: { kind: "Deployment", name: "a", apiVersion: "apps/v1" },
+      maxReplicas: 3,
+      targetCPUUtilizationPercentage: 40,
+    },
   },
-  "networking.k8s.io/v1/ingressclasses": { spec: { controller: "a.b/c", parameters: { kind: "K", name: "n", scope: "Namespace", namespace: "default" } } },
+  "networking.k8s.io/v1/ingressclasses": {
+    spec: { controller: "a.b/c", parameters: { kind: "K", name: "n", scope: "Namespace", namespace: "default" } },
+  },
   "networking.k8s.io/v1/ingresses": {
     spec: {
       ingressClassName: "a",
       tls: [{ hosts: ["a.b"], secretName: "s" }],
-      rules: [{ host: "*.a.b", http: { paths: [{ path: "/", pathType: "Prefix", backend: { service: { name: "s", port: { number: 1 } } } }] } }],
+      rules: [
+        {
+          host: "*.a.b",
+          http: {
+            paths: [{ path: "/", pathType: "Prefix", backend: { service: { name: "s", port: { number: 1 } } } }],
+          },
+        },
+      ],
     },
   },
-  "networking.k8s.io/v1/ipaddresses": { metadata: { name: "10.96.7.7" }, spec: { parentRef: { resource: "services", name: "a", namespace: "default" } } },
+  "networking.k8s.io/v1/ipaddresses": {
+    metadata: { name: "10.96.7.7" },
+    spec: { parentRef: { resource: "services", name: "a", namespace: "default" } },
+  },
   "networking.k8s.io/v1/networkpolicies": {
     spec: {
       podSelector: selector,
-      ingress: [{ from: [{ ipBlock: { cidr: "10.0.0.0/8", except: ["10.1.0.0/16"] } }], ports: [{ port: 1, endPort: 2, protocol: "TCP" }] }],
+      ingress: [
+        {
+          from: [{ ipBlock: { cidr: "10.0.0.0/8", except: ["10.1.0.0/16"] } }],
+          ports: [{ port: 1, endPort: 2, protocol: "TCP" }],
+        },
+      ],
     },
   },
   "networking.k8s.io/v1/servicecidrs": { spec: { cidrs: ["10.97.0.0/24"] } },
   "storage.k8s.io/v1/csidrivers": { spec: { tokenRequests: [{ audience: "a" }], volumeLifecycleModes: ["Ephemeral"] } },
-  "storage.k8s.io/v1/csinodes": { spec: { drivers: [{ name: "a.b", nodeID: "n", topologyKeys: ["k"], allocatable: { count: 1 } }] } },
+  "storage.k8s.io/v1/csinodes": {
+    spec: { drivers: [{ name: "a.b", nodeID: "n", topologyKeys: ["k"], allocatable: { count: 1 } }] },
+  },
   "storage.k8s.io/v1/csistoragecapacities": { storageClassName: "a", capacity: "1Gi", nodeTopology: selector },
-  "batch/v1/cronjobs": { spec: { schedule: "* * * * *", timeZone: "Etc/UTC", jobTemplate: { spec: { template: once } } } },
+  "batch/v1/cronjobs": {
+    spec: { schedule: "* * * * *", timeZone: "Etc/UTC", jobTemplate: { spec: { template: once } } },
+  },
   "batch/v1/jobs": {
     spec: {
       template: once,
@@ -189,10 +263,16 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
   "policy/v1/poddisruptionbudgets": { spec: { minAvailable: "50%", selector } },
   "authentication.k8s.io/v1/selfsubjectreviews": {},
   "authentication.k8s.io/v1/tokenreviews": { spec: { token: "admin", audiences: ["x"] } },
-  "authorization.k8s.io/v1/localsubjectaccessreviews": { metadata: { name: undefined, namespace: "default" }, spec: { ...access, user: "u" } },
+  "authorization.k8s.io/v1/localsubjectaccessreviews": {
+    metadata: { name: undefined, namespace: "default" },
+    spec: { ...access, user: "u" },
+  },
   "authorization.k8s.io/v1/selfsubjectaccessreviews": { metadata: NAMELESS, spec: access },
   "authorization.k8s.io/v1/selfsubjectrulesreviews": { spec: { namespace: "default" } },
-  "authorization.k8s.io/v1/subjectaccessreviews": { metadata: NAMELESS, spec: { ...access, user: "u", groups: ["g"], extra: { k: ["v"] } } },
+  "authorization.k8s.io/v1/subjectaccessreviews": {
+    metadata: NAMELESS,
+    spec: { ...access, user: "u", groups: ["g"], extra: { k: ["v"] } },
+  },
   "rbac.authorization.k8s.io/v1/clusterrolebindings": { subjects, roleRef },
   "rbac.authorization.k8s.io/v1/clusterroles": { rules, aggregationRule: { clusterRoleSelectors: [selector] } },
   "rbac.authorization.k8s.io/v1/rolebindings": { subjects, roleRef },
@@ -202,18 +282,29 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
     parameters: labels,
     allowedTopologies: [{ matchLabelExpressions: [{ key: "k", values: ["v"] }] }],
   },
-  "storage.k8s.io/v1/volumeattachments": { spec: { attacher: "a.b", nodeName: "n", source: { persistentVolumeName: "a" } } },
+  "storage.k8s.io/v1/volumeattachments": {
+    spec: { attacher: "a.b", nodeName: "n", source: { persistentVolumeName: "a" } },
+  },
   "storage.k8s.io/v1/volumeattributesclasses": { driverName: "a.b", parameters: labels },
-  "certificates.k8s.io/v1/certificatesigningrequests": { spec: { request: csr, signerName: "a.b/c", usages: ["digital signature"], expirationSeconds: 600 } },
+  "certificates.k8s.io/v1/certificatesigningrequests": {
+    spec: { request: csr, signerName: "a.b/c", usages: ["digital signature"], expirationSeconds: 600 },
+  },
   "admissionregistration.k8s.io/v1/mutatingadmissionpolicies": {
     spec: {
       matchConstraints,
       reinvocationPolicy: "Never",
       variables: [{ name: "v", expression: "object.metadata.name" }],
-      mutations: [{ patchType: "ApplyConfiguration", applyConfiguration: { expression: 'Object{metadata: Object.metadata{labels: {"a": variables.v}}}' } }],
+      mutations: [
+        {
+          patchType: "ApplyConfiguration",
+          applyConfiguration: { expression: 'Object{metadata: Object.metadata{labels: {"a": variables.v}}}' },
+        },
+      ],
     },
   },
-  "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings": { spec: { policyName: "a", matchResources: matchConstraints } },
+  "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings": {
+    spec: { policyName: "a", matchResources: matchConstraints },
+  },
   "admissionregistration.k8s.io/v1/mutatingwebhookconfigurations": { webhooks: [webhook] },
   "admissionregistration.k8s.io/v1/validatingadmissionpolicies": {
     spec: {
@@ -222,11 +313,19 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
       auditAnnotations: [{ key: "k", valueExpression: "'v'" }],
     },
   },
-  "admissionregistration.k8s.io/v1/validatingadmissionpolicybindings": { spec: { policyName: "a", validationActions: ["Deny"] } },
+  "admissionregistration.k8s.io/v1/validatingadmissionpolicybindings": {
+    spec: { policyName: "a", validationActions: ["Deny"] },
+  },
   "admissionregistration.k8s.io/v1/validatingwebhookconfigurations": { webhooks: [webhook] },
   "scheduling.k8s.io/v1/priorityclasses": { value: 5, description: "d", preemptionPolicy: "Never" },
-  "coordination.k8s.io/v1/leases": { spec: { holderIdentity: "h", leaseDurationSeconds: 3, renewTime: "2026-01-01T00:00:00.000000Z" } },
-  "node.k8s.io/v1/runtimeclasses": { handler: "h", overhead: { podFixed: { cpu: "1" } }, scheduling: { nodeSelector: labels } },
+  "coordination.k8s.io/v1/leases": {
+    spec: { holderIdentity: "h", leaseDurationSeconds: 3, renewTime: "2026-01-01T00:00:00.000000Z" },
+  },
+  "node.k8s.io/v1/runtimeclasses": {
+    handler: "h",
+    overhead: { podFixed: { cpu: "1" } },
+    scheduling: { nodeSelector: labels },
+  },
   "discovery.k8s.io/v1/endpointslices": {
     addressType: "IPv4",
     endpoints: [{ addresses: ["10.0.0.1"], conditions: { ready: true } }],
@@ -248,7 +347,12 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
           schema: {
             openAPIV3Schema: {
               type: "object",
-              properties: { spec: { type: "object", properties: { x: { type: "string", default: "d" }, l: { type: "array", items: { type: "integer" } } } } },
+              properties: {
+                spec: {
+                  type: "object",
+                  properties: { x: { type: "string", default: "d" }, l: { type: "array", items: { type: "integer" } } },
+                },
+              },
             },
           },
         },
@@ -271,13 +375,21 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
       priorityLevelConfiguration: { name: "a" },
       matchingPrecedence: 5,
       distinguisherMethod: { type: "ByUser" },
-      rules: [{ subjects: [{ kind: "User", user: { name: "u" } }], resourceRules: [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"], namespaces: ["*"] }] }],
+      rules: [
+        {
+          subjects: [{ kind: "User", user: { name: "u" } }],
+          resourceRules: [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"], namespaces: ["*"] }],
+        },
+      ],
     },
   },
   "flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations": {
     spec: {
       type: "Limited",
-      limited: { nominalConcurrencyShares: 5, limitResponse: { type: "Queue", queuing: { queues: 4, handSize: 2, queueLengthLimit: 3 } } },
+      limited: {
+        nominalConcurrencyShares: 5,
+        limitResponse: { type: "Queue", queuing: { queues: 4, handSize: 2, queueLengthLimit: 3 } },
+      },
     },
   },
 };
@@ -285,7 +397,12 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
 /** What a subresource is sent that is no view of its object. */
 export const ACTIONS: Readonly<Record<string, Fields>> = {
   scale: { kind: "Scale", apiVersion: "autoscaling/v1", metadata: { name: "a" }, spec: { replicas: 3 } },
-  eviction: { kind: "Eviction", apiVersion: "policy/v1", metadata: { name: "a" }, deleteOptions: { gracePeriodSeconds: 0 } },
+  eviction: {
+    kind: "Eviction",
+    apiVersion: "policy/v1",
+    metadata: { name: "a" },
+    deleteOptions: { gracePeriodSeconds: 0 },
+  },
   binding: { kind: "Binding", apiVersion: "v1", metadata: { name: "a" }, target: { kind: "Node", name: "n" } },
   token: {
     kind: "TokenRequest",
@@ -306,7 +423,9 @@ export interface Seed {
 }
 
 /** Every kind that can be written. Throws for one that has no object here. */
-export const SEEDS: readonly Seed[] = KINDS.filter((kind) => kind.verbs === undefined || kind.verbs.includes("create")).map((kind) => {
+export const SEEDS: readonly Seed[] = KINDS.filter(
+  (kind) => kind.verbs === undefined || kind.verbs.includes("create"),
+).map((kind) => {
   const group = kind.group ? `${kind.group}/` : "";
   const fields = OBJECTS[`${group}${kind.version}/${kind.resource}`];
   if (!fields) throw new Error(`no object of ${group}${kind.version}/${kind.resource} to fuzz with`);

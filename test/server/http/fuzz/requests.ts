@@ -1,12 +1,13 @@
 /** Requests that no client would send, drawn from a seed: the same seed gives the same requests. */
-import { seededRandom } from "../../../../cluster/random.js";
+
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import { builtIn } from "../../../../api/kinds/schema/schema.js";
+import { seededRandom } from "../../../../cluster/random.js";
 import { decodeValue } from "../../../../server/codec/decode.js";
-import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
 import { wrap } from "../../../../server/codec/protobuf/envelope.js";
+import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
 import { jsonToYaml } from "../../../../server/codec/yaml.js";
-import { ACTIONS, type Seed, SEEDS } from "./objects.js";
+import { ACTIONS, SEEDS, type Seed } from "./objects.js";
 import { accidents, type Draw, ODD, pick, placesOf, scrambled, text } from "./values.js";
 
 export interface FuzzRequest {
@@ -108,7 +109,26 @@ const PATCHES = [
   "application/apply-patch+cbor",
   "",
 ];
-const NAMES = ["a", "a", "a", "b", "__proto__", "constructor", "%", "%zz", "%00", "a%2fb", "..", ".", "é", "%E9", "A", "x".repeat(300), "", " "];
+const NAMES = [
+  "a",
+  "a",
+  "a",
+  "b",
+  "__proto__",
+  "constructor",
+  "%",
+  "%zz",
+  "%00",
+  "a%2fb",
+  "..",
+  ".",
+  "é",
+  "%E9",
+  "A",
+  "x".repeat(300),
+  "",
+  " ",
+];
 const HEADERS: Readonly<Record<string, readonly string[]>> = {
   "accept-encoding": ["gzip", "gzip;q=0", "identity", "x"],
   "impersonate-user": ["u", "", "system:serviceaccount:default:default"],
@@ -178,7 +198,18 @@ function damaged(random: Draw, body: string | Buffer): Buffer {
   if (how < 0.93) return Buffer.from(bytes.toString().replace(/"(\w+)":/, '"$1":1,"$1":'));
   if (how < 0.96) return Buffer.concat([bytes, Buffer.from([0xff, 0xfe])]);
   if (how < 0.98) return Buffer.alloc(0);
-  return Buffer.from(pick(random, ["[".repeat(20_000), `${"- ".repeat(20_000)}x`, '{"a":'.repeat(11_000), "null", "{}", "5", '"x"', "[]"]));
+  return Buffer.from(
+    pick(random, [
+      "[".repeat(20_000),
+      `${"- ".repeat(20_000)}x`,
+      '{"a":'.repeat(11_000),
+      "null",
+      "{}",
+      "5",
+      '"x"',
+      "[]",
+    ]),
+  );
 }
 
 /** JSON as YAML, or as it is where it is too broken for that. */
@@ -201,7 +232,13 @@ function protobuf({ kind }: Seed, object: unknown): string | Buffer {
 }
 
 /** An object after accidents, in one of the forms that bodies have; sets the Content-Type. */
-function bodyOf(random: Draw, seed: Seed, object: unknown, headers: Record<string, string>, schema: string | undefined): Buffer {
+function bodyOf(
+  random: Draw,
+  seed: Seed,
+  object: unknown,
+  headers: Record<string, string>,
+  schema: string | undefined,
+): Buffer {
   const odd = random() < 0.97 ? accidents(random, object, schema) : object;
   const form = random();
   if (form < 0.62) {
@@ -222,7 +259,9 @@ function bodyOf(random: Draw, seed: Seed, object: unknown, headers: Record<strin
 }
 
 function jsonPatch(random: Draw, object: unknown): unknown {
-  const places = placesOf(object).map((p) => p.map((key) => `/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`).join(""));
+  const places = placesOf(object).map((p) =>
+    p.map((key) => `/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`).join(""),
+  );
   const operation = () => ({
     op: pick(random, ["add", "remove", "replace", "move", "copy", "test", "nope", 1, null]),
     path: pick(random, [
@@ -249,7 +288,9 @@ function queryOf(random: Draw): string {
   for (let n = Math.floor(random() ** 2 * 4); n > 0; n--) {
     const name = pick(random, Object.keys(QUERY));
     const value = pick(random, QUERY[name] as readonly string[]);
-    terms.push(random() < 0.9 ? `${encodeURIComponent(name)}=${encodeURIComponent(value)}` : `${encodeURIComponent(name)}=%zz`);
+    terms.push(
+      random() < 0.9 ? `${encodeURIComponent(name)}=${encodeURIComponent(value)}` : `${encodeURIComponent(name)}=%zz`,
+    );
   }
   return terms.length ? `?${terms.join("&")}` : "";
 }
@@ -266,15 +307,27 @@ function contentOf(random: Draw, { object }: Seed, subresource: string, name: st
   return random() < 0.8 ? { ...base, metadata: { ...(base.metadata as object | undefined), name } } : base;
 }
 
-function patchOf(random: Draw, seed: Seed, url: string, query: string, content: Record<string, unknown>, headers: Record<string, string>): FuzzRequest {
+function patchOf(
+  random: Draw,
+  seed: Seed,
+  url: string,
+  query: string,
+  content: Record<string, unknown>,
+  headers: Record<string, string>,
+): FuzzRequest {
   const type = pick(random, PATCHES);
   headers["content-type"] = type;
   const { kind, object } = seed;
   const schema = random() < 0.5 ? kind.schema.name : undefined;
   const small = { metadata: { labels: { x: "y" }, finalizers: ["a.b/c"] } };
-  let body = text(type.includes("json-patch") ? jsonPatch(random, object) : accidents(random, random() < 0.7 ? content : small, schema));
+  let body = text(
+    type.includes("json-patch")
+      ? jsonPatch(random, object)
+      : accidents(random, random() < 0.7 ? content : small, schema),
+  );
   if (!type.includes("apply")) return { method: "PATCH", url: url + query, headers, payload: damaged(random, body) };
-  if (random() < 0.8) body = text({ apiVersion: apiVersionOf(kind), kind: kind.kind, ...(accidents(random, content, schema) as object) });
+  if (random() < 0.8)
+    body = text({ apiVersion: apiVersionOf(kind), kind: kind.kind, ...(accidents(random, content, schema) as object) });
   const manager = pick(random, ["f", "g", "kubectl"]);
   const whole = `${url}${query}${query ? "&" : "?"}fieldManager=${manager}&force=${random() < 0.6}`;
   return { method: "PATCH", url: whole, headers, payload: damaged(random, random() < 0.5 ? body : yaml(body)) };
@@ -289,8 +342,16 @@ function deleteOf(random: Draw, seed: Seed, url: string, query: string, headers:
     preconditions: random() < 0.5 ? { uid: "x" } : undefined,
   };
   const schema = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
-  const at = { ...seed, kind: { ...seed.kind, group: "", version: "v1", kind: "DeleteOptions", schema: builtIn(schema) } };
-  return { method: "DELETE", url: url + query, headers, payload: random() < 0.5 ? undefined : bodyOf(random, at, options, headers, schema) };
+  const at = {
+    ...seed,
+    kind: { ...seed.kind, group: "", version: "v1", kind: "DeleteOptions", schema: builtIn(schema) },
+  };
+  return {
+    method: "DELETE",
+    url: url + query,
+    headers,
+    payload: random() < 0.5 ? undefined : bodyOf(random, at, options, headers, schema),
+  };
 }
 
 /** One request. Watches are left out: they do not end by themselves. */
@@ -305,23 +366,44 @@ function requestOf(random: Draw): FuzzRequest {
   }
   const query = queryOf(random);
   const what = random();
-  if (what < 0.04) return { method: pick(random, ["GET", "POST", "PUT", "DELETE", "HEAD", "OPTIONS"]), url: pick(random, PATHS), headers, payload: undefined };
+  if (what < 0.04)
+    return {
+      method: pick(random, ["GET", "POST", "PUT", "DELETE", "HEAD", "OPTIONS"]),
+      url: pick(random, PATHS),
+      headers,
+      payload: undefined,
+    };
   const name = nameOf(random, seed);
   // what was deleted comes back, so that the others have something to hit
-  if (what < 0.1) return { method: "POST", url: path, headers: { "content-type": "application/json" }, payload: Buffer.from(text(object)) };
+  if (what < 0.1)
+    return {
+      method: "POST",
+      url: path,
+      headers: { "content-type": "application/json" },
+      payload: Buffer.from(text(object)),
+    };
   const subresource = random() < 0.2 ? (random() < 0.4 ? "status" : pick(random, SUBRESOURCES)) : "";
   const at = `${path}/${name}${subresource && `/${subresource}`}`;
   const content = contentOf(random, seed, subresource, name);
   const schema = subresource in ACTIONS ? undefined : kind.schema.name;
   if (what < 0.3) {
     // where the name stands in the body it may be a new one
-    const fresh = random() < 0.5 ? { ...object, metadata: { ...object.metadata, name: pick(random, ["b", "c", "d"]) } } : object;
-    if (subresource === "") return { method: "POST", url: path + query, headers, payload: bodyOf(random, seed, fresh, headers, schema) };
+    const fresh =
+      random() < 0.5 ? { ...object, metadata: { ...object.metadata, name: pick(random, ["b", "c", "d"]) } } : object;
+    if (subresource === "")
+      return { method: "POST", url: path + query, headers, payload: bodyOf(random, seed, fresh, headers, schema) };
     return { method: "POST", url: at + query, headers, payload: bodyOf(random, seed, content, headers, schema) };
   }
-  if (what < 0.52) return { method: "PUT", url: at + query, headers, payload: bodyOf(random, seed, content, headers, schema) };
+  if (what < 0.52)
+    return { method: "PUT", url: at + query, headers, payload: bodyOf(random, seed, content, headers, schema) };
   if (what < 0.82) return patchOf(random, seed, at, query, content, headers);
-  if (what < 0.94) return { method: random() < 0.95 ? "GET" : "HEAD", url: (random() < 0.5 ? path : at) + query, headers, payload: undefined };
+  if (what < 0.94)
+    return {
+      method: random() < 0.95 ? "GET" : "HEAD",
+      url: (random() < 0.5 ? path : at) + query,
+      headers,
+      payload: undefined,
+    };
   return deleteOf(random, seed, random() < 0.07 ? path : at, query, headers);
 }
 
@@ -337,9 +419,11 @@ const TWINS = ["/apis/events.k8s.io", "/apis/autoscaling/v1"];
 
 /** The objects to begin with: the patches and updates need something to hit. */
 export const beginnings = (): readonly FuzzRequest[] =>
-  SEEDS.filter(({ kind, path }) => !LATER.includes(kind.resource) && !TWINS.some((twin) => path.startsWith(twin))).map(({ path, object }) => ({
-    method: "POST",
-    url: path,
-    headers: { "content-type": "application/json" },
-    payload: Buffer.from(text(object)),
-  }));
+  SEEDS.filter(({ kind, path }) => !LATER.includes(kind.resource) && !TWINS.some((twin) => path.startsWith(twin))).map(
+    ({ path, object }) => ({
+      method: "POST",
+      url: path,
+      headers: { "content-type": "application/json" },
+      payload: Buffer.from(text(object)),
+    }),
+  );

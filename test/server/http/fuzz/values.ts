@@ -4,13 +4,20 @@ import { type FieldFact, fieldsOf, type TypeRef } from "../../../../api/kinds/sc
 export type Draw = () => number;
 export const pick = <T>(random: Draw, list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
 
-/** Marks a string that `text` writes as it stands, without quotes: numbers that JSON.stringify would change, and what nests deep. */
+/**
+ * Marks a string that `text` writes as it stands, without quotes: numbers that JSON.stringify would change, and what
+ * nests deep.
+ */
 const RAW = "\u0001";
-const deep = (open: string, close: string, depth: number): string => `${RAW}${open.repeat(depth)}1${close.repeat(depth)}`;
+const deep = (open: string, close: string, depth: number): string =>
+  `${RAW}${open.repeat(depth)}1${close.repeat(depth)}`;
 
 /** JSON text of a value. */
 export const text = (value: unknown): string =>
-  (JSON.stringify(value) ?? "").replaceAll(/"\\u0001((?:[^"\\]|\\.)*)"/g, (_, raw: string) => JSON.parse(`"${raw}"`) as string);
+  (JSON.stringify(value) ?? "").replaceAll(
+    /"\\u0001((?:[^"\\]|\\.)*)"/g,
+    (_, raw: string) => JSON.parse(`"${raw}"`) as string,
+  );
 
 export const ODD: readonly unknown[] = [
   null,
@@ -81,7 +88,8 @@ type Place = readonly (string | number)[];
 export function placesOf(value: unknown, path: Place = []): Place[] {
   const out = [path];
   if (Array.isArray(value)) for (const [i, item] of value.entries()) out.push(...placesOf(item, [...path, i]));
-  else if (value && typeof value === "object") for (const [key, item] of Object.entries(value)) out.push(...placesOf(item, [...path, key]));
+  else if (value && typeof value === "object")
+    for (const [key, item] of Object.entries(value)) out.push(...placesOf(item, [...path, key]));
   return out;
 }
 
@@ -99,7 +107,8 @@ function accident(random: Draw, value: unknown): unknown {
   const how = random();
   if (how < 0.6) define(at, last, pick(random, ODD));
   else if (how < 0.7) delete at[last];
-  else if (how < 0.95 && !Array.isArray(at)) define(at, pick(random, KEYS), random() < 0.5 ? pick(random, ODD) : at[last]);
+  else if (how < 0.95 && !Array.isArray(at))
+    define(at, pick(random, KEYS), random() < 0.5 ? pick(random, ODD) : at[last]);
   else if (Array.isArray(at)) at.push(at[last]);
   return copy;
 }
@@ -108,7 +117,9 @@ const STRINGS = [
   ..."a b x A * / . - http TCP IPv4 IPv6 None Always Never Exists In DoesNotExist Equal true Default Delete Retain 10.0.0.1 2001:db8::1 10.0.0.0/8 ::/0".split(
     " ",
   ),
-  ..."a.b/c 25% 100% 0 -1 /x ../x x=y a.b.c v1 apps/v1 Pod Deployment CREATE kubernetes.io/hostname localhost/x 1-3 x@y https://a.b".split(" "),
+  ..."a.b/c 25% 100% 0 -1 /x ../x x=y a.b.c v1 apps/v1 Pod Deployment CREATE kubernetes.io/hostname localhost/x 1-3 x@y https://a.b".split(
+    " ",
+  ),
   "",
   "object.x == 1",
   "* * * * *",
@@ -122,10 +133,36 @@ const STRINGS = [
 /** Names of amounts, labels, data; and what every object inherits. */
 const MAP_KEYS = [
   ...STRINGS,
-  ..."cpu memory storage pods hugepages-2Mi ephemeral-storage nvidia.com/gpu constructor toString hasOwnProperty 10 9 valueOf".split(" "),
+  ..."cpu memory storage pods hugepages-2Mi ephemeral-storage nvidia.com/gpu constructor toString hasOwnProperty 10 9 valueOf".split(
+    " ",
+  ),
 ];
-const QUANTITIES = ["1", "0", "-1", "1Gi", "500m", "1e3", "0.0001", "x", "", "9223372036854775808", "1n", 5, "1.5", "-5Ki", "1E"];
-const TIMES = ["2026-01-01T00:00:00Z", "2026-01-01T00:00:00.5+02:00", "0001-01-01T00:00:00Z", "9999-12-31T23:59:59Z", "x", "", null];
+const QUANTITIES = [
+  "1",
+  "0",
+  "-1",
+  "1Gi",
+  "500m",
+  "1e3",
+  "0.0001",
+  "x",
+  "",
+  "9223372036854775808",
+  "1n",
+  5,
+  "1.5",
+  "-5Ki",
+  "1E",
+];
+const TIMES = [
+  "2026-01-01T00:00:00Z",
+  "2026-01-01T00:00:00.5+02:00",
+  "0001-01-01T00:00:00Z",
+  "9999-12-31T23:59:59Z",
+  "x",
+  "",
+  null,
+];
 const WHOLE = [0, 1, -1, 2, 5, 80, 443, 65535, 65536, 30080, 2147483647, -2147483648];
 
 /** A value of a type, filled `depth` levels deep. */
@@ -146,12 +183,19 @@ function grown(random: Draw, ref: TypeRef, depth: number, field?: FieldFact): un
       return items.length && random() < 0.2 ? [...items, items[0]] : items;
     }
     case "map":
-      return Object.fromEntries(Array.from({ length: Math.floor(random() * 3) }, () => [pick(random, MAP_KEYS), grown(random, ref.of, depth - 1)]));
+      return Object.fromEntries(
+        Array.from({ length: Math.floor(random() * 3) }, () => [
+          pick(random, MAP_KEYS),
+          grown(random, ref.of, depth - 1),
+        ]),
+      );
     case "struct": {
       const fields = [...fieldsOf(ref.name).values()];
       if (depth <= 0 || fields.length === 0) return {};
       const share = Math.min(1, 4 / fields.length);
-      return Object.fromEntries(fields.filter(() => random() < share).map((f) => [f.name, grown(random, f.type, depth - 1, f)]));
+      return Object.fromEntries(
+        fields.filter(() => random() < share).map((f) => [f.name, grown(random, f.type, depth - 1, f)]),
+      );
     }
   }
 }
@@ -207,7 +251,12 @@ export function scrambled(random: Draw, bytes: Buffer): Buffer {
     const at = Math.floor(random() * out.length);
     const how = random();
     const put = pick(random, [...'{}[]",:-*&!|>%@`#?\n\t \\', "\xff", "\x00", "\x08", "\x80", "1", "null", "'"]);
-    const middle = how < 0.5 ? Buffer.from(put, "latin1") : how < 0.75 ? Buffer.alloc(0) : out.subarray(at, at + Math.floor(random() * 20));
+    const middle =
+      how < 0.5
+        ? Buffer.from(put, "latin1")
+        : how < 0.75
+          ? Buffer.alloc(0)
+          : out.subarray(at, at + Math.floor(random() * 20));
     out = Buffer.concat([out.subarray(0, at), middle, out.subarray(at + (how < 0.75 ? 1 : 0))]);
   }
   return out;

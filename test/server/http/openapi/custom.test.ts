@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
-import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import { createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
 
@@ -30,18 +30,33 @@ const schema = {
         cron: { type: "string", pattern: "^.+$", default: "* * * * *" },
         image: { type: "string", nullable: true },
         port: { "x-kubernetes-int-or-string": true },
-        anything: { type: "object", "x-kubernetes-preserve-unknown-fields": true, properties: { a: { type: "string" } } },
+        anything: {
+          type: "object",
+          "x-kubernetes-preserve-unknown-fields": true,
+          properties: { a: { type: "string" } },
+        },
         template: { type: "object", "x-kubernetes-embedded-resource": true },
-        either: { type: "object", oneOf: [{ required: ["a"] }, { required: ["b"] }], properties: { a: { type: "string" }, b: { type: "string" } } },
+        either: {
+          type: "object",
+          oneOf: [{ required: ["a"] }, { required: ["b"] }],
+          properties: { a: { type: "string" }, b: { type: "string" } },
+        },
       },
     },
   },
 };
 
-function build(props?: JSONSchemaProps, selectable: Kind["selectable"] = {}): { v3: Json; v2: Json; names: readonly string[] } {
+function build(
+  props?: JSONSchemaProps,
+  selectable: Kind["selectable"] = {},
+): { v3: Json; v2: Json; names: readonly string[] } {
   const documents = createOpenApiDocuments([
     ...KINDS,
-    { ...cronTab, schema: { ...cronTab.schema, structural: props && structuralOf(props) } as Kind["schema"], selectable },
+    {
+      ...cronTab,
+      schema: { ...cronTab.schema, structural: props && structuralOf(props) } as Kind["schema"],
+      selectable,
+    },
   ]);
   documents.v2().protobuf();
   const v3 = documents.v3("apis/stable.example.com/v1")!;
@@ -91,9 +106,13 @@ describe("openapi: custom resources", () => {
   });
 
   it("are published with metadata and what v3 can say", () => {
-    expect(own["x-kubernetes-group-version-kind"]).toEqual([{ group: "stable.example.com", kind: "CronTab", version: "v1" }]);
+    expect(own["x-kubernetes-group-version-kind"]).toEqual([
+      { group: "stable.example.com", kind: "CronTab", version: "v1" },
+    ]);
     expect(own["x-kubernetes-selectable-fields"]).toEqual([{ fieldPath: "spec.cron" }]);
-    expect(own.properties.metadata.allOf).toEqual([{ $ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta" }]);
+    expect(own.properties.metadata.allOf).toEqual([
+      { $ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta" },
+    ]);
     const { properties } = own.properties.spec;
     expect(properties.cron).toEqual(schema.properties.spec.properties.cron);
     expect(properties.port.anyOf).toEqual([{ type: "integer" }, { type: "string" }]);
@@ -105,7 +124,11 @@ describe("openapi: custom resources", () => {
   it("lose in v2 what kubectl cannot read", () => {
     const { spec } = v2.definitions["com.example.stable.v1.CronTab"].properties;
     expect(spec.required).toEqual(["cron"]);
-    expect(spec.properties).toMatchObject({ cron: { type: "string", pattern: "^.+$" }, image: {}, anything: { "x-kubernetes-preserve-unknown-fields": true } });
+    expect(spec.properties).toMatchObject({
+      cron: { type: "string", pattern: "^.+$" },
+      image: {},
+      anything: { "x-kubernetes-preserve-unknown-fields": true },
+    });
     expect(spec.properties.cron.default).toBeUndefined();
     expect(spec.properties.image).toEqual({});
     expect(spec.properties.anything.properties).toBeUndefined();

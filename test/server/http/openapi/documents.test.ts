@@ -1,13 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { ALL_VERBS, type Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
-import { type OpenApiDocuments, createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
+import { createOpenApiDocuments, type OpenApiDocuments } from "../../../../server/http/openapi/documents.js";
 import type { OpenApiDocument } from "../../../../server/http/openapi/model.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: documents are walked as they come
 type Json = any;
 
-const documents = createOpenApiDocuments(KINDS, { text: { definition: () => undefined, field: () => undefined, parameter: () => undefined } });
+const documents = createOpenApiDocuments(KINDS, {
+  text: { definition: () => undefined, field: () => undefined, parameter: () => undefined },
+});
 const parse = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 const gvOf = (kind: Kind): string => (kind.group ? `apis/${kind.group}/${kind.version}` : `api/${kind.version}`);
 const v3 = (name: string, from: OpenApiDocuments = documents): Json => parse(from.v3(name)!.json);
@@ -32,16 +34,29 @@ describe("openapi: what is served is described", () => {
   it.each(KINDS.map((k) => [`${gvOf(k)} ${k.resource}`, k] as const))("%s has its schema and its paths", (_, kind) => {
     const doc = v3(gvOf(kind));
     const schema = doc.components.schemas[kind.schema.name];
-    expect(schema["x-kubernetes-group-version-kind"]).toContainEqual({ group: kind.group, kind: kind.kind, version: kind.version });
-    expect(v2.definitions[kind.schema.name]["x-kubernetes-group-version-kind"]).toEqual(schema["x-kubernetes-group-version-kind"]);
+    expect(schema["x-kubernetes-group-version-kind"]).toContainEqual({
+      group: kind.group,
+      kind: kind.kind,
+      version: kind.version,
+    });
+    expect(v2.definitions[kind.schema.name]["x-kubernetes-group-version-kind"]).toEqual(
+      schema["x-kubernetes-group-version-kind"],
+    );
     const verbs = kind.verbs ?? ALL_VERBS;
     const methods = (path: string): string[] => Object.keys(doc.paths[path] ?? {}).filter((m) => m !== "parameters");
     const served = { get: "get", update: "put", patch: "patch", delete: "delete" } as const;
-    for (const [verb, method] of Object.entries(served)) expect(methods(`${at(kind)}/{name}`).includes(method)).toBe(verbs.includes(verb as "get"));
+    for (const [verb, method] of Object.entries(served))
+      expect(methods(`${at(kind)}/{name}`).includes(method)).toBe(verbs.includes(verb as "get"));
     const many = { list: "get", create: "post", deletecollection: "delete" } as const;
-    for (const [verb, method] of Object.entries(many)) expect(methods(at(kind)).includes(method)).toBe(verbs.includes(verb as "list"));
-    const subs = [...(kind.status ? ["status"] : []), ...(kind.scale ? ["scale"] : []), ...(kind.views ?? []).map((v) => v.name)];
-    for (const sub of [...subs, ...(kind.connect ?? []).map((c) => c.name)]) expect(methods(`${at(kind)}/{name}/${sub}`), sub).not.toEqual([]);
+    for (const [verb, method] of Object.entries(many))
+      expect(methods(at(kind)).includes(method)).toBe(verbs.includes(verb as "list"));
+    const subs = [
+      ...(kind.status ? ["status"] : []),
+      ...(kind.scale ? ["scale"] : []),
+      ...(kind.views ?? []).map((v) => v.name),
+    ];
+    for (const sub of [...subs, ...(kind.connect ?? []).map((c) => c.name)])
+      expect(methods(`${at(kind)}/{name}/${sub}`), sub).not.toEqual([]);
     for (const path of Object.keys(doc.paths)) expect(v2.paths).toHaveProperty([path]);
   });
 
@@ -51,12 +66,23 @@ describe("openapi: what is served is described", () => {
   });
 
   it("gives every operation an id of its own", () => {
-    const ids = Object.values(v2.paths).flatMap((item: Json) => Object.values(item).flatMap((op: Json) => op.operationId ?? []));
+    const ids = Object.values(v2.paths).flatMap((item: Json) =>
+      Object.values(item).flatMap((op: Json) => op.operationId ?? []),
+    );
     expect(new Set(ids).size).toBe(ids.length);
   });
 
   it("lists the documents by path, those of no group among them", () => {
-    for (const name of [".well-known/openid-configuration", "api", "api/v1", "apis", "apis/apps", "apis/apps/v1", "openid/v1/jwks", "version"])
+    for (const name of [
+      ".well-known/openid-configuration",
+      "api",
+      "api/v1",
+      "apis",
+      "apis/apps",
+      "apis/apps/v1",
+      "openid/v1/jwks",
+      "version",
+    ])
       expect(documents.names).toContain(name);
     expect(documents.v3("apis/nope.example.com/v1")).toBeUndefined();
   });
@@ -78,13 +104,18 @@ describe("openapi: as kube-apiserver writes it", () => {
       "x-kubernetes-patch-merge-key": "name",
       "x-kubernetes-patch-strategy": "merge",
     });
-    expect(apps.components.schemas["io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector"]["x-kubernetes-map-type"]).toBe("atomic");
+    expect(apps.components.schemas["io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector"]["x-kubernetes-map-type"]).toBe(
+      "atomic",
+    );
   });
 
   it("wraps references that have siblings, in v3 only", () => {
     const template = "io.k8s.api.core.v1.PodTemplateSpec";
     expect(spec.properties.template).toEqual({ default: {}, allOf: [{ $ref: `#/components/schemas/${template}` }] });
-    expect(spec.properties.volumeClaimTemplates.items).toMatchObject({ default: {}, allOf: [{ $ref: expect.stringContaining("PersistentVolumeClaim") }] });
+    expect(spec.properties.volumeClaimTemplates.items).toMatchObject({
+      default: {},
+      allOf: [{ $ref: expect.stringContaining("PersistentVolumeClaim") }],
+    });
     const old = v2.definitions["io.k8s.api.apps.v1.StatefulSetSpec"].properties;
     expect(old.template).toEqual({ $ref: `#/definitions/${template}` });
     expect(old.serviceName).toEqual({ type: "string" });
@@ -95,7 +126,10 @@ describe("openapi: as kube-apiserver writes it", () => {
     const quantity = "io.k8s.apimachinery.pkg.api.resource.Quantity";
     const intOrString = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";
     expect(apps.components.schemas[quantity]).toEqual({ oneOf: [{ type: "string" }, { type: "number" }] });
-    expect(apps.components.schemas[intOrString]).toEqual({ format: "int-or-string", oneOf: [{ type: "integer" }, { type: "string" }] });
+    expect(apps.components.schemas[intOrString]).toEqual({
+      format: "int-or-string",
+      oneOf: [{ type: "integer" }, { type: "string" }],
+    });
     expect(v2.definitions[quantity]).toEqual({ type: "string" });
     expect(v2.definitions[intOrString]).toEqual({ type: "string", format: "int-or-string" });
   });
@@ -128,9 +162,15 @@ describe("openapi: as kube-apiserver writes it", () => {
     expect(item.get["x-kubernetes-group-version-kind"]).toEqual({ group: "apps", version: "v1", kind: "StatefulSet" });
     const scale = apps.paths["/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}/scale"];
     expect(scale.put.operationId).toBe("replaceAppsV1NamespacedStatefulSetScale");
-    expect(scale.put["x-kubernetes-group-version-kind"]).toEqual({ group: "autoscaling", version: "v1", kind: "Scale" });
+    expect(scale.put["x-kubernetes-group-version-kind"]).toEqual({
+      group: "autoscaling",
+      version: "v1",
+      kind: "Scale",
+    });
     expect(apps.paths["/apis/apps/v1/statefulsets"].get.operationId).toBe("listAppsV1StatefulSetForAllNamespaces");
-    expect(apps.paths["/apis/apps/v1/watch/statefulsets"].get.operationId).toBe("watchAppsV1StatefulSetListForAllNamespaces");
+    expect(apps.paths["/apis/apps/v1/watch/statefulsets"].get.operationId).toBe(
+      "watchAppsV1StatefulSetListForAllNamespaces",
+    );
     expect(v2.paths["/apis/"].get).toMatchObject({ operationId: "getAPIVersions", tags: ["apis"] });
   });
 
@@ -156,7 +196,10 @@ describe("openapi: as kube-apiserver writes it", () => {
 
   it("shares parameters in v2 under names hashed from them", () => {
     expect(v2.parameters["body-2Y1dVQaQ"].schema.$ref).toMatch(/DeleteOptions$/);
-    expect(v2.parameters["body-78PwaGsr"]).toMatchObject({ required: true, schema: { $ref: expect.stringMatching(/Patch$/) } });
+    expect(v2.parameters["body-78PwaGsr"]).toMatchObject({
+      required: true,
+      schema: { $ref: expect.stringMatching(/Patch$/) },
+    });
     const item = v2.paths["/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}"];
     expect(item.delete.parameters[0]).toEqual({ $ref: "#/parameters/body-2Y1dVQaQ" });
     expect(item.patch.parameters).toContainEqual(expect.objectContaining({ name: "fieldValidation", in: "query" }));
@@ -167,7 +210,8 @@ describe("openapi: descriptions", () => {
   it("stand on definitions, fields and parameters where there are some", () => {
     const text = {
       definition: (name: string) => (name.endsWith("StatefulSetSpec") ? "A spec." : undefined),
-      field: (name: string, field: string) => (name.endsWith("StatefulSetSpec") && field === "replicas" ? "How many." : undefined),
+      field: (name: string, field: string) =>
+        name.endsWith("StatefulSetSpec") && field === "replicas" ? "How many." : undefined,
       parameter: (options: string, name: string) => `${options} ${name}`,
     };
     const doc = v3("apis/apps/v1", createOpenApiDocuments(KINDS, { text }));
@@ -175,6 +219,8 @@ describe("openapi: descriptions", () => {
     expect(spec.description).toBe("A spec.");
     expect(spec.properties.replicas.description).toBe("How many.");
     const item = doc.paths["/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}"];
-    expect(item.patch.parameters.find((p: OpenApiDocument) => p.name === "force").description).toBe("PatchOptions force");
+    expect(item.patch.parameters.find((p: OpenApiDocument) => p.name === "force").description).toBe(
+      "PatchOptions force",
+    );
   });
 });

@@ -21,6 +21,9 @@ describe("openapi: every document is that of kube-apiserver, byte for byte", () 
     expect(documents.v2().hash.slice(0, 16)).toBe(V2.json);
   });
   it("as protobuf", () => {
-    expect([hashOf(documents.v2().protobuf()), hashOf(documents.v3("api/v1")!.protobuf())]).toEqual([V2.protobuf, CORE_PROTOBUF]);
+    expect([hashOf(documents.v2().protobuf()), hashOf(documents.v3("api/v1")!.protobuf())]).toEqual([
+      V2.protobuf,
+      CORE_PROTOBUF,
+    ]);
   });
 });

@@ -31,14 +31,21 @@ function fieldsOf(bytes: Buffer): Map<number, Buffer[]> {
   }
   return out;
 }
-const only = (bytes: Buffer, ...path: number[]): Buffer => path.reduce((b, field) => (fieldsOf(b).get(field) as Buffer[])[0] as Buffer, bytes);
+const only = (bytes: Buffer, ...path: number[]): Buffer =>
+  path.reduce((b, field) => (fieldsOf(b).get(field) as Buffer[])[0] as Buffer, bytes);
 const namesOf = (map: Buffer): string[] => (fieldsOf(map).get(1) ?? []).map((entry) => only(entry, 1).toString("utf8"));
 
 describe("openapi: protobuf", () => {
   const documents = createOpenApiDocuments(KINDS);
 
   it("writes v2 as openapi.v2.Document: numbers and nesting", () => {
-    const schema = { $ref: "#/definitions/A", type: "string", required: ["x"], enum: ["on", ""], "x-kubernetes-list-map-keys": ["a b"] };
+    const schema = {
+      $ref: "#/definitions/A",
+      type: "string",
+      required: ["x"],
+      enum: ["on", ""],
+      "x-kubernetes-list-map-keys": ["a b"],
+    };
     const bytes = encode(V2_MESSAGES, "Document", { swagger: "2.0", definitions: { A: schema } });
     expect(only(bytes, 1).toString()).toBe("2.0");
     const entry = only(bytes, 9, 1, 2);
@@ -49,8 +56,20 @@ describe("openapi: protobuf", () => {
   });
 
   it("tells references from what they stand for", () => {
-    const operation = { parameters: [{ $ref: "#/parameters/p" }, { name: "q", in: "query" }, { name: "n", in: "path" }, { name: "body", in: "body" }] };
-    const [ref, query, inPath, body] = fieldsOf(encode(V2_MESSAGES, "Operation", operation)).get(8) as [Buffer, Buffer, Buffer, Buffer];
+    const operation = {
+      parameters: [
+        { $ref: "#/parameters/p" },
+        { name: "q", in: "query" },
+        { name: "n", in: "path" },
+        { name: "body", in: "body" },
+      ],
+    };
+    const [ref, query, inPath, body] = fieldsOf(encode(V2_MESSAGES, "Operation", operation)).get(8) as [
+      Buffer,
+      Buffer,
+      Buffer,
+      Buffer,
+    ];
     expect(only(ref, 2, 1).toString()).toBe("#/parameters/p");
     expect(only(query, 1, 2, 3, 4).toString()).toBe("q");
     expect(only(inPath, 1, 2, 4, 4).toString()).toBe("n");
@@ -66,7 +85,10 @@ describe("openapi: protobuf", () => {
 
   it("refuses what has no field, names of JavaScript's own among it", () => {
     expect(() => encode(V2_MESSAGES, "Info", { nope: 1 })).toThrow("Info has no field nope");
-    expect(namesOf(encode(V2_MESSAGES, "Properties", { constructor: { type: "string" }, default: {} }))).toEqual(["constructor", "default"]);
+    expect(namesOf(encode(V2_MESSAGES, "Properties", { constructor: { type: "string" }, default: {} }))).toEqual([
+      "constructor",
+      "default",
+    ]);
   });
 
   it("has every definition of the JSON forms", () => {
@@ -113,11 +135,17 @@ describe("openapi: descriptions", () => {
 
   it("a field that is an object has a description of its own, not that of its type", () => {
     expect(text.field("io.k8s.api.core.v1.PodSpec", "affinity")).toBe("If specified, the pod's scheduling constraints");
-    expect(text.field("io.k8s.api.apps.v1.Deployment", "spec")).toBe("Specification of the desired behavior of the Deployment.");
-    expect(text.field("io.k8s.api.core.v1.Container", "imagePullPolicy")).toContain('Possible enum values:\n - `"Always"` means that kubelet always');
+    expect(text.field("io.k8s.api.apps.v1.Deployment", "spec")).toBe(
+      "Specification of the desired behavior of the Deployment.",
+    );
+    expect(text.field("io.k8s.api.core.v1.Container", "imagePullPolicy")).toContain(
+      'Possible enum values:\n - `"Always"` means that kubelet always',
+    );
     const { structs } = facts();
     const silent = KINDS.flatMap(({ schema: { name: schema } }) =>
-      (structs[schema]?.fields ?? []).filter((field) => !text.field(schema, field.name)).map((f) => `${schema} ${f.name}`),
+      (structs[schema]?.fields ?? [])
+        .filter((field) => !text.field(schema, field.name))
+        .map((f) => `${schema} ${f.name}`),
     );
     // the one that upstream is silent about
     expect(silent).toEqual(["io.k8s.api.certificates.v1.CertificateSigningRequest metadata"]);

@@ -36,14 +36,20 @@ describe("openapi over HTTP", () => {
   it("lists the documents with the hash of each", async () => {
     const index = await get("/openapi/v3");
     expect(index.headers["content-type"]).toBe("text/plain; charset=utf-8");
-    expect(index.json().paths["apis/apps/v1"].serverRelativeURL).toMatch(/^\/openapi\/v3\/apis\/apps\/v1\?hash=[0-9A-F]{128}$/);
+    expect(index.json().paths["apis/apps/v1"].serverRelativeURL).toMatch(
+      /^\/openapi\/v3\/apis\/apps\/v1\?hash=[0-9A-F]{128}$/,
+    );
   });
 
   it("lets a document be kept for ever under its hash, and sends on from an old one", async () => {
     const url = await urlOf("apis/apps/v1");
     const kept = await get(url);
     expect(kept.statusCode).toBe(200);
-    expect(kept.headers).toMatchObject({ "cache-control": "public, immutable", vary: "Accept", "content-type": "application/json" });
+    expect(kept.headers).toMatchObject({
+      "cache-control": "public, immutable",
+      vary: "Accept",
+      "content-type": "application/json",
+    });
     expect(kept.headers.etag).toBe(`"${url.split("hash=")[1]}"`);
     expect(kept.headers.expires).toMatch(/UTC$/);
     expect((await get(url, { "if-none-match": String(kept.headers.etag) })).statusCode).toBe(304);
@@ -56,8 +62,14 @@ describe("openapi over HTTP", () => {
     [undefined, "application/json"],
     ["*/*", "application/json"],
     ["application/*", "application/json"],
-    ["application/com.github.proto-openapi.spec.vN@v1.0+protobuf", "application/com.github.proto-openapi.spec.vN.v1.0+protobuf"],
-    ["application/com.github.proto-openapi.spec.vN.v1.0+protobuf,application/json;q=0.5", "application/com.github.proto-openapi.spec.vN.v1.0+protobuf"],
+    [
+      "application/com.github.proto-openapi.spec.vN@v1.0+protobuf",
+      "application/com.github.proto-openapi.spec.vN.v1.0+protobuf",
+    ],
+    [
+      "application/com.github.proto-openapi.spec.vN.v1.0+protobuf,application/json;q=0.5",
+      "application/com.github.proto-openapi.spec.vN.v1.0+protobuf",
+    ],
     ["application/com.github.proto-openapi.spec.vN.v1.0+protobuf;q=0.4,application/json;q=0.5", "application/json"],
     ["application/yaml", undefined],
     ["text/html", undefined],
@@ -65,7 +77,9 @@ describe("openapi over HTTP", () => {
     for (const version of ["v2", "v3"]) {
       const headers: Record<string, string> = accept ? { accept: accept.replaceAll("vN", version) } : {};
       const answer = await get(version === "v2" ? "/openapi/v2" : "/openapi/v3/apis/apps/v1", headers);
-      expect([answer.statusCode, answer.headers["content-type"]]).toEqual(type ? [200, type.replaceAll("vN", version)] : [406, undefined]);
+      expect([answer.statusCode, answer.headers["content-type"]]).toEqual(
+        type ? [200, type.replaceAll("vN", version)] : [406, undefined],
+      );
       if (!type) expect(answer.body).toBe("");
     }
   });
@@ -75,7 +89,8 @@ describe("openapi over HTTP", () => {
       const answer = await get(url);
       expect([answer.statusCode, answer.headers["content-type"], answer.body]).toEqual([404, undefined, ""]);
     }
-    for (const url of ["/openapi", "/openapi/v2/", "/openapi/v1"]) expect((await get(url)).body).toBe("404 page not found\n");
+    for (const url of ["/openapi", "/openapi/v2/", "/openapi/v1"])
+      expect((await get(url)).body).toBe("404 page not found\n");
   });
 
   it("compresses v2 for those who ask, serves ranges, and heads alone", async () => {
@@ -105,7 +120,19 @@ describe("openapi over HTTP", () => {
     const before = await index(still);
     expect(await index(changing)).toEqual(before);
     const schema = { builtIn: false, name: "com.example.v1.Widget" } as const;
-    one.change({ added: [{ group: "example.com", version: "v1", kind: "Widget", resource: "widgets", singular: "widget", namespaced: true, schema }] });
+    one.change({
+      added: [
+        {
+          group: "example.com",
+          version: "v1",
+          kind: "Widget",
+          resource: "widgets",
+          singular: "widget",
+          namespaced: true,
+          schema,
+        },
+      ],
+    });
     expect(await index(changing)).toContain("apis/example.com/v1");
     expect(await index(still)).toEqual(before);
     expect(await index(serve())).toEqual(before);

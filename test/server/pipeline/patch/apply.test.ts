@@ -1,24 +1,28 @@
 import { describe, expect, it } from "vitest";
 import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
+import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import { builtIn, type CustomSchema } from "../../../../api/kinds/schema/schema.js";
-import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
 import { ApiError } from "../../../../server/errors.js";
 import {
-  type ServerSideApplyResult,
   apply,
   defaultManager,
   fromScaleManagedFields,
-  ignoreTimestamps,
-  toScaleManagedFields,
   getMergeType,
+  ignoreTimestamps,
+  type ServerSideApplyResult,
+  toScaleManagedFields,
   updateManagedFields,
   validateFieldManager,
 } from "../../../../server/pipeline/patch/apply/index.js";
 
 const CONFIG_MAP = builtIn("io.k8s.api.core.v1.ConfigMap");
 const DEPLOYMENT = builtIn("io.k8s.api.apps.v1.Deployment");
-const busSchema = (props: JSONSchemaProps): CustomSchema => ({ builtIn: false, name: "com.example.v1.Bus", structural: structuralOf(props) });
+const busSchema = (props: JSONSchemaProps): CustomSchema => ({
+  builtIn: false,
+  name: "com.example.v1.Bus",
+  structural: structuralOf(props),
+});
 const STATUS = [["status"]];
 
 let clock = 0;
@@ -46,7 +50,12 @@ const menu = (data: Record<string, unknown> | undefined, metadata: object = {}):
   metadata: { name: "menu", ...metadata },
   ...(data ? { data } : {}),
 });
-const applyMenu = (live: KubeObject | undefined, manager: string, patchObject: KubeObject, force = false): ServerSideApplyResult =>
+const applyMenu = (
+  live: KubeObject | undefined,
+  manager: string,
+  patchObject: KubeObject,
+  force = false,
+): ServerSideApplyResult =>
   apply({ schema: CONFIG_MAP, live, patchObject, manager, force, apiVersion: "v1", nowIso: tick() });
 const writeMenu = (live: KubeObject | undefined, manager: string, next: KubeObject): KubeObject =>
   stored(updateManagedFields({ schema: CONFIG_MAP, live, next, manager, apiVersion: "v1", nowIso: tick() }));
@@ -102,7 +111,10 @@ describe("managedFields: creates and updates", () => {
                     ".": {},
                     "f:image": {},
                     "f:name": {},
-                    "f:ports": { ".": {}, 'k:{"containerPort":80,"protocol":"TCP"}': { ".": {}, "f:containerPort": {}, "f:protocol": {} } },
+                    "f:ports": {
+                      ".": {},
+                      'k:{"containerPort":80,"protocol":"TCP"}': { ".": {}, "f:containerPort": {}, "f:protocol": {} },
+                    },
                     "f:resources": {},
                   },
                 },
@@ -133,7 +145,12 @@ describe("managedFields: creates and updates", () => {
 
   it("keeps one entry per manager and subresource", () => {
     const one = writeShop(undefined, "ann", shop());
-    const two = writeShop(one, "ann", { ...one, status: { replicas: 2, conditions: [{ type: "Available", status: "True" }] } }, "status");
+    const two = writeShop(
+      one,
+      "ann",
+      { ...one, status: { replicas: 2, conditions: [{ type: "Available", status: "True" }] } },
+      "status",
+    );
     expect(two.metadata.managedFields?.map((m) => [m.manager, m.subresource])).toEqual([
       ["ann", undefined],
       ["ann", "status"],
@@ -142,7 +159,13 @@ describe("managedFields: creates and updates", () => {
       "f:status": {
         "f:conditions": {
           ".": {},
-          'k:{"type":"Available"}': { ".": {}, "f:lastTransitionTime": {}, "f:lastUpdateTime": {}, "f:status": {}, "f:type": {} },
+          'k:{"type":"Available"}': {
+            ".": {},
+            "f:lastTransitionTime": {},
+            "f:lastUpdateTime": {},
+            "f:status": {},
+            "f:type": {},
+          },
         },
         "f:replicas": {},
       },
@@ -158,11 +181,19 @@ describe("managedFields: creates and updates", () => {
 
   it("takes a client's own managedFields on the main resource only, and empties them on a reset", () => {
     const one = writeMenu(undefined, "ann", menu({ soup: "1" }));
-    const mine: ManagedFieldsEntry = { manager: "me", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:soup": {} } } };
-    expect(writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: [mine] })).metadata.managedFields).toEqual([mine]);
-    expect(writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: [{ operation: "Nonsense" }] })).metadata.managedFields).toEqual(
-      one.metadata.managedFields,
-    );
+    const mine: ManagedFieldsEntry = {
+      manager: "me",
+      operation: "Apply",
+      apiVersion: "v1",
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:data": { "f:soup": {} } },
+    };
+    expect(writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: [mine] })).metadata.managedFields).toEqual([
+      mine,
+    ]);
+    expect(
+      writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: [{ operation: "Nonsense" }] })).metadata.managedFields,
+    ).toEqual(one.metadata.managedFields);
     for (const reset of [[], [{}]]) {
       const gone = writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: reset }));
       expect(gone.metadata).not.toHaveProperty("managedFields");
@@ -217,24 +248,53 @@ describe("managedFields: creates and updates", () => {
         },
       },
     });
-    const bus = (spec: object): KubeObject => ({ apiVersion: "example.com/v1", kind: "Bus", metadata: { name: "b" }, spec });
+    const bus = (spec: object): KubeObject => ({
+      apiVersion: "example.com/v1",
+      kind: "Bus",
+      metadata: { name: "b" },
+      spec,
+    });
     const run = (spec: object) =>
-      updateManagedFields({ schema, live: undefined, next: bus(spec), manager: "ann", apiVersion: "example.com/v1", nowIso: tick() });
+      updateManagedFields({
+        schema,
+        live: undefined,
+        next: bus(spec),
+        manager: "ann",
+        apiVersion: "example.com/v1",
+        nowIso: tick(),
+      });
     expect(owned(run({ seats: [{ no: 12 }, { no: 7 }], tags: ["x"] }), "ann")).toEqual({
-      "f:spec": { ".": {}, "f:seats": { ".": {}, 'k:{"no":12}': { ".": {}, "f:no": {} }, 'k:{"no":7}': { ".": {}, "f:no": {} } }, "f:tags": {} },
+      "f:spec": {
+        ".": {},
+        "f:seats": { ".": {}, 'k:{"no":12}': { ".": {}, "f:no": {} }, 'k:{"no":7}': { ".": {}, "f:no": {} } },
+        "f:tags": {},
+      },
     });
     expect(run({ seats: [{}] }).metadata).not.toHaveProperty("managedFields");
   });
 });
 
 describe("apply: custom resources", () => {
-  const busType = (seats: JSONSchemaProps) => busSchema({ type: "object", properties: { spec: { type: "object", properties: { seats } } } });
+  const busType = (seats: JSONSchemaProps) =>
+    busSchema({ type: "object", properties: { spec: { type: "object", properties: { seats } } } });
   const seat = { type: "object", properties: { no: { type: "integer" }, who: { type: "string" } } };
-  const keyed = busType({ type: "array", items: seat, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["no"] });
+  const keyed = busType({
+    type: "array",
+    items: seat,
+    "x-kubernetes-list-type": "map",
+    "x-kubernetes-list-map-keys": ["no"],
+  });
   const atomic = busType({ type: "array", items: seat, "x-kubernetes-list-type": "atomic" });
-  const bus = (seats: object[]): KubeObject => ({ apiVersion: "example.com/v1", kind: "Bus", metadata: { name: "b" }, spec: { seats } });
+  const bus = (seats: object[]): KubeObject => ({
+    apiVersion: "example.com/v1",
+    kind: "Bus",
+    metadata: { name: "b" },
+    spec: { seats },
+  });
   const run = (schema: CustomSchema, live: KubeObject | undefined, manager: string, seats: object[]) =>
-    stored(apply({ schema, live, patchObject: bus(seats), manager, apiVersion: "example.com/v1", nowIso: tick() }).object);
+    stored(
+      apply({ schema, live, patchObject: bus(seats), manager, apiVersion: "example.com/v1", nowIso: tick() }).object,
+    );
 
   it("merge by the keys of their schema", () => {
     const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
@@ -248,19 +308,32 @@ describe("apply: custom resources", () => {
 
   it("lose their managers where a version that one of them wrote has no room for a field; applies say which", () => {
     const older = busType({ type: "array", items: { type: "object", properties: { no: { type: "integer" } } } });
-    const convert = (object: KubeObject, apiVersion: string) => ({ type: getMergeType(older), object: { ...object, apiVersion } });
+    const convert = (object: KubeObject, apiVersion: string) => ({
+      type: getMergeType(older),
+      object: { ...object, apiVersion },
+    });
     const context = { schema: keyed, manager: "ann", apiVersion: "example.com/v1", convert };
     const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
-    const old = { manager: "old", operation: "Update", apiVersion: "example.com/v0", fieldsType: "FieldsV1", fieldsV1: { "f:spec": {} } } as const;
+    const old = {
+      manager: "old",
+      operation: "Update",
+      apiVersion: "example.com/v0",
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:spec": {} },
+    } as const;
     const live = { ...one, metadata: { ...one.metadata, managedFields: [...(one.metadata.managedFields ?? []), old] } };
-    expect(updateManagedFields({ ...context, live, next: live, nowIso: tick() }).metadata).not.toHaveProperty("managedFields");
+    expect(updateManagedFields({ ...context, live, next: live, nowIso: tick() }).metadata).not.toHaveProperty(
+      "managedFields",
+    );
     const applied = () => apply({ ...context, live, patchObject: bus([{ no: 2 }]), nowIso: tick() });
     expect(failing(applied)).toMatchObject({ code: 500, message: ".spec.seats[0].who: field not declared in schema" });
   });
 
   it("are owned as a whole once the schema says so", () => {
     const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
-    expect(failing(() => run(atomic, one, "bob", [{ no: 2 }])).message).toBe('Apply failed with 1 conflict: conflict with "ann": .spec.seats');
+    expect(failing(() => run(atomic, one, "bob", [{ no: 2 }])).message).toBe(
+      'Apply failed with 1 conflict: conflict with "ann": .spec.seats',
+    );
     const edited = updateManagedFields({
       schema: atomic,
       live: one,
@@ -296,7 +369,11 @@ describe("apply: stories", () => {
     expect(both).toMatchObject({ code: 409, reason: "Conflict" });
     expect(both.message).toBe('Apply failed with 2 conflicts: conflicts with "cook":\n- .data.salad\n- .data.soup');
     expect(both.details).toEqual({
-      causes: [".data.salad", ".data.soup"].map((field) => ({ reason: "FieldManagerConflict", message: 'conflict with "cook"', field })),
+      causes: [".data.salad", ".data.soup"].map((field) => ({
+        reason: "FieldManagerConflict",
+        message: 'conflict with "cook"',
+        field,
+      })),
     });
     const shared = stored(applyMenu(one, "chef", menu({ salad: "green" })).object);
     expect(entry(shared, "chef")).not.toHaveProperty("time");
@@ -311,10 +388,24 @@ describe("apply: stories", () => {
 
   it("names updaters with their version in conflicts, and subresources", () => {
     const one = writeShop(undefined, "kubectl-edit", shop());
-    const scaled = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "shop", namespace: "mall" }, spec: { replicas: 9 } };
-    const run = (live: KubeObject) => apply({ schema: DEPLOYMENT, live, patchObject: scaled, manager: "robot", apiVersion: "apps/v1", nowIso: tick() });
-    expect(failing(() => run(one)).message).toBe('Apply failed with 1 conflict: conflict with "kubectl-edit" using apps/v1: .spec.replicas');
-    const byScale = { ...one, metadata: { ...one.metadata, managedFields: [{ ...(entry(one, "kubectl-edit") as object), subresource: "scale" }] } };
+    const scaled = {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "shop", namespace: "mall" },
+      spec: { replicas: 9 },
+    };
+    const run = (live: KubeObject) =>
+      apply({ schema: DEPLOYMENT, live, patchObject: scaled, manager: "robot", apiVersion: "apps/v1", nowIso: tick() });
+    expect(failing(() => run(one)).message).toBe(
+      'Apply failed with 1 conflict: conflict with "kubectl-edit" using apps/v1: .spec.replicas',
+    );
+    const byScale = {
+      ...one,
+      metadata: {
+        ...one.metadata,
+        managedFields: [{ ...(entry(one, "kubectl-edit") as object), subresource: "scale" }],
+      },
+    };
     expect(failing(() => run(byScale)).message).toBe(
       'Apply failed with 1 conflict: conflict with "kubectl-edit" with subresource "scale" using apps/v1: .spec.replicas',
     );
@@ -325,7 +416,10 @@ describe("apply: stories", () => {
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata: { name: "shop" },
-      spec: { selector: { matchLabels: { app: "shop" } }, template: { metadata: { labels: { app: "shop" } }, spec: { containers: list } } },
+      spec: {
+        selector: { matchLabels: { app: "shop" } },
+        template: { metadata: { labels: { app: "shop" } }, spec: { containers: list } },
+      },
     });
     const run = (live: KubeObject | undefined, manager: string, list: object[], force = false) =>
       stored(
@@ -340,12 +434,15 @@ describe("apply: stories", () => {
           resetFields: STATUS,
         }).object,
       );
-    const list = (o: KubeObject) => o.spec.template.spec.containers as { name: string; image?: string; ports?: object[] }[];
+    const list = (o: KubeObject) =>
+      o.spec.template.spec.containers as { name: string; image?: string; ports?: object[] }[];
     const one = run(undefined, "ann", [
       { name: "a", image: "a:1", ports: [{ containerPort: 80 }] },
       { name: "b", image: "b:1" },
     ]);
-    expect(JSON.stringify(owned(one, "ann"))).toContain('"f:ports":{"k:{\\"containerPort\\":80,\\"protocol\\":\\"TCP\\"}":{".":{},"f:containerPort":{}}}');
+    expect(JSON.stringify(owned(one, "ann"))).toContain(
+      '"f:ports":{"k:{\\"containerPort\\":80,\\"protocol\\":\\"TCP\\"}":{".":{},"f:containerPort":{}}}',
+    );
     const two = run(one, "bob", [
       { name: "c", image: "c:1" },
       { name: "a", ports: [{ containerPort: 80, protocol: "TCP", name: "web" }] },
@@ -356,7 +453,11 @@ describe("apply: stories", () => {
     for (const c of list(two)) Object.assign(c, { imagePullPolicy: "Always" });
     const three = run(two, "ann", [{ name: "a", image: "a:1" }]);
     expect(list(three).map((c) => c.name)).toEqual(["c", "a"]);
-    expect(list(three)[1]).toMatchObject({ image: "a:1", imagePullPolicy: "Always", ports: [{ containerPort: 80, protocol: "TCP", name: "web" }] });
+    expect(list(three)[1]).toMatchObject({
+      image: "a:1",
+      imagePullPolicy: "Always",
+      ports: [{ containerPort: 80, protocol: "TCP", name: "web" }],
+    });
     expect(
       list(
         run(three, "ann", [
@@ -370,7 +471,9 @@ describe("apply: stories", () => {
   it("starts from before-first-apply on objects never tracked", () => {
     const bare = stored(menu({ soup: "tomato" }));
     const conflict = failing(() => applyMenu(bare, "cook", menu({ soup: "onion" })));
-    expect(conflict.message).toBe('Apply failed with 1 conflict: conflict with "before-first-apply" using v1: .data.soup');
+    expect(conflict.message).toBe(
+      'Apply failed with 1 conflict: conflict with "before-first-apply" using v1: .data.soup',
+    );
     const same = applyMenu(bare, "cook", menu({ soup: "tomato" })).object;
     expect(same.metadata.managedFields?.map((m) => [m.manager, m.operation])).toEqual([
       ["cook", "Apply"],
@@ -379,7 +482,12 @@ describe("apply: stories", () => {
   });
 
   it("kubectl takes over from client-side apply what stands as last applied, and keeps the annotation in step", () => {
-    const last = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "menu" }, data: { soup: "tomato", salad: "green" } };
+    const last = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "menu" },
+      data: { soup: "tomato", salad: "green" },
+    };
     const annotation = "kubectl.kubernetes.io/last-applied-configuration";
     const one = writeMenu(
       undefined,
@@ -394,13 +502,21 @@ describe("apply: stories", () => {
     expect(owned(two, "kubectl-client-side-apply")).not.toHaveProperty("f:data.f:soup");
     // somebody else changed the value since: that is a conflict
     const edited = writeMenu(one, "editor", { ...one, data: { soup: "pea", salad: "green" } });
-    expect(failing(() => applyMenu(edited, "kubectl", menu({ soup: "onion" }))).message).toContain('conflict with "editor" using v1: .data.soup');
+    expect(failing(() => applyMenu(edited, "kubectl", menu({ soup: "onion" }))).message).toContain(
+      'conflict with "editor" using v1: .data.soup',
+    );
     expect(failing(() => applyMenu(one, "other", menu({ soup: "onion" }))).code).toBe(409);
   });
 
   it("takes back times when nothing else changed", () => {
     const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
-    const later = { ...one, metadata: { ...one.metadata, managedFields: one.metadata.managedFields?.map((m) => ({ ...m, time: "2030-01-01T00:00:00Z" })) } };
+    const later = {
+      ...one,
+      metadata: {
+        ...one.metadata,
+        managedFields: one.metadata.managedFields?.map((m) => ({ ...m, time: "2030-01-01T00:00:00Z" })),
+      },
+    };
     expect(ignoreTimestamps(one, later)).toEqual(one);
     const changed = { ...later, data: { soup: "pea" } };
     expect(ignoreTimestamps(one, changed)).toBe(changed);
@@ -412,14 +528,24 @@ describe("apply: refusals", () => {
     ["another kind", { kind: "Secret" }, 400, "invalid object type: /v1, Kind=Secret"],
     ["another version", { apiVersion: "v2" }, 400, "invalid object type: /v2, Kind=ConfigMap"],
     ["managedFields", { metadata: { name: "menu", managedFields: [] } }, 400, "metadata.managedFields must be nil"],
-    ["an unknown field", { dish: 1 }, 500, "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .dish: field not declared in schema"],
+    [
+      "an unknown field",
+      { dish: 1 },
+      500,
+      "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .dish: field not declared in schema",
+    ],
     [
       "a number for a text",
       { data: { soup: 1 } },
       500,
       "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .data.soup: expected string, got &value.valueUnstructured{Value:1}",
     ],
-    ["a text for a map", { data: "soup" }, 500, "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .data: expected map, got &{soup}"],
+    [
+      "a text for a map",
+      { data: "soup" },
+      500,
+      "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .data: expected map, got &{soup}",
+    ],
     [
       "a map for a list",
       { metadata: { name: "menu", finalizers: {} } },
@@ -457,7 +583,9 @@ describe("managedFields: scale and names", () => {
   it("shows the owners of replicas on a scale, and brings a change back", () => {
     const one = writeShop(undefined, "ann", shop());
     const scale = toScaleManagedFields(one.metadata.managedFields, paths) as ManagedFieldsEntry[];
-    expect(scale.map((m) => [m.manager, m.apiVersion, m.fieldsV1])).toEqual([["ann", "autoscaling/v1", { "f:spec": { "f:replicas": {} } }]]);
+    expect(scale.map((m) => [m.manager, m.apiVersion, m.fieldsV1])).toEqual([
+      ["ann", "autoscaling/v1", { "f:spec": { "f:replicas": {} } }],
+    ]);
     const bob: ManagedFieldsEntry = {
       manager: "bob",
       operation: "Update",
@@ -481,7 +609,11 @@ describe("managedFields: scale and names", () => {
     expect(defaultManager("a\u0007b é/1")).toBe("ab é");
     expect(defaultManager(`${"x".repeat(127)}éy/1`)).toBe("x".repeat(127));
     expect(defaultManager("")).toBe("");
-    expect(validateFieldManager("x".repeat(129)).map((e) => e.message)).toEqual(["Too long: may not be more than 128 bytes"]);
-    expect(validateFieldManager("é\n").map((e) => e.message)).toEqual(['Invalid value: "é\\n": invalid character U+000A (at position 2)']);
+    expect(validateFieldManager("x".repeat(129)).map((e) => e.message)).toEqual([
+      "Too long: may not be more than 128 bytes",
+    ]);
+    expect(validateFieldManager("é\n").map((e) => e.message)).toEqual([
+      'Invalid value: "é\\n": invalid character U+000A (at position 2)',
+    ]);
   });
 });

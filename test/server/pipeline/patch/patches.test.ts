@@ -22,7 +22,11 @@ function failing(run: () => unknown): { code: number; message: string } {
 const REJECTED = { code: 422, message: "the server rejected our request due to an error in our request" };
 
 describe("patch: JSON patch", () => {
-  const doc = Object.freeze({ data: Object.freeze({ color: "blue", "a/b": "1" }), list: Object.freeze(["x", "y", "z"]), gone: null });
+  const doc = Object.freeze({
+    data: Object.freeze({ color: "blue", "a/b": "1" }),
+    list: Object.freeze(["x", "y", "z"]),
+    gone: null,
+  });
   const table: [string, unknown[], unknown][] = [
     ["add to a map", [{ op: "add", path: "/data/size", value: "L" }], { ...doc, data: { ...doc.data, size: "L" } }],
     ["add inside a list", [{ op: "add", path: "/list/1", value: "w" }], { ...doc, list: ["x", "w", "y", "z"] }],
@@ -30,9 +34,21 @@ describe("patch: JSON patch", () => {
     ["index -1 is the last", [{ op: "replace", path: "/list/-1", value: "w" }], { ...doc, list: ["x", "y", "w"] }],
     ["adding at -1 appends", [{ op: "add", path: "/list/-1", value: "w" }], { ...doc, list: ["x", "y", "z", "w"] }],
     ["remove by index", [{ op: "remove", path: "/list/0" }], { ...doc, list: ["y", "z"] }],
-    ["replace of a missing key adds it", [{ op: "replace", path: "/data/new", value: 1 }], { ...doc, data: { ...doc.data, new: 1 } }],
-    ["escaped keys", [{ op: "replace", path: "/data/a~1b", value: "2" }], { ...doc, data: { color: "blue", "a/b": "2" } }],
-    ["move", [{ op: "move", from: "/data/color", path: "/color" }], { data: { "a/b": "1" }, list: doc.list, gone: null, color: "blue" }],
+    [
+      "replace of a missing key adds it",
+      [{ op: "replace", path: "/data/new", value: 1 }],
+      { ...doc, data: { ...doc.data, new: 1 } },
+    ],
+    [
+      "escaped keys",
+      [{ op: "replace", path: "/data/a~1b", value: "2" }],
+      { ...doc, data: { color: "blue", "a/b": "2" } },
+    ],
+    [
+      "move",
+      [{ op: "move", from: "/data/color", path: "/color" }],
+      { data: { "a/b": "1" }, list: doc.list, gone: null, color: "blue" },
+    ],
     [
       "copy is deep",
       [
@@ -41,7 +57,11 @@ describe("patch: JSON patch", () => {
       ],
       { ...doc, twin: ["x", "y", "z", 1] },
     ],
-    ["copy of a missing key", [{ op: "copy", from: "/data/none", path: "/data/n" }], { ...doc, data: { ...doc.data, n: null } }],
+    [
+      "copy of a missing key",
+      [{ op: "copy", from: "/data/none", path: "/data/n" }],
+      { ...doc, data: { ...doc.data, n: null } },
+    ],
     ["test of a missing key against null", [{ op: "test", path: "/data/none", value: null }], doc],
     ["test of a whole list", [{ op: "test", path: "/list", value: ["x", "y", "z"] }], doc],
     ["replace of the whole", [{ op: "replace", path: "", value: { a: 1 } }], { a: 1 }],
@@ -75,9 +95,16 @@ describe("patch: JSON patch", () => {
 
   it("words undecodable patches as Go does", () => {
     const text = (p: unknown, fieldValidation?: string) => failing(() => applyJsonPatch(doc, p, { fieldValidation }));
-    expect(text({})).toEqual({ code: 400, message: "error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp" });
-    expect(text([1]).message).toBe("error decoding patch: json: cannot unmarshal number into Go value of type handlers.jsonPatchOp");
-    expect(text([{ op: 1 }]).message).toBe("error decoding patch: json: cannot unmarshal number into Go struct field jsonPatchOp.op of type string");
+    expect(text({})).toEqual({
+      code: 400,
+      message: "error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp",
+    });
+    expect(text([1]).message).toBe(
+      "error decoding patch: json: cannot unmarshal number into Go value of type handlers.jsonPatchOp",
+    );
+    expect(text([{ op: 1 }]).message).toBe(
+      "error decoding patch: json: cannot unmarshal number into Go struct field jsonPatchOp.op of type string",
+    );
     expect(text({}, "Ignore").message).toBe("json: cannot unmarshal object into Go value of type jsonpatch.Patch");
   });
 
@@ -87,7 +114,9 @@ describe("patch: JSON patch", () => {
       code: 413,
       message: "Request entity too large: The allowed maximum operations in a JSON patch is 10000, got 10001",
     });
-    expect(jsonPatchStrictErrors([{ op: "add", path: "/a", value: 1, extra: 1 }])).toEqual(['json patch unknown field "[0].extra"']);
+    expect(jsonPatchStrictErrors([{ op: "add", path: "/a", value: 1, extra: 1 }])).toEqual([
+      'json patch unknown field "[0].extra"',
+    ]);
   });
 });
 
@@ -96,7 +125,12 @@ describe("patch: merge patch", () => {
     ["changes and adds", { a: 1, b: { c: 2 } }, { b: { d: 3 }, e: 4 }, { a: 1, b: { c: 2, d: 3 }, e: 4 }],
     ["null deletes", { a: 1, b: 2 }, { a: null, z: null }, { b: 2 }],
     ["lists are replaced", { l: [1, 2] }, { l: [3] }, { l: [3] }],
-    ["nulls in what is added are dropped", {}, { m: { a: null, b: 1 }, l: [{ x: null }, null] }, { m: { b: 1 }, l: [{}, null] }],
+    [
+      "nulls in what is added are dropped",
+      {},
+      { m: { a: null, b: 1 }, l: [{ x: null }, null] },
+      { m: { b: 1 }, l: [{}, null] },
+    ],
     ["a list in a map's place keeps its nulls", { m: { a: 1 } }, { m: [{ x: null }] }, { m: [{ x: null }] }],
     ["a map in a scalar's place", { m: 1 }, { m: { a: null, b: 2 } }, { m: { b: 2 } }],
   ];
@@ -104,7 +138,10 @@ describe("patch: merge patch", () => {
 
   it("refuses what is no object", () => {
     const text = (p: unknown, fieldValidation?: string) => failing(() => applyMergePatch({}, p, { fieldValidation }));
-    expect(text([])).toEqual({ code: 400, message: "error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}" });
+    expect(text([])).toEqual({
+      code: 400,
+      message: "error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}",
+    });
     expect(text(null)).toEqual({ code: 400, message: "Invalid JSON Patch" });
     expect(text("x", "Ignore")).toEqual({ code: 400, message: "Invalid JSON Patch" });
     expect(text(Buffer.from("")).message).toBe("error decoding patch: unexpected end of JSON input");
@@ -130,11 +167,19 @@ describe("patch: strategic merge", () => {
     nodeSelector: { disk: "ssd" },
   });
   const run = (patch: object): Record<string, unknown> =>
-    (applyStrategicMergePatch(DEPLOYMENT, spec(pod), spec(patch)) as { spec: { template: { spec: Record<string, unknown> } } }).spec.template.spec;
+    (
+      applyStrategicMergePatch(DEPLOYMENT, spec(pod), spec(patch)) as {
+        spec: { template: { spec: Record<string, unknown> } };
+      }
+    ).spec.template.spec;
   const names = (list: unknown) => (list as { name: string }[]).map((c) => c.name);
 
   const table: [string, object, object][] = [
-    ["items merge by key", { containers: [{ name: "web", image: "web:2" }] }, { containers: [{ ...pod.containers[0], image: "web:2" }, pod.containers[1]] }],
+    [
+      "items merge by key",
+      { containers: [{ name: "web", image: "web:2" }] },
+      { containers: [{ ...pod.containers[0], image: "web:2" }, pod.containers[1]] },
+    ],
     [
       "nested keyed lists",
       {
@@ -150,9 +195,17 @@ describe("patch: strategic merge", () => {
       },
       { containers: [{ ...pod.containers[0], env: [{ name: "B", value: "3" }] }, pod.containers[1]] },
     ],
-    ["atomic lists are replaced", { containers: [{ name: "web", args: ["-q"] }] }, { containers: [{ ...pod.containers[0], args: ["-q"] }, pod.containers[1]] }],
+    [
+      "atomic lists are replaced",
+      { containers: [{ name: "web", args: ["-q"] }] },
+      { containers: [{ ...pod.containers[0], args: ["-q"] }, pod.containers[1]] },
+    ],
     ["deleting an item", { containers: [{ name: "log", $patch: "delete" }] }, { containers: [pod.containers[0]] }],
-    ["replacing a list", { volumes: [{ $patch: "replace" }, { name: "new", emptyDir: {} }] }, { volumes: [{ name: "new", emptyDir: {} }] }],
+    [
+      "replacing a list",
+      { volumes: [{ $patch: "replace" }, { name: "new", emptyDir: {} }] },
+      { volumes: [{ name: "new", emptyDir: {} }] },
+    ],
     ["replacing a map", { nodeSelector: { $patch: "replace", zone: "a" } }, { nodeSelector: { zone: "a" } }],
     ["emptying a map", { nodeSelector: { $patch: "delete" } }, { nodeSelector: {} }],
     ["null deletes a field", { nodeSelector: null }, { nodeSelector: undefined }],
@@ -167,8 +220,14 @@ describe("patch: strategic merge", () => {
 
   it("orders: new items first, then along the live list; $setElementOrder decides when given", () => {
     expect(names(run({ containers: [{ name: "new", image: "i" }] }).containers)).toEqual(["new", "web", "log"]);
-    expect(names(run({ "$setElementOrder/containers": [{ name: "log" }, { name: "web" }] }).containers)).toEqual(["log", "web"]);
-    const both = { "$setElementOrder/containers": [{ name: "log" }, { name: "new" }], containers: [{ name: "new", image: "i" }] };
+    expect(names(run({ "$setElementOrder/containers": [{ name: "log" }, { name: "web" }] }).containers)).toEqual([
+      "log",
+      "web",
+    ]);
+    const both = {
+      "$setElementOrder/containers": [{ name: "log" }, { name: "new" }],
+      containers: [{ name: "new", image: "i" }],
+    };
     expect(names(run(both).containers)).toEqual(["web", "log", "new"]);
   });
 
@@ -180,8 +239,18 @@ describe("patch: strategic merge", () => {
   });
 
   const failures: [string, object, number, string][] = [
-    ["a missing merge key", { containers: [{ image: "x" }] }, 500, "map: map[image:x] does not contain declared merge key: name"],
-    ["an unknown directive", { nodeSelector: { $patch: "explode" } }, 500, "unknown patch type: explode in map: map[$patch:explode]"],
+    [
+      "a missing merge key",
+      { containers: [{ image: "x" }] },
+      500,
+      "map: map[image:x] does not contain declared merge key: name",
+    ],
+    [
+      "an unknown directive",
+      { nodeSelector: { $patch: "explode" } },
+      500,
+      "unknown patch type: explode in map: map[$patch:explode]",
+    ],
     [
       "a patch that retains less than it sets",
       { volumes: [{ name: "tmp", $retainKeys: ["name"], emptyDir: { medium: "Memory" } }] },
@@ -195,7 +264,12 @@ describe("patch: strategic merge", () => {
       "The order in patch list:\n[map[image:m name:stray]]\n doesn't match $setElementOrder list:\n[map[name:web]]\n",
     ],
     ["mixed items", { containers: [{ name: "web" }, "x"] }, 500, ""],
-    ["an order that is no list", { "$setElementOrder/containers": "x" }, 500, "expected a []interface {}, but received a string"],
+    [
+      "an order that is no list",
+      { "$setElementOrder/containers": "x" },
+      500,
+      "expected a []interface {}, but received a string",
+    ],
   ];
   it.each(failures)("fails on %s", (_, patch, code, message) => {
     const got = failing(() => run(patch));

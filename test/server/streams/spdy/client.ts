@@ -2,7 +2,7 @@
 import http from "node:http";
 import https from "node:https";
 import type { Duplex } from "node:stream";
-import { dataFrame, type SpdyFrame, FrameReader, streamFrame } from "../../../../server/streams/spdy/frames.js";
+import { dataFrame, FrameReader, type SpdyFrame, streamFrame } from "../../../../server/streams/spdy/frames.js";
 import { HeaderWriter } from "../../../../server/streams/spdy/headers.js";
 
 export interface Upgraded {
@@ -16,7 +16,11 @@ export interface Upgraded {
 export function upgrade(url: string, headers: Record<string, string>, ca?: string): Promise<Upgraded> {
   return new Promise((resolve, reject) => {
     const { request: ask } = url.startsWith("https:") ? https : http;
-    const request = ask(url, { ca, method: "POST", headers: { connection: "Upgrade", upgrade: "SPDY/3.1", "content-length": "0", ...headers } });
+    const request = ask(url, {
+      ca,
+      method: "POST",
+      headers: { connection: "Upgrade", upgrade: "SPDY/3.1", "content-length": "0", ...headers },
+    });
     request.on("upgrade", (answer, socket, head) => {
       if (head.length > 0) socket.unshift(head);
       resolve({ code: 101, headers: answer.headers, text: "", socket });

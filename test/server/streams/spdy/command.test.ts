@@ -19,7 +19,9 @@ describe("exec: over SPDY", () => {
     ["v4.channel.k8s.io,v3.channel.k8s.io", "v4.channel.k8s.io"],
     ["v9.channel.k8s.io, v2.channel.k8s.io", "v2.channel.k8s.io"],
   ])("%s is answered with %s", async (protocols, chosen) => {
-    const { headers, socket } = await upgrade(`${server.url}${POD}/web/exec?command=echo&stdout=1`, { [VERSION]: protocols });
+    const { headers, socket } = await upgrade(`${server.url}${POD}/web/exec?command=echo&stdout=1`, {
+      [VERSION]: protocols,
+    });
     expect([headers[VERSION], headers.upgrade]).toEqual([chosen, "SPDY/3.1"]);
     socket?.destroy();
   });
@@ -37,7 +39,11 @@ describe("exec: over SPDY", () => {
       }),
     ],
     ["v2.channel.k8s.io", "0", ""],
-    ["v2.channel.k8s.io", "7", "command terminated with non-zero exit code: error executing command [exit 7], exit code 7"],
+    [
+      "v2.channel.k8s.io",
+      "7",
+      "command terminated with non-zero exit code: error executing command [exit 7], exit code 7",
+    ],
   ])("%s tells of exit code %s", async (protocol, code, text) => {
     const client = await open(`web/exec?command=exit&command=${code}&stdout=1`, protocol);
     const error = client.open({ streamtype: "error" }, true);
@@ -101,8 +107,20 @@ describe("exec: over SPDY", () => {
       "unable to upgrade: unable to negotiate protocol: client supports [v5.channel.k8s.io], " +
         "server accepts [v4.channel.k8s.io v3.channel.k8s.io v2.channel.k8s.io channel.k8s.io]\n",
     ],
-    ["no streams", "web/exec?command=ls", { [VERSION]: "v4.channel.k8s.io" }, 400, "you must specify at least 1 of stdin, stdout, stderr"],
-    ["a container that does not run", "new/exec?command=ls&stdout=1", { [VERSION]: "v4.channel.k8s.io" }, 500, 'container not found ("main")'],
+    [
+      "no streams",
+      "web/exec?command=ls",
+      { [VERSION]: "v4.channel.k8s.io" },
+      400,
+      "you must specify at least 1 of stdin, stdout, stderr",
+    ],
+    [
+      "a container that does not run",
+      "new/exec?command=ls&stdout=1",
+      { [VERSION]: "v4.channel.k8s.io" },
+      500,
+      'container not found ("main")',
+    ],
   ])("refuses %s", async (_what, path, headers, code, text) => {
     const refusal = await upgrade(`${server.url}${POD}/${path}`, headers);
     expect(refusal.code).toBe(code);

@@ -1,7 +1,16 @@
 import { constants, createDeflate } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { encodeWithLength, DICTIONARY } from "../../../../server/streams/spdy/dictionary.js";
-import { dataFrame, type SpdyFrame, FrameReader, goAwayFrame, pingFrame, replyFrame, resetFrame, streamFrame } from "../../../../server/streams/spdy/frames.js";
+import { DICTIONARY, encodeWithLength } from "../../../../server/streams/spdy/dictionary.js";
+import {
+  dataFrame,
+  FrameReader,
+  goAwayFrame,
+  pingFrame,
+  replyFrame,
+  resetFrame,
+  type SpdyFrame,
+  streamFrame,
+} from "../../../../server/streams/spdy/frames.js";
 import { HeaderReader, HeaderWriter, SpdyError } from "../../../../server/streams/spdy/headers.js";
 
 const headers = new Map([
@@ -51,7 +60,10 @@ describe("SPDY: frames", () => {
   });
 
   it("settings and windows are passed over", () => {
-    expect(read(hex("8003 0004 0000000c 00000001 00000007 00010000 8003 0009 00000008 00000001 00001000"))).toEqual([{ type: "other" }, { type: "other" }]);
+    expect(read(hex("8003 0004 0000000c 00000001 00000007 00010000 8003 0009 00000008 00000001 00001000"))).toEqual([
+      { type: "other" },
+      { type: "other" },
+    ]);
   });
 
   it.each([
@@ -81,7 +93,8 @@ async function deflated(blocks: readonly Buffer[], dictionary?: Buffer): Promise
   return out;
 }
 
-const block = (...words: readonly string[]): Buffer => Buffer.concat([Buffer.of(0, 0, 0, words.length / 2), ...words.map(encodeWithLength)]);
+const block = (...words: readonly string[]): Buffer =>
+  Buffer.concat([Buffer.of(0, 0, 0, words.length / 2), ...words.map(encodeWithLength)]);
 
 describe("SPDY: headers", () => {
   it.each([
@@ -97,7 +110,13 @@ describe("SPDY: headers", () => {
     ];
     const reader = new HeaderReader();
     const said = (await deflated(texts, dictionary)).map((bytes) => Object.fromEntries(reader.read(bytes)));
-    expect(said).toEqual([{ streamtype: "error", port: "80" }, { streamtype: "data", port: "80" }, {}, { x: "y".repeat(40_000) }, { streamtype: "data" }]);
+    expect(said).toEqual([
+      { streamtype: "error", port: "80" },
+      { streamtype: "data", port: "80" },
+      {},
+      { x: "y".repeat(40_000) },
+      { streamtype: "data" },
+    ]);
   });
 
   it.each([
@@ -114,7 +133,11 @@ describe("SPDY: headers", () => {
   it("are written as zlib flushes them: an empty block is behind each, where Go's reader looks for the next", () => {
     const writer = new HeaderWriter();
     const written = [writer.write(headers), writer.write(new Map()), writer.write(headers)];
-    expect(written.map((bytes) => bytes.toString("hex").slice(-10))).toEqual(["000000ffff", "000000ffff", "000000ffff"]);
+    expect(written.map((bytes) => bytes.toString("hex").slice(-10))).toEqual([
+      "000000ffff",
+      "000000ffff",
+      "000000ffff",
+    ]);
     const reader = new HeaderReader();
     expect(written.map((bytes) => reader.read(bytes))).toEqual([headers, new Map(), headers]);
   });

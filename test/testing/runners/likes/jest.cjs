@@ -1,5 +1,6 @@
-// Runs a test file as Jest does: modules in a context of their own that has no import(), hooks in the order of jest-circus, `@jest/globals` from nowhere.
-// Sources: jest-runtime's _execModule and jestGlobals, jest-environment-node's constructor, jest-circus's run.ts.
+// Runs a test file as Jest does: modules in a context of their own that has no import(), hooks in the order of
+// jest-circus, `@jest/globals` from nowhere. Sources: jest-runtime's _execModule and jestGlobals,
+// jest-environment-node's constructor, jest-circus's run.ts.
 const { readFileSync } = require("node:fs");
 const { createRequire, isBuiltin } = require("node:module");
 const path = require("node:path");
@@ -9,7 +10,8 @@ const context = vm.createContext();
 const sandbox = vm.runInContext("globalThis", context);
 const own = new Set(Object.getOwnPropertyNames(sandbox));
 for (const name of Object.getOwnPropertyNames(globalThis))
-  if (!own.has(name) && name !== "global") Object.defineProperty(sandbox, name, { configurable: true, get: () => globalThis[name], set() {} });
+  if (!own.has(name) && name !== "global")
+    Object.defineProperty(sandbox, name, { configurable: true, get: () => globalThis[name], set() {} });
 for (const [name, value] of Object.entries({ global: sandbox, Buffer, ArrayBuffer, Uint8Array }))
   Object.defineProperty(sandbox, name, { configurable: true, writable: true, value });
 
@@ -34,7 +36,10 @@ function load(file) {
   const text = readFileSync(file, "utf8");
   if (file.endsWith(".json")) module.exports = vm.runInContext(`(${text})`, context);
   else {
-    const run = vm.compileFunction(text, ["module", "exports", "require", "__dirname", "__filename"], { filename: file, parsingContext: context });
+    const run = vm.compileFunction(text, ["module", "exports", "require", "__dirname", "__filename"], {
+      filename: file,
+      parsingContext: context,
+    });
     run.call(module.exports, module, module.exports, require, path.dirname(file), file);
   }
   return module.exports;
@@ -50,7 +55,8 @@ async function call(run) {
   for (const hook of hooks.beforeAll) await call(hook);
   for (const { name, run } of tests) {
     const errors = [];
-    for (const step of [...hooks.beforeEach, run, ...hooks.afterEach.toReversed()]) await call(step).catch((error) => errors.push(error.message));
+    for (const step of [...hooks.beforeEach, run, ...hooks.afterEach.toReversed()])
+      await call(step).catch((error) => errors.push(error.message));
     console.log(errors.length > 0 ? "failed" : "passed", name, ...errors);
   }
   for (const hook of hooks.afterAll) await call(hook);

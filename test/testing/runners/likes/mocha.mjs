@@ -1,4 +1,5 @@
-// Runs a test file as Mocha does: hooks are globals, and `this` of a hook has the test that it belongs to. Source: Mocha's lib/runner.cjs, Runner.prototype.hook.
+// Runs a test file as Mocha does: hooks are globals, and `this` of a hook has the test that it belongs to. Source:
+// Mocha's lib/runner.cjs, Runner.prototype.hook.
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 

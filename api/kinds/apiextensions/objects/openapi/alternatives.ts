@@ -13,9 +13,15 @@ function judge(schema: JSONSchemaProps, value: unknown, path: string): SchemaRep
 }
 
 /** Of several schemas that do not fit, the one with the fewest errors. */
-const closer = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport => (!best || next.matches > best.matches ? next : best);
+const closer = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport =>
+  !best || next.matches > best.matches ? next : best;
 
-export function checkAlternatives({ allOf = [], anyOf = [], oneOf = [], not }: JSONSchemaProps, value: unknown, path: string, report: SchemaReport): void {
+export function checkAlternatives(
+  { allOf = [], anyOf = [], oneOf = [], not }: JSONSchemaProps,
+  value: unknown,
+  path: string,
+  report: SchemaReport,
+): void {
   if (anyOf.length > 0) {
     let best: SchemaReport | undefined;
     let fits: SchemaReport | undefined;
@@ -47,7 +53,11 @@ export function checkAlternatives({ allOf = [], anyOf = [], oneOf = [], not }: J
       if (result.size === 0) fitting++;
       report.merge(result);
     }
-    if (fitting < allOf.length) report.add(general(`${quote(path)} must validate all the schemas (allOf)${fitting === 0 ? ". None validated" : ""}`));
+    if (fitting < allOf.length)
+      report.add(
+        general(`${quote(path)} must validate all the schemas (allOf)${fitting === 0 ? ". None validated" : ""}`),
+      );
   }
-  if (not && judge(not, value, path).size === 0) report.add(general(`${quote(path)} must not validate the schema (not)`));
+  if (not && judge(not, value, path).size === 0)
+    report.add(general(`${quote(path)} must not validate the schema (not)`));
 }

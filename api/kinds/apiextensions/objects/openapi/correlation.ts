@@ -1,13 +1,15 @@
 /**
  * The value before an update: an error in a value that has not changed is tolerated.
- * Sources: apiextensions-apiserver pkg/apiserver/validation/ratcheting.go, apiserver pkg/cel/common/{equality,maplist}.go.
+ * Sources: apiextensions-apiserver pkg/apiserver/validation/ratcheting.go, apiserver
+ * pkg/cel/common/{equality,maplist}.go.
  */
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { keyText } from "../go-text.js";
 import { has, isMap, type JsonMap } from "../values.js";
 
 /** The schema of all items; definitions cannot have one for each item. */
-export const itemsOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined => (Array.isArray(items) ? undefined : items);
+export const itemsOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
+  Array.isArray(items) ? undefined : items;
 
 /** The schema of a map's values, where there is one. */
 export const valuesOf = ({ additionalProperties }: JSONSchemaProps): JSONSchemaProps | undefined =>
@@ -44,7 +46,9 @@ export class Before {
   /** The old value of the field, if it can be compared. `now` is the new value of the whole object. */
   field(now: JsonMap, key: string): Before | undefined {
     const schema = propertyOf(this.schema, key);
-    return schema && isMap(this.value) && has(this.value, key) && has(now, key) ? new Before(this.value[key], schema, this.memory) : undefined;
+    return schema && isMap(this.value) && has(this.value, key) && has(now, key)
+      ? new Before(this.value[key], schema, this.memory)
+      : undefined;
   }
 
   /** The old value of this item: only items of map lists can be matched. */
@@ -52,7 +56,8 @@ export class Before {
     const { value, schema, memory } = this;
     const items = itemsOf(schema);
     const keys = schema["x-kubernetes-list-map-keys"] ?? [];
-    if (!items || !Array.isArray(value) || schema["x-kubernetes-list-type"] !== "map" || keys.length === 0) return undefined;
+    if (!items || !Array.isArray(value) || schema["x-kubernetes-list-type"] !== "map" || keys.length === 0)
+      return undefined;
     let byKey = memory.keyed.get(value);
     if (!byKey) {
       byKey = new Map();
@@ -81,12 +86,16 @@ export class Before {
     const { value, schema } = this;
     if (Array.isArray(now)) {
       if (!Array.isArray(value) || value.length !== now.length) return false;
-      if (schema["x-kubernetes-list-type"] === "map") return now.every((item) => this.item(item)?.equals(item) === true);
+      if (schema["x-kubernetes-list-type"] === "map")
+        return now.every((item) => this.item(item)?.equals(item) === true);
       return keyText(value) === keyText(now);
     }
     if (!isMap(now)) return keyText(value) === keyText(now);
     if (!isMap(value)) return false;
     const keys = Object.keys(now).filter((key) => has(now, key));
-    return keys.length === Object.keys(value).filter((key) => has(value, key)).length && keys.every((key) => this.field(now, key)?.equals(now[key]) === true);
+    return (
+      keys.length === Object.keys(value).filter((key) => has(value, key)).length &&
+      keys.every((key) => this.field(now, key)?.equals(now[key]) === true)
+    );
   }
 }

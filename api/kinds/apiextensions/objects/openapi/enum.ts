@@ -2,14 +2,19 @@ import { isInt } from "../../../go-fmt.js";
 import { keyText } from "../go-text.js";
 
 /**
- * Whether a value is in an enum, after Go converted it to the type of each member: an integer becomes the character with its number, a float loses its
- * fraction. Null is never a member. Source: kube-openapi pkg/validation/validate basicCommonValidator.
+ * Whether a value is in an enum, after Go converted it to the type of each member: an integer becomes the character
+ * with its number, a float loses its fraction. Null is never a member. Source: kube-openapi pkg/validation/validate
+ * basicCommonValidator.
  */
 export function enumTest(members: readonly unknown[]): (value: unknown) => boolean {
   const texts = new Set(members.filter((member) => typeof member === "string"));
   const numbers = members.filter((member) => typeof member === "number" || typeof member === "bigint");
   const [exact, whole] = [new Set(numbers.map(Number)), new Set(numbers.filter(isInt).map(Number))];
-  const others = new Set(members.filter((member) => typeof member === "boolean" || (typeof member === "object" && member !== null)).map(keyText));
+  const others = new Set(
+    members
+      .filter((member) => typeof member === "boolean" || (typeof member === "object" && member !== null))
+      .map(keyText),
+  );
   return (value) => {
     if (typeof value === "string") return texts.has(value);
     if (value === null || value === undefined) return false;

@@ -12,7 +12,8 @@ export function defaultsSchema(props: JSONSchemaProps): JSONSchemaProps {
   if (known) return known;
   const { "x-kubernetes-int-or-string": _, ...out } = props;
   const { properties, items, additionalProperties, not } = out;
-  if (properties) out.properties = Object.fromEntries(Object.entries(properties).map(([name, each]) => [name, defaultsSchema(each)]));
+  if (properties)
+    out.properties = Object.fromEntries(Object.entries(properties).map(([name, each]) => [name, defaultsSchema(each)]));
   if (items && !Array.isArray(items)) out.items = defaultsSchema(items);
   if (typeof additionalProperties === "object") out.additionalProperties = defaultsSchema(additionalProperties);
   for (const key of ["allOf", "anyOf", "oneOf"] as const) if (out[key]) out[key] = out[key]?.map(defaultsSchema);

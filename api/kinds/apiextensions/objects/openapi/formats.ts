@@ -1,11 +1,13 @@
 /**
  * Formats of strings. The regular expressions here cannot match a text in two ways, so none is slow.
- * Sources: kube-openapi pkg/validation/strfmt, pkg/internal/third_party/govalidator, apiextensions-apiserver pkg/apiserver/validation/formats.go.
+ * Sources: kube-openapi pkg/validation/strfmt, pkg/internal/third_party/govalidator, apiextensions-apiserver
+ * pkg/apiserver/validation/formats.go.
  */
-import { parseDuration, TimeError } from "../../../time.js";
+
 import { parseCIDRSloppy, parseIPSloppy } from "../../../../machinery/ip.js";
 import { byteLength } from "../../../../machinery/names.js";
 import { parseURL } from "../../../../machinery/url.js";
+import { parseDuration, TimeError } from "../../../time.js";
 
 type FormatCheck = (text: string) => boolean;
 
@@ -18,8 +20,9 @@ const isIPv6: FormatCheck = (text) => text.includes(":") && parseIPSloppy(text)?
 
 /** Source: net/url ParseRequestURI, which has no fragments. */
 function isRequestURI(text: string): boolean {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
-  if (text.startsWith("/")) return !/[\x00-\x1f\x7f]|%(?![0-9a-fA-F]{2})/.test(text.replace(/\?.*/s, (query) => query.replaceAll("%", "")));
+  if (text.startsWith("/"))
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+    return !/[\x00-\x1f\x7f]|%(?![0-9a-fA-F]{2})/.test(text.replace(/\?.*/s, (query) => query.replaceAll("%", "")));
   if (text === "*") return true;
   const url = parseURL(text.replaceAll("#", "%23"));
   return !("error" in url) && url.scheme !== "";
@@ -28,7 +31,8 @@ function isRequestURI(text: string): boolean {
 /** A function, because V8 takes long to read these classes, and few schemas have the format. */
 const hostname = (): RegExp =>
   /^(?:[a-zA-Z0-9\p{S}\p{L}](?:-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?|(?:[a-zA-Z0-9\p{S}\p{L}](?:[a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?\.)+[a-zA-Z\p{L}]{2,63})$/u;
-const isHostname: FormatCheck = (text) => byteLength(text) <= 255 && hostname().test(text) && text.split(".").every((label) => byteLength(label) <= 63);
+const isHostname: FormatCheck = (text) =>
+  byteLength(text) <= 255 && hostname().test(text) && text.split(".").every((label) => byteLength(label) <= 63);
 
 /** Characters of words in addresses: all but spaces, control and special characters. */
 const ATOM = '[^\\x00-\\x20\\x7f()<>[\\]:;@\\\\,".]';
@@ -71,7 +75,11 @@ function isDate(text: string): boolean {
 
 function isDateTime(text: string): boolean {
   const [date, time] = text.toLowerCase().split("t", 2);
-  return time !== undefined && isDate(date as string) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time);
+  return (
+    time !== undefined &&
+    isDate(date as string) &&
+    /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time)
+  );
 }
 
 const digitsOf = (text: string): number[] => [...text].map(Number);
@@ -85,10 +93,13 @@ function isISBN10(text: string): boolean {
 
 function isISBN13(text: string): boolean {
   const plain = text.replace(/[\t\n\f\r -]+/g, "");
-  return /^\d{13}$/.test(plain) && digitsOf(plain).reduce((all, digit, i) => all + digit * (i % 2 ? 3 : 1), 0) % 10 === 0;
+  return (
+    /^\d{13}$/.test(plain) && digitsOf(plain).reduce((all, digit, i) => all + digit * (i % 2 ? 3 : 1), 0) % 10 === 0
+  );
 }
 
-const CARD = /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
+const CARD =
+  /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
 
 function isCreditCard(text: string): boolean {
   const plain = text.replace(/\D+/g, "");

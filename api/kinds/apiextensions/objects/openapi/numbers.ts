@@ -1,7 +1,10 @@
-/** Checks of numbers, as Go makes them on int64 and float64. Source: kube-openapi pkg/validation/validate/{validator,values}.go. */
+/**
+ * Checks of numbers, as Go makes them on int64 and float64. Source: kube-openapi
+ * pkg/validation/validate/{validator,values}.go.
+ */
 import { PrintedValue } from "../../../../machinery/field.js";
-import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { goFloat, isInt } from "../../../go-fmt.js";
+import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import type { SchemaReport } from "./report.js";
 import { general, notPositive, should } from "./words.js";
 
@@ -41,7 +44,12 @@ export interface NumberRules {
 }
 
 /** `value` is an int64 or a float. */
-export function checkNumber(value: number | bigint, { props, type, format }: NumberRules, path: string, report: SchemaReport): void {
+export function checkNumber(
+  value: number | bigint,
+  { props, type, format }: NumberRules,
+  path: string,
+  report: SchemaReport,
+): void {
   const check = (what: string, number: number | bigint): boolean => {
     if (inRange(number, type, format)) return true;
     report.add(general(rangeText(what, type as string, format, path)));
@@ -51,7 +59,8 @@ export function checkNumber(value: number | bigint, { props, type, format }: Num
   const { multipleOf, minimum, maximum } = props;
   // limits are compared as int64 when the value is one, unless a limit is not a valid value of the type
   const whole = isInt(value);
-  if (multipleOf !== undefined) checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && whole, path, report);
+  if (multipleOf !== undefined)
+    checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && whole, path, report);
   if (minimum !== undefined) {
     const [given, limit, text] = comparable(value, minimum, check("Minimum boundary", minimum) && whole);
     const exclusive = props.exclusiveMinimum === true;
@@ -61,7 +70,8 @@ export function checkNumber(value: number | bigint, { props, type, format }: Num
   if (maximum !== undefined) {
     const [given, limit, text] = comparable(value, maximum, check("Maximum boundary", maximum) && whole);
     const exclusive = props.exclusiveMaximum === true;
-    if (exclusive ? given >= limit : given > limit) report.add(should(path, text(given), `be less than ${exclusive ? "" : "or equal to "}${text(limit).text}`));
+    if (exclusive ? given >= limit : given > limit)
+      report.add(should(path, text(given), `be less than ${exclusive ? "" : "or equal to "}${text(limit).text}`));
   }
 }
 
@@ -70,12 +80,26 @@ const intText: NumberFormatter = (value) => new PrintedValue(String(value));
 const floatText: NumberFormatter = (value) => new PrintedValue(goFloat(Number(value)));
 
 /** A value and its limit as int64, or both as floats, and how Go prints them. */
-const comparable = (value: number | bigint, limit: number, asInt: boolean): [number | bigint, number | bigint, NumberFormatter] =>
+const comparable = (
+  value: number | bigint,
+  limit: number,
+  asInt: boolean,
+): [number | bigint, number | bigint, NumberFormatter] =>
   asInt ? [value, Number.isSafeInteger(limit) ? limit : toInt64(limit), intText] : [Number(value), limit, floatText];
 
-function checkMultiple(value: number | bigint, multipleOf: number, asInt: boolean, path: string, report: SchemaReport): void {
+function checkMultiple(
+  value: number | bigint,
+  multipleOf: number,
+  asInt: boolean,
+  path: string,
+  report: SchemaReport,
+): void {
   const [given, factor, text] = comparable(value, multipleOf, asInt);
   if (factor <= 0) report.add(notPositive(path, text(factor)));
-  else if (asInt ? BigInt(given) % BigInt(factor) !== 0n : !isNearlyInteger(multipleOf < 1 ? (1 / multipleOf) * Number(given) : Number(given) / multipleOf))
+  else if (
+    asInt
+      ? BigInt(given) % BigInt(factor) !== 0n
+      : !isNearlyInteger(multipleOf < 1 ? (1 / multipleOf) * Number(given) : Number(given) / multipleOf)
+  )
     report.add(should(path, text(given), `be a multiple of ${text(factor).text}`));
 }

@@ -1,6 +1,6 @@
 /**
- * The findings of a validation so far, as kube-openapi's validate.Result keeps them: each message once, and the number of passed checks. This number decides
- * which of several alternatives reports its errors.
+ * The findings of a validation so far, as kube-openapi's validate.Result keeps them: each message once, and the number
+ * of passed checks. This number decides which of several alternatives reports its errors.
  */
 import { type FieldError, MAX_FINDINGS } from "../../../../machinery/field.js";
 

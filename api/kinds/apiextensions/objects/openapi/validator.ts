@@ -1,11 +1,13 @@
 /**
- * Validation by OpenAPI schema, with the findings of kube-openapi in its order: type, alternatives, text, format, number, list, enum, object.
+ * Validation by OpenAPI schema, with the findings of kube-openapi in its order: type, alternatives, text, format,
+ * number, list, enum, object.
  * Source: kube-openapi pkg/validation/validate/{schema,type,validator,slice_validator,object_validator}.go.
  */
 import { NumberText } from "../../../../machinery/exact.js";
 import { goRegExp, RegExpError } from "../../../../regexp/index.js";
-import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { isInt } from "../../../go-fmt.js";
+import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
+import { compiled } from "../../../schema/schema.js";
 import { has, isMap, type JsonMap } from "../values.js";
 import { checkAlternatives } from "./alternatives.js";
 import { type Before, itemsOf, valuesOf } from "./correlation.js";
@@ -14,8 +16,16 @@ import { isForDefaults } from "./for-defaults.js";
 import { formatTest } from "./formats.js";
 import { checkNumber, isNearlyInteger, type NumberRules } from "./numbers.js";
 import type { SchemaReport } from "./report.js";
-import { missing, notAllowed, notInEnum, should, tooLongText, tooManyItems, tooManyProperties, wrongType } from "./words.js";
-import { compiled } from "../../../schema/schema.js";
+import {
+  missing,
+  notAllowed,
+  notInEnum,
+  should,
+  tooLongText,
+  tooManyItems,
+  tooManyProperties,
+  wrongType,
+} from "./words.js";
 
 /** The JSON type of a value and, for numbers, the format in which Go keeps it. */
 type ValueFormat = readonly [type: string, format: string];
@@ -51,8 +61,10 @@ function knownFormat({ type, format = "", "x-kubernetes-int-or-string": intOrStr
 }
 
 /** An own property, not one of Object.prototype. */
-const child = (schemas: Readonly<Record<string, JSONSchemaProps>> | undefined, key: string): JSONSchemaProps | undefined =>
-  schemas && has(schemas, key) ? schemas[key] : undefined;
+const child = (
+  schemas: Readonly<Record<string, JSONSchemaProps>> | undefined,
+  key: string,
+): JSONSchemaProps | undefined => (schemas && has(schemas, key) ? schemas[key] : undefined);
 
 /** A schema, prepared for validation. */
 class SchemaValidator {
@@ -129,7 +141,9 @@ class SchemaValidator {
     const fits =
       types.includes(type) ||
       (type === "integer" && types.includes("number")) ||
-      (type === "number" && types.includes("integer") && isNearlyInteger(Number(value instanceof NumberText ? value.value : value)));
+      (type === "number" &&
+        types.includes("integer") &&
+        isNearlyInteger(Number(value instanceof NumberText ? value.value : value)));
     const formatted = type === "string" || type === "array";
     if (format && !formatted && !fits && foundFormat !== format) report.add(wrongType(path, format, foundFormat));
     // for strings with a format, the format check reports the error
@@ -140,8 +154,10 @@ class SchemaValidator {
   /** Only the first finding is reported. */
   private checkText(text: string, path: string, report: SchemaReport): void {
     const { maxLength, minLength, pattern } = this.props;
-    if (maxLength !== undefined && text.length > maxLength && runes(text) > maxLength) report.add(tooLongText(path, maxLength));
-    else if (minLength !== undefined && runes(text) < minLength) report.add(should(path, text, `be at least ${minLength} chars long`));
+    if (maxLength !== undefined && text.length > maxLength && runes(text) > maxLength)
+      report.add(tooLongText(path, maxLength));
+    else if (minLength !== undefined && runes(text) < minLength)
+      report.add(should(path, text, `be at least ${minLength} chars long`));
     else if (pattern) {
       const fault = validatePattern(pattern, text);
       if (fault !== undefined) report.add(should(path, text, `match '${pattern}${fault}'`));
@@ -159,7 +175,8 @@ class SchemaValidator {
       const validator = validatorOf(items);
       for (let i = 0; i < list.length; i++) validator.run(list[i], `${path}[${i}]`, report, before?.item(list[i]));
     }
-    if (minItems !== undefined && list.length < minItems) report.add(should(path, list.length, `have at least ${minItems} items`));
+    if (minItems !== undefined && list.length < minItems)
+      report.add(should(path, list.length, `have at least ${minItems} items`));
     if (maxItems !== undefined && list.length > maxItems) report.add(tooManyItems(path, list.length, maxItems));
   }
 
@@ -167,20 +184,30 @@ class SchemaValidator {
     const { minProperties, maxProperties, properties, required } = this.props;
     if (minProperties !== undefined || maxProperties !== undefined) {
       const size = Object.values(object).filter((item) => item !== undefined).length;
-      if (minProperties !== undefined && size < minProperties) report.add(should(path, size, `have at least ${minProperties} properties`));
+      if (minProperties !== undefined && size < minProperties)
+        report.add(should(path, size, `have at least ${minProperties} properties`));
       if (maxProperties !== undefined && size > maxProperties) report.add(tooManyProperties(path, size, maxProperties));
     }
-    if (this.props.additionalProperties === false) for (const key in object) if (has(object, key) && !child(properties, key)) report.add(notAllowed(path, key));
+    if (this.props.additionalProperties === false)
+      for (const key in object) if (has(object, key) && !child(properties, key)) report.add(notAllowed(path, key));
     // an object's own apiVersion and kind never count as unchanged
-    const earlier = (key: string): Before | undefined => (path === "" && (key === "kind" || key === "apiVersion") ? undefined : before?.field(object, key));
+    const earlier = (key: string): Before | undefined =>
+      path === "" && (key === "kind" || key === "apiVersion") ? undefined : before?.field(object, key);
     const values = valuesOf(this.props);
     if (values) {
       const validator = validatorOf(values);
-      for (const key in object) if (has(object, key) && !child(properties, key)) validator.run(object[key], `${path}.${key}`, report, earlier(key));
+      for (const key in object)
+        if (has(object, key) && !child(properties, key))
+          validator.run(object[key], `${path}.${key}`, report, earlier(key));
     }
     for (const key of this.properties) {
       if (!has(object, key)) continue;
-      validatorOf(child(properties, key) as JSONSchemaProps).run(object[key], path ? `${path}.${key}` : key, report, earlier(key));
+      validatorOf(child(properties, key) as JSONSchemaProps).run(
+        object[key],
+        path ? `${path}.${key}` : key,
+        report,
+        earlier(key),
+      );
     }
     for (const key of required ?? []) if (!has(object, key)) report.add(missing(`${path}.${key}`));
   }
@@ -199,7 +226,8 @@ function validatePattern(pattern: string, text: string): string | undefined {
 /** The number of characters, as Go counts them. */
 function runes(text: string): number {
   let count = text.length;
-  for (let i = 1; i < text.length; i++) if ((text.charCodeAt(i) & 0xfc00) === 0xdc00 && (text.charCodeAt(i - 1) & 0xfc00) === 0xd800) count--;
+  for (let i = 1; i < text.length; i++)
+    if ((text.charCodeAt(i) & 0xfc00) === 0xdc00 && (text.charCodeAt(i - 1) & 0xfc00) === 0xd800) count--;
   return count;
 }
 

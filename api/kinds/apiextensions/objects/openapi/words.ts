@@ -1,12 +1,33 @@
-/** Findings in kube-openapi's words, and as the API server shows them. Sources: kube-openapi pkg/validation/errors, apiextensions-apiserver pkg/apiserver/validation. */
-import { type FieldError, invalid, notSupported, quote, required, PrintedValue, tooLong, tooMany, typeInvalid } from "../../../../machinery/field.js";
+/**
+ * Findings in kube-openapi's words, and as the API server shows them. Sources: kube-openapi pkg/validation/errors,
+ * apiextensions-apiserver pkg/apiserver/validation.
+ */
+import {
+  type FieldError,
+  invalid,
+  notSupported,
+  PrintedValue,
+  quote,
+  required,
+  tooLong,
+  tooMany,
+  typeInvalid,
+} from "../../../../machinery/field.js";
 import { keyText, shownValue } from "../go-text.js";
 import type { SchemaFinding } from "./report.js";
 
-const finding = (name: string, message: string, error: (field: string) => FieldError): SchemaFinding => ({ name, message, error });
+const finding = (name: string, message: string, error: (field: string) => FieldError): SchemaFinding => ({
+  name,
+  message,
+  error,
+});
 
 /** Findings that belong to no field: range checks, and alternatives of which one, all or none must fit. */
-export const general = (message: string): SchemaFinding => ({ name: undefined, message, error: (field) => invalid(field, "", message) });
+export const general = (message: string): SchemaFinding => ({
+  name: undefined,
+  message,
+  error: (field) => invalid(field, "", message),
+});
 
 /** `value` is the name of the type that was found, or a text that does not have the format. */
 export function wrongType(name: string, type: string, value: string): SchemaFinding {
@@ -14,7 +35,8 @@ export function wrongType(name: string, type: string, value: string): SchemaFind
   return finding(name, message, (field) => typeInvalid(field, value, message));
 }
 
-export const missing = (name: string): SchemaFinding => finding(name, `${name} in body is required`, (field) => required(field));
+export const missing = (name: string): SchemaFinding =>
+  finding(name, `${name} in body is required`, (field) => required(field));
 
 export const notInEnum = (name: string, value: unknown, values: readonly unknown[]): SchemaFinding =>
   finding(name, `${name} in body should be one of ${keyText(values)}`, (field) =>
@@ -35,7 +57,9 @@ export const tooManyProperties = (name: string, size: number, max: number): Sche
 /** All other findings print the value and the rule. */
 export function should(name: string, value: unknown, rule: string): SchemaFinding {
   const message = `${name} in body should ${rule}`;
-  return finding(name, message, (field) => invalid(field, value instanceof PrintedValue ? value : shownValue(value), message));
+  return finding(name, message, (field) =>
+    invalid(field, value instanceof PrintedValue ? value : shownValue(value), message),
+  );
 }
 
 /** `additionalProperties: false` allows no fields but the named ones. */

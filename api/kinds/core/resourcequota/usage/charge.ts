@@ -1,6 +1,10 @@
-/** Whether a write fits into the quotas of its namespace, and how it changes their usage. Source: apiserver pkg/admission/plugin/resourcequota CheckRequest. */
-import type { KubeObject } from "../../../object.js";
+/**
+ * Whether a write fits into the quotas of its namespace, and how it changes their usage. Source: apiserver
+ * pkg/admission/plugin/resourcequota CheckRequest.
+ */
+
 import { signQuantity } from "../../../../machinery/quantity.js";
+import type { KubeObject } from "../../../object.js";
 import {
   addLists,
   amountOf,
@@ -30,8 +34,16 @@ const print = (list: ResourceList): string =>
     .map(([name, amount]) => `${name}=${amount}`)
     .join(",");
 
-/** The charges of a write, none when it changes no usage; or why it is refused. `quotas` are the current ones of its namespace. */
-export function chargeQuotas(evaluator: QuotaEvaluator, quotas: readonly KubeObject[], request: QuotaRequest, facts: QuotaFacts): Charge[] | QuotaRefusal {
+/**
+ * The charges of a write, none when it changes no usage; or why it is refused. `quotas` are the current ones of its
+ * namespace.
+ */
+export function chargeQuotas(
+  evaluator: QuotaEvaluator,
+  quotas: readonly KubeObject[],
+  request: QuotaRequest,
+  facts: QuotaFacts,
+): Charge[] | QuotaRefusal {
   if (!evaluator.handles(request)) return [];
   const { object, old } = request;
   const pertinent: KubeObject[] = [];
@@ -59,10 +71,13 @@ export function chargeQuotas(evaluator: QuotaEvaluator, quotas: readonly KubeObj
     const before = listOf(quota.status?.used);
     const used = addLists(before, requested);
     // Status updates by controllers are charged, but never refused.
-    const over = request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
+    const over =
+      request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
     if (over.length > 0) {
       const [wanted, had, limit] = [requested, before, hard].map((list) => print(maskList(list, over)));
-      return { refused: `exceeded quota: ${quota.metadata.name}, requested: ${wanted}, used: ${had}, limited: ${limit}` };
+      return {
+        refused: `exceeded quota: ${quota.metadata.name}, requested: ${wanted}, used: ${had}, limited: ${limit}`,
+      };
     }
     charges.push({ quota, used });
   }

@@ -1,10 +1,11 @@
 /** Source: pkg/quota/v1/evaluator/core/persistent_volume_claims.go. */
-import type { KubeObject } from "../../../object.js";
+
 import { compareQuantity } from "../../../../machinery/quantity.js";
+import type { KubeObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
 import { roundUpAmount } from "../../pod/resources.js";
 import { storageClassOf } from "../../storage.js";
-import { type QuotaEvaluator, objectCountName, type ScopeRequirement, scopeSelects } from "./evaluator.js";
+import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelects } from "./evaluator.js";
 
 const CLAIMS = "persistentvolumeclaims";
 const COUNT = objectCountName("", CLAIMS);
@@ -33,7 +34,11 @@ function usage(claim: KubeObject): ResourceList {
 
 /** The current, requested and target volume attributes classes of a claim. */
 const attributesClasses = ({ spec, status }: KubeObject): string[] =>
-  [spec?.volumeAttributesClassName, status?.currentVolumeAttributesClassName, status?.modifyVolumeStatus?.targetVolumeAttributesClassName].filter(Boolean);
+  [
+    spec?.volumeAttributesClassName,
+    status?.currentVolumeAttributesClassName,
+    status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
+  ].filter(Boolean);
 
 function inScope(scope: ScopeRequirement, claim: KubeObject): boolean {
   if (scope.scopeName !== "VolumeAttributesClass") return false;
@@ -45,7 +50,11 @@ export const claimEvaluator: QuotaEvaluator = {
   group: "",
   resource: CLAIMS,
   handles: ({ operation, subresource }) => subresource === "" || (subresource === "status" && operation === "UPDATE"),
-  matching: (names) => names.filter((name) => name === COUNT || [CLAIMS, STORAGE].some((resource) => name === resource || name.endsWith(OF_CLASS + resource))),
+  matching: (names) =>
+    names.filter(
+      (name) =>
+        name === COUNT || [CLAIMS, STORAGE].some((resource) => name === resource || name.endsWith(OF_CLASS + resource)),
+    ),
   inScope,
   usage,
 };

@@ -1,4 +1,6 @@
-/** How a resource's objects are charged to quotas. Source: apiserver pkg/quota/v1 (interfaces.go, generic/evaluator.go). */
+/**
+ * How a resource's objects are charged to quotas. Source: apiserver pkg/quota/v1 (interfaces.go, generic/evaluator.go).
+ */
 import type { KubeObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
 import type { ResourceQuotaSpec, ScopedResourceSelectorRequirement } from "../../../schema/api/core.v1.js";
@@ -38,7 +40,8 @@ export interface QuotaEvaluator {
 }
 
 /** `count/pods`, `count/deployments.apps`. */
-export const objectCountName = (group: string, resource: string): string => `count/${resource}${group ? `.${group}` : ""}`;
+export const objectCountName = (group: string, resource: string): string =>
+  `count/${resource}${group ? `.${group}` : ""}`;
 
 /** An evaluator that counts objects, also under an older quota name where there is one. */
 export function countEvaluator(group: string, resource: string, alias?: string): QuotaEvaluator {
@@ -60,10 +63,16 @@ const scopesOf = (spec: Partial<ResourceQuotaSpec> | undefined): ScopeRequiremen
 ];
 
 /** Whether all scopes of a quota match the object. */
-export const coveredBy = (evaluator: QuotaEvaluator, spec: Partial<ResourceQuotaSpec> | undefined, object: KubeObject): boolean =>
-  scopesOf(spec).every((scope) => evaluator.inScope?.(scope, object) ?? false);
+export const coveredBy = (
+  evaluator: QuotaEvaluator,
+  spec: Partial<ResourceQuotaSpec> | undefined,
+  object: KubeObject,
+): boolean => scopesOf(spec).every((scope) => evaluator.inScope?.(scope, object) ?? false);
 
-/** Whether a scope with values matches the one value that an object has for it (or none). Source: ScopedResourceSelectorRequirementsAsSelector. */
+/**
+ * Whether a scope with values matches the one value that an object has for it (or none). Source:
+ * ScopedResourceSelectorRequirementsAsSelector.
+ */
 export function scopeSelects({ operator, values = [] }: ScopeRequirement, value: string | undefined): boolean {
   switch (operator) {
     case "In":

@@ -17,7 +17,9 @@ const OWN = new Map<string, QuotaEvaluator>(
     serviceEvaluator,
     claimEvaluator,
     resourceClaimEvaluator,
-    ...["configmaps", "resourcequotas", "replicationcontrollers", "secrets"].map((resource) => countEvaluator("", resource, resource)),
+    ...["configmaps", "resourcequotas", "replicationcontrollers", "secrets"].map((resource) =>
+      countEvaluator("", resource, resource),
+    ),
   ].map((evaluator) => [`${evaluator.group}/${evaluator.resource}`, evaluator]),
 );
 

@@ -1,6 +1,10 @@
-/** Measures how much of a quota's resources a namespace uses. Source: apiserver pkg/quota/v1 CalculateUsage, generic CalculateUsageStats. */
-import type { KubeObject } from "../../../object.js";
+/**
+ * Measures how much of a quota's resources a namespace uses. Source: apiserver pkg/quota/v1 CalculateUsage, generic
+ * CalculateUsageStats.
+ */
+
 import { addQuantity, formatQuantity, parseQuantity, type Quantity } from "../../../../machinery/quantity.js";
+import type { KubeObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
 import type { ResourceQuotaSpec } from "../../../schema/api/core.v1.js";
 import { coveredBy, type QuotaEvaluator, type QuotaFacts } from "./evaluator.js";
@@ -14,7 +18,11 @@ export interface QuotaResource {
 }
 
 /** The usage by name, for the names in `hard` that an evaluator measures. */
-export function calculateUsage(spec: Partial<ResourceQuotaSpec>, resources: readonly QuotaResource[], facts: QuotaFacts): ResourceList {
+export function calculateUsage(
+  spec: Partial<ResourceQuotaSpec>,
+  resources: readonly QuotaResource[],
+  facts: QuotaFacts,
+): ResourceList {
   const hard = Object.keys(spec.hard ?? {});
   // Sums are formatted once, at the end: a namespace may have thousands of pods.
   const used = new Map<string, Quantity>();
@@ -25,7 +33,8 @@ export function calculateUsage(spec: Partial<ResourceQuotaSpec>, resources: read
     for (const object of objects()) {
       if (!coveredBy(evaluator, spec, object)) continue;
       const usage = evaluator.usage(object, facts);
-      for (const name of names) if (usage[name] !== undefined) used.set(name, addQuantity(used.get(name) as Quantity, usage[name]));
+      for (const name of names)
+        if (usage[name] !== undefined) used.set(name, addQuantity(used.get(name) as Quantity, usage[name]));
     }
   }
   return Object.fromEntries([...used].map(([name, amount]) => [name, formatQuantity(amount)]));

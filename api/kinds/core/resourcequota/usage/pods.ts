@@ -5,12 +5,21 @@ import { addLists, type ResourceList, type SomeList, sortedAmounts } from "../..
 import type { Container, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../../schema/api/core.v1.js";
 import { hasPodLevelResources, podRequirements } from "../../pod/requirements.js";
 import { isExtendedResource, isHugePageName, isNativeResource, podQOS } from "../../pod/resources.js";
-import { type QuotaEvaluator, objectCountName, type ScopeRequirement, scopeSelects } from "./evaluator.js";
+import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelects } from "./evaluator.js";
 
 const COUNT = objectCountName("", "pods");
 const COMPUTE = ["cpu", "memory", "ephemeral-storage"];
-const RESOURCES = [COUNT, ...COMPUTE, ...COMPUTE.map((name) => `requests.${name}`), ...COMPUTE.map((name) => `limits.${name}`), "pods"];
-/** If a quota has one of these, every container must set it. Upstream calls this a mistake that it does not repeat for other resources. */
+const RESOURCES = [
+  COUNT,
+  ...COMPUTE,
+  ...COMPUTE.map((name) => `requests.${name}`),
+  ...COMPUTE.map((name) => `limits.${name}`),
+  "pods",
+];
+/**
+ * If a quota has one of these, every container must set it. Upstream calls this a mistake that it does not repeat for
+ * other resources.
+ */
 const DEMANDED = ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
 const DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";
 
@@ -20,7 +29,10 @@ export const isExtendedQuotaName = (name: string): boolean =>
 
 export const isTerminating = (pod: KubeObject): boolean => (pod.spec?.activeDeadlineSeconds ?? -1) >= 0;
 
-/** Whether a pod is charged for its resources: it has not ended, and its deletion is not overdue. `now` in milliseconds. Source: QuotaV1Pod. */
+/**
+ * Whether a pod is charged for its resources: it has not ended, and its deletion is not overdue. `now` in milliseconds.
+ * Source: QuotaV1Pod.
+ */
 export function isCharged(pod: KubeObject, now: number): boolean {
   if (pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded") return false;
   const { deletionTimestamp, deletionGracePeriodSeconds: grace } = pod.metadata;
@@ -43,7 +55,10 @@ function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
 
 export function podUsage(pod: KubeObject, now: number): ResourceList {
   if (!isCharged(pod, now)) return { [COUNT]: "1" };
-  return addLists({ [COUNT]: "1" }, computeUsage(podRequirements(pod, "requests", true), podRequirements(pod, "limits", true)));
+  return addLists(
+    { [COUNT]: "1" },
+    computeUsage(podRequirements(pod, "requests", true), podRequirements(pod, "limits", true)),
+  );
 }
 
 function missing(required: readonly string[], pod: KubeObject): string | undefined {
@@ -53,20 +68,26 @@ function missing(required: readonly string[], pod: KubeObject): string | undefin
   const byResource = new Map<string, Set<string>>();
   for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])] as Container[]) {
     const said = computeUsage(c.resources?.requests, c.resources?.limits);
-    for (const name of demanded) if (said[name] === undefined) byResource.set(name, (byResource.get(name) ?? new Set()).add(c.name ?? ""));
+    for (const name of demanded)
+      if (said[name] === undefined) byResource.set(name, (byResource.get(name) ?? new Set()).add(c.name ?? ""));
   }
   if (byResource.size === 0) return undefined;
-  const texts = [...byResource].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, containers]) => `${name} for: ${[...containers].sort().join(",")}`);
+  const texts = [...byResource]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, containers]) => `${name} for: ${[...containers].sort().join(",")}`);
   return `must specify ${texts.join("; ")}`;
 }
 
-const crosses = (term: PodAffinityTerm | undefined): boolean => (term?.namespaces?.length ?? 0) > 0 || term?.namespaceSelector !== undefined;
+const crosses = (term: PodAffinityTerm | undefined): boolean =>
+  (term?.namespaces?.length ?? 0) > 0 || term?.namespaceSelector !== undefined;
 
 function usesOtherNamespaces({ affinity }: PodSpec): boolean {
   return [affinity?.podAffinity, affinity?.podAntiAffinity].some(
     (a) =>
       (a?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(crosses) ||
-      (a?.preferredDuringSchedulingIgnoredDuringExecution ?? []).some((w: WeightedPodAffinityTerm) => crosses(w.podAffinityTerm)),
+      (a?.preferredDuringSchedulingIgnoredDuringExecution ?? []).some((w: WeightedPodAffinityTerm) =>
+        crosses(w.podAffinityTerm),
+      ),
   );
 }
 
@@ -97,9 +118,16 @@ export const podEvaluator: QuotaEvaluator = {
   handles: ({ operation, subresource, object, old }) =>
     operation === "CREATE"
       ? subresource === ""
-      : subresource === "resize" || (subresource === "" && old !== undefined && isTerminating(old) !== isTerminating(object)),
+      : subresource === "resize" ||
+        (subresource === "" && old !== undefined && isTerminating(old) !== isTerminating(object)),
   matching: (names) =>
-    names.filter((name) => RESOURCES.includes(name) || isHugePageName(name) || name.startsWith("requests.hugepages-") || isExtendedQuotaName(name)),
+    names.filter(
+      (name) =>
+        RESOURCES.includes(name) ||
+        isHugePageName(name) ||
+        name.startsWith("requests.hugepages-") ||
+        isExtendedQuotaName(name),
+    ),
   missing,
   inScope,
   usage: (pod, { now }) => podUsage(pod, now),

@@ -1,4 +1,6 @@
-/** Finds changes of objects after which quotas must be computed again. Source: pkg/quota/v1/install/update_filter.go. */
+/**
+ * Finds changes of objects after which quotas must be computed again. Source: pkg/quota/v1/install/update_filter.go.
+ */
 import type { KubeObject } from "../../../object.js";
 import type { ContainerStatus } from "../../../schema/api/core.v1.js";
 import { semanticEqual } from "../../../validation/equality.js";
@@ -23,10 +25,20 @@ const chargedOf = ({ spec, status }: KubeObject): unknown[] => [
 ];
 
 /** Whether a change may lower the object's charge, or move it to another quota. `now` in milliseconds. */
-export function changesCharge(group: string, resource: string, object: KubeObject, old: KubeObject, now: number): boolean {
+export function changesCharge(
+  group: string,
+  resource: string,
+  object: KubeObject,
+  old: KubeObject,
+  now: number,
+): boolean {
   switch (`${group}/${resource}`) {
     case "/pods":
-      return resized(object, old) || isTerminating(object) !== isTerminating(old) || (isCharged(old, now) && !isCharged(object, now));
+      return (
+        resized(object, old) ||
+        isTerminating(object) !== isTerminating(old) ||
+        (isCharged(old, now) && !isCharged(object, now))
+      );
     case "/services":
       return chargedType(object) !== chargedType(old);
     case "/persistentvolumeclaims":

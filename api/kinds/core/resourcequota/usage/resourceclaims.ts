@@ -1,9 +1,19 @@
-/** Source: pkg/quota/v1/evaluator/core/resource_claims.go; the mapping of names is from dynamic-resource-allocation/deviceclass/extendedresourcecache. */
+/**
+ * Source: pkg/quota/v1/evaluator/core/resource_claims.go; the mapping of names is from
+ * dynamic-resource-allocation/deviceclass/extendedresourcecache.
+ */
+
+import {
+  addQuantity,
+  compareQuantity,
+  formatQuantity,
+  signQuantity,
+  subQuantity,
+} from "../../../../machinery/quantity.js";
 import type { KubeObject } from "../../../object.js";
-import { addQuantity, compareQuantity, formatQuantity, signQuantity, subQuantity } from "../../../../machinery/quantity.js";
 import type { ResourceList } from "../../../resource-list.js";
 import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from "../../../schema/api/resource.v1.js";
-import { type QuotaEvaluator, objectCountName, type QuotaFacts } from "./evaluator.js";
+import { objectCountName, type QuotaEvaluator, type QuotaFacts } from "./evaluator.js";
 import { isExtendedQuotaName, podUsage } from "./pods.js";
 
 const GROUP = "resource.k8s.io";
@@ -24,7 +34,9 @@ const extendedResourceOf = (facts: QuotaFacts, className: string): string =>
 
 /** Whether a device class provides a resource, by its own name or by the implicit one. */
 const isDeviceResource = (facts: QuotaFacts, resource: string): boolean =>
-  facts.deviceClasses().some((c) => c.spec?.extendedResourceName === resource || `requests.${resource}` === IMPLICIT + c.metadata.name);
+  facts
+    .deviceClasses()
+    .some((c) => c.spec?.extendedResourceName === resource || `requests.${resource}` === IMPLICIT + c.metadata.name);
 
 const devicesOf = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
   allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MOST_DEVICES : 0;
@@ -42,8 +54,8 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
 }
 
 /**
- * If a claim was made for an extended resource of a pod, the pod is already charged for these devices: returns this charge, after checking that the claim is
- * really the pod's.
+ * If a claim was made for an extended resource of a pod, the pod is already charged for these devices: returns this
+ * charge, after checking that the claim is really the pod's.
  */
 function paidByPod(claim: KubeObject, facts: QuotaFacts): ResourceList {
   const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
@@ -56,15 +68,21 @@ function paidByPod(claim: KubeObject, facts: QuotaFacts): ResourceList {
   // The pod's status does not name its claim yet, so its oldest claim counts.
   const rivals = facts
     .resourceClaims(namespace)
-    .filter((c) => c.metadata.annotations?.[EXTENDED_CLAIM] === "true" && c.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid));
-  const earlier = (c: KubeObject): boolean => created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
+    .filter(
+      (c) =>
+        c.metadata.annotations?.[EXTENDED_CLAIM] === "true" &&
+        c.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid),
+    );
+  const earlier = (c: KubeObject): boolean =>
+    created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
   return rivals.some(earlier) ? {} : podUsage(pod, facts.now);
 }
 
 function usage(claim: KubeObject, facts: QuotaFacts): ResourceList {
   const out: Record<string, string> = { [COUNT]: "1" };
   for (const request of (claim.spec?.devices?.requests ?? []) as DeviceRequest[])
-    for (const [className, n] of devicesByClass(request)) out[className + DEVICES] = formatQuantity(addQuantity(out[className + DEVICES] ?? "0", n));
+    for (const [className, n] of devicesByClass(request))
+      out[className + DEVICES] = formatQuantity(addQuantity(out[className + DEVICES] ?? "0", n));
   const paid = paidByPod(claim, facts);
   for (const [name, amount] of Object.entries(out)) {
     const className = name.endsWith(DEVICES) ? name.slice(0, -DEVICES.length) : "";
@@ -72,7 +90,8 @@ function usage(claim: KubeObject, facts: QuotaFacts): ResourceList {
     const extended = extendedResourceOf(facts, className);
     for (const alias of [IMPLICIT + className, ...(extended ? [`requests.${extended}`] : [])]) {
       const rest = paid[alias] === undefined ? amount : formatQuantity(subQuantity(amount, paid[alias]));
-      if (signQuantity(rest) > 0) out[alias] = out[alias] !== undefined && compareQuantity(out[alias], rest) > 0 ? out[alias] : rest;
+      if (signQuantity(rest) > 0)
+        out[alias] = out[alias] !== undefined && compareQuantity(out[alias], rest) > 0 ? out[alias] : rest;
     }
   }
   return out;

@@ -1,13 +1,14 @@
 /** Source: pkg/quota/v1/evaluator/core/services.go. */
 import type { KubeObject } from "../../../object.js";
 import type { ServiceSpec } from "../../../schema/api/core.v1.js";
-import { type QuotaEvaluator, objectCountName } from "./evaluator.js";
+import { objectCountName, type QuotaEvaluator } from "./evaluator.js";
 
 const COUNT = objectCountName("", "services");
 const RESOURCES = [COUNT, "services", "services.nodeports", "services.loadbalancers"];
 
 /** The service types with an additional charge. Source: GetQuotaServiceType. */
-export const chargedType = (service: KubeObject): string => (["NodePort", "LoadBalancer"].includes(service.spec?.type) ? service.spec.type : "");
+export const chargedType = (service: KubeObject): string =>
+  ["NodePort", "LoadBalancer"].includes(service.spec?.type) ? service.spec.type : "";
 
 /** Node ports count before they are allocated, by the Service's spec. */
 function nodePorts(spec: Partial<ServiceSpec>): number {

@@ -45,10 +45,18 @@ export class NanoEditor implements FullScreen {
       this.name = path;
       this.isDos = isDos(text ?? "");
       this.text = this.textWith(withoutReturns(text ?? ""));
-      this.say(text === undefined ? "New File" : `Read ${counted(this.lineCount)}${this.isDos ? " (converted from DOS format)" : ""}`);
+      this.say(
+        text === undefined
+          ? "New File"
+          : `Read ${counted(this.lineCount)}${this.isDos ? " (converted from DOS format)" : ""}`,
+      );
       if (!this.files.isWritable(path)) this.say(`File '${path}' is unwritable`);
     } catch (error) {
-      this.say(error instanceof SystemError && error.code === "EISDIR" ? `"${path}" is a directory` : `Error reading ${path}: ${errorMessage(error)}`);
+      this.say(
+        error instanceof SystemError && error.code === "EISDIR"
+          ? `"${path}" is a directory`
+          : `Error reading ${path}: ${errorMessage(error)}`,
+      );
     }
     this.text.goTo(line, column);
   }
@@ -78,7 +86,16 @@ export class NanoEditor implements FullScreen {
     const { buffer, marked } = help ?? text;
     const { tab } = this.options;
     const [name, hasNumbers] = help ? ["Help", false] : [this.name, this.hasNumbers];
-    const view = { buffer, name, message: text.message, question, marked, hasNumbers, tab, top: help ? buffer.cursor.line : this.top };
+    const view = {
+      buffer,
+      name,
+      message: text.message,
+      question,
+      marked,
+      hasNumbers,
+      tab,
+      top: help ? buffer.cursor.line : this.top,
+    };
     const picture = nanoPicture(view, size);
     if (!help) this.top = view.top;
     return picture;
@@ -150,9 +167,14 @@ export class NanoEditor implements FullScreen {
 
   replace(): void {
     const { buffer } = this.text;
-    const parts = { buffer, ask: (question: NanoQuestion) => this.ask(question), say: (message: string) => this.say(message) };
+    const parts = {
+      buffer,
+      ask: (question: NanoQuestion) => this.ask(question),
+      say: (message: string) => this.say(message),
+    };
     const start = (wanted: string): void => {
-      if (wanted !== "") this.ask({ label: "Replace with: ", answer: (text) => replaceFrom({ ...parts, wanted, text }, buffer.cursor) });
+      if (wanted !== "")
+        this.ask({ label: "Replace with: ", answer: (text) => replaceFrom({ ...parts, wanted, text }, buffer.cursor) });
     };
     this.ask({ label: "Search (to replace): ", answer: start });
   }
@@ -201,7 +223,16 @@ export class NanoEditor implements FullScreen {
   /** The cursor is on the first row, so that each key moves the text. */
   private scrollHelp({ buffer }: NanoText, key: string): void {
     const page = this.height - 1;
-    const steps: Readonly<Record<string, number>> = { up: -1, down: 1, "^P": -1, "^N": 1, "page up": -page, "page down": page, "^Y": -page, "^V": page };
+    const steps: Readonly<Record<string, number>> = {
+      up: -1,
+      down: 1,
+      "^P": -1,
+      "^N": 1,
+      "page up": -page,
+      "page down": page,
+      "^Y": -page,
+      "^V": page,
+    };
     const last = Math.max(0, buffer.lines.length - this.height);
     buffer.cursor = { line: Math.max(0, Math.min(last, buffer.cursor.line + (steps[key] ?? 0))), column: 0 };
   }

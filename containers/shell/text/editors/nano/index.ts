@@ -13,7 +13,9 @@ const OPTIONS =
 function settingsIn({ files, env }: Process): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
   for (const path of ["/etc/nanorc", `${env.get("HOME") ?? ""}/.nanorc`])
-    for (const [, verb, name, value = ""] of (tryCall(() => decode(files.read(path))) ?? "").matchAll(/^[ \t]*(set|unset)[ \t]+(\w+)(?:[ \t]+(\S+))?/gm))
+    for (const [, verb, name, value = ""] of (tryCall(() => decode(files.read(path))) ?? "").matchAll(
+      /^[ \t]*(set|unset)[ \t]+(\w+)(?:[ \t]+(\S+))?/gm,
+    ))
       if (verb === "set") settings.set(name, value);
       else settings.delete(name);
   return settings;

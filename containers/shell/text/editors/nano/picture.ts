@@ -43,7 +43,8 @@ const HELP: readonly KeyHelp[] = [
 const NARROW = 13;
 
 const reversed = (text: string): string => `\x1b[7m${text}\x1b[27m`;
-const padded = (text: string, width: number): string => fitting(text, width) + " ".repeat(Math.max(0, width - textWidth(text)));
+const padded = (text: string, width: number): string =>
+  fitting(text, width) + " ".repeat(Math.max(0, width - textWidth(text)));
 
 function titleOf({ name, buffer }: NanoView, columns: number): string {
   const [left, right] = ["  GNU nano 7.2", buffer.isModified ? "Modified " : "         "];
@@ -88,17 +89,35 @@ export function nanoPicture(view: NanoView, { columns, rows }: WindowSize): Pict
     const line = view.top + i;
     if (line >= lines.length) return "";
     const start = line === cursor.line ? from : 0;
-    const isMarked = marked && ((column: number): boolean => !isBefore({ line, column }, marked[0]) && isBefore({ line, column }, marked[1]));
-    const isLong = lines[line].length > (start + width) / 2 && columnsTo(lines[line], lines[line].length, tab) > start + width;
-    const row = rowOf(lines[line], { from: start + (start > 0 ? 1 : 0), width: width - (isLong ? 1 : 0) - (start > 0 ? 1 : 0), tab, isMarked });
+    const isMarked =
+      marked &&
+      ((column: number): boolean => !isBefore({ line, column }, marked[0]) && isBefore({ line, column }, marked[1]));
+    const isLong =
+      lines[line].length > (start + width) / 2 && columnsTo(lines[line], lines[line].length, tab) > start + width;
+    const row = rowOf(lines[line], {
+      from: start + (start > 0 ? 1 : 0),
+      width: width - (isLong ? 1 : 0) - (start > 0 ? 1 : 0),
+      tab,
+      isMarked,
+    });
     const number = margin > 0 ? `${String(line + 1).padStart(margin - 1)} ` : "";
     return `${number}${start > 0 ? reversed("<") : ""}${row}${isLong ? reversed(">") : ""}`;
   });
   const note =
-    message === "" ? "" : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reversed(`[ ${fitting(message, columns - 4)} ]`)}`;
+    message === ""
+      ? ""
+      : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reversed(`[ ${fitting(message, columns - 4)} ]`)}`;
   const before = question && endFitting(question.question.label + question.text.slice(0, question.cursor), columns - 1);
   const asked = question && `${before}${question.text.slice(question.cursor)}`;
-  const all = [titleOf(view, columns), ...text, asked === undefined ? note : reversed(padded(asked, columns)), ...(hasHelp ? helpOf(question, columns) : [])];
+  const all = [
+    titleOf(view, columns),
+    ...text,
+    asked === undefined ? note : reversed(padded(asked, columns)),
+    ...(hasHelp ? helpOf(question, columns) : []),
+  ];
   if (question) return { rows: all, cursor: [height + 1, textWidth(before ?? "")] };
-  return { rows: all, cursor: [1 + cursor.line - view.top, margin + columnsTo(lines[cursor.line], cursor.column, tab) - from] };
+  return {
+    rows: all,
+    cursor: [1 + cursor.line - view.top, margin + columnsTo(lines[cursor.line], cursor.column, tab) - from],
+  };
 }

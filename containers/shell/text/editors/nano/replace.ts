@@ -1,6 +1,6 @@
 /** ^\: replaces a text, and asks for each place. */
 import { type EditBuffer, isBefore, type TextPlace } from "../buffer.js";
-import { findFrom, type FoundText, plainSearch } from "../find.js";
+import { type FoundText, findFrom, plainSearch } from "../find.js";
 import type { NanoQuestion } from "./question.js";
 
 interface Replacing {
@@ -31,7 +31,8 @@ function replaceRest({ buffer, wanted, text }: Replacing, from: TextPlace): numb
       fresh += old.slice(end, start) + text;
       end = stop;
     }
-    if (hits.length > 0) buffer.cursor = buffer.replace({ line, column: 0 }, { line, column: old.length }, fresh + old.slice(end));
+    if (hits.length > 0)
+      buffer.cursor = buffer.replace({ line, column: 0 }, { line, column: old.length }, fresh + old.slice(end));
     count += hits.length;
     line = hits.length > 0 ? buffer.cursor.line + 1 : line + 1;
   }

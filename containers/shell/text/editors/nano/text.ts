@@ -70,7 +70,11 @@ export class NanoText {
   tell(): void {
     const { lines, cursor } = this.buffer;
     const text = this.current;
-    const [line, column, width] = [cursor.line + 1, this.column + 1, columnsTo(text, text.length, this.options.tab) + 1];
+    const [line, column, width] = [
+      cursor.line + 1,
+      this.column + 1,
+      columnsTo(text, text.length, this.options.tab) + 1,
+    ];
     const percent = (part: number, all: number): string => `${Math.round((100 * part) / all)}%`;
     this.message = `line ${line}/${lines.length} (${percent(line, lines.length)}), col ${column}/${width} (${percent(column, width)})`;
   }

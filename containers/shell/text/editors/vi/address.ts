@@ -29,7 +29,8 @@ function addressAt(vi: ViSession, text: string): { readonly line: number; readon
     if (!found) throw new ViError(`E486: Pattern not found: ${pattern}`);
     ({ line } = found.from);
   }
-  for (const [, sign, number] of offsets.matchAll(/([-+])(\d*)/g)) line += (sign === "-" ? -1 : 1) * (number === "" ? 1 : Number(number));
+  for (const [, sign, number] of offsets.matchAll(/([-+])(\d*)/g))
+    line += (sign === "-" ? -1 : 1) * (number === "" ? 1 : Number(number));
   return { line, rest: text.slice(base.length + offsets.length) };
 }
 

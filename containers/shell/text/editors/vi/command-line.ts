@@ -59,7 +59,11 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
 }
 
 /** `:g/web/d` */
-function* onMatching(vi: ViSession, { first, last, hasLines, text, isForced }: ExCommand, isReversed: boolean): ViSteps<void> {
+function* onMatching(
+  vi: ViSession,
+  { first, last, hasLines, text, isForced }: ExCommand,
+  isReversed: boolean,
+): ViSteps<void> {
   const [, mark, pattern = "", command = "p"] = /^([^\w\s])((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?$/s.exec(text) ?? [];
   if (mark === undefined) throw new ViError("E148: Regular expression missing from :global");
   const search = regexSearch(viRegex(vi, pattern));
@@ -117,7 +121,8 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [
     /^(?:se|set|setl|setlocal)$/,
     (vi, { text }) => {
-      for (const word of text.split(/\s+/).filter((one) => one !== "")) vi.message = setOption(vi.settings, word) || vi.message;
+      for (const word of text.split(/\s+/).filter((one) => one !== ""))
+        vi.message = setOption(vi.settings, word) || vi.message;
     },
   ],
   [
@@ -150,7 +155,10 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [/^red(?:o)?$/, (vi) => void vi.buffer.redo()],
   [/^(?:f|file)$/, (vi) => tell(vi, `"${vi.name}" line ${vi.cursor.line + 1} of ${vi.lines.length}`)],
   [/^(?:h|help)$/, (vi) => tell(vi, "i: type, Esc: stop typing, :w saves, :q leaves, :q! leaves without saving")],
-  [/^(?:noh|nohlsearch|sy|syntax|colo|colorscheme|filetype|let|au|autocmd|hi|highlight|map|nmap|nnoremap|inoremap|imap|vnoremap|mode|redr|redraw)$/, () => {}],
+  [
+    /^(?:noh|nohlsearch|sy|syntax|colo|colorscheme|filetype|let|au|autocmd|hi|highlight|map|nmap|nnoremap|inoremap|imap|vnoremap|mode|redr|redraw)$/,
+    () => {},
+  ],
 ];
 
 /** Runs a command line. Errors: ViError, RegexError. */
@@ -163,7 +171,8 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
     }
     return;
   }
-  const [, name = "", force = "", text = ""] = /^(s(?=[^\w\s!])|[gv](?=[/#|])|[a-zA-Z]+|[&<>!=]+)(!?)(.*)$/s.exec(rest) ?? [];
+  const [, name = "", force = "", text = ""] =
+    /^(s(?=[^\w\s!])|[gv](?=[/#|])|[a-zA-Z]+|[&<>!=]+)(!?)(.*)$/s.exec(rest) ?? [];
   const found = COMMANDS.find(([names]) => names.test(name));
   if (name.startsWith("!")) throw new ViError("mockube does not simulate commands in vi");
   if (!found) throw new ViError(`E492: Not an editor command: ${typed}`);

@@ -9,15 +9,23 @@ const counted = (text: string, lines: number): string => `${lines}L, ${Buffer.by
 export function openFile(vi: ViSession, path: string): void {
   vi.name = path;
   // Source: vim, ftplugin/yaml.vim
-  if (/\.ya?ml$/.test(path)) Object.assign(vi.settings, { autoindent: true, expandtab: true, shiftwidth: 2, softtabstop: 2 });
+  if (/\.ya?ml$/.test(path))
+    Object.assign(vi.settings, { autoindent: true, expandtab: true, shiftwidth: 2, softtabstop: 2 });
   try {
     const text = vi.files.read(path);
     const lines = withoutReturns(text ?? "").replace(/\n$/, "");
     vi.load(lines);
     vi.settings.readonly = !vi.files.isWritable(path);
-    const notes = [vi.settings.readonly ? "[readonly] " : "", text && !text.endsWith("\n") ? "[noeol] " : "", isDos(text ?? "") ? "[dos] " : ""];
+    const notes = [
+      vi.settings.readonly ? "[readonly] " : "",
+      text && !text.endsWith("\n") ? "[noeol] " : "",
+      isDos(text ?? "") ? "[dos] " : "",
+    ];
     vi.isDos = isDos(text ?? "");
-    vi.message = text === undefined ? `"${path}" [New]` : `"${path}" ${notes.join("")}${counted(text, text === "" ? 0 : vi.lines.length)}`;
+    vi.message =
+      text === undefined
+        ? `"${path}" [New]`
+        : `"${path}" ${notes.join("")}${counted(text, text === "" ? 0 : vi.lines.length)}`;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     vi.load("");
@@ -38,7 +46,8 @@ interface WritingOptions {
 export function writeFile(vi: ViSession, path: string, { first, last, isForced, isAppended }: WritingOptions): void {
   if (path === "") throw new ViError("E32: No file name");
   const isOwn = path === vi.name;
-  if (isOwn && vi.settings.readonly && !isForced) throw new ViError("E45: 'readonly' option is set (add ! to override)");
+  if (isOwn && vi.settings.readonly && !isForced)
+    throw new ViError("E45: 'readonly' option is set (add ! to override)");
   const isWhole = first === 0 && last === vi.lines.length - 1;
   const lines = vi.lines.slice(first, last + 1);
   // a text without lines has one here

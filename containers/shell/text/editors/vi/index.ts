@@ -21,7 +21,8 @@ export const vi: Program = async (process) => {
   if (path === "-") editor.show(decode(await allOf(process, inputOf(process, "-"))));
   else if (path !== undefined) editor.open(path);
   const own = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
-  for (const line of own.split("\n")) if (/^\s*:?\s*se(?:t|tlocal)?\s/.test(line)) editor.command(line.replace(/\s".*$/, ""));
+  for (const line of own.split("\n"))
+    if (/^\s*:?\s*se(?:t|tlocal)?\s/.test(line)) editor.command(line.replace(/\s".*$/, ""));
   if (options.has("R") || /view$/.test(process.args[0])) editor.command("set readonly");
   for (const start of starts) editor.command(start === "+" ? "$" : start.slice(1));
   for (const line of options.values("c")) editor.command(line);

@@ -2,8 +2,8 @@
 import { inOrder, LONGEST_TEXT, type TextPlace, TextTooLong } from "../buffer.js";
 import { after, before, columnsTo } from "../characters.js";
 import { backward, forward } from "../moves.js";
+import { linesOf, shift } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
-import { shift, linesOf } from "./operators.js";
 import { tabOf } from "./settings.js";
 import { wordBack } from "./words.js";
 
@@ -20,7 +20,8 @@ function type(vi: ViSession, text: string): void {
 }
 
 /** The blanks with which a new line begins. */
-export const indentOf = ({ settings, lines }: ViSession, line: number): string => (settings.autoindent ? (/^[ \t]*/.exec(lines[line])?.[0] ?? "") : "");
+export const indentOf = ({ settings, lines }: ViSession, line: number): string =>
+  settings.autoindent ? (/^[ \t]*/.exec(lines[line])?.[0] ?? "") : "";
 
 const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   enter: (vi) => type(vi, `\n${indentOf(vi, vi.cursor.line)}`),
@@ -43,7 +44,12 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
 /** ^W and ^U stop where the typed text begins, and go on only when there is none. */
 function removeBack(vi: ViSession, name: string, start: TextPlace): void {
   const { line, column } = vi.cursor;
-  const to = column === 0 ? backward(vi.buffer, vi.cursor) : name === "^U" ? { line, column: 0 } : wordBack(vi.lines, vi.cursor, false);
+  const to =
+    column === 0
+      ? backward(vi.buffer, vi.cursor)
+      : name === "^U"
+        ? { line, column: 0 }
+        : wordBack(vi.lines, vi.cursor, false);
   remove(vi, start.line === line && start.column < column && to.column < start.column ? start : to);
 }
 
@@ -79,7 +85,14 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
       typed += added;
     } else if (Object.hasOwn(EDITS, name)) {
       EDITS[name](vi);
-      typed = name === "enter" ? `${typed}\n` : name === "tab" ? `${typed}\t` : name === "backspace" ? typed.slice(0, -1) : "";
+      typed =
+        name === "enter"
+          ? `${typed}\n`
+          : name === "tab"
+            ? `${typed}\t`
+            : name === "backspace"
+              ? typed.slice(0, -1)
+              : "";
     } else if (name === "^W" || name === "^U") {
       removeBack(vi, name, start);
       typed = "";

@@ -48,7 +48,9 @@ const across =
   };
 
 const back = (vi: ViSession, count: number | undefined, isBig: boolean): ViMotion | undefined =>
-  vi.cursor.line + vi.cursor.column === 0 ? undefined : upTo(repeated(count, vi.cursor, (at) => wordBack(vi.lines, at, isBig)));
+  vi.cursor.line + vi.cursor.column === 0
+    ? undefined
+    : upTo(repeated(count, vi.cursor, (at) => wordBack(vi.lines, at, isBig)));
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
@@ -90,13 +92,17 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   left,
   backspace: (vi, count) => {
     const { line, column } = vi.cursor;
-    return column === 0 && line > 0 ? upTo(vi.onCharacter({ line: line - 1, column: vi.lines[line - 1].length })) : left(vi, count);
+    return column === 0 && line > 0
+      ? upTo(vi.onCharacter({ line: line - 1, column: vi.lines[line - 1].length }))
+      : left(vi, count);
   },
   l: across(1),
   right: across(1),
   " ": (vi, count) => {
     const { line, column } = vi.cursor;
-    return after(vi.line, column) >= vi.line.length && line + 1 < vi.lines.length ? upTo({ line: line + 1, column: 0 }) : across(1)(vi, count);
+    return after(vi.line, column) >= vi.line.length && line + 1 < vi.lines.length
+      ? upTo({ line: line + 1, column: 0 })
+      : across(1)(vi, count);
   },
   j: (vi, count = 1) => vertical(vi, count),
   down: (vi, count = 1) => vertical(vi, count),
@@ -104,8 +110,10 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   k: (vi, count = 1) => vertical(vi, -count),
   up: (vi, count = 1) => vertical(vi, -count),
   "^P": (vi, count = 1) => vertical(vi, -count),
-  enter: (vi, count = 1) => (vi.cursor.line + count < vi.lines.length ? lines(vi.firstCharacter(vi.cursor.line + count)) : undefined),
-  "+": (vi, count = 1) => (vi.cursor.line + count < vi.lines.length ? lines(vi.firstCharacter(vi.cursor.line + count)) : undefined),
+  enter: (vi, count = 1) =>
+    vi.cursor.line + count < vi.lines.length ? lines(vi.firstCharacter(vi.cursor.line + count)) : undefined,
+  "+": (vi, count = 1) =>
+    vi.cursor.line + count < vi.lines.length ? lines(vi.firstCharacter(vi.cursor.line + count)) : undefined,
   "-": (vi, count = 1) => (vi.cursor.line >= count ? lines(vi.firstCharacter(vi.cursor.line - count)) : undefined),
   _: (vi, count = 1) => lines(vi.firstCharacter(vi.cursor.line + count - 1)),
   "0": (vi) => upTo({ line: vi.cursor.line, column: 0 }),
@@ -178,6 +186,7 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
   const isEnd = (at: TextPlace): boolean => isBefore(at, vi.cursor);
   const begin = wordBack(vi.lines, wordBack(vi.lines, vi.cursor, false), false);
   let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);
-  for (let next = wordEnd(vi.lines, to, false); isEnd(next) && isBefore(to, next); next = wordEnd(vi.lines, to, false)) to = next;
+  for (let next = wordEnd(vi.lines, to, false); isEnd(next) && isBefore(to, next); next = wordEnd(vi.lines, to, false))
+    to = next;
   return isEnd(to) ? onto(to) : undefined;
 }

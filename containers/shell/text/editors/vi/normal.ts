@@ -35,7 +35,9 @@ function* operand(vi: ViSession, key: string, count: number | undefined): ViStep
   const all = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
   if (next.key === key || next.key === key.slice(-1)) {
     const isLast = from.line + 1 === vi.lines.length;
-    return isLast && (all ?? 1) > 1 ? undefined : { range: linesOf(vi, from.line, from.line + (all ?? 1) - 1), start: from };
+    return isLast && (all ?? 1) > 1
+      ? undefined
+      : { range: linesOf(vi, from.line, from.line + (all ?? 1) - 1), start: from };
   }
   if (next.key === "i" || next.key === "a") {
     const range = objectAt(vi, next.key === "a", (yield).name);
@@ -69,10 +71,16 @@ function* runOperator(vi: ViSession, { key, count, register }: ViCommand): ViSte
 const short = (key: string, motion: string): CommandRun =>
   function* (vi, { count, register }) {
     const { cursor } = vi;
-    if (motion === key) return yield* operate(vi, key, linesOf(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
+    if (motion === key)
+      return yield* operate(vi, key, linesOf(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
     const found = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
     if (!found && (key !== "c" || vi.line !== "")) return false;
-    return yield* operate(vi, key, found ? rangeOf(vi, cursor, found) : { from: cursor, to: cursor, isLinewise: false }, register);
+    return yield* operate(
+      vi,
+      key,
+      found ? rangeOf(vi, cursor, found) : { from: cursor, to: cursor, isLinewise: false },
+      register,
+    );
   };
 
 function* replaceCharacters(vi: ViSession, { count = 1 }: ViCommand): ViSteps<boolean> {
@@ -210,7 +218,10 @@ function* move(vi: ViSession, { key, count }: ViCommand, typed: string[] = []): 
   if (key === "$" || key === "end") vi.moves.stayAtEnd();
 }
 
-/** Runs a whole command that begins with this key. True: it has changed the text, and `.` repeats it. Errors: ViError, RegexError. */
+/**
+ * Runs a whole command that begins with this key. True: it has changed the text, and `.` repeats it. Errors: ViError,
+ * RegexError.
+ */
 export function* runCommand(vi: ViSession, command: ViCommand): ViSteps<boolean> {
   const { key, count } = command;
   if (Object.hasOwn(COMMANDS, key)) return yield* COMMANDS[key](vi, command);

@@ -4,7 +4,16 @@ import type { ViRange } from "./operators.js";
 import type { ViSession } from "./session.js";
 import { opener, partner, wordAround } from "./words.js";
 
-const BRACKETS: Readonly<Record<string, string>> = { "(": "(", ")": "(", b: "(", "[": "[", "]": "[", "{": "{", "}": "{", B: "{" };
+const BRACKETS: Readonly<Record<string, string>> = {
+  "(": "(",
+  ")": "(",
+  b: "(",
+  "[": "[",
+  "]": "[",
+  "{": "{",
+  "}": "{",
+  B: "{",
+};
 
 function word(vi: ViSession, isWhole: boolean, isBig: boolean): ViRange {
   const { line, cursor } = vi;
@@ -20,7 +29,8 @@ function word(vi: ViSession, isWhole: boolean, isBig: boolean): ViRange {
 
 function quotes(vi: ViSession, isWhole: boolean, quote: string): ViRange | undefined {
   const { line, cursor } = vi;
-  const places = [...line].length === 0 ? [] : [...line.matchAll(new RegExp(`(?<!\\\\)${quote}`, "g"))].map(({ index }) => index);
+  const places =
+    [...line].length === 0 ? [] : [...line.matchAll(new RegExp(`(?<!\\\\)${quote}`, "g"))].map(({ index }) => index);
   for (let i = 0; i + 1 < places.length; i += 2) {
     const [from, to] = [places[i], places[i + 1]];
     if (cursor.column > to) continue;
@@ -47,9 +57,17 @@ function brackets(vi: ViSession, isWhole: boolean, open: string): ViRange | unde
   const to = from && partner(vi.lines, from);
   if (!from || !to) return undefined;
   if (isWhole) return { from, to: { ...to, column: to.column + 1 }, isLinewise: false };
-  const isAlone = from.column + 1 === vi.lines[from.line].length && /^\s*$/.test(vi.lines[to.line].slice(0, to.column)) && to.line > from.line + 1;
+  const isAlone =
+    from.column + 1 === vi.lines[from.line].length &&
+    /^\s*$/.test(vi.lines[to.line].slice(0, to.column)) &&
+    to.line > from.line + 1;
   // a block keeps the lines of its brackets
-  if (isAlone) return { from: { line: from.line + 1, column: 0 }, to: { line: to.line - 1, column: vi.lines[to.line - 1].length }, isLinewise: true };
+  if (isAlone)
+    return {
+      from: { line: from.line + 1, column: 0 },
+      to: { line: to.line - 1, column: vi.lines[to.line - 1].length },
+      isLinewise: true,
+    };
   return { from: { ...from, column: from.column + 1 }, to, isLinewise: false };
 }
 

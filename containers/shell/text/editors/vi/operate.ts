@@ -4,7 +4,13 @@ import { cut, recase, shift, type ViRange, yank } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
 
 /** `key`: `d`, `c`, `y`, `<`, `>`, `g~`, `gu` or `gU`. True: the text has changed. */
-export function* operate(vi: ViSession, key: string, range: ViRange, register: string | undefined, times = 1): ViSteps<boolean> {
+export function* operate(
+  vi: ViSession,
+  key: string,
+  range: ViRange,
+  register: string | undefined,
+  times = 1,
+): ViSteps<boolean> {
   if (key === "y") {
     yank(vi, range, register);
     const lines = range.to.line - range.from.line + 1;

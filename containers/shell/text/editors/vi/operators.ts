@@ -17,16 +17,23 @@ export const linesOf = ({ lines }: ViSession, first: number, last: number): ViRa
   return { from: { line: first, column: 0 }, to: { line: end, column: lines[end].length }, isLinewise: true };
 };
 
-/** The text between two places that a motion connects. `isWord`: the motion was `w`, which does not take the end of a line. */
+/**
+ * The text between two places that a motion connects. `isWord`: the motion was `w`, which does not take the end of a
+ * line.
+ */
 export function rangeOf(vi: ViSession, at: TextPlace, { to, kind }: ViMotion, isWord = false): ViRange {
   const [from, end] = inOrder(at, to);
   if (kind === "lines") return linesOf(vi, from.line, end.line);
-  if (kind === "with") return { from, to: { line: end.line, column: after(vi.lines[end.line], end.column) }, isLinewise: false };
+  if (kind === "with")
+    return { from, to: { line: end.line, column: after(vi.lines[end.line], end.column) }, isLinewise: false };
   const before = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
-  if (isWord && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column))) return { from, to: before, isLinewise: false };
+  if (isWord && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column)))
+    return { from, to: before, isLinewise: false };
   if (end.column > 0 || end.line === from.line) return { from, to: end, isLinewise: false };
   // Source: vim's help, "exclusive-linewise"
-  return /^[ \t]*$/.test(vi.lines[from.line].slice(0, from.column)) ? linesOf(vi, from.line, before.line) : { from, to: before, isLinewise: false };
+  return /^[ \t]*$/.test(vi.lines[from.line].slice(0, from.column))
+    ? linesOf(vi, from.line, before.line)
+    : { from, to: before, isLinewise: false };
 }
 
 export function yank(vi: ViSession, { from, to, isLinewise }: ViRange, register: string | undefined): void {
@@ -70,7 +77,8 @@ export function shift(vi: ViSession, { from, to }: ViRange, by: number): void {
   if (count > 2) vi.message = `${count} lines ${by > 0 ? ">" : "<"}ed 1 time`;
 }
 
-const other = (text: string): string => text.replace(/\p{L}/gu, (letter) => (letter === letter.toUpperCase() ? letter.toLowerCase() : letter.toUpperCase()));
+const other = (text: string): string =>
+  text.replace(/\p{L}/gu, (letter) => (letter === letter.toUpperCase() ? letter.toLowerCase() : letter.toUpperCase()));
 
 /** `g~`, `gu` and `gU`. */
 export function recase(vi: ViSession, { from, to }: ViRange, how: string): void {

@@ -48,24 +48,39 @@ export function viPicture(vi: ViSession, { columns, rows }: WindowSize): Picture
   const layout = new TextRows(lines, Math.max(1, columns - margin), settings.tabstop);
   const column = columnsTo(vi.line, cursor.column, settings.tabstop);
   // in normal mode, the cursor is on the end of a tab
-  const shown = vi.mode === "" && vi.line[cursor.column] === "\t" ? columnsTo(vi.line, cursor.column + 1, settings.tabstop) - 1 : column;
+  const shown =
+    vi.mode === "" && vi.line[cursor.column] === "\t"
+      ? columnsTo(vi.line, cursor.column + 1, settings.tabstop) - 1
+      : column;
   const row = layout.starts(cursor.line).findLastIndex((start) => start.column <= column);
   vi.top = topFor(vi, layout, { line: cursor.line, row }, height);
   const range = selected(vi);
   const text: string[] = [];
   let at: readonly [number, number] = [0, 0];
   for (let { line, row: skipped } = vi.top; text.length < height && line < lines.length; line++, skipped = 0) {
-    const isMarked = range && ((place: number): boolean => !isBefore({ line, column: place }, range.from) && isBefore({ line, column: place }, range.to));
+    const isMarked =
+      range &&
+      ((place: number): boolean =>
+        !isBefore({ line, column: place }, range.from) && isBefore({ line, column: place }, range.to));
     const starts = layout.starts(line);
     for (let i = skipped; i < starts.length && text.length < height; i++) {
-      const number = settings.relativenumber && line !== cursor.line ? Math.abs(line - cursor.line) : settings.number || line !== cursor.line ? line + 1 : 0;
+      const number =
+        settings.relativenumber && line !== cursor.line
+          ? Math.abs(line - cursor.line)
+          : settings.number || line !== cursor.line
+            ? line + 1
+            : 0;
       const head = margin === 0 ? "" : i === 0 ? `${String(number).padStart(margin - 1)} ` : " ".repeat(margin);
-      if (line === cursor.line && i === row) at = [text.length, Math.min(columns - 1, margin + shown - starts[i].column)];
+      if (line === cursor.line && i === row)
+        at = [text.length, Math.min(columns - 1, margin + shown - starts[i].column)];
       const from = starts[i].column;
       const width = (starts[i + 1]?.column ?? from + layout.width) - from;
       text.push(head + rowOf(lines[line], { from, width, tab: settings.tabstop, start: starts[i], isMarked }));
     }
   }
   while (text.length < height) text.push("~");
-  return { rows: [...text, statusOf(vi, columns)], cursor: vi.typed === undefined ? at : [height, Math.min(columns - 1, textWidth(vi.typed))] };
+  return {
+    rows: [...text, statusOf(vi, columns)],
+    cursor: vi.typed === undefined ? at : [height, Math.min(columns - 1, textWidth(vi.typed))],
+  };
 }

@@ -10,7 +10,10 @@ export function viRegex({ settings }: ViSession, source: string): Regex {
   const text = source.replace(/^\\[vmM]/, "").replace(/\\[cC]/g, "");
   const isSmart = settings.smartcase && /\p{Lu}/u.test(text);
   const ignoreCase = source.includes("\\c") || (settings.ignorecase && !isSmart && !source.includes("\\C"));
-  const digits = text.replace(/\\([dhax])/g, (_, letter: string) => ({ d: "[0-9]", h: "[A-Za-z_]", a: "[A-Za-z]", x: "[0-9A-Fa-f]" })[letter] ?? "");
+  const digits = text.replace(
+    /\\([dhax])/g,
+    (_, letter: string) => ({ d: "[0-9]", h: "[A-Za-z_]", a: "[A-Za-z]", x: "[0-9A-Fa-f]" })[letter] ?? "",
+  );
   return new Regex(toRegexText(digits), { extended: isExtended, ignoreCase });
 }
 
@@ -58,7 +61,9 @@ export function searchNext(vi: ViSession, count: number, isReversed = false): Te
     at = found.from;
     isWrapped ||= found.isWrapped;
   }
-  vi.message = isWrapped ? `search hit ${isBackward ? "TOP, continuing at BOTTOM" : "BOTTOM, continuing at TOP"}` : `${isBackward ? "?" : "/"}${search.text}`;
+  vi.message = isWrapped
+    ? `search hit ${isBackward ? "TOP, continuing at BOTTOM" : "BOTTOM, continuing at TOP"}`
+    : `${isBackward ? "?" : "/"}${search.text}`;
   return at;
 }
 
@@ -67,7 +72,10 @@ export function* searchTyped(vi: ViSession, mark: string, count: number): ViStep
   const typed = yield* readLine(vi, mark);
   if (typed === undefined) return undefined;
   const isBackward = mark === "?";
-  const text = typed === "" ? (vi.search?.text ?? "") : typed.replace(isBackward ? /(?<!\\)\?.*$/ : /(?<!\\)\/.*$/, "").replaceAll(`\\${mark}`, mark);
+  const text =
+    typed === ""
+      ? (vi.search?.text ?? "")
+      : typed.replace(isBackward ? /(?<!\\)\?.*$/ : /(?<!\\)\/.*$/, "").replaceAll(`\\${mark}`, mark);
   if (text === "") throw new ViError("E35: No previous regular expression");
   vi.search = { regex: viRegex(vi, text), text, isBackward };
   return searchNext(vi, count);

@@ -45,9 +45,12 @@ export const viDefaults = (): ViSettings => ({
   softtabstop: 0,
 });
 
-const isFlag = (settings: ViSettings, name: string): name is Flag => typeof settings[name as keyof ViSettings] === "boolean";
-const isSize = (settings: ViSettings, name: string): name is Size => typeof settings[name as keyof ViSettings] === "number";
-const fullName = (name: string): string => (Object.hasOwn(FLAGS, name) ? FLAGS[name] : Object.hasOwn(SIZES, name) ? SIZES[name] : name);
+const isFlag = (settings: ViSettings, name: string): name is Flag =>
+  typeof settings[name as keyof ViSettings] === "boolean";
+const isSize = (settings: ViSettings, name: string): name is Size =>
+  typeof settings[name as keyof ViSettings] === "number";
+const fullName = (name: string): string =>
+  Object.hasOwn(FLAGS, name) ? FLAGS[name] : Object.hasOwn(SIZES, name) ? SIZES[name] : name;
 
 /** One word after `:set`. Returns a text for the user, if there is one. */
 export function setOption(settings: ViSettings, word: string): string {
@@ -55,7 +58,8 @@ export function setOption(settings: ViSettings, word: string): string {
   const name = fullName(written);
   if (isSize(settings, name)) {
     if (value === undefined) return `  ${name}=${settings[name]}`;
-    if (!/^\d{1,3}$/.test(value) || (name === "tabstop" && Number(value) === 0)) return `E487: Argument must be positive: ${word}`;
+    if (!/^\d{1,3}$/.test(value) || (name === "tabstop" && Number(value) === 0))
+      return `E487: Argument must be positive: ${word}`;
     settings[name] = Number(value);
     return "";
   }

@@ -1,6 +1,7 @@
 /** `:s` */
-import { readParts, replace } from "../../sed/replace.js";
+
 import type { Regex } from "../../regex.js";
+import { readParts, replace } from "../../sed/replace.js";
 import { fromRegexText, toRegexText } from "../find.js";
 import { viRegex } from "./search.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
@@ -15,7 +16,8 @@ interface ViSubstitution {
 const last = new WeakMap<ViSession, ViSubstitution>();
 
 function readSubstitution(vi: ViSession, text: string): { readonly what: ViSubstitution; readonly flags: string } {
-  const [, mark, source = "", target = "", flags = ""] = /^([^\w\s"|])((?:\\.|(?!\1)[^\\])*)(?:\1((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?)?$/s.exec(text) ?? [];
+  const [, mark, source = "", target = "", flags = ""] =
+    /^([^\w\s"|])((?:\\.|(?!\1)[^\\])*)(?:\1((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?)?$/s.exec(text) ?? [];
   const before = last.get(vi);
   if (mark === undefined) {
     if (!before) throw new ViError("E35: No previous regular expression");
@@ -31,7 +33,12 @@ function readSubstitution(vi: ViSession, text: string): { readonly what: ViSubst
 }
 
 /** `c`: asks for each match of a line. Undefined: the user wants no more. */
-function* confirmed(vi: ViSession, line: number, { regex, parts }: ViSubstitution, isGlobal: boolean): ViSteps<number | undefined> {
+function* confirmed(
+  vi: ViSession,
+  line: number,
+  { regex, parts }: ViSubstitution,
+  isGlobal: boolean,
+): ViSteps<number | undefined> {
   let count = 0;
   for (let at = 0; ; ) {
     const text = toRegexText(vi.lines[line]);
@@ -46,7 +53,11 @@ function* confirmed(vi: ViSession, line: number, { regex, parts }: ViSubstitutio
     const rest = text.slice(match.start);
     const fresh = name === "y" ? replace(rest, regex, { parts, isGlobal: false, nth: 1 }) : undefined;
     if (fresh) {
-      vi.buffer.replace({ line, column: 0 }, { line, column: vi.lines[line].length }, fromRegexText(text.slice(0, match.start) + fresh.text));
+      vi.buffer.replace(
+        { line, column: 0 },
+        { line, column: vi.lines[line].length },
+        fromRegexText(text.slice(0, match.start) + fresh.text),
+      );
       count++;
     }
     at = match.end + (fresh ? fresh.text.length - rest.length : 0) + (match.end === match.start ? 1 : 0);
@@ -84,6 +95,7 @@ export function* substitute(vi: ViSession, text: string, lines: readonly number[
     added += vi.lines.length - before;
   }
   if (count === 0 && !flags.includes("e")) throw new ViError(`E486: Pattern not found: ${what.pattern}`);
-  if (isCounted) vi.message = `${count} ${count === 1 ? "match" : "matches"} on ${changed} ${changed === 1 ? "line" : "lines"}`;
+  if (isCounted)
+    vi.message = `${count} ${count === 1 ? "match" : "matches"} on ${changed} ${changed === 1 ? "line" : "lines"}`;
   else if (count > 2) vi.message = `${count} substitutions on ${changed} ${changed === 1 ? "line" : "lines"}`;
 }

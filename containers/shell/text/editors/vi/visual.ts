@@ -12,7 +12,25 @@ import { ViError, type ViSession, type ViSteps } from "./session.js";
 
 /** What keys mean here, as operators; capital letters take whole lines. */
 const OPERATORS: Readonly<Record<string, string>> = {
-  ...{ d: "d", x: "d", delete: "d", D: "d", X: "d", y: "y", Y: "y", c: "c", s: "c", C: "c", S: "c", R: "c", ">": ">", "<": "<", "~": "g~", u: "gu", U: "gU" },
+  ...{
+    d: "d",
+    x: "d",
+    delete: "d",
+    D: "d",
+    X: "d",
+    y: "y",
+    Y: "y",
+    c: "c",
+    s: "c",
+    C: "c",
+    S: "c",
+    R: "c",
+    ">": ">",
+    "<": "<",
+    "~": "g~",
+    u: "gu",
+    U: "gU",
+  },
 };
 
 /** What is selected. The end of a line belongs to it after `$`. */
@@ -23,7 +41,11 @@ export function selected(vi: ViSession): ViRange | undefined {
   if (mode === "VISUAL LINE") return linesOf(vi, from.line, end.line);
   const text = lines[end.line];
   const isPast = end.column >= text.length && end.line + 1 < lines.length;
-  return { from, to: isPast ? { line: end.line + 1, column: 0 } : { line: end.line, column: after(text, end.column) }, isLinewise: false };
+  return {
+    from,
+    to: isPast ? { line: end.line + 1, column: 0 } : { line: end.line, column: after(text, end.column) },
+    isLinewise: false,
+  };
 }
 
 function replaceEach(vi: ViSession, { from, to }: ViRange, char: string): void {
@@ -48,11 +70,18 @@ function putOver(vi: ViSession, range: ViRange, name: string | undefined): void 
   const isApart = kept.isLinewise && !isLinewise;
   const end = vi.buffer.replace(from, to, isApart ? `\n${kept.text}\n` : kept.text);
   if (kept.isLinewise) vi.cursor = vi.firstCharacter(from.line + (isApart ? 1 : 0));
-  else vi.cursor = isLinewise || end.line > from.line ? from : { line: end.line, column: Math.max(from.column, end.column - 1) };
+  else
+    vi.cursor =
+      isLinewise || end.line > from.line ? from : { line: end.line, column: Math.max(from.column, end.column - 1) };
 }
 
 /** Acts on the selection. Undefined: the key does not. */
-function* act(vi: ViSession, key: string, count: number | undefined, register: string | undefined): ViSteps<boolean | undefined> {
+function* act(
+  vi: ViSession,
+  key: string,
+  count: number | undefined,
+  register: string | undefined,
+): ViSteps<boolean | undefined> {
   const range = selected(vi);
   if (!range) return undefined;
   // after `$`, the selection ends where the next line begins
@@ -127,7 +156,9 @@ export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSt
       const changed = yield* act(vi, key, count, register);
       if (changed !== undefined) return changed;
       const motion = yield* guardedMotion(vi, key, count);
-      if (motion) vi.cursor = key === "$" ? { line: motion.to.line, column: vi.lines[motion.to.line].length } : vi.onCharacter(motion.to);
+      if (motion)
+        vi.cursor =
+          key === "$" ? { line: motion.to.line, column: vi.lines[motion.to.line].length } : vi.onCharacter(motion.to);
     }
   }
   vi.mode = "";

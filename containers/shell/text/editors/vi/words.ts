@@ -24,7 +24,10 @@ function past(text: string, column: number, isBig: boolean): number {
 
 /** `w`: an empty line is a word, too. */
 export function wordForward(lines: TextLines, { line, column }: TextPlace, isBig: boolean): TextPlace {
-  let at = column < lines[line].length && classOf(lines[line][column], isBig) !== 0 ? past(lines[line], column, isBig) : column;
+  let at =
+    column < lines[line].length && classOf(lines[line][column], isBig) !== 0
+      ? past(lines[line], column, isBig)
+      : column;
   for (let i = line; ; i++) {
     const text = lines[i];
     while (at < text.length && classOf(text[at], isBig) === 0) at++;

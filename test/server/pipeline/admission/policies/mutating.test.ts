@@ -17,11 +17,16 @@ const dryRun = { dryRun: true };
 const apply = (expression: string) => ({ patchType: "ApplyConfiguration", applyConfiguration: { expression } });
 const json = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });
 const about = (resources: string, apiGroups = "*") => ({
-  matchConstraints: { resourceRules: [{ apiGroups: [apiGroups], apiVersions: ["*"], resources: [resources], operations: ["CREATE", "UPDATE"] }] },
+  matchConstraints: {
+    resourceRules: [
+      { apiGroups: [apiGroups], apiVersions: ["*"], resources: [resources], operations: ["CREATE", "UPDATE"] },
+    ],
+  },
 });
 const write = (data: object = { a: "b" }): Promise<KubeObject> => w.create("configmaps/a", { data }, dryRun);
 /** Adds a letter to data.x each time. */
-const letter = (text: string) => json(`[JSONPatch{op: 'add', path: '/data/x', value: (has(object.data.x) ? object.data.x : '') + '${text}'}]`);
+const letter = (text: string) =>
+  json(`[JSONPatch{op: 'add', path: '/data/x', value: (has(object.data.x) ? object.data.x : '') + '${text}'}]`);
 
 describe("what a MutatingAdmissionPolicy changes", () => {
   it.each<[Given, object]>([
@@ -30,10 +35,23 @@ describe("what a MutatingAdmissionPolicy changes", () => {
       { mutations: [apply("Object{metadata: Object.metadata{labels: {'a': 'b'}}}"), letter("y")] },
       { metadata: { labels: { a: "b" } }, data: { a: "b", x: "y" } },
     ],
-    [{ mutations: [json("[JSONPatch{op: 'add', path: '/data/' + jsonpatch.escapeKey('a.b'), value: 'c'}]")] }, { data: { a: "b", "a.b": "c" } }],
+    [
+      { mutations: [json("[JSONPatch{op: 'add', path: '/data/' + jsonpatch.escapeKey('a.b'), value: 'c'}]")] },
+      { data: { a: "b", "a.b": "c" } },
+    ],
     [{ mutations: [json("[JSONPatch{op: 'move', from: '/data/a', path: '/data/b'}]")] }, { data: { b: "b" } }],
-    [{ mutations: [json("[JSONPatch{op: 'test', path: '/data/a', value: 'x'}, JSONPatch{op: 'remove', path: '/data/a'}]")] }, { data: { a: "b" } }],
-    [{ mutations: [json("[JSONPatch{op: 'add', path: '/metadata/labels', value: Object.metadata.labels{x: 'y'}}]")] }, { metadata: { labels: { x: "y" } } }],
+    [
+      {
+        mutations: [
+          json("[JSONPatch{op: 'test', path: '/data/a', value: 'x'}, JSONPatch{op: 'remove', path: '/data/a'}]"),
+        ],
+      },
+      { data: { a: "b" } },
+    ],
+    [
+      { mutations: [json("[JSONPatch{op: 'add', path: '/metadata/labels', value: Object.metadata.labels{x: 'y'}}]")] },
+      { metadata: { labels: { x: "y" } } },
+    ],
     [
       {
         variables: [{ name: "who", expression: "request.operation + namespaceObject.metadata.name" }],
@@ -41,8 +59,14 @@ describe("what a MutatingAdmissionPolicy changes", () => {
       },
       { data: { a: "b", x: "CREATEdefault" } },
     ],
-    [{ matchConditions: [{ name: "a", expression: "object.metadata.name == 'b'" }], mutations: [letter("y")] }, { data: { a: "b" } }],
-    [{ failurePolicy: "Ignore", mutations: [apply("Object{data: {'x': string(object.x)}}"), letter("y")] }, { data: { a: "b", x: "y" } }],
+    [
+      { matchConditions: [{ name: "a", expression: "object.metadata.name == 'b'" }], mutations: [letter("y")] },
+      { data: { a: "b" } },
+    ],
+    [
+      { failurePolicy: "Ignore", mutations: [apply("Object{data: {'x': string(object.x)}}"), letter("y")] },
+      { data: { a: "b", x: "y" } },
+    ],
     [
       {
         paramKind: { apiVersion: "v1", kind: "Secret" },
@@ -58,10 +82,18 @@ describe("what a MutatingAdmissionPolicy changes", () => {
   });
 
   it("merges lists by their keys, and gives what is new its defaults", async () => {
-    const env = "object.spec.containers.map(c, Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'B', value: '2'}]})";
+    const env =
+      "object.spec.containers.map(c, Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'B', value: '2'}]})";
     const sidecar = "[Object.spec.initContainers{name: 's', image: 'i', restartPolicy: 'Always'}]";
-    await policies.set({ ...about("pods"), mutations: [apply(`Object{spec: Object.spec{containers: ${env}, initContainers: ${sidecar}}}`)] });
-    const { spec } = await w.create("pods/p", { spec: { containers: [{ name: "c", image: "i", env: [{ name: "A", value: "1" }] }] } }, dryRun);
+    await policies.set({
+      ...about("pods"),
+      mutations: [apply(`Object{spec: Object.spec{containers: ${env}, initContainers: ${sidecar}}}`)],
+    });
+    const { spec } = await w.create(
+      "pods/p",
+      { spec: { containers: [{ name: "c", image: "i", env: [{ name: "A", value: "1" }] }] } },
+      dryRun,
+    );
     const both = { terminationMessagePolicy: "File", volumeMounts: [{ readOnly: true }] };
     expect(spec).toMatchObject({
       containers: [
@@ -81,7 +113,13 @@ describe("what a MutatingAdmissionPolicy changes", () => {
 
   it("changes custom objects as their schema says", async () => {
     const properties = {
-      spec: { type: "object", properties: { size: { type: "integer" }, tags: { type: "array", "x-kubernetes-list-type": "set", items: { type: "string" } } } },
+      spec: {
+        type: "object",
+        properties: {
+          size: { type: "integer" },
+          tags: { type: "array", "x-kubernetes-list-type": "set", items: { type: "string" } },
+        },
+      },
     };
     const definition = {
       metadata: { name: "boxes.x.io" },
@@ -89,14 +127,19 @@ describe("what a MutatingAdmissionPolicy changes", () => {
         group: "x.io",
         scope: "Namespaced",
         names: { kind: "Box", plural: "boxes", singular: "box", listKind: "BoxList" },
-        versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties } } }],
+        versions: [
+          { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties } } },
+        ],
       },
     } as unknown as CustomResourceDefinition;
     w.services.kinds.change({ added: kindsOf(definition) });
     await policies.set({ ...about("boxes"), mutations: [apply("Object{spec: Object.spec{size: 3, tags: ['b']}}")] });
-    expect((await w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box", spec: { tags: ["a"] } }, dryRun)).spec).toEqual({ size: 3, tags: ["a", "b"] });
+    expect(
+      (await w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box", spec: { tags: ["a"] } }, dryRun)).spec,
+    ).toEqual({ size: 3, tags: ["a", "b"] });
     await policies.set({ ...about("boxes"), mutations: [apply("Object{spec: Object.spec{size: 'x'}}")] });
-    const wrong = "error applying patch: failed to convert patch object to typed object: .spec.size: expected numeric (int or float), got string";
+    const wrong =
+      "error applying patch: failed to convert patch object to typed object: .spec.size: expected numeric (int or float), got string";
     expect(await said(w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box" }, dryRun))).toBe(wrong);
   });
 
@@ -121,26 +164,45 @@ describe("mutations that cannot be made", () => {
     const first = `policy 'p' with binding 'p' denied request: expression '${expression}' resulted in error: no such key: x`;
     const second = `policy 'p' with binding 'p' denied request: ${apart(".spec: field not declared in schema")}`;
     const causes = [{ message: first }, { message: second }];
-    expect(await refusal(write())).toMatchObject({ code: 403, reason: "Invalid", message: first, details: { name: "a", kind: "configmaps", causes } });
+    expect(await refusal(write())).toMatchObject({
+      code: 403,
+      reason: "Invalid",
+      message: first,
+      details: { name: "a", kind: "configmaps", causes },
+    });
   });
 
   it.each<[object, string]>([
     [apply("Object{data: Object.spec{x: 'y'}}"), type("Object.data", "Object.spec")],
-    [json("[JSONPatch{op: 'add', path: '/data', value: Object.data{a: Object.data.b{}}}]"), type("Object.data.a", "Object.data.b")],
+    [
+      json("[JSONPatch{op: 'add', path: '/data', value: Object.data{a: Object.data.b{}}}]"),
+      type("Object.data.a", "Object.data.b"),
+    ],
     [apply("Object{data: {'x': 1}}"), apart(".data.x: expected string, got &value.valueUnstructured{Value:1}")],
     [apply("Object{immutable: null}"), apart(".immutable: expected boolean, got &{NULL_VALUE}")],
-    [apply("Object{data: {'x': b'x'}}"), apart(".data.x: expected string, got &value.valueUnstructured{Value:[]uint8{0x78}}")],
+    [
+      apply("Object{data: {'x': b'x'}}"),
+      apart(".data.x: expected string, got &value.valueUnstructured{Value:[]uint8{0x78}}"),
+    ],
     [
       apply("Object{data: {'x': timestamp('2020-01-02T00:00:00Z')}}"),
-      apart(".data.x: expected string, got &value.valueUnstructured{Value:time.Date(2020, time.January, 2, 0, 0, 0, 0, time.UTC)}"),
+      apart(
+        ".data.x: expected string, got &value.valueUnstructured{Value:time.Date(2020, time.January, 2, 0, 0, 0, 0, time.UTC)}",
+      ),
     ],
-    [json("[JSONPatch{op: 'remove', path: '/data/x'}]"), "JSON Patch: error in remove for path: '/data/x': Unable to remove nonexistent key: x: missing value"],
+    [
+      json("[JSONPatch{op: 'remove', path: '/data/x'}]"),
+      "JSON Patch: error in remove for path: '/data/x': Unable to remove nonexistent key: x: missing value",
+    ],
     [json("[JSONPatch{op: 'nope', path: '/data/x'}]"), "JSON Patch: Unexpected kind: nope"],
     [
       json("[JSONPatch{op: 'add', path: '/data', value: {1: 'a'}}]"),
       "JSONPath valueExpression evaluated to a type that could not marshal to JSON: unsupported type conversion from 'int' to string",
     ],
-    [json("[JSONPatch{op: 'add', path: '/x', value: 1}]"), 'Internal error occurred: strict decoding error: unknown field "x"'],
+    [
+      json("[JSONPatch{op: 'add', path: '/x', value: 1}]"),
+      'Internal error occurred: strict decoding error: unknown field "x"',
+    ],
   ])("%j: %s", async (mutation, expected) => {
     await policies.set({ mutations: [mutation] });
     expect(await said(write())).toBe(expected);
@@ -148,9 +210,15 @@ describe("mutations that cannot be made", () => {
 
   it("are those of lists, maps and structs that are replaced as a whole", async () => {
     const containers = "containers: [Object.spec.containers{name: 'c', command: ['x']}]";
-    await policies.set({ ...about("pods"), mutations: [apply(`Object{spec: Object.spec{${containers}, nodeSelector: {'a': 'b'}}}`)] });
-    const why = "invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.containers[0].command, .spec.nodeSelector";
-    expect(await said(w.create("pods/p", { spec: { containers: [{ name: "c", image: "i" }] } }, dryRun))).toBe(`error applying patch: ${why}`);
+    await policies.set({
+      ...about("pods"),
+      mutations: [apply(`Object{spec: Object.spec{${containers}, nodeSelector: {'a': 'b'}}}`)],
+    });
+    const why =
+      "invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.containers[0].command, .spec.nodeSelector";
+    expect(await said(w.create("pods/p", { spec: { containers: [{ name: "c", image: "i" }] } }, dryRun))).toBe(
+      `error applying patch: ${why}`,
+    );
   });
 
   it("are those of a policy that is not complete", async () => {

@@ -2,7 +2,11 @@ import type { RequestContext } from "../../../../../server/pipeline/types.js";
 import { refusal, type World } from "../../world.js";
 
 /** Creates and updates of ConfigMaps. */
-export const CONFIG_MAPS = { resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"], operations: ["CREATE", "UPDATE"] }] };
+export const CONFIG_MAPS = {
+  resourceRules: [
+    { apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"], operations: ["CREATE", "UPDATE"] },
+  ],
+};
 
 /** A policy's spec as a case writes it; `binding` is that of its binding. */
 export interface Given {
@@ -20,7 +24,10 @@ export class Policies {
   ) {}
 
   async set({ binding = {}, ...spec }: Given, name = "p"): Promise<void> {
-    const [policies, bindings] = [`${this.kind}admissionpolicies/${name}`, `${this.kind}admissionpolicybindings/${name}`];
+    const [policies, bindings] = [
+      `${this.kind}admissionpolicies/${name}`,
+      `${this.kind}admissionpolicybindings/${name}`,
+    ];
     if (this.world.has(policies)) await this.remove(name);
     await this.world.create(policies, { spec: { matchConstraints: CONFIG_MAPS, ...this.defaults, ...spec } });
     await this.world.create(bindings, { spec: { policyName: name, ...this.bindingDefaults, ...binding } });

@@ -14,13 +14,22 @@ beforeAll(async () => {
 
 const dryRun = { dryRun: true };
 const write = (data?: object, path = "configmaps/a"): Promise<unknown> => w.create(path, data ? { data } : {}, dryRun);
-const failing = (...messages: string[]) => ({ validations: messages.map((messageExpression) => ({ expression: "false", messageExpression })) });
+const failing = (...messages: string[]) => ({
+  validations: messages.map((messageExpression) => ({ expression: "false", messageExpression })),
+});
 const when = (expression: string, more = {}) => ({ validations: [{ expression, ...more }] });
-const conditions = (...expressions: string[]) => ({ matchConditions: expressions.map((expression, i) => ({ name: `c${i}`, expression })) });
+const conditions = (...expressions: string[]) => ({
+  matchConditions: expressions.map((expression, i) => ({ name: `c${i}`, expression })),
+});
 const wrong = (expression: string, why: string): string => `expression '${expression}' resulted in error: ${why}`;
-/** Two expressions that cost most of the million that each may cost: the first is quick, the second needs no authorizer. */
+/**
+ * Two expressions that cost most of the million that each may cost: the first is quick, the second needs no authorizer.
+ */
 const CHECKS = "authorizer.path('/a').check('get').allowed() && authorizer.path('/b').check('get').allowed()";
-const LOOPS = ["a", "b", "c", "d", "e"].reduceRight((inner, name) => `[1,2,3,4,5,6,7,8,9,10].all(${name}, ${inner})`, "a + b + c + d + e > 0");
+const LOOPS = ["a", "b", "c", "d", "e"].reduceRight(
+  (inner, name) => `[1,2,3,4,5,6,7,8,9,10].all(${name}, ${inner})`,
+  "a + b + c + d + e > 0",
+);
 const EXHAUSTED = "validation failed due to running out of cost budget, no further validation rules will be run";
 const param = { apiVersion: "v1", kind: "ConfigMap" };
 const ref = (paramRef: object) => ({ binding: { paramRef: { parameterNotFoundAction: "Deny", ...paramRef } } });
@@ -54,11 +63,18 @@ describe("what a ValidatingAdmissionPolicy refuses", () => {
     [when("object.x == 1"), wrong("object.x == 1", "no such key: x")],
     [{ ...when("object.x == 1"), failurePolicy: "Ignore" }, ""],
     [
-      failing("request.operation + request.kind.kind + request.resource.resource + request.namespace + string(request.dryRun)"),
+      failing(
+        "request.operation + request.kind.kind + request.resource.resource + request.namespace + string(request.dryRun)",
+      ),
       "CREATEConfigMapconfigmapsdefaulttrue",
     ],
     [failing("request.userInfo.username + request.options.kind + string(oldObject == null)"), "adminCreateOptionstrue"],
-    [failing("namespaceObject.metadata.name + namespaceObject.status.phase + string(has(namespaceObject.metadata.annotations))"), "defaultActivefalse"],
+    [
+      failing(
+        "namespaceObject.metadata.name + namespaceObject.status.phase + string(has(namespaceObject.metadata.annotations))",
+      ),
+      "defaultActivefalse",
+    ],
     [
       when("namespaceObject.metadata.creationTimestamp.getFullYear() > 1"),
       wrong("namespaceObject.metadata.creationTimestamp.getFullYear() > 1", "no such overload: getFullYear(string)"),
@@ -76,11 +92,17 @@ describe("what a ValidatingAdmissionPolicy refuses", () => {
       { name: "size", expression: "object.data.size()" },
       { name: "twice", expression: "variables.size * 2" },
     ];
-    await policies.set({ variables, ...when("!has(object.data) || variables.twice < 4", { messageExpression: "'twice is ' + string(variables.twice)" }) });
+    await policies.set({
+      variables,
+      ...when("!has(object.data) || variables.twice < 4", {
+        messageExpression: "'twice is ' + string(variables.twice)",
+      }),
+    });
     expect(await said(write())).toBe("");
     expect(await said(write({ a: "", b: "" }))).toBe("twice is 4");
     await policies.set({ variables, ...when("variables.twice > 0") });
-    const cause = 'composited variable "twice" fails to evaluate: composited variable "size" fails to evaluate: no such key: data';
+    const cause =
+      'composited variable "twice" fails to evaluate: composited variable "size" fails to evaluate: no such key: data';
     expect(await said(write())).toBe(wrong("variables.twice > 0", cause));
     await policies.set({ variables, ...when("has(variables.twice)") });
     expect(await said(write())).toBe(wrong("has(variables.twice)", cause));
@@ -93,7 +115,10 @@ describe("what a ValidatingAdmissionPolicy refuses", () => {
     [conditions("object.x == 1", "false"), ""],
     [conditions("true", "object.x == 1"), wrong("object.x == 1", "no such key: x")],
     [{ ...conditions("object.x == 1"), failurePolicy: "Ignore" }, ""],
-    [conditions("namespaceObject.metadata.name != ''"), wrong("namespaceObject.metadata.name != ''", "no such key: metadata")],
+    [
+      conditions("namespaceObject.metadata.name != ''"),
+      wrong("namespaceObject.metadata.name != ''", "no such key: metadata"),
+    ],
     [conditions(CHECKS, CHECKS, CHECKS, CHECKS), EXHAUSTED],
   ])("%j: %s", async (policy, expected) => {
     await policies.set(policy);
@@ -121,7 +146,14 @@ describe("what policies are about", () => {
       ["R", w.create("red:configmaps/b", {}, dryRun)],
       ["N", w.create("namespaces/n", { metadata: { labels: { colour: "red" } } }, dryRun)],
       ["S", w.patch("deployments/d/status", { status: { replicas: 2 } }, undefined, dryRun)],
-      ["P", w.create("validatingadmissionpolicybindings/b", { spec: { policyName: "x", validationActions: ["Deny"] } }, dryRun)],
+      [
+        "P",
+        w.create(
+          "validatingadmissionpolicybindings/b",
+          { spec: { policyName: "x", validationActions: ["Deny"] } },
+          dryRun,
+        ),
+      ],
       ["W", w.create("validatingwebhookconfigurations/b", {}, dryRun)],
     ];
     const answers = await Promise.all(writes.map(async ([name, write]) => ((await said(write)) ? name : "")));
@@ -150,11 +182,21 @@ describe("what policies are about", () => {
 
   it("shows an object in the version that the rule names, unless it wants that version alone", async () => {
     const hpa = { spec: { maxReplicas: 3, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" } } };
-    const resourceRules = [{ apiGroups: ["autoscaling"], apiVersions: ["v1"], resources: ["horizontalpodautoscalers"], operations: ["CREATE"] }];
+    const resourceRules = [
+      {
+        apiGroups: ["autoscaling"],
+        apiVersions: ["v1"],
+        resources: ["horizontalpodautoscalers"],
+        operations: ["CREATE"],
+      },
+    ];
     const kind = w.services.kinds.find("autoscaling", "v2", "horizontalpodautoscalers");
     const create = () => w.create("horizontalpodautoscalers/h", { apiVersion: "autoscaling/v2", ...hpa }, dryRun);
     expect(kind).toBeDefined();
-    await policies.set({ matchConstraints: { resourceRules }, ...failing("string(object.apiVersion) + request.kind.version") });
+    await policies.set({
+      matchConstraints: { resourceRules },
+      ...failing("string(object.apiVersion) + request.kind.version"),
+    });
     expect(await said(create())).toBe("autoscaling/v1v1");
     await policies.remove();
   });
@@ -163,7 +205,9 @@ describe("what policies are about", () => {
 describe("parameters of policies", () => {
   const limit = {
     paramKind: param,
-    ...when("object.data.a.size() <= int(params.data.max)", { messageExpression: "'longer than ' + string(params.data.max)" }),
+    ...when("object.data.a.size() <= int(params.data.max)", {
+      messageExpression: "'longer than ' + string(params.data.max)",
+    }),
   };
   const DENY = "failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction";
 
@@ -178,7 +222,11 @@ describe("parameters of policies", () => {
     [{ ...limit, ...ref({ name: "none" }), failurePolicy: "Ignore" }, "a", ""],
     [{ paramKind: param, ...failing("string(params == null)") }, "a", "true"],
     [
-      { paramKind: { apiVersion: "v1", kind: "Namespace" }, ...failing("string(params.kind + params.metadata.name)"), ...ref({ name: "red" }) },
+      {
+        paramKind: { apiVersion: "v1", kind: "Namespace" },
+        ...failing("string(params.kind + params.metadata.name)"),
+        ...ref({ name: "red" }),
+      },
       "a",
       "Namespacered",
     ],

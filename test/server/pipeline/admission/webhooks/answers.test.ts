@@ -37,7 +37,11 @@ describe("what webhooks answer", () => {
   const NO_ANSWER = '500 Internal error occurred: failed calling webhook "fail.example.com": ';
   it.each<[string, object, string]>([
     ["another uid", { uid: "x" }, 'received invalid webhook response: expected response.uid="UID", got "x"'],
-    ["nothing", raw({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview" }), "received invalid webhook response: webhook response was absent"],
+    [
+      "nothing",
+      raw({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview" }),
+      "received invalid webhook response: webhook response was absent",
+    ],
     [
       "something else",
       raw({ apiVersion: "v1", kind: "Pod" }),
@@ -53,21 +57,53 @@ describe("what webhooks answer", () => {
       { allowed: "yes" },
       "failed to call webhook: json: cannot unmarshal string into Go struct field AdmissionResponse.response.allowed of type bool",
     ],
-    ["a patch of no type", { patch: "W10=" }, "received invalid webhook response: webhook returned response.patch but not response.patchType"],
-    ["a type without patch", { patchType: "JSONPatch" }, "received invalid webhook response: webhook returned response.patchType but not response.patch"],
+    [
+      "a patch of no type",
+      { patch: "W10=" },
+      "received invalid webhook response: webhook returned response.patch but not response.patchType",
+    ],
+    [
+      "a type without patch",
+      { patchType: "JSONPatch" },
+      "received invalid webhook response: webhook returned response.patchType but not response.patch",
+    ],
     ["a patch of another type", { ...patchOf({}), patchType: "Merge" }, 'unsupported patch type "Merge"'],
-    ["no JSON", text("hello"), "received undecodable patch in webhook response: invalid character 'h' looking for beginning of value"],
-    ["no list", text("{}"), "received undecodable patch in webhook response: json: cannot unmarshal object into Go value of type jsonpatch.Patch"],
-    ["no operations", text("[1]"), "received undecodable patch in webhook response: json: cannot unmarshal number into Go value of type jsonpatch.Operation"],
+    [
+      "no JSON",
+      text("hello"),
+      "received undecodable patch in webhook response: invalid character 'h' looking for beginning of value",
+    ],
+    [
+      "no list",
+      text("{}"),
+      "received undecodable patch in webhook response: json: cannot unmarshal object into Go value of type jsonpatch.Patch",
+    ],
+    [
+      "no operations",
+      text("[1]"),
+      "received undecodable patch in webhook response: json: cannot unmarshal number into Go value of type jsonpatch.Operation",
+    ],
   ])("%s is no answer, which the failurePolicy may forgive", async (_, answer, message) => {
     expect(await heard("fail", answer)).toBe(NO_ANSWER + message);
     expect(await heard("ignore", answer)).toEqual({ a: "b" });
   });
 
   it.each<[string, object, string]>([
-    ["no reason", { allowed: false }, '400 admission webhook "ignore.example.com" denied the request without explanation'],
-    ["a reason", { allowed: false, status: { reason: "Because" } }, '400 admission webhook "ignore.example.com" denied the request: Because'],
-    ["a code that is none", { allowed: false, status: { code: 200, message: "m" } }, '400 admission webhook "ignore.example.com" denied the request: m'],
+    [
+      "no reason",
+      { allowed: false },
+      '400 admission webhook "ignore.example.com" denied the request without explanation',
+    ],
+    [
+      "a reason",
+      { allowed: false, status: { reason: "Because" } },
+      '400 admission webhook "ignore.example.com" denied the request: Because',
+    ],
+    [
+      "a code that is none",
+      { allowed: false, status: { code: 200, message: "m" } },
+      '400 admission webhook "ignore.example.com" denied the request: m',
+    ],
     [
       "a place that is not there",
       patchOf({ op: "add", path: "/metadata/labels/a", value: "b" }),
@@ -78,14 +114,22 @@ describe("what webhooks answer", () => {
       patchOf({ op: "remove", path: "/data/z" }),
       "500 Internal error occurred: error in remove for path: '/data/z': Unable to remove nonexistent key: z: missing value",
     ],
-    ["a test that fails", patchOf({ op: "test", path: "/data/a", value: "z" }), "500 Internal error occurred: testing value /data/a failed: test failed"],
+    [
+      "a test that fails",
+      patchOf({ op: "test", path: "/data/a", value: "z" }),
+      "500 Internal error occurred: testing value /data/a failed: test failed",
+    ],
     ["an unknown operation", patchOf({ op: "spell" }), "500 Internal error occurred: Unexpected kind: spell"],
     [
       "a wrong type",
       patchOf({ op: "replace", path: "/data/a", value: 5 }),
       "500 Internal error occurred: json: cannot unmarshal number into Go struct field ConfigMap.data of type string",
     ],
-    ["another kind", patchOf({ op: "replace", path: "/kind", value: "Endpoints" }), "500 converting (v1.Endpoints) to (core.ConfigMap): unknown conversion"],
+    [
+      "another kind",
+      patchOf({ op: "replace", path: "/kind", value: "Endpoints" }),
+      "500 converting (v1.Endpoints) to (core.ConfigMap): unknown conversion",
+    ],
     [
       "another namespace",
       patchOf({ op: "replace", path: "/metadata/namespace", value: "kube-system" }),
@@ -97,8 +141,16 @@ describe("what webhooks answer", () => {
 
   it.each<[string, object, object]>([
     ["no patch", text("null"), { a: "b" }],
-    ["unknown fields, which are dropped", patchOf({ op: "add", path: "/data/b", value: "c" }, { op: "add", path: "/odd", value: 1 }), { a: "b", b: "c" }],
-    ["broken managedFields, which are put back", patchOf({ op: "add", path: "/metadata/managedFields", value: [{ operation: "Odd" }] }), { a: "b" }],
+    [
+      "unknown fields, which are dropped",
+      patchOf({ op: "add", path: "/data/b", value: "c" }, { op: "add", path: "/odd", value: 1 }),
+      { a: "b", b: "c" },
+    ],
+    [
+      "broken managedFields, which are put back",
+      patchOf({ op: "add", path: "/metadata/managedFields", value: [{ operation: "Odd" }] }),
+      { a: "b" },
+    ],
   ])("%s", async (_, answer, data) => {
     expect(await heard("fail", answer)).toEqual(data);
   });
@@ -113,15 +165,24 @@ describe("what webhooks answer", () => {
     const notes: [string, string, string?][] = [];
     hooks.on("fail", () => patchOf({ op: "add", path: "/data/x", value: "y" }));
     hooks.on("ignore", () => ({ uid: "bad" }));
-    hooks.on("validating", () => ({ allowed: false, warnings: ["careful"], auditAnnotations: { why: "because", "a b": "no key" } }));
-    await expect(made.create("configmaps/noted", { data: { a: "b" } }, { annotate: (...note) => void notes.push(note) })).rejects.toThrow("denied");
+    hooks.on("validating", () => ({
+      allowed: false,
+      warnings: ["careful"],
+      auditAnnotations: { why: "because", "a b": "no key" },
+    }));
+    await expect(
+      made.create("configmaps/noted", { data: { a: "b" } }, { annotate: (...note) => void notes.push(note) }),
+    ).rejects.toThrow("denied");
     expect(made.warnings).toContain("careful");
     const place = { configuration: "a", webhook: "fail.example.com" };
     expect(new Map(notes.map(([key, ...rest]) => [key, rest]))).toEqual(
       new Map([
         [
           "patch.webhook.admission.k8s.io/round_0_index_0",
-          [JSON.stringify({ ...place, patch: [{ op: "add", path: "/data/x", value: "y" }], patchType: "JSONPatch" }), "Request"],
+          [
+            JSON.stringify({ ...place, patch: [{ op: "add", path: "/data/x", value: "y" }], patchType: "JSONPatch" }),
+            "Request",
+          ],
         ],
         ["mutation.webhook.admission.k8s.io/round_0_index_0", [JSON.stringify({ ...place, mutated: true }), undefined]],
         [

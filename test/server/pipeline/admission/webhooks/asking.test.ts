@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { connect } from "./connect.js";
 import { removeCollection } from "../../../../../server/pipeline/deletecollection.js";
 import { putScale } from "../../../../../server/pipeline/scale.js";
 import { parseSelection } from "../../../../../server/pipeline/selection.js";
 import { podSpec, refusal, type World, world } from "../../world.js";
+import { connect } from "./connect.js";
 import { EVERYTHING, type Hooks, hooksOf, patchOf, type Request, rule } from "./hooks.js";
 
 let made: World;
@@ -57,7 +57,11 @@ describe("webhooks are asked about what is written", () => {
     await hooks.configure("validating", "a", { path: "v", admissionReviewVersions: ["v9", "v1beta1", "v1"] });
     const user = { name: "ann", uid: "7", groups: ["system:masters"], extra: { from: ["home"] } };
     await made.create("configmaps/one", {});
-    await made.patch("configmaps/one", { data: { a: "b" } }, undefined, { user, dryRun: true, options: { fieldManager: "me" } });
+    await made.patch("configmaps/one", { data: { a: "b" } }, undefined, {
+      user,
+      dryRun: true,
+      options: { fieldManager: "me" },
+    });
     const [first, second] = hooks.asked.map(({ request }) => request) as [Request, Request];
     const { uid, object, oldObject, ...rest } = second;
     const type = { group: "", version: "v1", kind: "ConfigMap" };
@@ -80,17 +84,30 @@ describe("webhooks are asked about what is written", () => {
   it("below objects, and when they go", async () => {
     await made.create("pods/a", { spec: { ...podSpec, nodeName: "n" } });
     await made.create("pods/b", { spec: podSpec });
-    await made.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: podSpec } } });
+    await made.create("deployments/d", {
+      spec: { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: podSpec } },
+    });
     await hooks.configure("validating", "a", { path: "v", rules: EVERYTHING });
     await connect(made, "pods/b/binding", { target: { kind: "Node", name: "n" } });
-    await putScale(made.services, made.ctx(), made.target("deployments/d/scale"), { metadata: { name: "d" }, spec: { replicas: 3 } });
+    await putScale(made.services, made.ctx(), made.target("deployments/d/scale"), {
+      metadata: { name: "d" },
+      spec: { replicas: 3 },
+    });
     await connect(made, "pods/a/eviction", {});
     await made.patch("pods/b/status", { status: { phase: "Running" } });
     await made.remove("pods/b", { gracePeriodSeconds: 5 });
     await made.remove("pods/b", { gracePeriodSeconds: 0 });
     await made.remove("namespaces/kube-system").catch(() => {});
-    const shown = hooks.asked.map(({ request: { operation, requestResource, subResource = "", kind, object, options } }) =>
-      [operation, `${requestResource?.resource}/${subResource}`, kind.kind, object?.spec?.replicas ?? options?.gracePeriodSeconds].join(" ").trim(),
+    const shown = hooks.asked.map(
+      ({ request: { operation, requestResource, subResource = "", kind, object, options } }) =>
+        [
+          operation,
+          `${requestResource?.resource}/${subResource}`,
+          kind.kind,
+          object?.spec?.replicas ?? options?.gracePeriodSeconds,
+        ]
+          .join(" ")
+          .trim(),
     );
     expect(shown).toEqual([
       "CREATE pods/binding Binding",
@@ -112,7 +129,13 @@ describe("webhooks are asked about what is written", () => {
     await made.create("configmaps/two", {});
     const { kind, namespace } = made.target("configmaps/");
     const parameters = { limit: 0, continue: "", resourceVersion: "", resourceVersionMatch: "" };
-    await removeCollection(made.services, made.ctx(), { kind, namespace, selection: parseSelection(kind, "", "") }, {}, parameters);
+    await removeCollection(
+      made.services,
+      made.ctx(),
+      { kind, namespace, selection: parseSelection(kind, "", "") },
+      {},
+      parameters,
+    );
     const shown = hooks.asked.map(({ request: { operation, name = "", oldObject, userInfo } }) => [
       operation,
       name,
@@ -160,7 +183,9 @@ describe("webhooks are asked about what is written", () => {
     expect((await made.create("configmaps/one", {})).metadata.name).toBe("other");
     expect([made.has("configmaps/one"), made.has("configmaps/other")]).toEqual([false, true]);
     hooks.on("m", () => patchOf({ op: "replace", path: "/metadata/name", value: "taken" }));
-    expect(await refusal(made.create("configmaps/two", {}))).toMatchObject({ message: 'configmaps "taken" already exists' });
+    expect(await refusal(made.create("configmaps/two", {}))).toMatchObject({
+      message: 'configmaps "taken" already exists',
+    });
   });
 
   it("what the server needs to start waits for nobody", async () => {

@@ -4,7 +4,9 @@ import type { World } from "../../world.js";
 /** POST on a subresource that is no view. */
 export function connect(made: World, path: string, body: object): Promise<VerbResponse> {
   const target = made.target(path);
-  const handler = made.services.resources.get(`${target.kind.group}/${target.kind.resource}`)?.connect?.[target.subresource];
+  const handler = made.services.resources.get(`${target.kind.group}/${target.kind.resource}`)?.connect?.[
+    target.subresource
+  ];
   if (!handler) throw new Error(`nobody answers ${path}`);
   return handler({ metadata: { name: target.name }, ...body }, target, made.ctx(), made.services);
 }

@@ -1,6 +1,7 @@
 /** Admission webhooks of a world: one HTTPS server that answers for all of them, by path. */
-import type { AdmissionRequest, AdmissionResponse } from "../../../../../api/kinds/schema/api/admission.v1.js";
+
 import type { KubeObject } from "../../../../../api/kinds/object.js";
+import type { AdmissionRequest, AdmissionResponse } from "../../../../../api/kinds/schema/api/admission.v1.js";
 import { generateCertificates } from "../../../../../server/auth/ca.js";
 import { type Hook, type Webhook, webhook } from "../../../../support/webhook.js";
 import type { World } from "../../world.js";
@@ -20,7 +21,11 @@ export interface Hooks {
   /** What a webhook answers; default: that it has nothing against it. */
   on(path: string, answer: (request: Request) => Answer | object): void;
   /** Makes a configuration with one webhook for each path: `pods` are mutating and validating. */
-  configure(kind: "mutating" | "validating", name: string, ...webhooks: readonly Record<string, unknown>[]): Promise<void>;
+  configure(
+    kind: "mutating" | "validating",
+    name: string,
+    ...webhooks: readonly Record<string, unknown>[]
+  ): Promise<void>;
   readonly server: Webhook;
   stop(): Promise<void>;
 }
@@ -31,7 +36,10 @@ export const rule = (resources: string, operations = "*", group = "", version = 
 ];
 
 /** A JSON patch as webhooks send it. */
-export const patchOf = (...operations: readonly object[]) => ({ patchType: "JSONPatch", patch: Buffer.from(JSON.stringify(operations)).toString("base64") });
+export const patchOf = (...operations: readonly object[]) => ({
+  patchType: "JSONPatch",
+  patch: Buffer.from(JSON.stringify(operations)).toString("base64"),
+});
 
 /** Making them takes longer than most tests. */
 let certificates: ReturnType<typeof generateCertificates> | undefined;

@@ -18,7 +18,10 @@ afterAll(async () => {
 });
 
 let count = 0;
-/** Which of the writes a webhook hears of: a ConfigMap with the label a=b, a change that takes the label away, another change, one in `red`, and a Namespace. */
+/**
+ * Which of the writes a webhook hears of: a ConfigMap with the label a=b, a change that takes the label away, another
+ * change, one in `red`, and a Namespace.
+ */
 async function asked(webhook: object): Promise<string> {
   const name = `w${count++}`;
   await hooks.configure("validating", name, { path: name, rules: rule("configmaps,namespaces"), ...webhook });
@@ -31,7 +34,9 @@ async function asked(webhook: object): Promise<string> {
   await made.remove(`validatingwebhookconfigurations/${name}`);
   return hooks.asked
     .slice(before)
-    .map(({ request: { operation, namespace, kind } }) => (kind.kind === "Namespace" ? "N" : namespace === "red" ? "R" : operation[0]))
+    .map(({ request: { operation, namespace, kind } }) =>
+      kind.kind === "Namespace" ? "N" : namespace === "red" ? "R" : operation[0],
+    )
     .join("");
 }
 
@@ -60,7 +65,17 @@ describe("which webhooks are asked", () => {
       "",
     ],
     [{ matchConditions: [{ name: "a", expression: "authorizer.requestResource.check('get').allowed()" }] }, "CUURN"],
-    [{ matchConditions: [{ name: "a", expression: "authorizer.serviceAccount('a', 'b').group('').resource('pods').check('get').allowed()" }] }, ""],
+    [
+      {
+        matchConditions: [
+          {
+            name: "a",
+            expression: "authorizer.serviceAccount('a', 'b').group('').resource('pods').check('get').allowed()",
+          },
+        ],
+      },
+      "",
+    ],
   ])("%j: %s", async (webhook, expected) => {
     expect(await asked(webhook)).toBe(expected);
   });
@@ -82,7 +97,10 @@ describe("which webhooks are asked", () => {
   ])("a condition that nobody can judge refuses the request: %j", async (expressions, why) => {
     const matchConditions = expressions.map((expression, i) => ({ name: `c${i}`, expression }));
     await hooks.configure("validating", "broken", { path: "broken", matchConditions });
-    expect(await refusal(made.create("configmaps/x", {}))).toMatchObject({ code: 403, message: `configmaps "x" is forbidden: ${why}` });
+    expect(await refusal(made.create("configmaps/x", {}))).toMatchObject({
+      code: 403,
+      message: `configmaps "x" is forbidden: ${why}`,
+    });
     await made.remove("validatingwebhookconfigurations/broken");
   });
 
@@ -90,10 +108,16 @@ describe("which webhooks are asked", () => {
     ["Equivalent", ["autoscaling/v1", "autoscaling/v1"]],
     ["Exact", ["autoscaling/v1"]],
   ])("%s: rules for one version, and objects of another", async (matchPolicy, versions) => {
-    await hooks.configure("mutating", "versions", { path: "versions", matchPolicy, rules: rule("horizontalpodautoscalers", "CREATE", "autoscaling", "v1") });
+    await hooks.configure("mutating", "versions", {
+      path: "versions",
+      matchPolicy,
+      rules: rule("horizontalpodautoscalers", "CREATE", "autoscaling", "v1"),
+    });
     hooks.on("versions", () => patchOf({ op: "add", path: "/spec/targetCPUUtilizationPercentage", value: 7 }));
     const before = hooks.asked.length;
-    const kinds = ["v1", "v2"].map((version) => made.services.kinds.find("autoscaling", version, "horizontalpodautoscalers"));
+    const kinds = ["v1", "v2"].map((version) =>
+      made.services.kinds.find("autoscaling", version, "horizontalpodautoscalers"),
+    );
     const { create } = await import("../../../../../server/pipeline/create.js");
     const metrics: unknown[] = [];
     for (const kind of kinds) {
@@ -104,7 +128,9 @@ describe("which webhooks are asked", () => {
       };
       const target = { kind, namespace: "default", name: "", subresource: "" };
       const answer = (await create(made.services, made.ctx(), target, object)).object;
-      metrics.push(answer.spec.targetCPUUtilizationPercentage ?? answer.spec.metrics?.[0].resource.target.averageUtilization);
+      metrics.push(
+        answer.spec.targetCPUUtilizationPercentage ?? answer.spec.metrics?.[0].resource.target.averageUtilization,
+      );
     }
     expect(hooks.asked.slice(before).map(({ request: { object } }) => object?.apiVersion)).toEqual(versions);
     expect(metrics).toEqual([7, matchPolicy === "Exact" ? 80 : 7]);
@@ -112,7 +138,12 @@ describe("which webhooks are asked", () => {
   });
 
   it("custom kinds, also in versions that are not served", async () => {
-    const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties: { size: { type: "integer", default: 1 } } } } } };
+    const schema = {
+      openAPIV3Schema: {
+        type: "object",
+        properties: { spec: { type: "object", properties: { size: { type: "integer", default: 1 } } } },
+      },
+    };
     const version = (name: string, served: boolean, storage: boolean) => ({ name, served, storage, schema });
     const definition = {
       metadata: { name: "things.example.com" },
@@ -125,8 +156,14 @@ describe("which webhooks are asked", () => {
     } as CustomResourceDefinition;
     made.services.kinds.change({ added: kindsOf(definition) });
     await hooks.configure("mutating", "custom", { path: "custom", rules: rule("things", "*", "example.com", "v0") });
-    hooks.on("custom", () => patchOf({ op: "add", path: "/spec/size", value: 5 }, { op: "add", path: "/spec/odd", value: 5 }));
+    hooks.on("custom", () =>
+      patchOf({ op: "add", path: "/spec/size", value: 5 }, { op: "add", path: "/spec/odd", value: 5 }),
+    );
     const thing = await made.create("things/a", { apiVersion: "example.com/v1", kind: "Thing", spec: {} });
-    expect([thing.apiVersion, thing.spec, hooks.asked.at(-1)?.request.object?.apiVersion]).toEqual(["example.com/v1", { size: 5 }, "example.com/v0"]);
+    expect([thing.apiVersion, thing.spec, hooks.asked.at(-1)?.request.object?.apiVersion]).toEqual([
+      "example.com/v1",
+      { size: 5 },
+      "example.com/v0",
+    ]);
   });
 });

@@ -20,7 +20,11 @@ const label =
   ({ object }: Request) => {
     const labels = object?.metadata.labels;
     if (labels?.[name]) return {};
-    return patchOf(...(labels ? [] : [{ op: "add", path: "/metadata/labels", value: {} }]), { op: "add", path: `/metadata/labels/${name}`, value: "x" });
+    return patchOf(...(labels ? [] : [{ op: "add", path: "/metadata/labels", value: {} }]), {
+      op: "add",
+      path: `/metadata/labels/${name}`,
+      value: "x",
+    });
   };
 
 describe("webhooks have a second look when others have changed the object", () => {
@@ -53,11 +57,17 @@ describe("webhooks have a second look when others have changed the object", () =
     await made.create("limitranges/l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
     await hooks.configure("mutating", "a", { path: "side", rules: rule("pods"), ...again });
     hooks.on("side", ({ object }) =>
-      object?.spec.containers.length > 1 ? {} : patchOf({ op: "add", path: "/spec/containers/-", value: { name: "side", image: "busybox" } }),
+      object?.spec.containers.length > 1
+        ? {}
+        : patchOf({ op: "add", path: "/spec/containers/-", value: { name: "side", image: "busybox" } }),
     );
     const { spec } = await made.create("pods/p", { spec: podSpec });
     const side = spec.containers[1];
-    expect([side.resources.limits, side.terminationMessagePolicy, side.volumeMounts.length]).toEqual([{ cpu: "1" }, "File", 1]);
+    expect([side.resources.limits, side.terminationMessagePolicy, side.volumeMounts.length]).toEqual([
+      { cpu: "1" },
+      "File",
+      1,
+    ]);
     expect(hooks.asked.at(-1)?.request.object?.spec.containers[1].resources.limits).toEqual({ cpu: "1" });
   });
 });
@@ -81,11 +91,16 @@ describe("validating webhooks are asked at once", () => {
 });
 
 describe("a client does not wait for ever", () => {
-  it.each(["mutating", "validating"] as const)("%s webhooks may take as long as it does, also those that can be ignored", async (kind) => {
-    await hooks.configure(kind, "a", { path: "silent", failurePolicy: "Ignore" });
-    hooks.on("silent", () => ({ raw: undefined }));
-    const over = () => new Error("too late");
-    await expect(made.create("configmaps/one", {}, { deadline: { until: performance.now() + 50, over } })).rejects.toThrow("too late");
-    expect(made.has("configmaps/one")).toBe(false);
-  });
+  it.each(["mutating", "validating"] as const)(
+    "%s webhooks may take as long as it does, also those that can be ignored",
+    async (kind) => {
+      await hooks.configure(kind, "a", { path: "silent", failurePolicy: "Ignore" });
+      hooks.on("silent", () => ({ raw: undefined }));
+      const over = () => new Error("too late");
+      await expect(
+        made.create("configmaps/one", {}, { deadline: { until: performance.now() + 50, over } }),
+      ).rejects.toThrow("too late");
+      expect(made.has("configmaps/one")).toBe(false);
+    },
+  );
 });
