@@ -3,8 +3,13 @@ import { projectFiles, read } from "./files.js";
 
 /** Files that a program writes: their names are those of Kubernetes, once for each API version. */
 const GENERATED = /^api\/kinds\/schema\/api\/|\/generated\//;
+const ALIASES = "cluster/deprecated.ts";
 const sources = projectFiles().filter(
-  (f) => /\.tsx?$/.test(f) && !/^(test|examples|languages)\/|\.test\.ts$|\.d\.ts$/.test(f) && !GENERATED.test(f),
+  (f) =>
+    f !== ALIASES &&
+    /\.tsx?$/.test(f) &&
+    !/^(test|examples|languages)\/|\.test\.ts$|\.d\.ts$/.test(f) &&
+    !GENERATED.test(f),
 );
 
 /** Names of types that several files declare, each with its files. */
