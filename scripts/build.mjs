@@ -49,6 +49,7 @@ const node = {
   // ES modules first, because unused code can be removed from them
   mainFields: ["module", "main"],
   external: NATIVE,
+  // identifiers are not minified, so that stack traces keep their function names
   minifySyntax: true,
   minifyWhitespace: true,
   // Node prints the source line of an uncaught error, so lines must be short

@@ -37,13 +37,12 @@ async function play(name) {
   const desk = openDesk(name, path.resolve(flags.from));
   const missing = desk.missing(tool.needs);
   if (missing.length > 0) return void console.log(`${name}: NOT RUN, missing: ${missing.join(", ")}`);
-  const row = { title: tool.title, version: "", does: tool.does, differs: tool.differs ?? "", rounds: 0, minutes: 0 };
-  let from = Date.now();
+  const row = { title: tool.title, version: "", does: tool.does, differs: tool.differs ?? "", rounds: 0 };
   try {
     await desk.start(tool.cluster ?? []);
     row.version = await tool.version(desk);
     const kept = await tool.prepare?.(desk);
-    from = Date.now();
+    const from = Date.now();
     do {
       if (row.rounds > 0) await sleep(Number(flags.pause) * 1000);
       await tool.round(desk, row.rounds + 1, kept);
@@ -54,7 +53,6 @@ async function play(name) {
     row.failure = error.message.split("\n")[0];
     console.log(`${name}: ${error.message}`);
   }
-  row.minutes = Math.floor((Date.now() - from) / 60_000);
   await desk.close();
   console.log(
     `${name}: ${row.failure ? "FAILED" : "ok"} after ${row.rounds} rounds; logs and pictures are in ${desk.folder}`,

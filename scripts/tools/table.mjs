@@ -1,13 +1,13 @@
 // The table of docs/tools.md. Pure.
 
-const HEAD = ["| tool | version | what a round does | rounds | what is different |", "| --- | --- | --- | --- | --- |"];
+const HEAD = ["| Tool | Version | Scenario | Notes |", "| --- | --- | --- | --- |"];
 
 const cell = (text) => text.replace(/\s+/g, " ").replaceAll("|", "\\|").trim();
 const titleOf = (line) => line.split(" | ")[0].slice(2);
 
-function lineOf({ title, version, does, differs, rounds, minutes, failure }) {
+function lineOf({ title, version, does, differs, failure }) {
   const remark = [failure && `**Failed:** ${failure.slice(0, 160)}`, differs].filter(Boolean).join(" ");
-  return `| ${[title, version, does, `${rounds} in ${minutes} min`, remark].map(cell).join(" | ")} |`;
+  return `| ${[title, version, does, remark].map(cell).join(" | ")} |`;
 }
 
 /** The page with these rows in its table. The rows of other tools stay. */

@@ -161,6 +161,8 @@ export function createRoutes(
     clientErrorHandler: handleClientError,
     ...serverOptions,
   };
+  // HTTP/1.1 only. HTTP/2 would make watches cheaper, but Node's HTTP/2 closes the connection, with all its watches, at
+  // a header or URL over 64 KB, where kube-apiserver accepts 1 MB.
   const app = Fastify(settings) as FastifyInstance;
   app.decorateRequest("audit", undefined);
   app.decorateRequest("flowControl", undefined);

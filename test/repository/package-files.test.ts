@@ -51,7 +51,7 @@ describe("the package", () => {
   });
   it("has every page and example that one of its pages links to", () => {
     const pages = packed.filter((file) => file.endsWith(".md"));
-    expect(pages).toEqual(expect.arrayContaining(["README.md", "docs/up.md"]));
+    expect(pages).toEqual(expect.arrayContaining(["README.md", "docs/clusters.md"]));
     const missing = pages.flatMap((page) =>
       linksOf(page).flatMap((to) =>
         packed.some((file) => file === to || file.startsWith(`${to}/`)) ? [] : `${page} -> ${to}`,

@@ -20,18 +20,13 @@ describe("scripts/tools.mjs", () => {
       version: "1",
       does: "a | b",
       differs: "",
-      rounds: 2,
-      minutes: 15,
       ...more,
     });
-    const empty =
-      "text\n\n| tool | version | what a round does | rounds | what is different |\n| --- | --- | --- | --- | --- |\n\nmore\n";
-    const page = withRows(withRows(empty, [row("k9s"), row("Helm")]), [
-      row("k9s", { failure: "it hangs", rounds: 0, minutes: 0 }),
-    ]);
+    const empty = "text\n\n| Tool | Version | Scenario | Notes |\n| --- | --- | --- | --- |\n\nmore\n";
+    const page = withRows(withRows(empty, [row("k9s"), row("Helm")]), [row("k9s", { failure: "it hangs" })]);
     expect(page.split("\n").slice(4)).toEqual([
-      "| Helm | 1 | a \\| b | 2 in 15 min |  |",
-      "| k9s | 1 | a \\| b | 0 in 0 min | **Failed:** it hangs |",
+      "| Helm | 1 | a \\| b |  |",
+      "| k9s | 1 | a \\| b | **Failed:** it hangs |",
       "",
       "more",
       "",

@@ -6,7 +6,7 @@ const PLAYBOOK = fileURLToPath(new URL("../files/playbook.yaml", import.meta.url
 
 export default {
   title: "Ansible",
-  does: "The collection kubernetes.core, with the official Python client: it applies and waits, scales, copies a file into a pod, runs a command, reads a log, and drains a node. A second apply changes nothing.",
+  does: "Applies, waits, scales, copies a file into a pod, execs, reads logs and drains a node. A second apply changes nothing.",
   needs: ["ansible-playbook", "ansible-galaxy"],
   version: async (desk) =>
     `kubernetes.core ${versionIn(/kubernetes\.core .*/.exec(await desk.run("ansible-galaxy collection list kubernetes.core"))[0])}`,

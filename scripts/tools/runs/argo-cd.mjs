@@ -10,8 +10,8 @@ const PARTS = {
 
 export default {
   title: "Argo CD",
-  does: "Its chart, and `mockube run` for its controller, its repository server and Redis. It synchronises `examples/statefulset` from a repository on loopback, follows a commit, and repairs drift. `argocd app` reads it through port forwarding.",
-  differs: "The Job of the chart that makes the password of Redis is simulated, so its Secret is made by hand.",
+  does: "Installed from its chart, with the controller, repo server and Redis under `mockube run`. Syncs from a local repository, follows a commit and corrects drift. `argocd app` connects by port forwarding.",
+  differs: "The Job that generates the Redis password is simulated, so its Secret is created manually.",
   needs: ["git", "helm", "argocd", "redis-server", "charts/argo-cd"],
   version: async (desk) => versionIn(await desk.run("argocd version --client --short")),
 

@@ -11,7 +11,7 @@ const PARTS = {
 
 export default {
   title: "cert-manager",
-  does: "Its chart, and `mockube run` for its three programs. It issues a certificate from its own authority, issues it again after its Secret is deleted, and makes one for an Ingress. Its webhook refuses a wrong one.",
+  does: "Installed from its chart, with all three components under `mockube run`. Issues certificates from its own CA, reissues a deleted one and secures an Ingress. Its webhook rejects an invalid Certificate.",
   needs: ["helm", "charts/cert-manager", ...Object.values(PARTS).map((part) => `cert-manager-${part}`)],
   version: async (desk) =>
     versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/cert-manager")}`))[0]),

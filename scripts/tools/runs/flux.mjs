@@ -6,7 +6,7 @@ const metadata = { name: "shop", namespace: "flux-system" };
 
 export default {
   title: "Flux",
-  does: "`mockube run` for its source and kustomize controllers, behind its NetworkPolicies. It synchronises `examples/statefulset` from a repository on loopback, follows a commit, and repairs drift.",
+  does: "The source and kustomize controllers run behind Flux's NetworkPolicies. Syncs from a local repository, follows a commit and corrects drift.",
   needs: ["git", "manifests/flux.yaml", "source-controller", "kustomize-controller"],
   version: async (desk) =>
     `controllers ${versionIn(/image: .*source-controller.*/.exec(readFileSync(desk.given("manifests/flux.yaml"), "utf8"))[0])}`,

@@ -21,7 +21,7 @@ const match = { kinds: [{ apiGroups: [""], kinds: ["Pod"] }], namespaces: ["defa
 
 export default {
   title: "Gatekeeper",
-  does: "Its chart, and `mockube run` for its webhook (three replicas) and its audit. A constraint in Rego refuses a pod, the audit finds an older one, and a mutation adds an annotation.",
+  does: "Installed from its chart, with the webhook (three replicas) and audit under `mockube run`. A Rego constraint rejects a pod, the audit flags an existing one, and a mutation adds an annotation.",
   needs: ["helm", "charts/gatekeeper", "gatekeeper"],
   version: async (desk) =>
     versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/gatekeeper")}`))[0]),

@@ -29,7 +29,7 @@ const QUIET = [
 
 export default {
   title: "Headlamp",
-  does: "Its server, and its page in Chromium: the overview, the map, and nine lists and details. It follows a log, opens a terminal, and scales a Deployment. No request of the page may fail, except for kinds that the cluster does not have.",
+  does: "Opens the overview, the map and nine list and detail views in Chromium. Follows logs, opens a terminal and scales a Deployment. No request fails, except for kinds that are not installed.",
   needs: ["headlamp-server", "headlamp/index.html", "chromium", "charts/headlamp"],
   version: (desk) => /^appVersion: (.*)/m.exec(readFileSync(desk.given("charts/headlamp/Chart.yaml"), "utf8"))[1],
 

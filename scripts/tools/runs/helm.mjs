@@ -20,7 +20,7 @@ export default {
   title: "Helm",
   does: `Install, upgrade, rollback, test and uninstall, each with \`--wait\`, for ten charts: ${Object.keys(CHARTS).join(", ")}.`,
   differs:
-    "A hook or a test that needs the chart's own program cannot use the simulated one. So podinfo runs with `mockube run` during its tests, and the Secret that a Job of ingress-nginx would make is [made by hand](webhooks.md#charts-that-bring-a-webhook).",
+    "Hooks and tests that need the chart's real program fail against a simulated one. podinfo is tested under `mockube run`, and ingress-nginx's Secret is [created manually](operators.md#webhooks-installed-by-charts).",
   cluster: ["--environment=kind"],
   needs: ["helm", "podinfo", ...Object.keys(CHARTS).map((chart) => `charts/${chart}`)],
   version: async (desk) => versionIn(await desk.run("helm version --short")),

@@ -3,7 +3,7 @@ import { versionIn } from "../objects.mjs";
 
 export default {
   title: "Helmfile",
-  does: "Synchronises two releases that need each other, changes their values, and destroys them.",
+  does: "Syncs two dependent releases, changes their values and destroys them.",
   needs: ["helmfile", "helm", "charts/podinfo", "charts/alertmanager"],
   cluster: ["--environment=kind"],
   version: async (desk) => versionIn(await desk.run("helmfile --version")),

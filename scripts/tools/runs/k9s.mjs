@@ -12,7 +12,7 @@ const VIEWS = {
 
 export default {
   title: "k9s",
-  does: "In tmux: lists of seven kinds, pulses and xray. It follows a log, describes a pod, opens a shell, forwards a port, and scales and restarts a Deployment.",
+  does: "Lists seven kinds, and opens pulses and xray. Follows logs, describes a pod, opens a shell, forwards a port, and scales and restarts a Deployment.",
   needs: ["k9s", "tmux"],
   version: async (desk) => versionIn(await desk.run("k9s version --short")),
 

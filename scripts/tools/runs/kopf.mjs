@@ -15,7 +15,7 @@ const greeting = (text) => object("example.com/v1", "Greeting", "hello", { spec:
 
 export default {
   title: "Kopf",
-  does: "An operator in Python, started with `mockube run`. It makes and changes a ConfigMap for a custom object, writes its status and Events, and has a finalizer.",
+  does: "A Python operator manages a ConfigMap for a custom resource, writes status and Events, and uses a finalizer.",
   needs: ["kopf"],
   version: async (desk) => versionIn(await desk.run("kopf --version")),
 

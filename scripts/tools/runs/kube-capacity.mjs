@@ -3,7 +3,7 @@ import { deployment, versionIn } from "../objects.mjs";
 
 export default {
   title: "kube-capacity",
-  does: "Adds up requests and usage by node, pod and container, while a Deployment grows and shrinks.",
+  does: "Sums requests and usage by node, pod and container while a Deployment scales up and down.",
   needs: ["kube-capacity"],
   version: async (desk) => versionIn(await desk.run("kube-capacity version")),
 

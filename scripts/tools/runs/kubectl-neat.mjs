@@ -3,7 +3,7 @@ import { deployment, service, versionIn } from "../objects.mjs";
 
 export default {
   title: "kubectl neat",
-  does: "Cleans a Deployment, a pod and a Service. After they are deleted, the cleaned manifests make them again.",
+  does: "Cleans the manifests of a Deployment, a pod and a Service, then recreates the objects from them.",
   needs: ["kubectl-neat"],
   version: async (desk) => versionIn(await desk.run("kubectl neat version")),
   prepare: (desk) => desk.apply([deployment("shop"), service("shop")]),

@@ -3,7 +3,7 @@ import { deployment, EXAMPLE, service, versionIn } from "../objects.mjs";
 
 export default {
   title: "kubectl tree",
-  does: "Shows what a Deployment, a StatefulSet and a Service own, after a rollout. For this it lists every kind.",
+  does: "Shows the objects owned by a Deployment, a StatefulSet and a Service after a rollout, which lists every kind.",
   needs: ["kubectl-tree"],
   version: async (desk) => versionIn(await desk.run("kubectl tree --version")),
 

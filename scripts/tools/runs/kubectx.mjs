@@ -3,7 +3,7 @@ import { versionIn } from "../objects.mjs";
 
 export default {
   title: "kubectx and kubens",
-  does: "Change between namespaces, and between the administrator and a user of `mockube user add`.",
+  does: "Switches namespaces, and switches between the administrator and a user from `mockube user add`.",
   needs: ["kubectx", "kubens"],
   version: async (desk) => versionIn(await desk.run("kubectx --version")),
 

@@ -6,7 +6,7 @@ const PODS = { any: [{ resources: { kinds: ["Pod"], namespaces: ["default"] } }]
 
 export default {
   title: "Kyverno",
-  does: "Its manifests, and `mockube run` for its admission controller, which makes its own certificates and webhooks. Policies refuse pods and Deployments, and add a label. They stop counting when they are deleted.",
+  does: "The admission controller creates its own certificates and webhooks. Policies reject pods and Deployments, add a label, and stop applying once deleted.",
   needs: ["manifests/kyverno.yaml", "kyverno-admission-controller"],
   version: async (desk) =>
     versionIn(/image: .*kyverno\/kyverno:.*/.exec(readFileSync(desk.given("manifests/kyverno.yaml"), "utf8"))[0]),

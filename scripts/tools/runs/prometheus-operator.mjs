@@ -8,7 +8,7 @@ const MANIFEST = "manifests/prometheus-operator.yaml";
 
 export default {
   title: "Prometheus operator",
-  does: "Its manifests, and `mockube run` with the machine's network. It makes and scales the StatefulSets of Prometheus and Alertmanager, with volumes, and turns a ServiceMonitor and a rule into configuration.",
+  does: "Runs with `--network host`. Creates and scales Prometheus and Alertmanager StatefulSets with volumes, and generates configuration from a ServiceMonitor and a rule.",
   needs: [MANIFEST, "prometheus-operator"],
   version: async (desk) =>
     versionIn(/image: .*prometheus-operator:.*/.exec(readFileSync(desk.given(MANIFEST), "utf8"))[0]),

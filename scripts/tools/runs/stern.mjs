@@ -3,7 +3,7 @@ import { deployment, TICKER, versionIn } from "../objects.mjs";
 
 export default {
   title: "stern",
-  does: "Follows the logs of a Deployment through its rollouts, and reads old lines with `--since`, `--tail` and `--timestamps`.",
+  does: "Follows a Deployment's logs across rollouts, and reads history with `--since`, `--tail` and `--timestamps`.",
   needs: ["stern"],
   version: async (desk) => versionIn(await desk.run("stern --version")),
 

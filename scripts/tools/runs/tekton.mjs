@@ -6,9 +6,8 @@ const custom = (kind, name, spec) => object("tekton.dev/v1", kind, name, { spec 
 
 export default {
   title: "Tekton",
-  does: "Its manifests, and `mockube run` for its controller and its webhook. A pipeline of two tasks with a volume runs to its end, and the webhook refuses a wrong task.",
-  differs:
-    "The steps are simulated: they succeed, but their scripts do not run, because mockube has no program for Tekton's entry point.",
+  does: "The controller and webhook run a two-task pipeline with a volume to completion, and reject an invalid task.",
+  differs: "Steps succeed without running their scripts, because Tekton's entrypoint is not simulated.",
   needs: ["manifests/tekton.yaml", "tekton-controller", "tekton-webhook"],
   version: async (desk) =>
     versionIn(/pipeline.tekton.dev\/release.*/.exec(readFileSync(desk.given("manifests/tekton.yaml"), "utf8"))[0]),

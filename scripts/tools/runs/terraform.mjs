@@ -4,7 +4,7 @@ import { versionIn } from "../objects.mjs";
 
 export default {
   title: "Terraform",
-  does: "With the kubernetes provider, and its state in a Secret. It makes a Deployment, a StatefulSet with volumes, a load balancer, a Job and a `kubernetes_manifest`. A second plan is empty. It repairs drift, and destroys all.",
+  does: "Creates a Deployment, a StatefulSet with volumes, a load balancer, a Job and a `kubernetes_manifest`, with state in a Secret. A second plan is empty. Corrects drift and destroys everything.",
   needs: ["terraform", "terraform/registry.terraform.io/hashicorp/kubernetes"],
 
   async version(desk) {

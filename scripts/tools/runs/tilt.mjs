@@ -10,7 +10,7 @@ const web = (text) =>
 
 export default {
   title: "Tilt",
-  does: "`tilt up` applies a manifest again after each change of its file, follows logs, and moves a forwarded port to the new pod. It builds no image.",
+  does: "`tilt up` reapplies a manifest on every change, follows logs and moves a port forward to the new pod. No image is built.",
   needs: ["tilt"],
   version: async (desk) => versionIn(await desk.run("tilt version")),
 

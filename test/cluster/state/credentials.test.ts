@@ -81,7 +81,7 @@ describe("the server's names", () => {
 });
 
 describe("credentials of a state folder", () => {
-  it("have the authority's certificate and key where docs/users.md finds them", async () => {
+  it("have the authority's certificate and key where docs/access-control.md finds them", async () => {
     const state = folder();
     await loadCredentials(state, loopback, NOW);
     const { cert, key } = JSON.parse(readFileSync(fileIn(state), "utf8")).certificates.ca;

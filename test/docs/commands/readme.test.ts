@@ -56,7 +56,7 @@ describe("README", () => {
     const options = upCommand().options.filter(({ hidden }) => !hidden);
     expect(options.length).toBeGreaterThan(8);
     expect(options.filter(({ description }) => !description)).toEqual([]);
-    const named = [...read("docs/up.md").matchAll(/^\| .*/gm)].flatMap(([row]) =>
+    const named = [...read("docs/clusters.md").matchAll(/^\| .*/gm)].flatMap(([row]) =>
       [...row.matchAll(/`(--[a-z-]*[a-z])`/g)].map(([, flag]) => flag),
     );
     expect(named.filter((flag) => !options.some(({ long }) => long === flag))).toEqual([]);

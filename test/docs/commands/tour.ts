@@ -19,18 +19,14 @@ const INGRESS = "18080";
 /** Matches the commands that run a program on this machine, directly or through an example's script. */
 const USES: readonly (readonly [Tool, RegExp])[] = [
   ["kubectl", /\bkubectl |\/story\.sh/],
-  ["timeout", /^timeout /],
   ["dig", /(^|\$\()dig /],
   ["curl", /^curl /],
   ["openssl", /webhook\/story\.sh/],
 ];
 const missingFor = (command: string): Tool[] =>
   USES.filter(([tool, pattern]) => pattern.test(command) && !hasTool(tool)).map(([tool]) => tool);
-/**
- * Later commands depend on what kubectl changes, and on the time that `timeout` waits. The other programs can be left
- * out.
- */
-const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl" || tool === "timeout";
+/** Later commands depend on what kubectl changes. The other programs can be left out. */
+const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl";
 
 /** A cluster in a home of its own. */
 interface Stage {
@@ -167,8 +163,8 @@ export function shell(command: string, env: NodeJS.ProcessEnv): Promise<string[]
  * that are left.
  */
 const TOURS = {
-  readme: /^(README|docs\/tour)\.md$/,
-  tutorials: /\/tutorials\b/,
+  readme: /^(README|docs\/getting-started)\.md$/,
+  tutorials: /\/(tutorials|teaching)\b/,
   failures: /^examples\/failures/,
   examples: /^examples/,
   docs: /^/,
