@@ -5,13 +5,11 @@ const count = number(1_000_000);
 
 export const addAuditFlags = (command: Command): Command =>
   command
-    .option(
-      "--audit-log-path <file>",
-      "write all requests to the API into this file, one JSON line each; - means standard output",
-    )
+    .optionsGroup("Audit log:")
+    .option("--audit-log-path <file>", "log API requests to this file as JSON lines; - means stdout")
     .option(
       "--audit-policy-file <file>",
-      "which requests are written, and how much of them (default: the metadata of all)",
+      "audit policy that selects requests and their level of detail (default: the metadata of every request)",
     )
     .addOption(new Option("--audit-log-format <format>").choices(["json", "legacy"]).default("json").hideHelp())
     .addOption(new Option("--audit-log-mode <mode>").choices(["batch", "blocking"]).default("batch").hideHelp())

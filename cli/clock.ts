@@ -12,21 +12,19 @@ interface Stand {
 }
 
 export function clockCommand(): Command {
-  const command = new Command("clock").description(
-    "show the time of a cluster, and move it if the cluster was started with --clock manual",
-  );
+  const command = new Command("clock").description("show the cluster's time, or advance a manual clock");
   const now = new Command("now")
-    .description("show the time in the cluster")
+    .description("print the cluster's current time")
     .action((flags: TargetFlags, self: Command) => tell(self, flags, "GET", "clock"));
   const advance = new Command("advance")
-    .description("let time pass. Probes, back-offs, leases and schedules in between happen, each at its moment")
-    .argument("<duration>", "90s, 5m, 1h30m")
+    .description("advance the clock, running the probes, back-offs, leases and schedules that fall due on the way")
+    .argument("<duration>", "how far to advance, such as 90s, 5m or 1h30m")
     .action((by: string, flags: TargetFlags, self: Command) =>
       tell(self, flags, "POST", `clock/advance?by=${encodeURIComponent(by)}`),
     );
   const settle = new Command("settle")
-    .description("let time pass until there is nothing left to do")
-    .option("--within <duration>", "stop after this time: a crashing container is restarted for ever", "1h")
+    .description("advance the clock until the cluster has no work left")
+    .option("--within <duration>", "advance by at most this much, because a crashing container restarts forever", "1h")
     .action((flags: TargetFlags & { within: string }, self: Command) =>
       tell(self, flags, "POST", `clock/settle?within=${encodeURIComponent(flags.within)}`),
     );

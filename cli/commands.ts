@@ -1,34 +1,60 @@
 /** The commands in the order of the help. Each is loaded on demand, so that it does not wait for the others. */
-import type { Command } from "commander";
+import { Command } from "commander";
 import { UserError } from "../client/user-error.js";
+import { HELP_LAYOUT } from "./help.js";
 import { warn } from "./print.js";
 
 type LoadCommand = () => Promise<Command>;
 
-const COMMANDS: Readonly<Record<string, LoadCommand>> = {
-  up: async () => (await import("./up.js")).upCommand(),
-  exec: async () => (await import("./exec.js")).execCommand(),
-  run: async () => (await import("./run.js")).runCommand(),
-  kubeconfig: async () => (await import("./kubeconfig.js")).kubeconfigCommand(),
-  node: async () => (await import("./node.js")).nodeCommand(),
-  nodes: async () => (await import("./nodes/index.js")).nodesCommand(),
-  image: async () => (await import("./image.js")).imageCommand(),
-  user: async () => (await import("./user.js")).userCommand(),
-  clock: async () => (await import("./clock.js")).clockCommand(),
-  why: async () => (await import("./why.js")).whyCommand(),
-  requests: async () => (await import("./requests.js")).requestsCommand(),
-  load: async () => (await import("./load/index.js")).loadCommand(),
-  fault: async () => (await import("./fault.js")).faultCommand(),
-  snapshot: async () => (await import("./snapshot.js")).snapshotCommand(),
-  ui: async () => (await import("./ui.js")).uiCommand(),
-  lab: async () => (await import("./lab/index.js")).labCommand(),
-  class: async () => (await import("./class/index.js")).classCommand(),
-  export: async () => (await import("./data/export.js")).exportCommand(),
-  import: async () => (await import("./data/import.js")).importCommand(),
-  record: async () => (await import("./data/record.js")).recordCommand(),
-  dns: async () => (await import("./dns/index.js")).dnsCommand(),
-  "envtest-assets": async () => (await import("./envtest-assets.js")).envtestAssetsCommand(),
+/** The commands by their headings in the help. */
+const GROUPS: Readonly<Record<string, Readonly<Record<string, LoadCommand>>>> = {
+  "Cluster commands:": {
+    up: async () => (await import("./up.js")).upCommand(),
+    exec: async () => (await import("./exec.js")).execCommand(),
+    kubeconfig: async () => (await import("./kubeconfig.js")).kubeconfigCommand(),
+    node: async () => (await import("./node.js")).nodeCommand(),
+    image: async () => (await import("./image.js")).imageCommand(),
+    user: async () => (await import("./user.js")).userCommand(),
+    dns: async () => (await import("./dns/index.js")).dnsCommand(),
+  },
+  "Inspection commands:": {
+    why: async () => (await import("./why.js")).whyCommand(),
+    requests: async () => (await import("./requests.js")).requestsCommand(),
+    ui: async () => (await import("./ui.js")).uiCommand(),
+  },
+  "Testing commands:": {
+    clock: async () => (await import("./clock.js")).clockCommand(),
+    fault: async () => (await import("./fault.js")).faultCommand(),
+    snapshot: async () => (await import("./snapshot.js")).snapshotCommand(),
+    run: async () => (await import("./run.js")).runCommand(),
+    "envtest-assets": async () => (await import("./envtest-assets.js")).envtestAssetsCommand(),
+  },
+  "Data commands:": {
+    export: async () => (await import("./data/export.js")).exportCommand(),
+    import: async () => (await import("./data/import.js")).importCommand(),
+    record: async () => (await import("./data/record.js")).recordCommand(),
+  },
+  "Load testing commands:": {
+    nodes: async () => (await import("./nodes/index.js")).nodesCommand(),
+    load: async () => (await import("./load/index.js")).loadCommand(),
+  },
+  "Teaching commands:": {
+    lab: async () => (await import("./lab/index.js")).labCommand(),
+    class: async () => (await import("./class/index.js")).classCommand(),
+  },
 };
+
+const COMMANDS = Object.entries(GROUPS).flatMap(([group, commands]) =>
+  Object.entries(commands).map(([name, load]) => ({ group, name, load })),
+);
+
+const EXAMPLES = `
+Examples:
+  $ mockube up
+  $ export KUBECONFIG=$(mockube kubeconfig --path)
+  $ kubectl get nodes
+  $ mockube exec -- kubectl get storageclass
+`;
 
 /**
  * An empty argument is usually an unset shell variable. As a name it could select every object, and as a folder the
@@ -65,8 +91,28 @@ function warnOfIgnoredFiles(command: Command): Command {
  * command list them.
  */
 export async function commandsFor(word = ""): Promise<readonly Command[]> {
-  const asked = Object.hasOwn(COMMANDS, word) ? [COMMANDS[word]] : Object.values(COMMANDS);
+  const named = COMMANDS.filter(({ name }) => name === word);
   return Promise.all(
-    asked.map(async (load) => warnOfIgnoredFiles(await load()).hook("preAction", refuseEmptyArguments)),
+    (named.length > 0 ? named : COMMANDS).map(async ({ group, load }) =>
+      warnOfIgnoredFiles(await load())
+        .helpGroup(group)
+        .hook("preAction", refuseEmptyArguments),
+    ),
   );
 }
+
+/** The `mockube` program, with the commands for this first word. */
+export async function createProgram(word?: string): Promise<Command> {
+  const program = new Command("mockube")
+    .description(
+      "A Kubernetes control plane in one process: API server, controllers, volumes and DNS. It works offline.",
+    )
+    .version(process.env.MOCKUBE_VERSION ?? "0.1.0")
+    .addHelpText("after", EXAMPLES);
+  for (const command of await commandsFor(word)) program.addCommand(command);
+  program.commandsGroup("Other commands:").helpCommand(true);
+  for (const command of withSubcommands(program)) command.configureHelp(HELP_LAYOUT);
+  return program;
+}
+
+export const withSubcommands = (command: Command): Command[] => [command, ...command.commands.flatMap(withSubcommands)];

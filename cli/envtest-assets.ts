@@ -7,13 +7,14 @@ import { print, warn } from "./print.js";
 
 export function envtestAssetsCommand(): Command {
   return new Command("envtest-assets")
-    .description("make a folder for KUBEBUILDER_ASSETS, so that operators' test suites run on mockube")
-    .argument("<dir>", "the folder; it gets kube-apiserver, etcd and kubectl")
+    .description("create a KUBEBUILDER_ASSETS folder that runs envtest suites on mockube")
+    .argument("<dir>", "folder to write kube-apiserver, etcd and kubectl to")
     .addOption(kubernetesVersionOption())
     .addHelpText(
       "after",
       `
-Prints the folder's path. Controllers are off, as in envtest; MOCKUBE_CONTROLLERS=gc,namespace (or all) starts some.
+Prints the folder's path. As in envtest, no controllers run by default. To run
+some, set MOCKUBE_CONTROLLERS to a list such as gc,namespace, or to all.
 
 Examples:
   $ export KUBEBUILDER_ASSETS=$(mockube envtest-assets ./bin)

@@ -19,9 +19,9 @@ import { warn } from "./print.js";
 
 export function execCommand(): Command {
   const command = new Command("exec")
-    .description("start a cluster in memory, run one command with it, and return the command's exit code")
-    .argument("<command...>", "the command, after --")
-    .option("--keep-on-failure", "keep the cluster if the command fails, and say where it is")
+    .description("run one command against a temporary in-memory cluster")
+    .argument("<command...>", "command to run; put it after --")
+    .option("--keep-on-failure", "if the command fails, keep the cluster and print where it is")
     .configureOutput({
       outputError(text, write) {
         const unknown = /unknown option '.*'/.exec(text);
@@ -34,11 +34,13 @@ export function execCommand(): Command {
         );
       },
     });
-  return addDataFlags(addAuditFlags(addClusterFlags(command, "instant")))
+  addClusterFlags(command, "instant").optionsGroup("Data:");
+  return addAuditFlags(addDataFlags(command))
     .addHelpText(
       "after",
       `
-The command finds the cluster through KUBECONFIG. MOCKUBE_URL, MOCKUBE_TOKEN and MOCKUBE_DNS (host:port) are set as well.
+The command runs with KUBECONFIG, MOCKUBE_URL, MOCKUBE_TOKEN and MOCKUBE_DNS
+(host:port) set. mockube exits with the command's exit code.
 
 Examples:
   $ mockube exec -- kubectl get nodes

@@ -11,35 +11,39 @@ interface FaultRow {
 }
 
 const usageOf = (types: typeof REQUEST_FAULT_TYPES): string =>
-  types.map((name) => FAULT_TYPES[name].usage).join(`\n${" ".repeat(15)}`);
+  types.map((name) => `    ${FAULT_TYPES[name].usage}`).join("\n");
 
 const EXAMPLES = `
-What is hit:   verb, resource (as for kubectl: pods, po, pods/status), subresource, namespace, name, user; a star may end a value
-How often:     times, skip, chance
-What happens:  ${usageOf(REQUEST_FAULT_TYPES)}
-               error, reset and delay also go with committed=true: after the write is stored
-Besides:       ${usageOf(OTHER_FAULT_TYPES)}
+Select requests with verb, resource, subresource, namespace, name and user.
+Resources are named as in kubectl (pods, po, pods/status), and a value may end
+with *. Limit how often the fault applies with times, skip and chance.
+
+Request faults:
+${usageOf(REQUEST_FAULT_TYPES)}
+
+Add committed=true to error, reset or delay to store the write first.
+
+Other faults:
+${usageOf(OTHER_FAULT_TYPES)}
 
 Examples:
   $ mockube fault add verb=update resource=deployments error=409 times=3
-  $ mockube fault add verb=create resource=pods error=504 committed=true chance=0.2
+  $ mockube fault add resource=pods error=504 committed=true chance=0.2
   $ mockube fault add watch=silent resource=pods
   $ mockube fault list
   $ mockube fault remove fault-1
 `;
 
 export function faultCommand(): Command {
-  const command = new Command("fault").description(
-    "let requests of clients fail on purpose, and DNS, volumes and nodes",
-  );
+  const command = new Command("fault").description("inject failures into API requests, DNS, volumes and nodes");
   const add = new Command("add")
-    .description("add a fault. It lasts until it is removed, or the cluster stops")
-    .argument("<option=value...>", "what is hit, and how")
+    .description("add a fault, which lasts until you remove it or the cluster stops")
+    .argument("<option=value...>", "what to match, and how it fails")
     .action(addFault);
-  const list = new Command("list").description("list the faults, and how often each has hit").action(listFaults);
+  const list = new Command("list").description("list faults and how often each was triggered").action(listFaults);
   const remove = new Command("remove")
-    .description("end faults")
-    .argument("<id...>", "faults, as in `mockube fault list`")
+    .description("remove faults")
+    .argument("<id...>", "fault IDs from `mockube fault list`")
     .action(removeFaults);
   for (const one of [add, list, remove]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);

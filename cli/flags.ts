@@ -63,7 +63,7 @@ export const hosts = (text: string, before: readonly string[] = []): readonly st
 export const kubernetesVersionOption = (): Option =>
   new Option(
     "--kubernetes-version <version>",
-    `the version of Kubernetes, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST.version} (the default)`,
+    `Kubernetes version, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST.version} (default: ${NEWEST.version})`,
   ).argParser((text) => {
     const release = findRelease(text);
     if (!release) throw new InvalidArgumentError(`mockube has the versions ${KUBERNETES_VERSIONS.join(", ")}.`);
@@ -71,66 +71,69 @@ export const kubernetesVersionOption = (): Option =>
   });
 
 export function addClusterFlags(command: Command, pace: string): Command {
-  return addImageFlag(command)
+  command
+    .optionsGroup("Cluster:")
     .addOption(kubernetesVersionOption())
     .addOption(
-      new Option("--environment <name>", "whose storage classes, drivers and load balancers the cluster has")
+      new Option("--environment <name>", "platform to imitate: sets the StorageClasses, CSI drivers and load balancers")
         .choices([...ENVIRONMENTS])
         .default("eks"),
     )
     .addOption(
-      new Option("--nodes <count>", "number of simulated nodes, spread over three zones")
+      new Option("--nodes <count>", "number of simulated nodes in a new cluster, spread over three zones")
         .argParser(number(5000))
         .default(3),
     )
     .addOption(
-      new Option(
-        "--node-pools <file>",
-        "YAML file with the pools of a new cluster's nodes, in place of --nodes",
-      ).conflicts("nodes"),
+      new Option("--node-pools <file>", "YAML file with the node pools of a new cluster, instead of --nodes").conflicts(
+        "nodes",
+      ),
     )
-    .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default(pace))
+    .addOption(
+      new Option("--authorization <mode>", "authorization mode of the API server")
+        .choices([...AUTHORIZATION_MODES])
+        .default("RBAC"),
+    )
+    .optionsGroup("Simulation:")
+    .addOption(new Option("--pace <name>", "how fast simulated pods start and stop").choices([...PACES]).default(pace))
     .addOption(
       new Option(
         "--images <which>",
-        "any: every image exists and runs. known: a version that never existed cannot be pulled",
+        "known: pulling a tag of a well-known image that was never published fails. any: every image exists and runs",
       )
         .choices([...IMAGE_MODES])
         .default("known"),
     )
     .addOption(
-      new Option("--authorization <mode>", "who decides what users may do")
-        .choices([...AUTHORIZATION_MODES])
-        .default("RBAC"),
-    )
-    .addOption(
       new Option(
         "--clock <kind>",
-        "manual: time stands still until `mockube clock` moves it. skipping: it skips to what is due next whenever the cluster is at rest",
+        "manual: time moves only with `mockube clock`. skipping: time jumps to the next timer whenever the cluster is idle",
       )
         .choices(["real", "manual", "skipping"])
         .default("real"),
     );
+  return addImageFlag(command);
 }
 
 export function addDnsFlags(command: Command): Command {
   return command
-    .option("--corefile <file>", "Corefile that says how DNS answers (default: the ConfigMap kube-system/coredns)")
+    .option("--corefile <file>", "Corefile for the DNS server (default: the ConfigMap kube-system/coredns)")
     .addOption(
       new Option(
         "--dns-pods <mode>",
-        "which names of pods are answered: all, only those of existing pods, or none. Wins over the Corefile",
+        "which pod names resolve: all, only those of existing pods, or none; overrides the Corefile",
       ).choices([...PODS_MODES]),
     )
     .addOption(
-      new Option("--grpc-port <port>", "port for DNS over gRPC (CoreDNS's DnsService); 0 takes a free one").argParser(
-        number(65535),
-      ),
+      new Option(
+        "--grpc-port <port>",
+        "serve DNS over gRPC (CoreDNS's DnsService) on this port; 0 picks a free port",
+      ).argParser(number(65535)),
     )
-    .option("--grpc-plaintext", "gRPC without TLS")
-    .option("--dns-upstream <address>", "DNS server for names outside the cluster; without it, such names are refused")
+    .option("--grpc-plaintext", "serve DNS over gRPC without TLS")
+    .option("--dns-upstream <address>", "DNS server to forward external names to (default: such queries are refused)")
     .addOption(
-      new Option("--dns-extra <mode=port,...>", "more DNS ports, each with its own mode for names of pods").argParser(
+      new Option("--dns-extra <mode=port,...>", "extra DNS ports, each with its own --dns-pods mode").argParser(
         extraPorts,
       ),
     );

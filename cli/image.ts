@@ -28,8 +28,9 @@ interface LoadFlags extends TargetFlags {
 }
 
 const EXAMPLES = `
-Pods with imagePullPolicy Never, or IfNotPresent, then find the image on their node, as after \`kind load docker-image\` or \`minikube image load\`.
-Nothing is read from your machine: what runs in the containers is the same as without this command.
+Pods with imagePullPolicy Never or IfNotPresent then find the image on their
+node, as after \`kind load docker-image\`. Only the name is recorded: no image is
+read from your machine, and containers run the same simulated programs.
 
 Examples:
   $ mockube image load my-app:1.0
@@ -38,15 +39,15 @@ Examples:
 `;
 
 export function imageCommand(): Command {
-  const command = new Command("image").description("put images on the nodes, for pods that do not pull them");
+  const command = new Command("image").description("load images onto nodes, for pods that do not pull them");
   const load = new Command("load")
-    .description("put images on the nodes")
-    .argument("<name...>", "images, as in the manifests of pods")
-    .option("--nodes <names>", "only these nodes, separated by commas")
+    .description("mark images as present on the nodes")
+    .argument("<name...>", "image names, as written in pod specs")
+    .option("--nodes <names>", "comma-separated nodes to load onto (default: all)")
     .action(loadImages);
   const list = new Command("list")
     .alias("ls")
-    .description("list the images on the nodes: those that were loaded, and those of pods")
+    .description("list the images on the nodes, whether loaded or pulled by pods")
     .action(listImages);
   for (const one of [load, list]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);

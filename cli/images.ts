@@ -29,7 +29,7 @@ export const addImageFlag = (command: Command): Command =>
   command.addOption(
     new Option(
       "--image <name=file>",
-      "run a JavaScript module of your own in the containers of an image; can be repeated",
+      "run this JavaScript module in containers that use the image; can be repeated",
     ).argParser(imageFlag),
   );
 

@@ -18,14 +18,14 @@ interface KubeconfigFlags {
 
 export function kubeconfigCommand(): Command {
   return new Command("kubeconfig")
-    .description("print the kubeconfig of a cluster, or remove the cluster from your own kubeconfig")
-    .option("--state <dir>", "folder that keeps the cluster", DEFAULT_STATE)
-    .option("--path", "print the path of the file, not its content")
+    .description("print a cluster's kubeconfig, or remove the cluster from yours")
+    .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE)
+    .option("--path", "print the file's path instead of its contents")
     .option(
       "--remove",
-      "remove mockube's clusters from your kubeconfig, and go back to the context that was current before; with --state: only that cluster",
+      "remove mockube's clusters from your kubeconfig and restore the previous context; with --state, remove only that cluster",
     )
-    .option("--kubeconfig <file>", "with --remove: the file to change (default: $KUBECONFIG, or ~/.kube/config)")
+    .option("--kubeconfig <file>", "file for --remove to edit (default: $KUBECONFIG, or ~/.kube/config)")
     .addHelpText(
       "after",
       `

@@ -7,4 +7,4 @@ function spoken(): string {
 }
 
 export const languageOption = (): Option =>
-  new Option("--language <code>", "en, ko, …: the language of the texts").default(spoken(), "that of your system");
+  new Option("--language <code>", "output language, such as en or ko").default(spoken(), "your system's language");

@@ -1,35 +1,22 @@
-import { Command, CommanderError } from "commander";
+import { type Command, CommanderError } from "commander";
 import { UserError } from "../client/user-error.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
-import { commandsFor } from "./commands.js";
+import { createProgram, withSubcommands } from "./commands.js";
 import { endFailedContainer } from "./images.js";
 import { print, tell, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
-const program = new Command("mockube")
-  .description("A Kubernetes control plane in one process: API server, controllers, volumes and DNS. It works offline.")
-  .version(process.env.MOCKUBE_VERSION ?? "0.1.0")
-  .addHelpText(
-    "after",
-    `
-Examples:
-  $ mockube up                                  a cluster that keeps its state in ~/.mockube
-  $ export KUBECONFIG=$(mockube kubeconfig --path)
-  $ kubectl get nodes
-  $ mockube exec -- kubectl get storageclass    a cluster in memory for one command
-`,
-  );
-
 /** Loads the command that the first word names, with the settings that all commands share. */
-async function prepare(): Promise<void> {
-  for (const command of await commandsFor(process.argv[2])) program.addCommand(command);
-  for (const command of [program, ...program.commands.flatMap((c) => [c, ...c.commands])]) {
+async function prepare(): Promise<Command> {
+  const program = await createProgram(process.argv[2]);
+  for (const command of withSubcommands(program)) {
     const { outputError } = command.configureOutput();
     command
       .exitOverride()
       .showHelpAfterError("(try --help)")
       .configureOutput({ outputError: (text) => outputError?.(text, printUsageError) });
   }
+  return program;
 }
 
 // a function, because the command is built as a script, which has no top-level await
@@ -50,7 +37,7 @@ async function main(): Promise<void> {
   }
   exitOnBrokenPipe();
   try {
-    await prepare();
+    const program = await prepare();
     await program.parseAsync();
   } catch (error) {
     if (error instanceof CommanderError) process.exitCode = error.exitCode;

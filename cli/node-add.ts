@@ -28,17 +28,17 @@ function amounts(text: string): Record<string, string> {
 
 export const nodeAddCommand = (): Command =>
   new Command("add")
-    .description("add nodes, as an autoscaler does")
-    .addOption(new Option("--count <count>", "how many").argParser(number(5000)).default(1))
-    .option("--pool <name>", "add them to this pool: they are like its newest node")
+    .description("add nodes, as an autoscaler would")
+    .addOption(new Option("--count <count>", "number of nodes to add").argParser(number(5000)).default(1))
+    .option("--pool <name>", "add the nodes to this pool, modelled on its newest node")
     .option(
       "--node-pools <file>",
-      "take the pool from this file, as `mockube up --node-pools` does. The cluster may have no node of it yet",
+      "read the pool from this file, as `mockube up --node-pools` does; the pool does not need to have nodes yet",
     )
     .addOption(
       new Option(
         "--capacity <resources>",
-        "what each machine has, such as cpu=4,memory=16Gi,nvidia.com/gpu=1",
+        "capacity of each node, such as cpu=4,memory=16Gi,nvidia.com/gpu=1",
       ).argParser(amounts),
     )
     .action(addNodes);

@@ -15,23 +15,21 @@ interface NodeSummary {
 }
 
 export function nodeCommand(): Command {
-  const command = new Command("node").description(
-    "add simulated nodes and remove them, make them unreachable, and reachable again",
-  );
+  const command = new Command("node").description("add, remove, stop and start simulated nodes");
   const stop = new Command("stop")
     .description(
-      "stop the kubelet of nodes. They are NotReady within a minute; five minutes later their pods are evicted",
+      "stop the kubelet on nodes; they become NotReady within a minute, and their pods are evicted five minutes later",
     )
-    .argument("<name...>", "nodes, as in `kubectl get nodes`")
+    .argument("<name...>", "node names")
     .action((names: string[], flags: TargetFlags, self: Command) => change(self, flags, names, true));
   const start = new Command("start")
-    .description("start the kubelet of nodes again. It reports, and ends the pods that were deleted in the meantime")
-    .argument("<name...>", "nodes that were stopped")
+    .description("restart the kubelet on stopped nodes; it terminates the pods that were deleted in the meantime")
+    .argument("<name...>", "names of stopped nodes")
     .action((names: string[], flags: TargetFlags, self: Command) => change(self, flags, names, false));
   const remove = new Command("remove")
     .alias("rm")
-    .description("remove nodes, as a cloud does with its machines. Controllers replace their pods within a minute")
-    .argument("<name...>", "nodes, as in `kubectl get nodes`")
+    .description("remove nodes, as a cloud provider would; controllers replace their pods within a minute")
+    .argument("<name...>", "node names")
     .action(removeNodes);
   for (const one of [nodeAddCommand(), remove, stop, start])
     command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
@@ -39,7 +37,8 @@ export function nodeCommand(): Command {
 }
 
 const EXAMPLES = `
-A stopped node stays stopped when mockube starts again, because its Node object says so (annotation ${STOPPED}).
+A stopped node stays stopped when mockube restarts, because its Node object has
+the annotation ${STOPPED}.
 
 Examples:
   $ mockube node add --count 2 --capacity cpu=4,memory=16Gi

@@ -17,16 +17,18 @@ interface RequestFlags extends TargetFlags {
 
 export function requestsCommand(): Command {
   const command = new Command("requests")
-    .description("show the requests to the API as they come, until Ctrl-C")
-    .option("-a, --all", "those of the cluster's own controllers, too, and those about no resource")
-    .option("--failed", "only those that are refused")
-    .option("--writes", "only those that change something")
-    .option("--user <name>", "only those of this user; the end of the name is enough")
-    .option("-n, --namespace <name>", "only those in this namespace")
-    .option("--resource <name>", "only those about this resource, in the words of kubectl: pods, deploy, pods/status")
-    .option("--objects", "show what they bring, too")
+    .description("stream API requests until Ctrl-C")
+    .option("-a, --all", "include requests from built-in controllers, and non-resource requests")
+    .option("--failed", "show only failed requests")
+    .option("--writes", "show only writes")
+    .option("--user <name>", "show only requests from this user; a suffix of the name is enough")
+    .option("-n, --namespace <name>", "show only requests in this namespace")
+    .option("--resource <name>", "show only requests for this resource, named as in kubectl: pods, deploy, pods/status")
+    .option("--objects", "also show request bodies")
     .addOption(
-      new Option("-o, --output <format>", "json: audit events, one a line").choices(["text", "json"]).default("text"),
+      new Option("-o, --output <format>", "output format; json prints one audit event per line")
+        .choices(["text", "json"])
+        .default("text"),
     );
   return addTargetFlags(command)
     .addHelpText(

@@ -17,43 +17,39 @@ function ports(text: string, before: ReadonlyMap<number, number> = new Map()): R
 
 export function runCommand(): Command {
   const command = new Command("run")
-    .description(
-      "run a program of this machine as the container of a workload, such as an operator that its chart has installed",
-    )
+    .description("run a local program, such as your operator, as a workload's container")
     .argument("<workload>", "TYPE/NAME, as in kubectl: deployment/manager")
-    .argument("<command...>", "the command, after --. The container's arguments are added to it")
-    .option("-n, --namespace <name>", "namespace of the workload (default: that of the kubeconfig)")
-    .option("-c, --container <name>", "the container that the program stands for (default: the first one)")
+    .argument("<command...>", "command to run; put it after --. The container's args are appended")
+    .option("-n, --namespace <name>", "namespace of the workload (default: the kubeconfig's namespace)")
+    .option("-c, --container <name>", "container to replace (default: the first)")
     .addOption(
       new Option(
         "--network <whose>",
-        "host: the program uses the ports of this machine. pod: it has the pod's address, and reaches Services (Linux only)",
+        "host: the program uses this machine's network. pod: it has the pod's IP address and can reach Services (Linux only)",
       )
         .choices(["host", "pod"])
         .default("host"),
     )
     .addOption(
-      new Option(
-        "--port <port[=port]>",
-        "lead a port of the pod to this port of the machine; can be repeated",
-      ).argParser(ports),
+      new Option("--port <port[=port]>", "forward a pod port to a local port; can be repeated").argParser(ports),
     )
-    .option("--no-args", "do not add the container's arguments to the command")
+    .option("--no-args", "do not append the container's args to the command")
     .option(
       "--no-mounts",
-      "leave the volumes in the folder $MOCKUBE_ROOT, as on machines without the namespaces of Linux",
+      "put volumes under $MOCKUBE_ROOT instead of mounting them, as on systems without Linux namespaces",
     )
-    .option("--restart", "let the kubelet start the program again when it ends");
+    .option("--restart", "let the kubelet restart the program when it exits");
   return addTargetFlags(command)
     .addHelpText(
       "after",
       `
-The program gets the token of the ServiceAccount, and the variables and volumes of the container. Probes, Services and webhooks reach it, and
-\`kubectl logs\` shows its output. Ctrl-C stops it, and the pod is simulated again.
+The program gets the ServiceAccount token and the container's environment
+variables and volumes. Probes, Services and webhooks reach it, and
+\`kubectl logs\` shows its output. After Ctrl-C, the pod is simulated again.
 
 Examples:
-  $ mockube run deployment/shop-controller-manager -n shop-system -- go run ./cmd
-  $ mockube run deploy/cert-manager-webhook -n cert-manager --network pod -- ./webhook
+  $ mockube run deployment/shop-manager -n shop-system -- go run ./cmd
+  $ mockube run deploy/shop-webhook -n shop-system --network pod -- ./webhook
 `,
     )
     .action(async (workload: string, words: string[], flags: RunFlags, self: Command) => {

@@ -9,18 +9,25 @@ export function addServiceAccountFlags(command: Command): Command {
   return command
     .option(
       "--service-account-issuer <name>",
-      "who makes the tokens of service accounts; can be repeated, and tokens of all are accepted",
+      "issuer of service account tokens; if repeated, the first issues tokens and all are accepted",
       several,
     )
-    .option("--service-account-key-file <file>", "keys to check these tokens with, in PEM; can be repeated", several)
+    .option(
+      "--service-account-key-file <file>",
+      "PEM file with keys that verify service account tokens; can be repeated",
+      several,
+    )
     .option(
       "--service-account-signing-key-file <file>",
-      "private key that signs these tokens, in PEM (default: a key of the cluster's own)",
+      "PEM file with the private key that signs service account tokens (default: the cluster's own key)",
     )
-    .option("--service-account-jwks-uri <url>", "where others find the public keys (default: at this server)")
+    .option(
+      "--service-account-jwks-uri <url>",
+      "URL of the public keys in the OpenID discovery document (default: this server)",
+    )
     .option(
       "--api-audiences <names>",
-      "whom these tokens must be for, separated by commas (default: the issuers)",
+      "comma-separated audiences accepted in service account tokens (default: the issuers)",
       list,
     );
 }

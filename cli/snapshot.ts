@@ -18,22 +18,20 @@ Examples:
 `;
 
 export function snapshotCommand(): Command {
-  const command = new Command("snapshot").description(
-    "keep what a cluster is now, and bring it back to that: objects, and the files of pods",
-  );
+  const command = new Command("snapshot").description("save and restore a cluster's objects and pod files");
   const all = [
     new Command("save")
-      .description("keep what the cluster is now. Without --memory, it is still there after a restart")
-      .argument("<name>", "small letters, digits and dashes")
+      .description("save the current state; the snapshot survives a restart unless the cluster uses --memory")
+      .argument("<name>", "snapshot name: lowercase letters, digits and dashes")
       .action((name: string, flags: TargetFlags, self: Command) => changeSnapshot(self, flags, SAVE, name)),
     new Command("restore")
-      .description("bring the cluster back to a snapshot. Clients that watch are told what has changed")
-      .argument("<name>", "as in `mockube snapshot list`")
+      .description("restore a snapshot; open watches receive the changes")
+      .argument("<name>", "a name from `mockube snapshot list`")
       .action((name: string, flags: TargetFlags, self: Command) => changeSnapshot(self, flags, RESTORE, name)),
-    new Command("list").description("list the snapshots, the first one first").action(listSnapshots),
+    new Command("list").description("list snapshots, oldest first").action(listSnapshots),
     new Command("remove")
       .description("remove snapshots")
-      .argument("<name...>", "as in `mockube snapshot list`")
+      .argument("<name...>", "names from `mockube snapshot list`")
       .action(async (names: string[], flags: TargetFlags, self: Command) => {
         for (const name of names) await changeSnapshot(self, flags, REMOVE, name);
       }),

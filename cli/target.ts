@@ -17,9 +17,9 @@ export const addTargetFlags = (command: Command): Command =>
   command
     .option(
       "--kubeconfig <file>",
-      "kubeconfig of the cluster (default: that of kubectl if it is for mockube, or in the state folder)",
+      "kubeconfig of the cluster (default: kubectl's if it points to mockube, otherwise the one in the state folder)",
     )
-    .option("--state <dir>", "folder that keeps the cluster", DEFAULT_STATE);
+    .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE);
 
 /**
  * The files of `KUBECONFIG`, each once, without empty entries. Source: client-go tools/clientcmd/loader.go

@@ -12,8 +12,8 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
 
 export function uiCommand(): Command {
   const command = new Command("ui")
-    .description("open a page that shows what happens in the cluster")
-    .option("--no-open", "only print its address");
+    .description("open the web page that shows the cluster live")
+    .option("--no-open", "print the URL without opening a browser");
   return addTargetFlags(command).action(async (flags: TargetFlags & { readonly open: boolean }, self: Command) => {
     const api = await connect(kubeconfigOf(self, flags));
     const { url } = await requireSuccess(api.ask("GET", "/mockube/page"));

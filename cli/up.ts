@@ -69,95 +69,82 @@ interface UpFlags extends ClusterFlags, DnsFlags, ServiceAccountOptions, Webhook
 }
 
 export function upCommand(): Command {
+  const port = (flags: string, description: string): Option => new Option(flags, description).argParser(number(65535));
   const command = new Command("up")
-    .description("start a cluster, and run it until Ctrl-C")
-    .option("--state <dir>", "folder that keeps the cluster", DEFAULT_STATE)
-    .option("--memory", "keep nothing: the cluster is gone when it stops")
-    .option("--fsync", "every write waits for the disk: slower, but a power cut loses nothing")
-    .addOption(
-      new Option("--host <address>", "address or name to listen on; 0.0.0.0 means all addresses of the machine")
-        .argParser(host)
-        .default("127.0.0.1"),
-    )
-    .addOption(
-      new Option(
-        "--san <name>",
-        "another name or address for the server's certificate, for clients on other machines; can be repeated",
-      ).argParser(hosts),
-    )
-    .addOption(
-      new Option("--port <port>", "port of the API; 0 takes a free one").argParser(number(65535)).default(6443),
-    )
-    .addOption(
-      new Option("--dns-port <port>", "port of DNS (UDP and TCP); 0 takes a free one")
-        .argParser(number(65535))
-        .default(10053),
-    )
-    .addOption(
-      new Option("--control-port <port>", "port for the control API over gRPC; 0 takes a free one").argParser(
-        number(65535),
-      ),
-    )
-    .addOption(
-      new Option("--etcd-port <port>", "port for etcd's API, for etcdctl; 0 takes a free one").argParser(number(65535)),
-    )
-    .addOption(
-      new Option(
-        "--page-port <port>",
-        "port of the page that shows the cluster (default: 6480, or any free one)",
-      ).argParser(number(65535)),
-    )
-    .addOption(
-      new Option("--page-host <address>", "address on which the page is served. It has no TLS")
-        .argParser(host)
-        .default("127.0.0.1"),
-    )
-    .option("--no-page", "serve no page")
-    .option("--from-snapshot <file>", "begin a new cluster with what `etcdctl snapshot save` has written")
-    .option("--publish-nodeports", "open the node ports of Services on 127.0.0.1 of this machine")
-    .addOption(
-      new Option(
-        "--publish-ingress <port>",
-        "Ingresses answer on this port of 127.0.0.1; 0 takes a free one",
-      ).argParser(number(65535)),
-    )
-    .addOption(
-      new Option("--publish-ingress-tls <port>", "the same over HTTPS, with the certificates that they name").argParser(
-        number(65535),
-      ),
-    )
-    .option(
-      "--kubeconfig <file>",
-      "add the cluster to this kubeconfig; everything else in it stays (default: a file in the state folder)",
-    )
+    .description("start a cluster and run it until Ctrl-C")
+    .optionsGroup("State and data:")
+    .option("--state <dir>", "state folder, where the cluster is stored", DEFAULT_STATE)
+    .option("--memory", "keep the cluster in memory and discard it on exit")
+    .option("--fsync", "flush every write to disk: slower, but no write is lost in a power failure");
+  addDataFlags(command).option(
+    "--from-snapshot <file>",
+    "create the cluster from a file written by `etcdctl snapshot save`",
+  );
+  addClusterFlags(command, "brisk")
     .addOption(
       new Option(
         "--controllers <names>",
-        "the controllers that run, as kube-controller-manager's --controllers names them; none: an API server alone (default: all)",
-      ).argParser(names),
+        "comma-separated controllers to run, named as in kube-controller-manager; none runs only the API server (default: all)",
+      )
+        .argParser(names)
+        .helpGroup("Cluster:"),
+    )
+    .optionsGroup("API server:")
+    .addOption(
+      new Option("--host <address>", "address or host name to listen on; 0.0.0.0 listens on all interfaces")
+        .argParser(host)
+        .default("127.0.0.1"),
+    )
+    .addOption(port("--port <port>", "port of the API server; 0 picks a free port").default(6443))
+    .addOption(
+      new Option(
+        "--san <name>",
+        "extra host name or address for the server certificate, for clients on other machines; can be repeated",
+      ).argParser(hosts),
     )
     .option(
-      "--client-ca-file <file>",
-      "accept client certificates of these authorities (PEM), as well as the cluster's own",
+      "--kubeconfig <file>",
+      "add the cluster to this kubeconfig, keeping its other entries (default: a file in the state folder)",
     )
-    .option(
-      "--token-auth-file <file>",
-      'users with tokens that do not expire; each line is TOKEN,NAME,UID or TOKEN,NAME,UID,"GROUP,GROUP"',
+    .addOption(port("--control-port <port>", "serve the control API over gRPC on this port; 0 picks a free port"))
+    .addOption(port("--etcd-port <port>", "serve the etcd API on this port, for etcdctl; 0 picks a free port"))
+    .optionsGroup("DNS:")
+    .addOption(port("--dns-port <port>", "port of the DNS server (UDP and TCP); 0 picks a free port").default(10053));
+  addDnsFlags(command)
+    .optionsGroup("Services and Ingresses:")
+    .option("--publish-nodeports", "open the node ports of Services on 127.0.0.1")
+    .addOption(port("--publish-ingress <port>", "serve Ingresses on this port of 127.0.0.1; 0 picks a free port"))
+    .addOption(
+      port("--publish-ingress-tls <port>", "also serve Ingresses over HTTPS on this port, with their TLS Secrets"),
     )
-    .option(
-      "--admission-control-config-file <file>",
-      "an AdmissionConfiguration with defaults and exemptions of Pod Security",
-    )
-    .option(
-      "--end-with-parent",
-      "stop when the program that has started it ends, however it does: for tests that run mockube",
+    .optionsGroup("Web page:")
+    .addOption(
+      port("--page-port <port>", "port of the web page that shows the cluster (default: 6480, or a free port)"),
     )
     .addOption(
-      new Option("--log-level <level>", "write a log to stderr, as JSON lines").choices(LEVELS).default("silent"),
+      new Option("--page-host <address>", "address to serve the web page on, without TLS")
+        .argParser(host)
+        .default("127.0.0.1"),
+    )
+    .option("--no-page", "do not serve the web page")
+    .optionsGroup("Authentication:")
+    .option("--client-ca-file <file>", "also accept client certificates signed by the CAs in this PEM file")
+    .option(
+      "--token-auth-file <file>",
+      'file of static tokens; each line is TOKEN,NAME,UID or TOKEN,NAME,UID,"GROUP,GROUP"',
     );
-  return addDataFlags(
-    addAuditFlags(addWebhookFlags(addServiceAccountFlags(addDnsFlags(addClusterFlags(command, "brisk"))))),
-  )
+  addServiceAccountFlags(command)
+    .optionsGroup("Admission:")
+    .option(
+      "--admission-control-config-file <file>",
+      "AdmissionConfiguration with Pod Security defaults and exemptions",
+    );
+  addWebhookFlags(command);
+  return addAuditFlags(command)
+    .optionsGroup("Other options:")
+    .option("--end-with-parent", "stop when the parent process exits or is killed; useful when tests start mockube")
+    .addOption(new Option("--log-level <level>", "log to stderr as JSON lines").choices(LEVELS).default("silent"))
+    .helpOption(true)
     .addHelpText(
       "after",
       `

@@ -21,22 +21,23 @@ interface AddFlags extends TargetFlags {
 
 export function userCommand(): Command {
   const add = new Command("add")
-    .description("make a user who logs in with a client certificate, and write a kubeconfig for them")
+    .description("create a user with a client certificate, and write their kubeconfig")
     .argument("<name>", "name of the user")
-    .option("-g, --group <name>", "a group of the user; can be repeated", (group, before: readonly string[] = []) => [
-      ...before,
-      group,
-    ])
-    .option("--role <name>", "a ClusterRole that the user gets in the namespace, such as view, edit or admin")
+    .option(
+      "-g, --group <name>",
+      "add the user to this group; can be repeated",
+      (group, before: readonly string[] = []) => [...before, group],
+    )
+    .option("--role <name>", "grant this ClusterRole in the namespace, such as view, edit or admin")
     .option(
       "-n, --namespace <name>",
-      "the namespace of the role, which kubectl also uses when the user names none (default: that of the kubeconfig)",
+      "namespace of the role binding, and the user's default namespace (default: the kubeconfig's namespace)",
     )
-    .option("--for <duration>", "how long the user can log in, such as 8h (default: a year)")
-    .option("-o, --output <file>", "where to write the kubeconfig; - is the standard output (default: NAME.kubeconfig)")
-    .option("--merge", "write no file of its own: add the context NAME@CLUSTER to the kubeconfig of the cluster")
+    .option("--for <duration>", "how long the certificate is valid, such as 8h (default: one year)")
+    .option("-o, --output <file>", "file to write the kubeconfig to; - means stdout (default: NAME.kubeconfig)")
+    .option("--merge", "add the context NAME@CLUSTER to the cluster's kubeconfig instead of writing a new file")
     .action((name: string, flags: AddFlags, self: Command) => addUser(name, flags, self));
-  const command = new Command("user").description("make users for a cluster");
+  const command = new Command("user").description("create users");
   command.addCommand(addTargetFlags(add).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }

@@ -12,13 +12,13 @@ export function addWebhookFlags(command: Command): Command {
     .addOption(
       new Option(
         "--service <name.namespace=host:port>",
-        "a program that stands behind a Service: webhooks that name the Service are asked there; can be repeated",
+        "send webhook calls for this Service to a program outside the cluster; can be repeated",
       ).argParser(service),
     )
     .addOption(
       new Option(
         "--webhooks <mode>",
-        "webhooks behind simulated pods, which cannot answer. lenient: requests pass, with a warning. strict: as if the pods were dead",
+        "how to treat webhooks served by simulated pods, which cannot respond. lenient: allow the request with a warning. strict: treat the webhook as unreachable",
       )
         .choices([...WEBHOOKS_MODES])
         .default("lenient"),

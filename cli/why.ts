@@ -14,17 +14,20 @@ interface WhyFlags extends TargetFlags {
 
 export function whyCommand(): Command {
   const command = new Command("why")
-    .description("explain what an object waits for, which rule makes it wait, and when it continues")
+    .description("explain what an object is waiting for, and why")
     .argument("<object...>", "TYPE/NAME or TYPE NAME, as in kubectl: pod/web-0, sts web")
-    .option("-n, --namespace <name>", "namespace of the object (default: that of the kubeconfig)")
+    .option("-n, --namespace <name>", "namespace of the object (default: the kubeconfig's namespace)")
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))
     .addOption(languageOption());
   return addTargetFlags(command)
     .addHelpText(
       "after",
       `
-It knows pods (also those that are not created yet), StatefulSets, Deployments, ReplicaSets, DaemonSets, Jobs, CronJobs, claims, volumes, nodes, Services,
-Ingresses, autoscalers, disruption budgets, certificate requests and namespaces. Of other objects it knows why they are not deleted yet.
+Supports pods (including those not created yet), StatefulSets, Deployments,
+ReplicaSets, DaemonSets, Jobs, CronJobs, PersistentVolumeClaims,
+PersistentVolumes, nodes, Services, Ingresses, HorizontalPodAutoscalers,
+PodDisruptionBudgets, CertificateSigningRequests and namespaces. For other
+objects, it explains only what is blocking their deletion.
 
 Examples:
   $ mockube why pod/web-1

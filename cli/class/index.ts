@@ -15,43 +15,45 @@ function learners(text: string): number {
 
 export function classCommand(): Command {
   return new Command("class")
+    .summary("run a lab for a class, with one cluster per learner")
     .description(
-      "start a cluster and a lab for each learner, with a page for each and a board for the teacher. Ctrl-C ends it; the next start goes on from there",
+      "start a cluster, a lab and a web page for each learner, and a progress board for the teacher. Stop with Ctrl-C, and run it again to resume",
     )
     .addOption(
-      new Option("--learners <count>", `how many learn, up to ${MOST}`)
+      new Option("--learners <count>", `number of learners, up to ${MOST}`)
         .argParser(learners)
         .conflicts(["names", "namesFile"]),
     )
-    .addOption(
-      new Option("--names <names>", "who learns, with commas between them").argParser(names).conflicts("namesFile"),
-    )
+    .addOption(new Option("--names <names>", "comma-separated learner names").argParser(names).conflicts("namesFile"))
+    .option("--names-file <file>", "read learner names from a file: one per line, or a spreadsheet saved as .csv")
+    .option("--lab <lab>", "a name from `mockube lab list`, or a lab folder (default: the first beginner lab)")
     .option(
-      "--names-file <file>",
-      "the same from a file: one name a line, or a table that a spreadsheet has saved as .csv",
+      "--again",
+      "restart the lab, or switch to another. Learners' progress is deleted, but their links keep working",
     )
-    .option("--lab <lab>", "a name of `mockube lab list`, or the folder of a lab (default: the first for beginners)")
-    .option("--again", "begin the lab anew, or another one. What learners have done is gone; their links go on working")
     .addOption(
-      new Option("--host <address>", "address or name by which learners reach this machine")
+      new Option("--host <address>", "address or host name that learners use to reach this machine")
         .argParser(host)
         .default("127.0.0.1"),
     )
     .addOption(
-      new Option("--port <port>", "port of the pages; the clusters take those after it (default: 6500)").argParser(
-        number(65535),
-      ),
+      new Option(
+        "--port <port>",
+        "port of the web pages; the clusters use the following ports (default: 6500)",
+      ).argParser(number(65535)),
     )
-    .option("--state <dir>", "folder that keeps the class", path.join(DEFAULT_STATE, "class"))
+    .option("--state <dir>", "state folder of the class", path.join(DEFAULT_STATE, "class"))
     .addOption(languageOption())
-    .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default("brisk"))
+    .addOption(
+      new Option("--pace <name>", "how fast simulated pods start and stop").choices([...PACES]).default("brisk"),
+    )
     .addHelpText(
       "after",
       `
 Examples:
   $ mockube class --learners 30 --host 192.168.1.20
   $ mockube class --names ana,ben --lab statefulset
-  $ mockube class                                      the same class as last time
+  $ mockube class   # resume the last class
 `,
     )
     .action(async (flags: ClassFlags) => (await import("./start.js")).startClass(flags));

@@ -11,11 +11,11 @@ interface ExportFlags extends TargetFlags {
 
 export function exportCommand(): Command {
   const command = new Command("export")
-    .description("write the objects of a running cluster into a folder, one YAML file each")
-    .argument("<dir>", "the folder; files that others have put there stay")
+    .description("write a cluster's objects to a folder, one YAML file each")
+    .argument("<dir>", "output folder; unrelated files in it are kept")
     .option(
       "-a, --all",
-      "also what every cluster has, and what controllers make of other objects: pods, ReplicaSets, Events",
+      "include built-in objects and those created by controllers, such as pods, ReplicaSets and Events",
     );
   return addTargetFlags(command)
     .addHelpText(

@@ -13,12 +13,9 @@ export const addDataFlags = (command: Command): Command =>
   command
     .option(
       "--from <dir>",
-      "start with the objects in this folder or file, such as `mockube export` writes, or your own manifests",
+      "load objects from this folder or file at startup: your manifests, or the output of `mockube export`",
     )
-    .option(
-      "--export-on-exit <dir>",
-      "write the cluster's objects into this folder when it stops, as `mockube export` does",
-    );
+    .option("--export-on-exit <dir>", "export the cluster's objects to this folder on exit, as `mockube export` does");
 
 export async function exportOnExit({ url, ca, token }: Cluster, { exportOnExit: folder }: DataFlags): Promise<void> {
   if (folder === undefined) return;

@@ -12,9 +12,9 @@ interface ImportFlags extends TargetFlags {
 
 export function importCommand(): Command {
   const command = new Command("import")
-    .description("bring the objects in folders or files into a running cluster, in an order that works")
-    .argument("<paths...>", "folders and files, YAML or JSON; - is the standard input")
-    .option("-n, --namespace <name>", "where objects go that name no namespace (default: that of the kubeconfig)");
+    .description("load manifests into a running cluster, in dependency order")
+    .argument("<paths...>", "YAML or JSON files, or folders of them; - means stdin")
+    .option("-n, --namespace <name>", "namespace for objects that specify none (default: the kubeconfig's namespace)");
   return addTargetFlags(command)
     .addHelpText(
       "after",

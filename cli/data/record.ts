@@ -17,15 +17,19 @@ interface RecordFlags {
 
 export function recordCommand(): Command {
   return new Command("record")
-    .description("read any cluster into a folder that `mockube up --from` starts with; nothing is changed there")
-    .argument("<dir>", "the folder; files that others have put there stay")
-    .option("--context <name>", "which cluster of the kubeconfig (default: the current one)")
-    .option("--kubeconfig <file>", "the kubeconfig (default: $KUBECONFIG, or ~/.kube/config)")
-    .option("-n, --namespace <names>", "only these namespaces, and definitions; with commas between them", names)
-    .option("--secrets", "also Secrets: they are then in the folder for all to read")
+    .description("copy any Kubernetes cluster to a folder for `mockube up --from`, without changing it")
+    .argument("<dir>", "output folder; unrelated files in it are kept")
+    .option("--context <name>", "kubeconfig context to read from (default: the current context)")
+    .option("--kubeconfig <file>", "kubeconfig to use (default: $KUBECONFIG, or ~/.kube/config)")
+    .option(
+      "-n, --namespace <names>",
+      "copy only these comma-separated namespaces, plus CustomResourceDefinitions",
+      names,
+    )
+    .option("--secrets", "include Secrets, which anyone with access to the folder can then read")
     .option(
       "-a, --all",
-      "also what every cluster has, and what controllers make of other objects: pods, ReplicaSets, Events",
+      "include built-in objects and those created by controllers, such as pods, ReplicaSets and Events",
     )
     .addHelpText(
       "after",

@@ -4,7 +4,7 @@ import { installCommand, removeCommand } from "./setup.js";
 
 export function dnsCommand(): Command {
   return new Command("dns")
-    .description("resolve names of the cluster, here or on the whole machine")
+    .description("query cluster DNS, or make this machine use it")
     .addCommand(queryCommand())
     .addCommand(installCommand())
     .addCommand(removeCommand());

@@ -12,19 +12,16 @@ interface QueryFlags extends TargetFlags {
 /** `mockube dns query`: asks the cluster's DNS as a pod would, and says where the answer comes from. */
 export function queryCommand(): Command {
   const command = new Command("query")
-    .description("ask the cluster's DNS as a pod would, and explain the answer")
-    .argument("<name>", "the name; the pod's search list applies, unless the name ends with a dot")
-    .argument("[type]", "A, AAAA, SRV, PTR, TXT, ...", "A")
-    .option(
-      "--from <namespace[/pod]>",
-      "who asks: any pod of a namespace, or this one (default: the kubeconfig's namespace)",
-    )
-    .option("-o, --output <format>", "json: output for programs");
+    .description("resolve a name as a pod would, and explain the response")
+    .argument("<name>", "name to resolve; the pod's search list applies unless it ends with a dot")
+    .argument("[type]", "record type, such as A, AAAA, SRV, PTR or TXT", "A")
+    .option("--from <namespace[/pod]>", "query from this namespace or pod (default: the kubeconfig's namespace)")
+    .option("-o, --output <format>", "output format: json for machine-readable output");
   return addTargetFlags(command)
     .addHelpText(
       "after",
       `
-Exit status: 0 when there is a record, 1 when there is none.
+Exits with 0 if a record was found, and with 1 otherwise.
 
 Examples:
   $ mockube dns query web-0.nginx

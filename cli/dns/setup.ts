@@ -30,20 +30,20 @@ interface InstallFlags extends SetupFlags {
 
 const addSetupFlags = (command: Command): Command =>
   command
-    .option("--yes", "run the commands; without it they are only printed, as a shell script")
-    .addOption(
-      new Option("--for <resolver>", "the resolver of this machine (default: the one that is found)").choices(
-        RESOLVERS,
-      ),
-    )
-    .option("--root <dir>", "write below this folder and run no command: for an image of another machine", "/");
+    .option("--yes", "run the commands instead of printing them as a shell script")
+    .addOption(new Option("--for <resolver>", "resolver to configure (default: auto-detected)").choices(RESOLVERS))
+    .option(
+      "--root <dir>",
+      "write files under this folder and run no commands, for building another machine's image",
+      "/",
+    );
 
 /** `mockube dns install`: makes the machine's resolver ask the cluster for its names. */
 export function installCommand(): Command {
   const command = new Command("install")
-    .description("let this machine resolve names below cluster.local: print the commands, or run them with --yes")
+    .description("make this machine resolve cluster.local names; prints the commands, or runs them with --yes")
     .addOption(
-      new Option("--dns-port <port>", "port of the cluster's DNS (default: that of the running cluster)").argParser(
+      new Option("--dns-port <port>", "port of the cluster's DNS server (default: the running cluster's)").argParser(
         number(65535),
       ),
     );
@@ -63,7 +63,7 @@ Examples:
 /** `mockube dns remove`: removes only what `install` wrote. */
 export function removeCommand(): Command {
   const command = new Command("remove").description(
-    "undo `mockube dns install`: print the commands, or run them with --yes",
+    "undo `mockube dns install`; prints the commands, or runs them with --yes",
   );
   return addSetupFlags(command)
     .addHelpText(

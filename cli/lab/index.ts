@@ -23,20 +23,18 @@ const within = (name: "check" | "hint" | "solution" | "next" | "reset" | "finish
   );
 
 export function labCommand(): Command {
-  const command = new Command("lab").description("learn Kubernetes in small steps that check themselves, offline");
+  const command = new Command("lab").description("learn Kubernetes offline, with self-checking exercises");
   const all = [
     new Command("list")
-      .description("list the labs")
+      .description("list the available labs")
       .addOption(languageOption())
       .action(async ({ language }: StartFlags) => (await actions()).listLabs(language)),
     new Command("start")
-      .description(
-        "start a cluster for a lab, and a shell in which to work. Ctrl-D ends both; the next start goes on from there",
-      )
-      .argument("<lab>", "a name of `mockube lab list`, or the folder of a lab")
-      .argument("[command...]", "a command instead of your shell, after --")
-      .option("--again", "begin anew")
-      .option("--state <dir>", "folder that keeps the lab (default: one in ~/.mockube/labs)")
+      .description("start a cluster and a shell for a lab. Exit with Ctrl-D, and run it again to resume")
+      .argument("<lab>", "a name from `mockube lab list`, or a lab folder")
+      .argument("[command...]", "command to run instead of your shell; put it after --")
+      .option("--again", "discard your progress and start over")
+      .option("--state <dir>", "state folder of the lab (default: a folder in ~/.mockube/labs)")
       .addOption(languageOption())
       .action(async (name: string, words: string[], flags: StartFlags, self: Command) =>
         (await actions()).startLab(name, words, {
@@ -44,31 +42,28 @@ export function labCommand(): Command {
           isLanguageChosen: self.getOptionValueSource("language") === "cli",
         }),
       ),
-    within("check", "say whether the step is done, and what is missing"),
-    within("hint", "help a little; each call says more"),
+    within("check", "check the current step, and show what is missing"),
+    within("hint", "show a hint; repeat for more"),
     within("solution", "show the commands that solve the step"),
-    within("next", "go on to the next step").option(
-      "--anyway",
-      "also when this one is not done: mockube solves it for you",
-    ),
-    within("reset", "bring the cluster back to the beginning of the step"),
+    within("next", "go to the next step").option("--anyway", "if the current step is not done, let mockube solve it"),
+    within("reset", "reset the cluster to the start of the step"),
     addTargetFlags(
-      new Command("step").description("go to any task of an exam").argument("<number>", "of the task"),
+      new Command("step").description("go to any task of an exam").argument("<number>", "task number"),
     ).action(async (number: string, flags: TargetFlags, self: Command) => {
       const { sessionOf, step } = await actions();
       await step(await sessionOf(flags, self), { number: Number(number) });
     }),
-    within("finish", "end an exam, and count the points"),
+    within("finish", "finish an exam and show your score"),
     new Command("new")
-      .description("for authors: make a folder with a small lab, to be changed")
-      .argument("<folder>", "it must not be there yet")
+      .description("for authors: create a small lab to use as a template")
+      .argument("<folder>", "folder to create; it must not exist")
       .action(async (folder: string) => (await actions()).newLab(folder)),
     new Command("test")
       .description(
-        "for authors: play all steps of labs. A check has to fail before the solution and after near misses, and to hold after right answers",
+        "for authors: run every step of labs. Each check must fail before the solution and after near misses, and pass after correct answers",
       )
-      .argument("[lab...]", "names or folders (default: all of mockube's)")
-      .option("--solutions", "only the solutions, without other right answers and near misses")
+      .argument("[lab...]", "lab names or folders (default: all built-in labs)")
+      .option("--solutions", "test only the solutions, not alternative answers or near misses")
       .action(async (names: string[], { solutions }: { readonly solutions?: boolean }) =>
         (await actions()).testLabs(names, solutions === true),
       ),

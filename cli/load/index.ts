@@ -18,20 +18,21 @@ interface LoadRunFlags extends TargetFlags {
 
 export function loadCommand(): Command {
   const command = new Command("load")
+    .summary("generate load by creating, updating and deleting objects")
     .description(
-      "keep a cluster busy: create, scale, update and delete objects as a file describes it, until that is done or Ctrl-C",
+      "create, scale, update and delete objects as described in a load file, until it is finished or you press Ctrl-C",
     )
-    .argument("[file]", "the description: templates of objects, how many, and how fast")
-    .option("--audit-log <file>", "play the writes of an audit log instead")
-    .option("--speed <factor>", "with --audit-log: 10 plays ten seconds of the log in one (default: 1)", factor)
-    .option("--clean", "delete what it has made when it ends, and first what an earlier run has left")
-    .option("--yes", "do not ask before it writes to a cluster that is not mockube's")
-    .option("--json", "print the result for programs");
+    .argument("[file]", "load file with object templates, counts and a rate")
+    .option("--audit-log <file>", "replay the writes in an audit log instead")
+    .option("--speed <factor>", "replay speed for --audit-log; 10 is ten times as fast (default: 1)", factor)
+    .option("--clean", "delete leftovers of earlier runs first, and the created objects on exit")
+    .option("--yes", "do not ask before writing to a cluster other than mockube")
+    .option("--json", "print the result as JSON");
   return addTargetFlags(command)
     .addHelpText(
       "after",
       `
-A short description, with an object as \`kubectl get -o yaml\` prints it:
+A minimal load file, where deployment.yaml is an ordinary manifest:
   rate: 20
   objects:
     - { count: 100, scale: 30%, delete: 10%, template: deployment.yaml }

@@ -43,58 +43,53 @@ function prefix(text: string): string {
 
 export const nodesCommand = (): Command =>
   addImageFlag(new Command("nodes"))
-    .description("join simulated nodes to any Kubernetes cluster, and run them until Ctrl-C")
-    .option("--kubeconfig <file>", "kubeconfig of the cluster (default: that of kubectl)")
-    .option("--context <name>", "context in the kubeconfig (default: the current one)")
+    .description("join simulated nodes to any Kubernetes cluster until Ctrl-C")
+    .option("--kubeconfig <file>", "kubeconfig of the cluster (default: kubectl's)")
+    .option("--context <name>", "kubeconfig context (default: the current context)")
     .addOption(
       new Option("--count <count>", "number of nodes, spread over three zones (default: 3)").argParser(number(50_000)),
     )
-    .addOption(
-      new Option("--node-pools <file>", "YAML file with the pools of the nodes, in place of --count").conflicts(
-        "count",
-      ),
-    )
-    .addOption(
-      new Option("--name-prefix <prefix>", "beginning of the nodes' names").argParser(prefix).default("mockube"),
-    )
+    .addOption(new Option("--node-pools <file>", "YAML file with node pools, instead of --count").conflicts("count"))
+    .addOption(new Option("--name-prefix <prefix>", "prefix of the node names").argParser(prefix).default("mockube"))
     .addOption(
       new Option(
         "--taint <key=value:effect>",
-        "taint of the nodes; can be repeated. '' for none (default: mockube.dev/node=simulated:NoSchedule)",
+        "taint for the nodes, or '' for none; can be repeated (default: mockube.dev/node=simulated:NoSchedule)",
       ).argParser(taintFlag),
     )
     .option(
       "--address <address>",
-      "address of this machine that the API server reaches, for logs and exec (default: it is found)",
+      "address at which the API server can reach this machine, for logs and exec (default: auto-detected)",
     )
-    .option("--storage-class <name>", "StorageClass for volumes on the nodes; '' for none", "mockube")
+    .option("--storage-class <name>", "StorageClass for volumes on the nodes, or '' for none", "mockube")
     .option(
       "--state <dir>",
-      "folder for volumes and logs; processes on one machine share it",
+      "folder for volumes and logs, shared by all processes on this machine",
       path.join(DEFAULT_STATE, "nodes"),
     )
-    .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default("brisk"))
+    .addOption(
+      new Option("--pace <name>", "how fast simulated pods start and stop").choices([...PACES]).default("brisk"),
+    )
     .addOption(
       new Option(
         "--images <which>",
-        "any: every image exists and runs. known: a version that never existed cannot be pulled",
+        "known: pulling a tag of a well-known image that was never published fails. any: every image exists and runs",
       )
         .choices([...IMAGE_MODES])
         .default("known"),
     )
-    .option("--remove", "remove all simulated nodes from the cluster, and end")
-    .option("--yes", "do not ask before it writes to a cluster that has real nodes")
-    .addOption(
-      new Option("--log-level <level>", "write a log to stderr, as JSON lines").choices(LEVELS).default("warn"),
-    )
+    .option("--remove", "remove all simulated nodes from the cluster and exit")
+    .option("--yes", "do not ask before writing to a cluster that has real nodes")
+    .addOption(new Option("--log-level <level>", "log to stderr as JSON lines").choices(LEVELS).default("warn"))
     .addHelpText(
       "after",
       `
-Only pods that tolerate the taint run on the nodes. Run the command several times, and the processes share the nodes.
+Only pods that tolerate the taint run on these nodes. If you run the command
+several times, the processes divide the nodes between them.
 
 Examples:
   $ mockube nodes --count 1000
-  $ mockube nodes --kubeconfig ./kubeconfig --context test --node-pools pools.yaml
+  $ mockube nodes --context test --node-pools pools.yaml
   $ mockube nodes --remove
 `,
     )
