@@ -1,7 +1,9 @@
 import type { KubeObject } from "../api/kinds/object.js";
 import type { PatchType } from "../server/pipeline/patch.js";
 
-/** A resource: `{ group: "apps", version: "v1", resource: "statefulsets" }`. */
+/**
+ * Identifies a resource, such as `{ group: "apps", version: "v1", resource: "statefulsets" }`. The core group is `""`.
+ */
 export interface ResourceRef {
   readonly group: string;
   readonly version: string;
@@ -9,8 +11,9 @@ export interface ResourceRef {
 }
 
 export interface WriteOptions {
-  /** Replaces the client's field manager for this write. */
+  /** Overrides the client's field manager for this write. */
   readonly fieldManager?: string;
+  /** Validates the write without storing it. */
   readonly dryRun?: boolean;
   /** Called with the annotations that admission adds to the request's audit event. */
   readonly annotate?: (key: string, value: string, level?: "Request") => void;
@@ -28,27 +31,31 @@ export interface ClientListOptions {
 }
 
 /**
- * One resource, as an API client sees it. Every call takes the same path as an external request, with admission,
- * validation and events for watchers. Returned objects are shared and must not be changed. Errors are ApiErrors
- * (client/index.ts exports predicates for them). `namespace` is "" for cluster-scoped resources, and for lists over all
- * namespaces. Integers are numbers up to 2^53 and bigints beyond, so that an object can be written back without loss.
+ * A client for one resource. Calls go through admission and validation and trigger watch events, like external
+ * requests, and reject with an `ApiError`. Pass `""` as the namespace for cluster-scoped resources, or to list all
+ * namespaces.
+ *
+ * Returned objects are shared, so do not modify them. Integers beyond 2^53 are bigints, so that objects can be written
+ * back without loss.
  */
 export interface ResourceClient<T extends KubeObject = KubeObject> {
+  /** Reads an object. */
   get(namespace: string, name: string): Promise<T>;
+  /** Lists objects. */
   list(
     namespace: string,
     options?: ClientListOptions,
   ): Promise<{ readonly items: readonly T[]; readonly resourceVersion: string }>;
+  /** Creates an object. */
   create(namespace: string, object: T, options?: WriteOptions): Promise<T>;
-  /** PUT; checks metadata.resourceVersion if it is set. */
+  /** Replaces an object. If `metadata.resourceVersion` is set, it must be current. */
   update(namespace: string, object: T, options?: WriteOptions): Promise<T>;
-  /** PUT on the `status` subresource. */
+  /** Replaces the `status` subresource. */
   updateStatus(namespace: string, object: T, options?: WriteOptions): Promise<T>;
   /**
-   * Reads and writes an object in one step inside the commit, so there is never a conflict. `change` gets the current
-   * object (shared: copy what you change), and returns the new one, or undefined for no change. Admission and
-   * validation apply as for an update. `subresource`: "", "status" or another view. Resolves to the current object.
-   * Throws 404 if it does not exist.
+   * Reads and updates an object atomically, so it never conflicts. `change` receives the current, shared object, and
+   * returns a modified copy, or `undefined` for no change. Admission and validation apply as for an update. Resolves to
+   * the resulting object, or rejects with 404.
    */
   modify(
     namespace: string,
@@ -56,6 +63,7 @@ export interface ResourceClient<T extends KubeObject = KubeObject> {
     change: (current: T) => T | undefined,
     options?: WriteOptions & { readonly subresource?: string },
   ): Promise<T>;
+  /** Patches an object or a subresource. `force` takes over conflicting fields in a server-side apply. */
   patch(
     namespace: string,
     name: string,
@@ -63,12 +71,13 @@ export interface ResourceClient<T extends KubeObject = KubeObject> {
     patch: unknown,
     options?: WriteOptions & { readonly subresource?: string; readonly force?: boolean },
   ): Promise<T>;
+  /** Deletes an object. */
   delete(namespace: string, name: string, options?: ClientDeleteOptions): Promise<void>;
-  /** GET on `scale`, which returns an autoscaling/v1 Scale. Throws 404 if the resource has none. */
+  /** Reads the `scale` subresource, an autoscaling/v1 Scale. Rejects with 404 if the resource has none. */
   getScale(namespace: string, name: string): Promise<KubeObject>;
-  /** PUT on `scale`; checks metadata.resourceVersion if it is set. */
+  /** Replaces the `scale` subresource. If `metadata.resourceVersion` is set, it must be current. */
   updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject>;
-  /** POST to a subresource such as pods/binding, pods/eviction, serviceaccounts/token. */
+  /** Posts to a subresource, such as pods/binding, pods/eviction or serviceaccounts/token. */
   createSubresource(
     namespace: string,
     name: string,
@@ -78,12 +87,11 @@ export interface ResourceClient<T extends KubeObject = KubeObject> {
   ): Promise<KubeObject>;
 }
 
+/** An in-process client for the Kubernetes API. */
 export interface Client {
+  /** Returns a client for one resource. */
   resource<T extends KubeObject = KubeObject>(ref: ResourceRef): ResourceClient<T>;
-  /**
-   * The same API as another user and field manager:
-   * `system:serviceaccount:kube-system:statefulset-controller`, manager `kube-controller-manager`.
-   */
+  /** Returns a client that acts as another user and field manager. */
   as(user: string, fieldManager: string): Client;
 }
 
@@ -99,23 +107,25 @@ export interface InformerHandler<T extends KubeObject> {
 }
 
 /**
- * A cache of one resource. It changes in the turn of each commit, before the write's promise settles, so a caller that
- * has awaited a write finds it here. Objects are parsed once, shared by all, and must not be changed. Handlers run
- * synchronously, must be short (enqueue a key) and must not throw.
+ * A cache of one resource. It is updated before a write's promise settles, so it always reflects the writes that you
+ * have awaited. Objects are shared, so do not modify them. Handlers run synchronously, and must be quick and must not
+ * throw.
  */
 export interface Informer<T extends KubeObject = KubeObject> {
+  /** Returns a cached object. */
   get(namespace: string, name: string): T | undefined;
-  /** The objects of a namespace, or of all with "" or undefined, sorted by key. */
+  /** Returns the objects in a namespace, or in all namespaces if it is omitted or `""`, sorted by key. */
   list(namespace?: string): readonly T[];
   /**
-   * Adds an index, once for each name; an object may have several keys. It is filled at its first use, so `keys` must
-   * depend on the object alone.
+   * Adds an index, unless one with this name exists. An object may have several keys. The index is built on first use,
+   * so `keys` must depend only on the object.
    */
   addIndex(name: string, keys: (object: T) => readonly string[]): void;
+  /** Returns the objects that have a key in an index. */
   byIndex(name: string, key: string): readonly T[];
   /**
-   * Adds a handler, and calls its `add` for the existing objects. Returns a function that removes it. `mentioning`: of
-   * the existing objects, only those whose JSON contains one of these texts, so that the others need not be parsed.
+   * Adds a handler, calls its `add` for existing objects, and returns a function that removes it. With `mentioning`,
+   * existing objects are skipped without being parsed unless their JSON contains one of the strings.
    */
   handle(handler: InformerHandler<T>, mentioning?: readonly string[]): () => void;
 }
@@ -126,8 +136,10 @@ export interface Informer<T extends KubeObject = KubeObject> {
  */
 export const CHANGES_ONLY: readonly string[] = [];
 
+/** The shared informers of a cluster. */
 export interface Informers {
-  /** The shared informer of a resource, which is filled at the first call. */
+  /** Returns the shared informer for a resource. Its cache is filled on the first call. */
   informer<T extends KubeObject = KubeObject>(ref: ResourceRef): Informer<T>;
+  /** Stops all informers. */
   stop(): void;
 }

@@ -25,103 +25,177 @@ import type { ManualTime } from "./time/settle.js";
 import { trackCalls } from "./time/skipping/track-calls.js";
 import type { ControlPlane, EtcdPort } from "./types.js";
 
-/** A user's certificate and key in PEM, and a kubeconfig with them. */
+/** A user created by `cluster.user`, with a client certificate and a kubeconfig. */
 export interface User extends UserCredential {
+  /** The user's kubeconfig, as YAML text. */
   readonly kubeconfig: string;
-  /** The path of a file with the user's kubeconfig. */
+  /** The path of a file that contains the user's kubeconfig. */
   readonly kubeconfigFile: string;
 }
 
-/** A running cluster. */
+/** A running cluster, returned by `startCluster` and `cluster.fork`. */
 export interface Cluster extends ClusterMethods {
-  /** `https://127.0.0.1:PORT` */
+  /** The URL of the API server, such as `https://127.0.0.1:6443`. */
   readonly url: string;
+  /** The port of the API server. */
   readonly port: number;
   /**
-   * True if this start created the cluster. False if the state folder already had one, which keeps its nodes and
-   * classes.
+   * True if this start created the cluster. False if the state folder already held one, which keeps its nodes and
+   * StorageClasses.
    */
   readonly made: boolean;
-  /** Undefined when DNS is off. */
+  /** The port of the DNS server, unless DNS is disabled. */
   readonly dnsPort: number | undefined;
-  /** Ports of the additional DNS servers. */
+  /** The ports of the DNS servers in the `dns.extra` option. */
   readonly dnsExtra: Readonly<Partial<Record<PodsMode, number>>>;
-  /** The port for DNS over gRPC, if it is on. */
+  /** The port of DNS over gRPC, if the `dns.grpc` option is set. */
   readonly grpcPort: number | undefined;
-  /** The port of the control API over gRPC, if it is on. */
+  /** The gRPC port of the control API, if the `control` option is set. */
   readonly controlPort: number | undefined;
-  /** The port of etcd's API and the folder with its certificates, if it is on. */
+  /** The port and client certificates of the etcd API, if the `etcd` option is set. */
   readonly etcd: EtcdPort | undefined;
-  /** The ports for Ingresses on this machine, if they are on (`publishIngress`). */
+  /** The local ports that serve Ingresses, if the `publishIngress` option is set. */
   readonly ingress: IngressPorts | undefined;
+  /** The administrator's bearer token. */
   readonly token: string;
-  /** The cluster's certificate authority, in PEM. */
+  /** The cluster's CA certificate, in PEM. */
   readonly ca: string;
-  /** The text of a kubeconfig for this cluster. */
+  /** The administrator's kubeconfig, as YAML text. */
   readonly kubeconfig: string;
   /**
-   * The path of a kubeconfig for this cluster and no other: `{ ...process.env, KUBECONFIG: cluster.kubeconfigFile
-   * }`. It is the file of the option `kubeconfig` while this is the current cluster there. Otherwise a new file is
-   * written when this property is first read. That file stays until the process ends, so that programs do not fall back
-   * to another cluster.
+   * The path of a kubeconfig that points to this cluster, for use as `KUBECONFIG`. This is the file in the `kubeconfig`
+   * option while this cluster is its current context. Otherwise a temporary file is written on first access and kept
+   * until the process exits, so that programs cannot fall back to another cluster.
    */
   readonly kubeconfigFile: string;
-  /**
-   * The context of this cluster in the file of the option `kubeconfig`, and the context that was current there before.
-   */
+  /** The context that was added to the file in the `kubeconfig` option, and the one that was current before. */
   readonly context: ContextChange | undefined;
+  /** The folder that holds the contents of volumes. */
   readonly volumesDir: string;
+  /**
+   * An in-process API client, for operations that have no method of their own, such as patch and delete.
+   *
+   * @example
+   * const pods = cluster.client.resource({ group: "", version: "v1", resource: "pods" });
+   * await pods.patch("default", "web-0", "application/merge-patch+json", { metadata: { labels: { canary: "true" } } });
+   * await pods.delete("default", "web-1");
+   */
   readonly client: Client;
+  /** Shared in-process caches of the cluster's objects, with change handlers. */
   readonly informers: Informers;
+  /** The cluster's clock. `clock.now()` returns the time in the cluster. */
   readonly clock: Clock;
   /**
-   * Moves the time of a cluster whose `clock` is "manual", "skipping" or a manual clock. With any other clock it is
-   * undefined; the type leaves that out to keep tests short.
+   * Advances the cluster's time. It is available only if the `clock` option is `"manual"`, `"skipping"` or a
+   * `ManualClock`. Otherwise it is `undefined`, which the type omits to keep tests short.
+   *
+   * @example
+   * const start = cluster.time.now();
+   * await cluster.time.advance(60 * 60_000);
+   * expect(cluster.time.now() - start).toBe(60 * 60_000);
    */
   readonly time: ManualTime;
   /**
-   * Creates a user who authenticates with a client certificate: `user({ name: "jane", groups: ["developers"] })`. RBAC
-   * decides what the user may do.
+   * Creates a user who authenticates with a client certificate. Grant the user permissions with RBAC.
+   *
+   * @example
+   * const jane = cluster.user({ name: "jane", groups: ["developers"] });
+   * const env = { ...process.env, KUBECONFIG: jane.kubeconfigFile };
    */
   user(options: UserOptions): User;
   /**
-   * Explains what an object is waiting for: `why("pod/web-0", { namespace })`. Without controllers the explanation is
-   * empty.
+   * Explains what an object is waiting for, like `mockube why`. The explanation is empty if no controllers run.
+   *
+   * @example
+   * const { text, reasons } = await cluster.why("statefulset/web");
+   * if (reasons.length > 0) console.log(text);
    */
   readonly why: Why;
   /**
-   * Injects a fault that makes client requests fail, wait or return stale data: `fault({ verb: "update", resource:
-   * "pods", error: 409, times: 3 })`.
+   * Injects a fault. It can make API requests fail, respond slowly or return stale data, break DNS lookups or volume
+   * provisioning, or stop a node. The cluster's own methods, such as `cluster.get`, are affected only if you start it
+   * with `requests: true`.
+   *
+   * @example
+   * // The next two updates of a ConfigMap fail with 409 Conflict.
+   * const conflict = cluster.fault({ verb: "update", resource: "configmaps", error: 409, times: 2 });
+   * // Run the code under test here, then check conflict.hits.
+   * await conflict.end();
    */
   readonly fault: AddFault;
   /**
-   * The requests of clients so far: `requests({ verb: "patch", resource: "pods" })`. Those of the cluster's own
-   * controllers are left out.
+   * Returns the API requests that clients have made, oldest first, as audit events. A request is recorded before its
+   * client gets the response, and a watch when it starts. By default, requests from built-in controllers and from the
+   * cluster's own methods are left out.
+   *
+   * @example
+   * cluster.requests.clear();
+   * // Run the code under test here.
+   * expect(cluster.requests({ verb: "delete", resource: "pods" })).toHaveLength(0);
    */
   readonly requests: RecordedRequests;
-  /** Resolves when no controller has queued or running work. Future timers do not count. */
+  /**
+   * Resolves when no controller has queued or running work. It does not wait for future timers.
+   *
+   * @example
+   * await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
+   * await cluster.settle();
+   * await cluster.get("serviceaccount/default", { namespace: "shop" });
+   */
   settle(): Promise<void>;
   /**
-   * Creates an isolated copy: changes in one cluster do not appear in the other. The copy has its own port and
-   * kubeconfig, and the same users and tokens. Its controllers, kubelets and DNS start with the first change. It stops
-   * when this cluster stops, or before.
+   * Creates an isolated copy of the cluster: changes to one do not affect the other. The fork has its own port and
+   * kubeconfig, and the same users and tokens. Its controllers, kubelets and DNS start on its first write. Stopping a
+   * cluster also stops its forks.
+   *
+   * @example
+   * const fork = await cluster.fork();
+   * await fork.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "password" } });
+   * expect(await cluster.list("secrets")).toHaveLength(0);
+   * await fork.stop();
    */
   fork(): Promise<Cluster>;
-  /** Saves the current state of the cluster, until the cluster stops. */
+  /**
+   * Saves the cluster's current state for `restore`. The snapshot is valid until the cluster stops.
+   *
+   * @example
+   * const snapshot = await cluster.snapshot();
+   */
   snapshot(): Promise<Snapshot>;
   /**
-   * Restores a snapshot: its objects and the content of its volumes. Time and revisions keep advancing, and watchers
-   * receive the changes. For a test that needs its own cluster, `fork` is faster.
+   * Resets the cluster's objects and volume contents to a snapshot. Time and resource versions keep advancing, and open
+   * watches receive the changes. To give each test a clean cluster, `fork` is faster.
+   *
+   * @example
+   * const clean = await cluster.snapshot();
+   * await cluster.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "password" } });
+   * await cluster.restore(clean);
+   * expect(await cluster.list("secrets")).toHaveLength(0);
    */
   restore(snapshot: Snapshot): Promise<void>;
   /**
-   * Stops the forks, then the cluster: streams, server, controllers, DNS and store, in this order, so that no
-   * acknowledged write is lost. A cluster in memory leaves nothing behind.
+   * Stops the cluster and its forks. No acknowledged write is lost, and an in-memory cluster leaves no files behind.
+   *
+   * @example
+   * await cluster.stop();
    */
   stop(): Promise<void>;
-  /** `await using cluster = await startCluster()` stops it at the end of the block. */
+  /**
+   * Stops the cluster at the end of the block in which it was declared with `await using`.
+   *
+   * @example
+   * await using fork = await cluster.fork();
+   */
   [Symbol.asyncDispose](): Promise<void>;
-  /** For supertest: `request(cluster.app).get("/api/v1/nodes")`. */
+  /**
+   * The API server as a Node request handler, for supertest. Local requests without credentials run as the
+   * administrator.
+   *
+   * @example
+   * import request from "supertest";
+   *
+   * await request(cluster.app).get("/api/v1/nodes").expect(200);
+   */
   readonly app: App;
 }
 

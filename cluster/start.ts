@@ -38,8 +38,16 @@ import { skippingClock } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
 
 /**
- * Starts a cluster: the store, the API server, the controllers and kubelets, then DNS. It is ready when this resolves.
- * Rejects with a StorageError, or with a system error about a port or folder.
+ * Starts a cluster in this process, and resolves when its API server, controllers, nodes and DNS are ready. Without
+ * options, the cluster is kept in memory, has three nodes and listens on a free port of 127.0.0.1. Rejects if an option
+ * is invalid, the state folder cannot be used or a port is taken.
+ *
+ * @example
+ * import { startCluster } from "mockube";
+ *
+ * const cluster = await startCluster({ kubernetesVersion: "1.35", nodes: 1 });
+ * console.log(cluster.url, cluster.kubeconfigFile);
+ * await cluster.stop();
  */
 export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cluster> {
   const validated = validateClusterOptions(userOptions);

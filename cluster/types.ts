@@ -117,9 +117,9 @@ export interface DeferredStart {
   started(): Promise<void>;
 }
 
-/** The port of etcd's API, and the files that etcdctl needs. */
+/** The port of the etcd API, and the files that etcdctl needs to connect. */
 export interface EtcdPort {
   readonly port: number;
-  /** Contains `ca.crt`, `client.crt` and `client.key`, and `env`, which sets etcdctl's variables for them. */
+  /** A folder with `ca.crt`, `client.crt`, `client.key`, and an `env` script that sets etcdctl's variables. */
   readonly folder: string;
 }

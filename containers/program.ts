@@ -11,72 +11,79 @@ import type { Signal } from "./kernel/signals.js";
 /** Runs to its end and returns the exit code. An uncaught SystemError is printed, and the exit code is 1. */
 export type Program = (process: Process) => number | Promise<number>;
 
+/** A process's input stream. */
 export interface ProgramInput {
-  /** The next bytes, at least one; undefined at the end. */
+  /** Resolves to the next non-empty chunk, or to `undefined` at the end of the stream. */
   read(): Promise<Uint8Array | undefined>;
-  /** Puts back bytes that were read too far, for the next reader. */
+  /** Pushes bytes back for the next read. */
   unread(bytes: Uint8Array): void;
 }
 
+/** A process's output stream. */
 export interface ProgramOutput {
-  /** Resolves when there is room for more. When the reader has gone, SIGPIPE ends the program. */
+  /**
+   * Writes data, and resolves when there is room for more. If the reader has closed the stream, SIGPIPE ends the
+   * program.
+   */
   write(data: string | Uint8Array): Promise<void>;
 }
 
 /**
- * A running program. It must do all its waiting through this object: when the process ends, every wait throws `Ended`,
- * which the program may not swallow.
+ * A simulated process in a container. A program must do all its waiting through this object. When the process ends,
+ * pending waits throw `ProcessEnded`, which the program must not swallow.
  */
 export interface Process {
+  /** The process ID. */
   readonly pid: number;
+  /** The parent's process ID. */
   readonly parent: number;
-  /** The command line. The first word is the name that the program was called with. */
+  /** The command line, starting with the name that the program was called by. */
   readonly args: readonly string[];
-  /** The process's own copy. */
+  /** The process's own copy of the environment variables. */
   readonly env: Map<string, string>;
-  /** The container's files, for the process's user and working directory. */
+  /** The container's file system, as seen by the process's user and working directory. */
   readonly files: ProcessFiles;
   readonly stdin: ProgramInput;
   readonly stdout: ProgramOutput;
   readonly stderr: ProgramOutput;
-  /** All open streams by number; 0 to 2 are those above. */
+  /** All open file descriptors, by number. 0 to 2 are the standard streams. */
   readonly descriptors: ReadonlyMap<number, Descriptor>;
+  /** What the container's processes share, such as the host name and network. */
   readonly machine: ContainerMachine;
-  /** Milliseconds of the cluster's clock. */
+  /** Returns the cluster's time in milliseconds since the epoch. */
   now(): number;
-  /** Waits on the cluster's clock. */
+  /** Sleeps on the cluster's clock. */
   sleep(ms: number): Promise<void>;
   /**
-   * Calls `run` after this time, unless the returned function is called first, or the process ends. An error in `run`
-   * ends the process.
+   * Calls `run` after `ms`, unless the process ends first, and returns a function that cancels the call. If `run`
+   * throws, the process ends.
    */
   after(ms: number, run: () => void): () => void;
-  /** Lets other work run. Await it in every long loop that does not read, write or sleep. */
+  /** Yields to other work. Await it in any long loop that does not read, write or sleep. */
   turn(): Promise<void> | undefined;
   /**
-   * Declares that the process now holds this many more bytes, or fewer if negative. Call it for all data that grows
-   * with the input. Beyond the container's limit, or the memory of all containers, the OOM killer strikes, and the call
-   * may throw `ProcessEnded`.
+   * Reports that the process holds this many more bytes, or fewer if negative. Call it for all data that grows with the
+   * input. Exceeding the container's limit or `programMemory` triggers the OOM killer, and the call may throw
+   * `ProcessEnded`.
    */
   allocate(bytes: number): void;
-  /** Waits for something outside the container. */
+  /** Waits for a promise from outside the container. */
   until<T>(promise: Promise<T>): Promise<T>;
   /**
-   * Sets the action for a signal. The default ends the process, except for a container's first process, which ignores
-   * the signal.
+   * Sets a signal handler. By default a signal ends the process, except that a container's first process ignores it.
    */
   on(signal: Signal, action: (() => void) | "ignore" | "default"): void;
   /**
-   * Starts another program. Error: SystemError when it does not exist (ENOENT), or the user may not run it (EACCES,
+   * Starts a child process. Throws a `SystemError` if the program does not exist (ENOENT) or cannot be run (EACCES,
    * ENOEXEC).
    */
   run(start: ProcessStart): Child;
   /**
-   * Continues as another program, as a shell's `exec` does; the caller must return its exit code. Errors: as for `run`,
-   * and then nothing has changed.
+   * Replaces the process with another program, like a shell's `exec`. The caller must return the resulting exit code.
+   * It fails as `run` does, leaving the process unchanged.
    */
   become(args: readonly string[], env?: ReadonlyMap<string, string>): Promise<number>;
-  /** Replaces one of the process's streams, or closes it. */
+  /** Replaces or closes one of the process's file descriptors. */
   assign(number: number, descriptor: Descriptor | undefined): void;
 }
 
@@ -84,7 +91,7 @@ export interface ProcessStart {
   readonly args: readonly string[];
   /** Runs this program instead of the one that `args[0]` names. */
   readonly program?: Program;
-  /** The parent's when absent. */
+  /** Default: the parent's environment. */
   readonly env?: ReadonlyMap<string, string>;
   readonly descriptors?: ReadonlyMap<number, Descriptor>;
   readonly files?: ProcessFiles;
@@ -111,17 +118,17 @@ export interface ProcessInfo {
   readonly user: ProcessUser;
   /** The working directory. */
   readonly folder: string;
-  /** Milliseconds of the clock. */
+  /** The start time on the cluster's clock, in milliseconds since the epoch. */
   readonly startedAt: number;
 }
 
 /** The parts of a container that all its processes share. */
 export interface ContainerMachine {
   readonly hostname: string;
-  /** The container's main process; 1 unless containers share their processes. */
+  /** The PID of the container's main process. It is 1 unless containers share a process namespace. */
   readonly first: number;
   readonly network: NetworkStack;
-  /** What root may do in the container, as Linux's bits. */
+  /** The Linux capabilities of root in the container, as a bit mask. */
   readonly capabilities: bigint;
   processes(): readonly ProcessInfo[];
   /** Sends a signal to a process, or with a negative number to a process group. False: it does not exist. */
@@ -140,16 +147,16 @@ export interface NetworkLink {
   readonly isUp: boolean;
 }
 
-/** What CoreDNS does in a pod. */
+/** A CoreDNS server in a pod. */
 export interface PodNames {
-  /** Answers a DNS message; undefined: no answer. */
+  /** Resolves to the response to a DNS message, or to `undefined` if there is none. */
   answer(
     message: Uint8Array,
     from: { readonly address: string; readonly port: number },
   ): Promise<Uint8Array | undefined>;
   /** Serves DNS over TCP. */
   accept(connection: Duplex): void;
-  /** What it serves over HTTP: its health and metrics. */
+  /** The HTTP endpoints for health and metrics. */
   readonly pages: readonly { readonly port: number; readonly path: string; text(): string }[];
 }
 
@@ -162,38 +169,42 @@ export interface PodNamesOptions {
   print(line: string): void;
 }
 
-/** The pod's place in the cluster's network. */
+/** The pod's network stack. */
 export interface NetworkStack {
   readonly address: string;
   /** Interfaces that programs of this container have added, by name. */
   readonly links: Map<string, NetworkLink>;
-  /** Sends a question to the pod's name server; question and answer are DNS messages. Undefined: no answer comes. */
+  /** Sends a DNS message to the pod's name server. Resolves to the response, or to `undefined` if there is none. */
   ask(message: Uint8Array): Promise<Uint8Array | undefined>;
-  /** Whether another pod gets the questions to this name server. All others are answered by `ask`. */
+  /** Whether another pod serves DNS at this address. `ask` handles queries to all other addresses. */
   isPodServer(address: string): Promise<boolean>;
   /**
-   * Makes a name server from a Corefile. A text says what is wrong with the file. Undefined: the cluster has no DNS.
+   * Creates a DNS server from a Corefile. Resolves to an error message if the Corefile is invalid, or to `undefined` if
+   * the cluster has no DNS.
    */
   serveNames?(options: PodNamesOptions): Promise<PodNames | string | undefined>;
   /**
-   * Accepts connections until the returned function is called. `others`: all ports of the pod without another listener.
-   * Error: SystemError EADDRINUSE.
+   * Accepts connections until the returned function is called. `"others"` listens on every port of the pod that has no
+   * other listener. Throws EADDRINUSE if the port is taken.
    */
   listen(port: number | "others", accept: (connection: Duplex) => void): () => void;
   /**
-   * For a program outside of this process: `find` is asked for each connection to a port without a listener, until the
-   * returned function is called. It returns what accepts the connection, or undefined if that program does not listen
-   * there. `isLocal`: the client is within the pod.
+   * Relays connections to a program outside this process, until the returned function is called. `find` is called for
+   * each connection to a port without a listener, and returns a connection handler, or `undefined` if the program does
+   * not listen there. `isLocal` is true if the client is in the same pod.
    */
   relay(find: (port: number, isLocal: boolean) => Promise<((connection: Duplex) => void) | undefined>): () => void;
   /**
-   * Errors: SystemError ECONNREFUSED, EHOSTUNREACH; ETIMEDOUT when there is never an answer. This error also comes at
-   * once; `dial` in `shell/system/connection.ts` waits as a real program does.
+   * Opens a TCP connection. Rejects with ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT. A timeout is reported immediately;
+   * `dial` in `shell/system/connection.ts` waits as a real program would.
    */
   connect(address: string, port: number): Promise<Duplex>;
   /** The open ports of the pod. */
   ports(): Promise<{ readonly tcp: readonly number[]; readonly udp: readonly number[] }>;
-  /** Opens a UDP port; 0: any free one. `hear` gets each message with its sender. Error: SystemError EADDRINUSE. */
+  /**
+   * Opens a UDP port; 0 picks a free port. `hear` receives each datagram and its sender. Throws EADDRINUSE if the port
+   * is taken.
+   */
   bind(
     port: number,
     hear: (message: Uint8Array, from: { readonly address: string; readonly port: number }) => void,
@@ -204,8 +215,8 @@ export interface NetworkStack {
 export interface Datagrams {
   readonly port: number;
   /**
-   * False: the other side reports that no program listens there. The sender does not learn of messages that are lost on
-   * their way.
+   * Sends a datagram. Resolves to false if the destination reports that the port is closed. Lost datagrams are not
+   * reported.
    */
   send(message: Uint8Array, address: string, port: number): Promise<boolean>;
   close(): void;

@@ -1,6 +1,6 @@
 /**
- * How fast simulated nodes work. `instant` never waits (for tests), `brisk` takes about a second per pod, `real` is as
- * fast as a small cluster with cached images.
+ * How fast simulated nodes work. `instant` does not wait, `brisk` takes about a second per pod, and `real` is like a
+ * small cluster with cached images.
  */
 export type Pace = "instant" | "brisk" | "real";
 

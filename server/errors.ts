@@ -42,7 +42,10 @@ export interface GroupResource {
 /** `pods`, `statefulsets.apps`. */
 export const qualifiedResource = (r: GroupResource): string => (r.group ? `${r.resource}.${r.group}` : r.resource);
 
-/** An error with a Status for the client. */
+/**
+ * An error response from the API server. `status` is the Kubernetes Status object, `code` is the HTTP status code, and
+ * `reason` is a value such as `"NotFound"` or `"Conflict"`.
+ */
 export class ApiError extends Error {
   constructor(
     readonly status: Status,

@@ -42,9 +42,8 @@ export interface ObjectMeta {
 }
 
 /**
- * Any API object. The pipeline works with this type for all kinds; a kind's own folder and the controllers use the
- * generated interfaces of `api/kinds/schema/api`. Objects from a store, an informer or the client are shared: never
- * modify them, copy them first (`structuredClone`, or a spread of the path that changes).
+ * Any Kubernetes API object. Objects from `Client`, informers and the store are shared, so copy one before you modify
+ * it, for example with `structuredClone`.
  */
 export interface KubeObject {
   apiVersion?: string;

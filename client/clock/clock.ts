@@ -7,7 +7,7 @@ interface RealTimer {
   handle?: NodeJS.Timeout;
 }
 
-/** The machine's own time. Its timers do not keep the process alive. */
+/** The system clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
   now: () => Date.now(),
   setTimeout(run, ms) {
@@ -35,27 +35,26 @@ interface ManualTimer {
   readonly run: () => void;
 }
 
-/** A clock that moves only when its caller moves it. */
+/** A clock that moves only when you advance it. */
 export interface ManualClock extends Clock {
-  /** Moves on by `ms`. Timers run in order of time, each at its own `now()`, also those that are set on the way. */
+  /**
+   * Advances by `ms`. Timers fire in order, each seeing its own due time, including timers that are set along the way.
+   */
   advance(ms: number): void;
   /**
-   * Jumps to a time, as after a machine slept. Each timer that is due by then runs once, in order, with `rest` in
-   * between, so a jump over a year costs no more than one over an hour.
+   * Jumps to a time, like a machine waking from sleep. Each overdue timer fires once, in order, and `rest` is awaited
+   * in between. Jumping a year therefore costs no more than jumping an hour.
    */
   leap(to: number, rest: () => Promise<void>): Promise<void>;
-  /**
-   * When the next timer is due (milliseconds since the epoch); undefined when none is set. With `advance`, a caller can
-   * move from timer to timer.
-   */
+  /** Returns when the next timer is due, in milliseconds since the epoch, or `undefined` if no timer is set. */
   next(): number | undefined;
-  /** Whether a timer is set that does not repeat, so that work is left to do. */
+  /** True if a non-recurring timer is set, which means that work remains. */
   readonly pending: boolean;
-  /** When the next timer is due that a caller may wait for: one that does not repeat, or a `scheduled` one. */
+  /** Returns when the next non-recurring or `"scheduled"` timer is due. */
   wanted(): number | undefined;
 }
 
-/** A manual clock that starts at `start` (milliseconds since the epoch). */
+/** Creates a manual clock that starts at `start`, in milliseconds since the epoch. */
 export function manualClock(start: number): ManualClock {
   let now = start;
   let armed = 0;

@@ -8,10 +8,10 @@ import type { Informer } from "../client.js";
 import { type Phrase, phraseValuesEqual } from "./phrase.js";
 import type { Clock } from "./types.js";
 
-/** The name of an object, whether the object exists or not. */
+/** A reference to an object, which may not exist. */
 export interface NamedObject {
   readonly kind: string;
-  /** Absent for cluster-scoped objects. */
+  /** Omitted for cluster-scoped objects. */
   readonly namespace?: string;
   readonly name: string;
 }

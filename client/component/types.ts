@@ -5,29 +5,29 @@ import type { WorkQueueMetrics } from "../workqueue/metrics.js";
 import type { Heartbeats } from "./heartbeats.js";
 import type { DecisionJournal } from "./journal.js";
 
-/** A timer, opaque. */
+/** An opaque timer handle. */
 export type Timer = unknown;
 
 /**
- * Timers that repeat while the cluster runs. A clock that moves until no work is left does not stop for them.
- * `periodic`: internal work (leases, resyncs). `scheduled`: work that users wait for, such as the next run of a
- * CronJob.
+ * Marks a timer that recurs for as long as the cluster runs, so that settling does not wait for it. `periodic` is
+ * internal work, such as leases and resyncs. `scheduled` is work that users wait for, such as a CronJob's next run.
  */
 export type RecurringTimerKind = "periodic" | "scheduled";
 
-/** The source of all time. Tests stop it and move it, so no controller may use Date or the global timers. */
+/**
+ * A cluster's source of time. Controllers use it instead of `Date` and the global timers, so that tests can control
+ * time.
+ */
 export interface Clock {
-  /**
-   * Milliseconds since the epoch. Deadlines are computed from it, so it must not go back: `steadyClock` wraps a clock
-   * that may.
-   */
+  /** Returns milliseconds since the epoch. It must never go backwards, because deadlines are computed from it. */
   now(): number;
-  /** `repeats`: the timer repeats, and does not count as work that is left. */
+  /** Sets a timer. `repeats` marks it as recurring, so that it does not count as remaining work. */
   setTimeout(run: () => void, ms: number, repeats?: RecurringTimerKind): Timer;
+  /** Cancels a timer. */
   clearTimeout(timer: Timer | undefined): void;
 }
 
-/** The log of the controllers; compatible with pino. */
+/** A structured logger, compatible with pino. */
 export interface Logger {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;

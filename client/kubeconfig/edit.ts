@@ -14,9 +14,11 @@ import {
 import { type AdminConnection, clusterFields, type KubeconfigOwner, NAME, type OwnerExtension } from "./render.js";
 import { isUserOf } from "./user.js";
 
-/** The context of a cluster in a file, and the context that was current before. */
+/** A cluster's context in a kubeconfig file, and the context that was current before it was added. */
 export interface ContextChange {
+  /** The name of the cluster's context. */
   readonly context: string;
+  /** The name of the context that was current before. */
   readonly previous?: string;
 }
 

@@ -13,16 +13,13 @@ import {
   toAuditEvent,
 } from "../../server/audit/index.js";
 
-/** Which requests to the API are reported, and to whom. */
+/** Selects which API requests are audited, and where the events go. */
 export interface AuditSettings {
-  /** Called with each event before the client has its answer. */
+  /** Called with each audit event before the client gets its response. */
   onEvent?(event: AuditEvent): void;
-  /** Called with the same events as lines of kube-apiserver's audit log. */
+  /** Receives the same events as lines in kube-apiserver's audit log format. */
   readonly lines?: { readonly format?: Format; write(line: string): void };
-  /**
-   * Which requests are reported, and in how much detail: the text of a policy file, or its content. By default each
-   * request has one event with its metadata.
-   */
+  /** An audit policy, as YAML text or an object. Default: one event per request, at the Metadata level. */
   readonly policy?: string | AuditPolicy;
 }
 

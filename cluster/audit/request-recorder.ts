@@ -18,17 +18,17 @@ import {
 } from "../../server/faults/selection.js";
 import { RecentRequests } from "./recent-requests.js";
 
-/** What is recorded of requests. */
+/** What to record for `cluster.requests`. */
 export interface RequestRecordingOptions {
-  /** The number of requests that are kept; default the last 10,000. */
+  /** How many of the most recent requests to keep. Default: 10,000. */
   readonly keep?: number;
-  /** Also records the bodies of requests. Default: only user, action, time and result. */
+  /** Also records request bodies. Default: only the user, action, time and result. */
   readonly objects?: boolean;
-  /** Also records the requests of the cluster's own controllers. Default: only those of external clients. */
+  /** Also records requests from built-in controllers. Default: `false`. */
   readonly controllers?: boolean;
   /**
-   * Treats the test's own calls, such as `cluster.get`, like requests of a client: they are recorded, and faults affect
-   * them. Default: they are not, so that a test sees only the requests that it has caused.
+   * Treats the cluster's own methods, such as `cluster.get`, as client requests, so that they are recorded and affected
+   * by faults. Default: `false`, so that a test sees only the requests of the code under test.
    */
   readonly calls?: boolean;
 }
@@ -38,15 +38,12 @@ export const resolveRecordingOptions = (
   given: RequestRecordingOptions | boolean = {},
 ): RequestRecordingOptions | false => (given === true ? { calls: true } : given);
 
+/** The type of `cluster.requests`. */
 export interface RecordedRequests {
-  /**
-   * The requests for resources so far, the oldest first: `requests({ verb: "patch", resource: "pods" })`. A request
-   * appears before its client has the answer; a long one, such as a watch, appears when it begins.
-   */
   (selection?: RequestSelection): AuditEvent[];
-  /** Forgets the requests so far, and starts recording even if it was off. */
+  /** Discards the recorded requests, and starts recording if it was off. */
   clear(): void;
-  /** The number of requests that were dropped since the start, or since `clear`, because there were too many. */
+  /** How many requests were dropped since startup or `clear()`, because the `keep` limit was reached. */
   readonly dropped: number;
 }
 

@@ -2,10 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import https from "node:https";
 import type { AdminConnection } from "../../client/kubeconfig/index.js";
 
-/**
- * The cluster as a request handler for Node: `request(cluster.app).get("/api/v1/pods")` with supertest. A request
- * without credentials is made as the administrator if it comes from this machine.
- */
+/** The API server as a Node request handler. Local requests without credentials run as the administrator. */
 export type App = (request: object, response: object) => void;
 
 const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;

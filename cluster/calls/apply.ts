@@ -17,15 +17,7 @@ import { copyWithTypeMeta } from "./read.js";
 import type { AnyObject, NamespacedOptions } from "./types.js";
 import { createWaitCall } from "./wait.js";
 
-/**
- * Creates objects or updates them, and resolves to them in the order in which they were given. `what` is the text of
- * manifests, the path or file URL of a file or folder, an object, or a list of these. A string with several lines is
- * text, any other is a path.
- *
- * It uses server-side apply and takes over fields that other managers have set. Definitions and namespaces are applied
- * first, in any order of the files. A misspelt field is an error, and then nothing is applied. `namespace` is for
- * objects that name none.
- */
+/** The type of `cluster.apply`. */
 export type Apply = <T extends object = AnyObject>(what: string | object, options?: NamespacedOptions) => Promise<T[]>;
 
 /** Fields that `kubectl get -o yaml` saves, but clients cannot set. */

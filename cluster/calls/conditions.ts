@@ -11,7 +11,10 @@ import { badRequest } from "../../server/errors.js";
 export type WaitVerdict = true | { readonly because: string; readonly never?: true };
 type WaitCheck = (object: KubeObject) => WaitVerdict;
 
-/** The states that a test can wait for, by name. */
+/**
+ * A named state for `cluster.wait`. For a Deployment, StatefulSet or DaemonSet, `"ready"` means that the rollout is
+ * complete. `condition=TYPE` and `condition=TYPE=STATUS` work as in `kubectl wait`.
+ */
 export type WaitCondition =
   | "ready"
   | "available"

@@ -6,10 +6,7 @@ import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
 import type { NamespacedOptions, ObjectForKind, ObjectLike } from "./types.js";
 
-/**
- * The Events about an object, or all of a namespace, the latest last: `events("pod/web-0")`. It also works for a
- * deleted object.
- */
+/** The type of `cluster.events`. */
 export type Events = (object?: string | ObjectLike, options?: NamespacedOptions) => Promise<ObjectForKind<"events">[]>;
 
 /** Source: kubectl's cmd/events SortableEvents. */

@@ -9,24 +9,25 @@ import type { CallContext } from "./context.js";
 import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
+/** The options of `cluster.exec`. */
 export interface ExecOptions extends NamespacedOptions {
-  /** Default: the container that kubectl would choose, usually the first. */
+  /** The container to run in. Default: the one kubectl would choose, usually the first. */
   readonly container?: string;
-  /** The standard input of the command. */
+  /** The command's standard input. */
   readonly stdin?: string | Uint8Array;
 }
 
+/** The result of `cluster.exec`. */
 export interface ExecResult {
+  /** The command's standard output. */
   readonly stdout: string;
+  /** The command's standard error. */
   readonly stderr: string;
   /** The exit code. */
   readonly code: number;
 }
 
-/**
- * Runs a command in a container: `exec("pod/web-0", ["ls", "/"])`. For shell syntax, run a shell:
- * `["sh", "-c", "ls | wc -l"]`.
- */
+/** The type of `cluster.exec`. */
 export type Exec = (
   object: string | ObjectLike,
   command: readonly string[],

@@ -11,16 +11,79 @@ import { createGetCall, createListCall, type Get, type ListCall } from "./read.j
 import { createWaitCall, type Wait } from "./wait.js";
 
 /**
- * Objects are named as in kubectl: `statefulset/db`, `sts/db`, `Pod/web-0`. They are in the namespace `default` unless
- * `{ namespace }` names another.
+ * The kubectl-like methods of a cluster. Name objects as in kubectl (`statefulset/db`, `sts/db`, `Pod/web-0`), or pass
+ * an object that you applied or read. The namespace is `default` unless you pass `{ namespace }`.
  */
 export interface ClusterMethods {
+  // The overloads of these types have no doc comments, because editors would show those instead of these.
+  /**
+   * Creates or updates objects, and resolves to them in the order given. Pass YAML or JSON text, the path or file URL
+   * of a file or folder, an object, or an array of these.
+   *
+   * It uses server-side apply, and takes over fields owned by other managers. CustomResourceDefinitions and namespaces
+   * are applied first. An unknown field is an error, and then nothing is applied. `namespace` applies to objects that
+   * specify none.
+   *
+   * @example
+   * await cluster.apply("examples/statefulset/corrected.yaml");
+   * await cluster.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "theme" }, data: { color: "red" } });
+   */
   readonly apply: Apply;
+  /**
+   * Waits until an object exists and reaches a named state or satisfies a predicate, and resolves to the object.
+   * `"deleted"` waits until the object is gone or has been replaced by one with the same name.
+   *
+   * After `timeoutMs`, it rejects with a `WaitError` that explains what the object is waiting for. With a manual clock,
+   * it advances time from timer to timer, by at most an hour.
+   *
+   * @example
+   * await cluster.wait("statefulset/web", "ready");
+   * await cluster.wait("pod/web-0", "condition=PodScheduled", { timeoutMs: 10_000 });
+   * // A custom condition:
+   * await cluster.wait("statefulset/web", (web) => web.status?.readyReplicas === 3);
+   */
   readonly wait: Wait;
+  /**
+   * Returns a copy of an object, which you may modify. Rejects with an `ApiError` with code 404 if it does not exist.
+   * Built-in kinds are typed by their name; for a custom kind, pass a type argument.
+   *
+   * @example
+   * const web = await cluster.get("statefulset/web");
+   * expect(web.spec.replicas).toBe(3);
+   */
   readonly get: Get;
+  /**
+   * Returns copies of the objects of a kind, sorted by name. It also accepts a category, such as `all`.
+   *
+   * @example
+   * const pods = await cluster.list("pods", { labels: { app: "nginx" } });
+   * expect(pods.map((pod) => pod.metadata.name)).toEqual(["web-0", "web-1", "web-2"]);
+   */
   readonly list: ListCall;
+  /**
+   * Returns a container's log. With `follow: true`, it returns an async iterator that yields lines as they are written.
+   *
+   * @example
+   * const log = await cluster.logs("pod/web-0", { tail: 10 });
+   */
   readonly logs: LogsCall;
+  /**
+   * Runs a command in a container, and resolves to its output and exit code. For pipes and other shell syntax, run a
+   * shell: `["sh", "-c", "ls | wc -l"]`.
+   *
+   * @example
+   * const { stdout } = await cluster.exec("pod/web-0", ["hostname"]);
+   * expect(stdout).toBe("web-0\n");
+   */
   readonly exec: Exec;
+  /**
+   * Returns the Events of an object, even a deleted one, oldest first. Without an object, it returns all Events in the
+   * namespace.
+   *
+   * @example
+   * const events = await cluster.events("pod/web-0");
+   * expect(events.map((event) => event.reason)).toContain("Scheduled");
+   */
   readonly events: Events;
 }
 

@@ -7,23 +7,23 @@ import type { CallContext } from "./context.js";
 import { BOOLEAN_RULE, CONTAINER_RULE, LINE_COUNT_RULE, NAMESPACE_RULES } from "./options.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
+/** The options of `cluster.logs`. */
 export interface LogOptions extends NamespacedOptions {
-  /** Default: the container that kubectl would choose, usually the first. */
+  /** The container to read from. Default: the one kubectl would choose, usually the first. */
   readonly container?: string;
-  /** The number of lines, counted from the end. */
+  /** Returns only this many lines from the end of the log. */
   readonly tail?: number;
-  /** The log of the container before its last restart. */
+  /** Returns the log from before the container's last restart. */
   readonly previous?: boolean;
-  /** Puts the time in front of each line. */
+  /** Prefixes each line with a timestamp. */
   readonly timestamps?: boolean;
-  /** Continues until the container ends. */
+  /** Streams lines until the container exits. */
   readonly follow?: boolean;
 }
 
+/** The type of `cluster.logs`. */
 export interface LogsCall {
-  /** The lines as they are written: `for await (const line of cluster.logs("pod/web-0", { follow: true }))`. */
   (object: string | ObjectLike, options: LogOptions & { readonly follow: true }): AsyncIterableIterator<string>;
-  /** The log of a container: `logs("pod/web-0", { tail: 10 })`. */
   (object: string | ObjectLike, options?: LogOptions & { readonly follow?: false }): Promise<string>;
 }
 

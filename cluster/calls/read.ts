@@ -9,34 +9,26 @@ import { notFoundHint } from "./reasons.js";
 import { resolveKind, resolveTarget } from "./targets.js";
 import type { AnyObject, NamespacedOptions, ObjectForKind, ObjectForName, ObjectLike } from "./types.js";
 
+/** The type of `cluster.get`. */
 export interface Get {
-  /**
-   * The object, as a copy that the test may change: `get("statefulset/db")`. Throws an ApiError with code 404 if it
-   * does not exist.
-   */
   <const Name extends string>(object: Name, options?: NamespacedOptions): Promise<ObjectForName<Name>>;
-  /** The current state of the object. */
   <T extends ObjectLike>(object: T, options?: NamespacedOptions): Promise<T>;
-  /** The same for custom kinds. */
   <T extends object>(object: string, options?: NamespacedOptions): Promise<T>;
 }
 
+/** The options of `cluster.list`. */
 export interface ListOptions extends NamespacedOptions {
-  /** All namespaces, as `kubectl get -A`. */
+  /** Lists objects in all namespaces, like `kubectl get -A`. */
   readonly allNamespaces?: boolean;
-  /** `{ app: "web" }`, or a selector: `app in (web, api),!old`. */
+  /** A label selector: `{ app: "web" }` or `"app in (web, api),!old"`. */
   readonly labels?: string | Readonly<Record<string, string>>;
-  /** A field selector: `status.phase=Running`. */
+  /** A field selector, such as `"status.phase=Running"`. */
   readonly fields?: string | Readonly<Record<string, string>>;
 }
 
+/** The type of `cluster.list`. */
 export interface ListCall {
-  /**
-   * Objects of a kind, sorted by name, as copies that the test may change: `list("pods", { labels: { app: "web" } })`.
-   * A category such as `all` works, too.
-   */
   <const Word extends string>(kind: Word, options?: ListOptions): Promise<ObjectForKind<Word>[]>;
-  /** The same for custom kinds. */
   <T extends object>(kind: string, options?: ListOptions): Promise<T[]>;
 }
 

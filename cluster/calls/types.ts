@@ -2,7 +2,7 @@
 import type { ObjectMeta } from "../../api/kinds/object.js";
 import type { KindsByName } from "./kinds-by-name.js";
 
-/** The metadata that every object in a cluster has. */
+/** Object metadata, including the fields that the API server always sets. */
 interface StoredMeta extends ObjectMeta {
   name: string;
   uid: string;
@@ -10,14 +10,17 @@ interface StoredMeta extends ObjectMeta {
   creationTimestamp: string;
 }
 
-/** A type of the API with the fields that every object in a cluster has. */
+/**
+ * An API type as the server returns it: `apiVersion`, `kind`, and the name, UID, resource version and creation time in
+ * `metadata` are always set.
+ */
 export type Stored<T> = Omit<T, "apiVersion" | "kind" | "metadata"> & {
   apiVersion: string;
   kind: string;
   metadata: StoredMeta;
 };
 
-/** An object of a kind without a TypeScript type, such as a custom object. */
+/** An object whose kind has no TypeScript type, such as a custom resource. */
 export interface AnyObject {
   apiVersion: string;
   kind: string;
@@ -26,24 +29,24 @@ export interface AnyObject {
   [field: string]: any;
 }
 
-/** `sts` → StatefulSet. */
+/** The type for a kind's name: `"sts"` gives `StatefulSet`. Unknown kinds give `AnyObject`. */
 export type ObjectForKind<Word extends string> =
   Lowercase<Word> extends keyof KindsByName ? Stored<KindsByName[Lowercase<Word>]> : AnyObject;
 
-/** `sts/db` → StatefulSet. */
+/** The type for an object's name: `"sts/db"` gives `StatefulSet`. Unknown kinds give `AnyObject`. */
 export type ObjectForName<Name extends string> = Name extends `${infer Word}/${string}`
   ? ObjectForKind<Word>
   : AnyObject;
 
-/** An object that was applied or read, in place of its name. */
+/** An object that you applied or read. Methods accept it in place of a name. */
 export interface ObjectLike {
   readonly apiVersion?: string;
   readonly kind?: string;
   readonly metadata: { readonly name?: string; readonly namespace?: string };
 }
 
-/** The namespace of an object. */
+/** Selects a namespace. */
 export interface NamespacedOptions {
-  /** Default: `default`. */
+  /** The namespace. Default: `"default"`. */
   readonly namespace?: string;
 }

@@ -1,4 +1,4 @@
-/** An object did not reach the wanted state in time. The message says why. */
+/** Thrown by `cluster.wait` when an object does not reach the desired state. The message explains why. */
 export class WaitError extends Error {
   override readonly name = "WaitError";
 }

@@ -14,42 +14,30 @@ import { WaitError } from "./wait-error.js";
 // Saved when the module is loaded, because a test may replace the timers.
 const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis;
 
+/** The options of `cluster.wait`. */
 export interface WaitOptions extends NamespacedOptions {
-  /**
-   * The time limit in milliseconds of real time. Default: 4000, so that the error comes before the test's own time
-   * limit.
-   */
+  /** The timeout, in milliseconds of real time. Default: 4000, so that it expires before the test runner's timeout. */
   readonly timeoutMs?: number;
 }
 
-/**
- * Gives `status.conditions` a list type for all kinds, so that a function can use them without types of its own. Only
- * objects without a TypeScript type are changed.
- */
+/** Types `status.conditions` as an array on untyped objects, so that predicates can use it without a cast. */
 // biome-ignore lint/suspicious/noExplicitAny: as in AnyObject
 type WithConditions<T> = string extends keyof T ? T & { status: { conditions: any[]; [field: string]: any } } : T;
 
-/** null and undefined mean false, as in `(pod) => pod.status?.conditions?.some(…)`. */
+/** `null` and `undefined` count as false, as in `(pod) => pod.status?.conditions?.some(…)`. */
 type LooseBoolean = boolean | null | undefined;
-/** Whether an object is in the wanted state. May return a promise. */
+/** Returns whether an object has reached the desired state. It may be async. */
 type WaitPredicate<T> = (object: T) => LooseBoolean | Promise<LooseBoolean>;
 
+/** The type of `cluster.wait`. */
 export interface Wait {
-  /** Waits until the object is deleted, or another object has its name. */
   (object: string | ObjectLike, until: "deleted", options?: WaitOptions): Promise<void>;
-  /**
-   * Waits until the object exists and is in the wanted state: `wait("statefulset/db", "ready")`, `wait("pod/web-0",
-   * (pod) => pod.status?.phase === "Running")`. Resolves to the object. With a manual clock, it moves the time to the
-   * next timers, by an hour at most. Throws a WaitError after the time limit, which says what the object waits for.
-   */
   <const Name extends string>(
     object: Name,
     until: WaitCondition | WaitPredicate<WithConditions<ObjectForName<Name>>>,
     options?: WaitOptions,
   ): Promise<ObjectForName<Name>>;
-  /** The same for an object that was applied or read. */
   <T extends ObjectLike>(object: T, until: WaitCondition | WaitPredicate<T>, options?: WaitOptions): Promise<T>;
-  /** The same for custom kinds. */
   <T extends object>(object: string, until: WaitCondition | WaitPredicate<T>, options?: WaitOptions): Promise<T>;
 }
 

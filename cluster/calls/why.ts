@@ -19,51 +19,61 @@ import { type OptionRule, text, validateCallOptions } from "../options/rules.js"
 import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
 
-/** One thing that is not done yet, or not as wanted. Times are RFC 3339. */
+/** One reason why an object has not reached its desired state. Times are in RFC 3339 format. */
 export interface Reason {
-  /** The component that decided this, named as in its Events. */
+  /** The component that made the decision, named as in its Events. */
   readonly by: string;
+  /** The object that this reason is about. */
   readonly about: NamedObject;
+  /** The object's current state. */
   readonly state: string;
+  /** Why it is in that state. */
   readonly because: string;
+  /** The Kubernetes rule that applies. */
   readonly rule?: string;
+  /** The objects that it is waiting for. */
   readonly waitsFor: readonly NamedObject[];
+  /** What would resolve it. */
   readonly unblocks?: string;
-  /** Absent if the time is not known. */
+  /** When the wait began, if known. */
   readonly since?: string;
+  /** What will happen next, and when. */
   readonly next?: { readonly what: string; readonly at: string };
-  /** The reason as one sentence, with what would resolve it. */
+  /** The reason as one sentence, including what would resolve it. */
   readonly sentence: string;
-  /** The reasons of the objects that it waits for. */
+  /** The reasons of the objects that it is waiting for. */
   readonly below: readonly Reason[];
 }
 
-/** The answer to what an object waits for. */
+/** The result of `cluster.why`. */
 export interface Explanation {
   readonly apiVersion: "mockube.dev/v1";
   readonly kind: "Explanation";
+  /** The object that is explained. `exists` is false if it has not been created yet. */
   readonly object: NamedObject & {
-    readonly apiVersion: string /** False for what is yet to be created. */;
+    readonly apiVersion: string;
     readonly exists: boolean;
   };
+  /** What the object is waiting for. */
   readonly reasons: readonly Reason[];
-  /** The cluster's clock is manual, so nothing that takes time happens by itself. */
+  /** Set if the cluster has a manual clock, so that timers fire only when you advance it. */
   readonly timeStandsStill?: true;
-  /** The output of `mockube why`. */
+  /** The explanation as `mockube why` prints it. */
   readonly text: string;
 }
 
+/** The options of `cluster.why`. */
 export interface WhyOptions {
-  /** Default: `default`. */
+  /** The namespace. Default: `"default"`. */
   readonly namespace?: string;
   /**
-   * The language of the texts, such as `ko`. Default: English, as for languages without translations. Messages of the
-   * API stay as they are.
+   * The language of the explanation, such as `"ko"`. Messages from the API are not translated. Default: English, which
+   * is also the fallback.
    */
   readonly language?: string;
 }
 
-/** Says what an object waits for. `object` is named as in kubectl: `pod/web-0`, `sts/web`. Errors: ApiErrors. */
+/** The type of `cluster.why`. */
 export type Why = (object: string, options?: WhyOptions) => Promise<Explanation>;
 
 const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = {

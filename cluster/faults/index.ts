@@ -19,22 +19,26 @@ import { Faults, type HitCount } from "../../server/faults/faults.js";
 import { checkFault, type OnlyFault, type RequestFault, withoutUnits } from "../../server/faults/options.js";
 import { RequestFaults } from "../../server/faults/requests.js";
 
-/** A fault that was injected. */
+/** An injected fault, returned by `cluster.fault`. */
 export interface Fault {
+  /** The fault's ID, as shown by `mockube fault list`. */
   readonly id: string;
-  /** How often it had an effect. */
+  /** How many times the fault has been triggered. */
   readonly hits: number;
-  /** Ends the fault. Watches that it silenced get the events that they missed. */
+  /** Removes the fault. Watches that it silenced receive the events they missed. */
   end(): Promise<void>;
-  /** Ends the fault at the end of a block: `await using storm = cluster.fault(…)`. */
+  /** Removes the fault at the end of the block in which it was declared with `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** What can fail: requests (`error`, `reset`, `delay`, `watch`, `stale`), DNS names (`dns`), and volumes (`claim`). */
+/**
+ * A fault in API requests (`error`, `reset`, `delay`, `watch`, `stale`), DNS (`dns`) or volume provisioning (`claim`).
+ */
 export type FaultOptions = RequestFault | NameFaultOptions<NameFault> | ClaimFaultOptions;
 
-/** Stops the kubelet of a simulated node, like `mockube node stop`. */
+/** Stops the kubelet on a simulated node, like `mockube node stop`. */
 export interface NodeFault extends OnlyFault<"node"> {
+  /** The name of the node. */
   readonly node: string;
 }
 

@@ -11,23 +11,23 @@ import type { TokenOptions } from "../../server/auth/serviceaccounts/index.js";
 import { type PublicKey, publicKeys, signingKey } from "../../server/auth/serviceaccounts/keys.js";
 import type { TokenTracker } from "../../server/auth/serviceaccounts/secret-tokens.js";
 
-/** These options have the names of kube-apiserver's flags. */
+/** Service account token options, named after kube-apiserver's flags. */
 export interface ServiceAccountOptions {
   /**
-   * The issuer of tokens, usually a URL. Tokens of all issuers in the list are accepted; the first one issues new
-   * tokens.
+   * Issuers of service account tokens, usually URLs. The first issues new tokens, and tokens from all of them are
+   * accepted.
    */
   readonly serviceAccountIssuer?: readonly string[];
   /**
-   * Files with keys that verify tokens: public keys, certificates or private keys, in PEM. Default: the key that signs
-   * them.
+   * PEM files with public keys, certificates or private keys that verify service account tokens. Default: the signing
+   * key.
    */
   readonly serviceAccountKeyFile?: readonly string[];
-  /** The file with the private key that signs tokens, RSA or ECDSA, in PEM. Default: the cluster's own key. */
+  /** A PEM file with the RSA or ECDSA private key that signs service account tokens. Default: the cluster's own key. */
   readonly serviceAccountSigningKeyFile?: string;
-  /** The URL of the public keys in the issuer's documents. Default: this server. */
+  /** The URL of the public keys in the OpenID discovery document. Default: this server. */
   readonly serviceAccountJwksUri?: string;
-  /** The audiences that tokens must have to be accepted. Default: the issuers. */
+  /** The audiences accepted in service account tokens. Default: the issuers. */
   readonly apiAudiences?: readonly string[];
 }
 

@@ -5,18 +5,23 @@ import type { KeyAndCert } from "../../server/auth/ca.js";
 import { issueCertificate } from "../../server/auth/sign.js";
 import { isNonEmptyString, type OptionRule, stringList, validateCallOptions } from "../options/rules.js";
 
+/** The options of `cluster.user`. */
 export interface UserOptions {
+  /** The user name. */
   readonly name: string;
+  /** The groups that the user belongs to. */
   readonly groups?: readonly string[];
-  /** How long the certificate is valid, by the cluster's clock; default: a year. */
+  /** How long the certificate is valid, on the cluster's clock. Default: one year. */
   readonly seconds?: number;
 }
 
-/** The certificate, key and kubeconfig of a user. */
+/** A user's identity, client certificate and key. */
 export interface UserCredential extends KeyAndCert {
+  /** The user name. */
   readonly name: string;
+  /** The groups that the user belongs to. */
   readonly groups: readonly string[];
-  /** RFC 3339. */
+  /** When the certificate expires, in RFC 3339 format. */
   readonly expires: string;
 }
 

@@ -10,206 +10,205 @@ import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import type { ServiceAccountOptions } from "../identity/service-accounts.js";
 import type { IngressSettings } from "../network/ingress/types.js";
 
-/** The names of kube-apiserver's authorization modes. */
+/** An authorization mode, named as in kube-apiserver. */
 export type AuthorizationMode = "RBAC" | "AlwaysAllow";
 
 type WebhooksMode = "lenient" | "strict";
 
-/** The settings of DNS, apart from its port. */
+/** DNS server settings. The port is set separately, with `dnsPort`. */
 export interface DnsSettings {
-  /** A Corefile; by default the one in the ConfigMap kube-system/coredns. */
+  /** The path of a Corefile. Default: the Corefile in the ConfigMap kube-system/coredns. */
   readonly corefile?: string;
-  /** How names of pods are answered. Overrides the Corefile. */
+  /** Which pod names resolve, as in CoreDNS's `pods` option. Overrides the Corefile. */
   readonly pods?: PodsMode;
   /**
-   * The DNS servers for names outside the cluster, in the format of `forward`. Without them such queries are refused.
+   * DNS servers to forward external names to, in the syntax of CoreDNS's `forward`. Default: such queries are refused.
    */
   readonly upstream?: string;
-  /** Receives the lines that the Corefile asks for (`log`); by default they go to the log. */
+  /** Receives the output of Corefile plugins such as `log`. Default: the cluster's logger. */
   readonly print?: (level: "debug" | "info" | "warning" | "error", line: string) => void;
-  /** Ports of additional DNS servers that answer names of pods in other ways; 0: any free port. */
+  /** Ports of extra DNS servers, each with a different `pods` mode. 0 picks a free port. */
   readonly extra?: Readonly<Partial<Record<PodsMode, number>>>;
   /**
-   * Also serves DNS over gRPC on this port (0: any free port), with the cluster's certificate unless `plaintext` is
-   * set.
+   * Also serves DNS over gRPC on this port; 0 picks a free port. Uses the cluster's TLS certificate unless `plaintext`
+   * is set.
    */
   readonly grpc?: { readonly port: number; readonly plaintext?: boolean };
 }
 
-/** The options of a cluster. Each has a default; none is read from the environment. */
+/** The options of `startCluster`. All are optional, and none is read from environment variables. */
 export interface ClusterOptions extends ServiceAccountOptions {
   /**
-   * The folder that keeps the cluster: its store, certificates, token, volumes and kubeconfig. Absent: the cluster is
-   * in memory, with its volumes in a temporary folder.
+   * The state folder, which holds the cluster's database, certificates, token, volumes and kubeconfig. Default: the
+   * cluster is kept in memory, with its volumes in a temporary folder.
    */
   readonly state?: string;
   /**
-   * Waits for the disk with every write, so that a power cut loses no data. Default false: a power cut can lose the
-   * writes that the system has not put on the disk, on Linux those of the last half minute at most. If only the process
-   * ends, even when it is killed, no write is lost.
+   * Flushes every write to disk, so that a power failure loses no data. Without it, a power failure can lose recent
+   * writes (on Linux, up to about 30 seconds of them). A crashed or killed process loses no writes either way. Default:
+   * `false`.
    */
   readonly fsync?: boolean;
-  /** The address or name to listen on; 127.0.0.1 by default. 0.0.0.0 and :: mean all addresses of the machine. */
+  /** The address or host name to listen on. `0.0.0.0` and `::` listen on all interfaces. Default: `127.0.0.1`. */
   readonly host?: string;
-  /** More names and addresses for the server's certificate, by which clients reach the server. */
+  /** Extra host names and addresses for the server certificate. */
   readonly san?: readonly string[];
-  /** The port of the API server; 0 (the default): any free port. */
+  /** The port of the API server. Default: 0, which picks a free port. */
   readonly port?: number;
-  /** The port of DNS, for UDP and TCP; 0 (the default): any free port; false: no DNS. */
+  /** The port of the DNS server (UDP and TCP), or `false` to disable DNS. Default: 0, which picks a free port. */
   readonly dnsPort?: number | false;
   /**
-   * Also serves the control API over gRPC (proto/mockube/v1/control.proto) on this port (0: any free port). Forks get
-   * their own port for it.
+   * Also serves the control API over gRPC (proto/mockube/v1/control.proto) on this port; 0 picks a free port. Each fork
+   * gets its own port.
    */
   readonly control?: { readonly port: number };
-  /** Also serves etcd's API on this port (0: any free port). Forks do not have it. */
+  /** Also serves the etcd API on this port; 0 picks a free port. Forks do not serve it. */
   readonly etcd?: { readonly port: number };
-  /**
-   * A new cluster starts with the content of an etcd: a file of `etcdctl snapshot save`, from mockube or a real
-   * cluster.
-   */
+  /** Creates the cluster from a file written by `etcdctl snapshot save`, taken from mockube or from a real cluster. */
   readonly fromSnapshot?: string;
   /**
-   * Opens the node ports of Services on 127.0.0.1, as Services come and go. A function is called for each port that
-   * cannot be opened; otherwise the log has a warning. Forks do not open them, because their Services have the same
-   * port numbers.
+   * Opens the node ports of Services on 127.0.0.1. Pass a function to be told about ports that cannot be opened;
+   * otherwise a warning is logged. Forks do not open node ports, because their Services use the same port numbers.
    */
   readonly publishNodePorts?: boolean | ((warning: string) => void);
   /**
-   * The version of Kubernetes that the cluster is, such as "1.35". Default: the newest one. It decides about
-   * `/version`, the kinds and fields that are served, and rules that have changed. A state folder keeps its version,
-   * until this option names a newer one.
+   * The Kubernetes version, such as `"1.35"`. It determines `/version`, the kinds and fields that are served, and
+   * version-specific behavior. A state folder keeps its version until you pass a newer one. Default: the newest
+   * supported version.
    */
   readonly kubernetesVersion?: string;
-  /** The settings of DNS. */
+  /** DNS server settings. */
   readonly dns?: DnsSettings;
-  /** The environment whose StorageClasses, CSI drivers and load balancers the cluster has; default eks. */
+  /** The platform to imitate, which sets the StorageClasses, CSI drivers and load balancers. Default: `"eks"`. */
   readonly environment?: Environment;
-  /** The number of simulated nodes that the first start makes; default 3, in three zones. */
+  /** The number of simulated nodes in a new cluster, spread over three zones. Default: 3. */
   readonly nodes?: number;
   /**
-   * The simulated nodes of the first start as pools of equal ones, in place of `nodes`: `[{ name: "gpu", count: 2,
-   * capacity: { "nvidia.com/gpu": 1 } }]`.
+   * The node pools of a new cluster, instead of `nodes`:
+   * `[{ name: "gpu", count: 2, capacity: { "nvidia.com/gpu": 1 } }]`.
    */
   readonly nodePools?: readonly NodePool[];
-  /** How long simulated steps take; `instant` by default here, `brisk` in `mockube up`. */
+  /**
+   * How fast simulated pods start and stop. `"instant"` does not wait, `"brisk"` takes about a second per pod, and
+   * `"real"` is like a small cluster with cached images. Default: `"instant"` (`mockube up` uses `"brisk"`).
+   */
   readonly pace?: Pace;
   /**
-   * Which images exist. known, the default: a version that never existed cannot be pulled, and an image without a
-   * command fails as on a real cluster. any: every image exists and runs.
+   * With `"known"`, pulling a tag of a well-known image that was never published fails, and a container without a
+   * command behaves as on a real cluster. With `"any"`, every image exists and runs. Default: `"known"`.
    */
   readonly images?: Images;
   /**
-   * Your own programs, by the names of their images: `{ "example.com/shop": { fetch: () => new Response("hello") } }`.
-   * They run in this process.
+   * JavaScript programs to run in containers, by image name. They run in this process:
+   * `{ "example.com/shop": { fetch: () => new Response("hello") } }`.
    */
   readonly programs?: Programs;
   /**
-   * The API server refuses to create more pods than this; default 200,000. It refuses earlier when the heap is nearly
-   * full.
+   * The maximum number of pods. The API server also rejects new pods when the heap is nearly full. Default: 200,000.
    */
   readonly maxPods?: number;
   /**
-   * How many bytes the programs in all containers may buffer together before the largest is OOMKilled; default: an
+   * How many bytes the programs in all containers may buffer in total before the largest is OOMKilled. Default: one
    * eighth of the heap.
    */
   readonly programMemory?: number;
   /**
-   * The shortest graceful stop of a pod in milliseconds, also at pace instant; default 0. The command line sets 250,
-   * because `kubectl delete` misses a pod that is replaced at once by one with the same name. A finished Job with a TTL
-   * stays as long, so that Helm sees its success.
+   * The minimum duration of a pod's graceful termination in milliseconds, at any pace. A finished Job with a TTL is
+   * also kept this long, so that Helm sees it succeed. Default: 0. The CLI uses 250, because `kubectl delete` misses
+   * the deletion of a pod that is immediately replaced by one with the same name.
    */
   readonly shortestStopMs?: number;
   /**
-   * A file or folder with objects that the cluster starts with: manifests, or the output of `mockube export`. An
-   * existing cluster is changed to match them at each start. The nodes and storage classes of an export replace the
-   * default ones of a new cluster.
+   * A file or folder of objects to load at startup: manifests, or the output of `mockube export`. An existing cluster
+   * is updated to match them on every start. In a new cluster, the nodes and StorageClasses of an export replace the
+   * default ones.
    */
   readonly from?: string;
-  /** The kubeconfig to which the cluster is added when it is ready. */
+  /** The path of a kubeconfig file to add the cluster to once it is ready. */
   readonly kubeconfig?: string;
   /**
-   * false: only the API server runs, as in envtest. A list: only these controllers run, by their names in
-   * kube-controller-manager's `--controllers`, such as `["garbage-collector-controller",
-   * "namespace-controller"]`. `gc` is short for the first; `all` and `-NAME` work too. `kubelet` and `scheduler` can
-   * also be named.
+   * `false` runs only the API server, as envtest does. A list runs only those controllers, named as in
+   * kube-controller-manager's `--controllers`: `["garbage-collector-controller", "namespace-controller"]`. The list
+   * also accepts `gc`, `kubelet`, `scheduler`, `all` and `-NAME`. Default: all controllers.
    */
   readonly controllers?: boolean | readonly string[];
-  /** Additional users by their bearer tokens. */
+  /** Extra users, keyed by bearer token. */
   readonly tokens?: ReadonlyMap<string, UserInfo>;
-  /** The IPv4 network for the addresses of Services; default 10.96.0.0/16. */
+  /** The IPv4 CIDR for the cluster IPs of Services. Default: `10.96.0.0/16`. */
   readonly serviceClusterIPRange?: string;
   /**
-   * Admission plugins to switch on or off, by their names in kube-apiserver, and the settings of Pod Security: `{
-   * podSecurity: { defaults: { enforce: "baseline" } } }`.
+   * Admission plugins to enable or disable, and Pod Security settings:
+   * `{ podSecurity: { defaults: { enforce: "baseline" } } }`.
    */
   readonly admission?: AdmissionSettings;
-  /** The server's certificate and key, in PEM. Default: one from the cluster's own certificate authority. */
+  /** The server certificate and key, in PEM. Default: a certificate signed by the cluster's own CA. */
   readonly certificate?: { readonly cert: string; readonly key: string };
-  /** More flags of kube-apiserver to show in /flagz. They have no effect. */
+  /** Extra kube-apiserver flags to list in `/flagz`. They have no other effect. */
   readonly flags?: Readonly<Record<string, string>>;
   /**
-   * A PEM file with certificate authorities for client certificates, in addition to the cluster's own. It is read again
-   * when it changes.
+   * A PEM file of CAs to trust for client certificates, in addition to the cluster's own. It is reloaded when it
+   * changes.
    */
   readonly clientCaFile?: string;
   /**
-   * Serves Ingresses on this port of 127.0.0.1 (0: any free port), and with `tlsPort` also over HTTPS.
-   * `Cluster.ingress` has the ports. Absent: Ingresses are stored, but not served.
+   * Serves Ingresses on 127.0.0.1; `cluster.ingress` reports the ports. Default: Ingresses are stored but not served.
    */
   readonly publishIngress?: IngressSettings;
-  /**
-   * What decides the rights of users: roles and bindings (RBAC, the default), or AlwaysAllow, which allows everything.
-   */
+  /** The authorization mode. `"AlwaysAllow"` gives every user all permissions. Default: `"RBAC"`. */
   readonly authorization?: AuthorizationMode;
   /**
-   * Programs outside the cluster that answer for Services, for webhooks that name a Service:
-   * `{ "webhook.default": "127.0.0.1:9443" }`, or `"webhook.default:8443"` for one of its ports. The Service must
-   * exist. While the cluster runs, the annotation `mockube.dev/served-at` of the Service does the same.
+   * Sends webhook calls for a Service to a program outside the cluster: `{ "webhook.default": "127.0.0.1:9443" }`. Use
+   * a key like `"webhook.default:8443"` for a single port. The Service must exist. In a running cluster, the Service
+   * annotation `mockube.dev/served-at` does the same.
    */
   readonly services?: Readonly<Record<string, string>>;
   /**
-   * What happens to requests whose webhook runs in simulated pods, which cannot answer. lenient, the default: they pass
-   * with a Warning. strict: the webhook counts as unreachable, as if its pods were dead.
+   * How to treat webhooks served by simulated pods, which cannot respond. `"lenient"` allows the request with a
+   * warning, and `"strict"` treats the webhook as unreachable. Default: `"lenient"`.
    */
   readonly webhooks?: WebhooksMode;
   /**
-   * Whether the API server may connect to servers other than the cluster's own pods and `services`: webhooks with a
-   * URL, Services of type ExternalName, and those with `mockube.dev/served-at`. Also whether the Corefile in the
-   * ConfigMap kube-system/coredns may name files, ports and servers of this machine. Default true. Use false if the
-   * cluster's administrators may not use this machine.
+   * Whether the API server may connect to hosts other than the cluster's pods and `services`, through webhook URLs,
+   * ExternalName Services or `mockube.dev/served-at`. Also whether the Corefile in the ConfigMap kube-system/coredns
+   * may refer to this machine's files, ports and servers. Set it to `false` if cluster administrators must not have
+   * access to this machine. Default: `true`.
    */
   readonly outside?: boolean;
   /**
-   * The cluster's clock: the machine's ("real", the default), or one of your own. "manual": time stands still until
-   * `Cluster.time` or `mockube clock` moves it. "skipping": time passes as on the machine, and skips to the next timer
-   * whenever the cluster is idle.
+   * The cluster's clock. With `"manual"`, time moves only through `cluster.time`, `cluster.wait` or `mockube clock`.
+   * With `"skipping"`, time passes normally but jumps to the next timer whenever the cluster is idle. You can also pass
+   * your own `Clock`. Default: `"real"`.
    */
   readonly clock?: Clock | "real" | "manual" | "skipping";
-  /** The audit log. Absent: there is none, and it costs nothing. */
+  /** Enables audit logging. Default: off. */
   readonly audit?: AuditSettings;
   /**
-   * What is recorded of clients' requests, for `Cluster.requests`. Default: the last 10,000, without objects. false:
-   * nothing, at no cost, until `requests.clear()`. true: also records the test's own calls, like `{ calls: true }`.
+   * What to record for `cluster.requests`. `true` is short for `{ calls: true }`, and `false` records nothing until you
+   * call `requests.clear()`. Default: the last 10,000 client requests, without bodies.
    */
   readonly requests?: RequestRecordingOptions | boolean;
-  /** Returns the URL of a page about the cluster, which `mockube ui` asks for. Absent: there is no page. */
+  /** Returns the URL that `mockube ui` opens. Default: the cluster has no web page. */
   readonly page?: () => string | undefined;
-  /** The seed of all random choices, such as names and placement; random by default. */
+  /** The seed for all random choices, such as generated names and pod placement. Default: a random seed. */
   readonly seed?: number;
+  /** A logger for the cluster's components, such as a pino instance. */
   readonly log?: Logger;
-  /** Called before each step of the start. */
+  /** Called before each startup step. */
   onProgress?(step: string): void;
   /**
-   * Called with one line if the state folder has changed since the cluster stopped: `store.db` was replaced by another
-   * one, or copied without its latest changes. Also if `from` has no objects. Default: the log.
+   * Called with a one-line warning if `store.db` was replaced or copied without its latest changes while the cluster
+   * was stopped, or if `from` contains no objects. Default: the warning is logged.
    */
   onNotice?(notice: string): void;
 }
 
+/** The values of the `environment` option. */
 export const ENVIRONMENTS: readonly Environment[] = ["eks", "gke", "aks", "kind", "minikube", "k3s", "none"];
+/** The values of the `pace` option. */
 export const PACES: readonly Pace[] = ["instant", "brisk", "real"];
+/** The values of the `images` option. */
 export const IMAGE_MODES: readonly Images[] = ["known", "any"];
+/** The values of the `authorization` option. */
 export const AUTHORIZATION_MODES: readonly AuthorizationMode[] = ["RBAC", "AlwaysAllow"];
 export const WEBHOOKS_MODES: readonly WebhooksMode[] = ["lenient", "strict"];
 

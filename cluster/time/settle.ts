@@ -3,27 +3,23 @@ import type { ActivityTracker } from "../../client/component/types.js";
 import { createLimiter } from "../../client/limiter.js";
 import { formatOptionValue } from "../options/rules.js";
 
-/** The result of moving a clock until the cluster was idle. */
+/** The result of `cluster.time.settle`. */
 interface SettleResult {
-  /** How far the clock was moved, in milliseconds. */
+  /** How far the clock advanced, in milliseconds. */
   readonly movedMs: number;
-  /** There is more work beyond the limit, such as an endless back-off or a deadline of tomorrow. */
+  /** True if work remains beyond the limit, such as an endless back-off or a later deadline. */
   readonly pending: boolean;
 }
 
-/** Moves the clock of a cluster by hand. Calls run one after the other, in their order. */
+/** Advances a cluster's clock. Concurrent calls run one at a time, in order. */
 export interface ManualTime {
-  /** Milliseconds since the epoch. */
+  /** Returns the cluster's time in milliseconds since the epoch. */
   now(): number;
-  /**
-   * Moves the clock by this many milliseconds, from timer to timer. After each timer it waits until the control plane
-   * is idle.
-   */
+  /** Advances the clock by `ms`, one timer at a time. After each timer, it waits until the control plane is idle. */
   advance(ms: number): Promise<void>;
   /**
-   * Moves the clock until the cluster has nothing left to do: no queued work, and no timers that matter. Repeated work
-   * (leases, resyncs, the schedules of CronJobs) does not count. Stops after `withinMs` at the latest, because a
-   * crashing container restarts for ever.
+   * Advances the clock until the cluster has no queued work or pending timers. Recurring work (leases, resyncs, CronJob
+   * schedules) is ignored. It advances by at most `withinMs`, because a crashing container restarts forever.
    */
   settle(withinMs?: number): Promise<SettleResult>;
 }

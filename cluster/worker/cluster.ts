@@ -16,9 +16,9 @@ import type { ManualTime } from "../time/settle.js";
 import type { ClusterDescription } from "./host.js";
 import type { WorkerThread } from "./thread.js";
 
-/** A cluster in a worker thread. It answers even while the main thread is blocked, as in `execSync("kubectl …")`. */
+/** A cluster in a worker thread. It responds even while the main thread is blocked, for example in `execSync`. */
 export interface ThreadCluster extends Omit<Cluster, "client" | "informers" | "clock" | "etcd" | "fork"> {
-  /** Like `fork` of `Cluster`, in the same thread. */
+  /** Like `Cluster.fork`. The fork runs in the same worker thread. */
   fork(): Promise<ThreadCluster>;
 }
 

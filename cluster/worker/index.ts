@@ -11,17 +11,28 @@ export type { ThreadCluster } from "./cluster.js";
 
 const UNSUPPORTED_OPTIONS = ["audit", "log", "onNotice", "onProgress", "programs"] as const;
 
-/** The options of a cluster in a worker thread: all except functions, which cannot be sent there. */
+/**
+ * The options of `startClusterInThread`. Functions cannot be passed to a thread, so options that take one are excluded.
+ */
 export interface ThreadOptions extends Omit<ClusterOptions, "clock" | "dns" | (typeof UNSUPPORTED_OPTIONS)[number]> {
-  /** The clock, as for `startCluster`. */
+  /** As in `ClusterOptions`, except that it cannot be a `Clock` object. */
   readonly clock?: "real" | "manual" | "skipping";
-  /** The settings of DNS. */
+  /** DNS server settings, without `print`. */
   readonly dns?: Omit<DnsSettings, "print">;
 }
 
 /**
- * Starts a cluster in a worker thread, for tests that block the main thread. With `startCluster`,
- * `execSync("kubectl get pods")` would wait for ever. It does not keep the process alive.
+ * Starts a cluster in a worker thread. Use it in tests that block the main thread: with `startCluster`,
+ * `execSync("kubectl get pods")` would hang, because the cluster could not respond. The thread does not keep the
+ * process alive.
+ *
+ * @example
+ * import { execSync } from "node:child_process";
+ * import { startClusterInThread } from "mockube";
+ *
+ * const cluster = await startClusterInThread();
+ * execSync("kubectl get nodes", { env: { ...process.env, KUBECONFIG: cluster.kubeconfigFile } });
+ * await cluster.stop();
  */
 export async function startClusterInThread(options: ThreadOptions = {}): Promise<ThreadCluster> {
   const caller = new Error();

@@ -15,12 +15,12 @@ export interface Stat {
   readonly uid: number;
   readonly gid: number;
   readonly size: number;
-  /** Milliseconds. */
+  /** The modification time, in milliseconds since the epoch. */
   readonly modified: number;
   /** Two files with the same number are the same file. */
   readonly inode: number;
   readonly links: number;
-  /** It stores nothing: `/dev/null`. */
+  /** Set for devices such as `/dev/null`, which store nothing. */
   readonly isDevice?: true;
   /** A named pipe: what is written to it waits for a reader. The same object means the same pipe. */
   readonly pipe?: object;
@@ -37,17 +37,17 @@ export interface Opening {
   /** Fails when the file exists. */
   readonly exclusive?: boolean;
   readonly truncate?: boolean;
-  /** 0666 when absent, minus the umask. */
+  /** The mode of a new file, before the umask is applied. Default: 0666. */
   readonly mode?: number;
 }
 
 export interface Handle {
   stat(): Stat;
-  /** The bytes from its position on; empty at the end. */
+  /** Reads from the current position. Returns no bytes at the end of the file. */
   read(length: number): Uint8Array;
   write(bytes: Uint8Array): void;
   seek(position: number): void;
-  /** Cuts the file to this size, or fills it with zeros. */
+  /** Truncates the file to this size, or pads it with zeros. */
   truncate(size: number): void;
   /** The file stays open when its process ends, and the new holder closes it. */
   keep(): void;
@@ -66,37 +66,44 @@ export interface MountInfo {
 }
 
 /**
- * A container's files as one process sees them, with its user, working directory and umask. No path and no link leads
- * out of the container. All calls are synchronous and throw SystemError.
+ * A container's file system as one process sees it, with its user, working directory and umask. Paths and links cannot
+ * escape the container. All calls are synchronous, and throw a `SystemError` on failure.
  */
 export interface ProcessFiles {
+  /** The user and groups that the process runs as. */
   readonly user: ProcessUser;
-  /** The path of the working directory, without links. */
+  /** The working directory, with symbolic links resolved. */
   readonly folder: string;
   umask: number;
-  /** The process that the files belong to: `/proc/self` leads to it. */
+  /** The process that `/proc/self` points to. */
   pid: number;
+  /** Changes the working directory. */
   enter(path: string): void;
-  /** Follows links; undefined when there is nothing, or the user may not go there. */
+  /** Returns what a path refers to, following links, or `undefined` if it is missing or inaccessible. */
   kind(path: string): "file" | "directory" | undefined;
+  /** Checks the user's permission for a path. */
   may(path: string, what: "read" | "write" | "execute"): boolean;
+  /** Returns a file's metadata, following symbolic links. */
   stat(path: string): Stat;
-  /** As `stat`, but for a link itself. */
+  /** Like `stat`, but does not follow a final symbolic link. */
   lstat(path: string): Stat;
-  /** Sorted. */
+  /** Returns the names in a directory, sorted. */
   names(path: string): readonly string[];
   readLink(path: string): string;
-  /** The path without links. */
+  /** Resolves the symbolic links in a path. */
   real(path: string): string;
   open(path: string, how: Opening): Handle;
-  /** The whole file, or its first bytes. Error: EFBIG when it does not fit into memory. */
+  /** Reads a file, or its first `length` bytes. Throws EFBIG if it does not fit in memory. */
   read(path: string, length?: number): Uint8Array;
+  /** Writes or appends to a file. */
   write(path: string, data: string | Uint8Array, how?: { readonly append?: boolean; readonly mode?: number }): void;
+  /** Creates a directory. */
   makeFolder(path: string, mode?: number): void;
+  /** Creates a symbolic link. */
   makeLink(path: string, target: string): void;
-  /** Makes a named pipe. Error: EPERM in volumes on disk. */
+  /** Creates a named pipe. Throws EPERM in volumes on disk. */
   makePipe(path: string, mode?: number): void;
-  /** Makes a hard link to a file. */
+  /** Creates a hard link to a file. */
   join(path: string, existing: string): void;
   /** Removes a file or a link. */
   remove(path: string): void;
@@ -109,13 +116,13 @@ export interface ProcessFiles {
   mounts(): readonly MountInfo[];
   /** Mounts a file system on a folder, or the folder `from` on another one. */
   mount(path: string, what: ContainerVolume | { readonly from: string }): void;
-  /** Error: EINVAL when nothing is mounted there. */
+  /** Unmounts a file system. Throws EINVAL if nothing is mounted there. */
   unmount(path: string): void;
-  /** The files for a child process, or for another user when one is given. */
+  /** Returns the file system view for a child process, optionally as another user. */
   fork(user?: ProcessUser): ProcessFiles;
-  /** The files for a child process whose root is this folder. Error: EPERM for other users than root. */
+  /** Returns the view for a child process with this directory as its root. Throws EPERM unless the user is root. */
   below(path: string): ProcessFiles;
-  /** The files for a child process that works on the node, whose disk is mounted at this folder. */
+  /** Returns the view for a child process that works on the node, whose disk is mounted at this path. */
   onNode(path: string): ProcessFiles;
   /** Closes all open files when the process ends. */
   close(): void;

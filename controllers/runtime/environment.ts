@@ -1,2 +1,2 @@
-/** Whose clusters a cluster imitates, where they differ. */
+/** The platform that a cluster imitates. */
 export type ClusterEnvironment = "eks" | "gke" | "aks" | "kind" | "minikube" | "k3s" | "none";

@@ -7,26 +7,31 @@ import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attac
 import { createSubnets } from "../subnets.js";
 import { DEFAULT_CAPACITY } from "./status.js";
 
-/** What nodes of one pool have in common. */
+/** The settings that the nodes of a pool share. */
 export interface NodeMachine {
-  /** The label `node.kubernetes.io/instance-type`; default mockube.large. */
+  /** The value of the label `node.kubernetes.io/instance-type`. Default: `mockube.large`. */
   readonly machineType?: string;
   /**
-   * What the machine has, such as `{ cpu: 4, memory: "16Gi", "nvidia.com/gpu": 1 }`. What is not named is as on other
-   * nodes.
+   * Each node's capacity, such as `{ cpu: 4, memory: "16Gi", "nvidia.com/gpu": 1 }`. Omitted resources keep their
+   * defaults.
    */
   readonly capacity?: Readonly<Record<string, string | number>>;
+  /** Extra labels for each node. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Taints for each node. */
   readonly taints?: readonly Taint[];
 }
 
-/** Simulated nodes that are alike. */
+/** A group of identical simulated nodes. */
 export interface NodePool extends NodeMachine {
-  /** Its nodes are named after it: `gpu-0`, `gpu-1` and so on. They have it in their label `mockube.dev/node-pool`. */
+  /**
+   * The pool's name. The nodes of the pool `gpu` are named `gpu-0`, `gpu-1` and so on, and have the label
+   * `mockube.dev/node-pool=gpu`.
+   */
   readonly name: string;
-  /** How many nodes the pool has; default 1. */
+  /** The number of nodes. Default: 1. */
   readonly count?: number;
-  /** The zones over which the nodes are spread; default local-a, local-b and local-c. */
+  /** The zones to spread the nodes over. Default: `local-a`, `local-b` and `local-c`. */
   readonly zones?: readonly string[];
 }
 

@@ -15,7 +15,9 @@ import { BASIC_CONSTRAINTS, certificatePem, issueCertificate, usagesExtensions }
 
 /** A private key and its certificate, both as PEM. */
 export interface KeyAndCert {
+  /** The private key, in PEM. */
   readonly key: string;
+  /** The certificate, in PEM. */
   readonly cert: string;
 }
 

@@ -2,12 +2,16 @@
 import { didYouMean } from "../../api/kinds/nearest.js";
 import { badRequest } from "../errors.js";
 
+/** Limits how often a fault applies. */
 export interface HowOften {
-  /** The fault ends after this many hits. Default: when it is removed. */
+  /** Ends the fault after it has been triggered this many times. Default: no limit. */
   readonly times?: number;
-  /** The first matching requests, up to this number, pass. */
+  /** Lets this many matching requests through first. */
   readonly skip?: number;
-  /** The probability that a matching request is hit, from 0 to 1; default 1. The cluster's seed decides. */
+  /**
+   * The probability that a matching request is affected, from 0 to 1. It is reproducible with the `seed` option.
+   * Default: 1.
+   */
   readonly chance?: number;
 }
 

@@ -13,23 +13,21 @@ import type { OnlyFault } from "./options.js";
 import { compilePattern } from "./pattern.js";
 import type { OneOrMore } from "./selection.js";
 
-/** DNS queries to the cluster fail. */
+/** Makes queries to the cluster's DNS server fail. */
 export interface NameFaultOptions<How extends string = string> extends HowOften, OnlyFault<"dns"> {
-  /** The response code; "silent": no answer. */
+  /** `"SERVFAIL"`, `"NXDOMAIN"`, `"REFUSED"`, or `"silent"` for no response. */
   readonly dns: How;
-  /**
-   * The name in the query: `db.shop.svc.cluster.local`. A star may be at the beginning or at the end. Default: all
-   * names.
-   */
+  /** The names to match, such as `db.shop.svc.cluster.local`. A name may start or end with `*`. Default: all names. */
   readonly name?: OneOrMore<string>;
 }
 
-/** Volumes are not provisioned: the claim gets an Event, and the provisioner retries. */
+/** Makes volume provisioning fail. The PersistentVolumeClaim gets an Event, and the provisioner retries. */
 export interface ClaimFaultOptions extends HowOften, OnlyFault<"claim"> {
-  /** Names of claims; a star at the end matches any rest: `data-db-*`. */
+  /** The claims to match. A name may end with `*`, as in `data-db-*`. */
   readonly claim: OneOrMore<string>;
+  /** The namespaces of the claims. Default: all namespaces. */
   readonly namespace?: OneOrMore<string>;
-  /** The error message of the driver. */
+  /** The error message that the CSI driver reports. */
   readonly message?: string;
 }
 

@@ -81,60 +81,69 @@ export type OnlyFault<Name extends FaultTypeName> = Without<
 
 interface When {
   /**
-   * The delay before anything else: milliseconds, or a text such as `2s`. It passes in real time, like the timeouts of
-   * clients.
+   * Delays the request, by milliseconds or a duration such as `"2s"`. The delay is in real time, like client timeouts.
    */
   readonly delay?: number | string;
-  /** The same in milliseconds. */
+  /** The same as `delay`, in milliseconds. */
   readonly delayMs?: number;
-  /** true: the write is stored first, and the fault hits its answer. Only for successful writes. */
+  /** Stores the write first, and applies the fault to its response. Affects only successful writes. */
   readonly committed?: boolean;
 }
 
 /**
- * The client gets an error. A code without a message has kube-apiserver's text; 429, 503 and 504 are those of an API
- * server that is overloaded, shuts down, or waits for etcd.
+ * Responds with an error. By default, the message is kube-apiserver's: 429, 503 and 504 imitate a server that is
+ * overloaded, shutting down or waiting for etcd.
  */
 export interface ErrorFault extends When, OnlyFault<"error" | "delay"> {
+  /** The HTTP status code, from 400 to 599. Without `verb` or `message`, 409 applies only to updates and patches. */
   readonly error: number;
+  /** The `reason` of the Status in the response. */
   readonly reason?: string;
+  /** The `message` of the Status in the response. */
   readonly message?: string;
-  /** The number of seconds that clients wait before they retry. */
+  /** How many seconds clients should wait before retrying. */
   readonly retryAfter?: number;
-  /** The same in seconds. */
+  /** The same as `retryAfter`. */
   readonly retryAfterSeconds?: number;
 }
 
 type NoError = Without<"reason" | "message" | "retryAfter" | "retryAfterSeconds">;
 
-/** The connection is reset. */
+/** Resets the connection. */
 interface ResetFault extends When, NoError, OnlyFault<"reset" | "delay"> {
   readonly reset: true;
 }
 
-/** The answer is delayed, but otherwise right. */
+/**
+ * Delays the response without changing it. Set `delay` to milliseconds or a duration such as `"2s"`, or set `delayMs`.
+ */
 type DelayFault = When &
   NoError &
   OnlyFault<"delay"> &
   ({ readonly delay: number | string } | { readonly delayMs: number });
 
-/**
- * Hits watches, including open ones: "cut" closes the connection, "gone" ends the watch with a 410, "silent" holds back
- * events and bookmarks until the fault ends.
- */
+/** Disrupts watches, including those already open. */
 interface WatchFault extends NoError, Without<"committed">, OnlyFault<"watch"> {
+  /**
+   * `"cut"` closes the connection, `"gone"` ends the watch with 410 Gone, and `"silent"` holds back events and
+   * bookmarks until the fault ends.
+   */
   readonly watch: "cut" | "gone" | "silent";
 }
 
 /**
- * Reads return the state at the time when the fault was added, like an API server whose watch cache has stopped. New
- * watches begin at this state, and get no events until the fault ends. "cached": only reads that allow old data, with a
- * `resourceVersion` such as 0. "all": every read, which no real API server does.
+ * Makes reads return the state from when the fault was added, like an API server with a stuck watch cache. New watches
+ * start from that state and get no events until the fault ends.
  */
 interface StaleFault extends NoError, Without<"committed">, OnlyFault<"stale"> {
+  /**
+   * `"cached"` affects only reads that accept old data, such as those with `resourceVersion=0`. `"all"` affects every
+   * read, which a real API server never does.
+   */
   readonly stale: "cached" | "all";
 }
 
+/** A fault in API requests: which requests it matches, how often it applies, and what happens to them. */
 export type RequestFault = RequestSelection &
   HowOften &
   (ErrorFault | ResetFault | DelayFault | WatchFault | StaleFault);

@@ -12,23 +12,31 @@ import {
 export const VERBS = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"] as const;
 export type RequestVerb = (typeof VERBS)[number];
 
+/** A value, or an array of alternatives. */
 export type OneOrMore<T> = T | readonly T[];
 
 /**
- * Selects requests. A missing option matches all. A star at the end matches any rest: `system:serviceaccount:shop:*`.
+ * Selects API requests. An omitted field matches everything, and a value may end with `*`, as in
+ * `system:serviceaccount:shop:*`.
  */
 export interface RequestSelection {
+  /** The API verb. */
   readonly verb?: OneOrMore<RequestVerb>;
   /**
-   * Names as in kubectl: `pods`, `po`, `Pod`, `deployment.apps`, `pods/status`. They are looked up at each request,
-   * because a kind may be defined later.
+   * The resource, named as in kubectl: `pods`, `po`, `Pod`, `deployment.apps`, `pods/status`. It may be a custom
+   * resource that is defined later.
    */
   readonly resource?: OneOrMore<string>;
-  /** `status`, `scale`, …; "" is the object itself. Default: the object and all of its subresources. */
+  /**
+   * A subresource such as `status` or `scale`, or `""` for the object itself. Default: the object and all its
+   * subresources.
+   */
   readonly subresource?: OneOrMore<string>;
+  /** The namespace of the request. */
   readonly namespace?: OneOrMore<string>;
+  /** The name of the object. */
   readonly name?: OneOrMore<string>;
-  /** The user of the request; with impersonation the impersonated one. */
+  /** The user who makes the request, or the impersonated user. */
   readonly user?: OneOrMore<string>;
 }
 

@@ -7,8 +7,14 @@ import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 const START_MS = 30_000;
 
 /**
- * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a file or a `describe`: always the cluster of
- * the current test.
+ * Gives each Jest test its own cluster. Call it at the top of a file or `describe` block, with `ClusterOptions`, or
+ * with `thread: true` for a `ThreadCluster`. The returned object always refers to the current test's cluster. It does
+ * not support `test.concurrent`.
+ *
+ * @example
+ * import { clusterPerTest } from "mockube/jest";
+ *
+ * const cluster = clusterPerTest({ from: "manifests" });
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<undefined>({
   before: (run) => beforeAll(run, START_MS),

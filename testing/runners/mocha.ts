@@ -24,8 +24,14 @@ function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
 }
 
 /**
- * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a `describe`: always the cluster of the
- * current test. Outside of a `describe`, Mocha's hooks apply to the tests of all files.
+ * Gives each Mocha test its own cluster. Call it inside a `describe` block, because Mocha applies top-level hooks to
+ * all files. The returned object always refers to the current test's cluster.
+ *
+ * @example
+ * import { clusterPerTest } from "mockube/mocha";
+ *
+ * // Inside describe():
+ * const cluster = clusterPerTest({ from: "manifests" });
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext["currentTest"]>({
   before: (run) =>

@@ -7,8 +7,18 @@ import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 type NodeTestContext = TestContext & { readonly fullName?: string; readonly passed?: boolean };
 
 /**
- * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a file or a `describe`: always the cluster of
- * the current test. Subtests share the cluster of their test.
+ * Gives each `node:test` test its own cluster, which its subtests share. Call it at the top of a file or `describe`
+ * block. The returned object always refers to the current test's cluster.
+ *
+ * @example
+ * import { test } from "node:test";
+ * import { clusterPerTest } from "mockube/node-test";
+ *
+ * const cluster = clusterPerTest({ from: "manifests" });
+ *
+ * test("the StatefulSet becomes ready", async () => {
+ *   await cluster.wait("statefulset/web", "ready");
+ * });
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestContext>({
   before,

@@ -13,8 +13,11 @@ import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 // until the process ends, because no hook is sure to run last
 hideUserKubeconfig();
 
+/**
+ * The type of `clusterPerTest`. With `thread: true`, the cluster runs in a worker thread, for tests that call kubectl
+ * with `execSync`.
+ */
 export interface ClusterPerTest {
-  /** Runs the cluster in a worker thread, for tests that call kubectl with `execSync`. */
   (options: ThreadOptions & { readonly thread: true }): ThreadCluster;
   (options?: ClusterOptions & { readonly thread?: false }): Cluster;
 }

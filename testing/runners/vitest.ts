@@ -8,15 +8,16 @@ import { createHookLayers, requestedFixture, type Suite } from "./before-all.js"
 import { explainFailure } from "./failure-report.js";
 import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 
+/** The fixtures that `test` from `mockube/vitest` adds. */
 interface ClusterFixtures {
   /**
-   * The test's own cluster: a copy of one that all tests of a worker share. It exists only for tests that take it, and
-   * stops after them.
+   * The test's own cluster, forked from one that the worker's tests share. It is created only for tests that use it,
+   * and is stopped afterwards.
    */
   cluster: Cluster;
-  /** The same in a worker thread, for tests that call kubectl with `execSync`. */
+  /** Like `cluster`, but in a worker thread, for tests that call kubectl with `execSync`. */
   threadCluster: ThreadCluster;
-  /** The options of the clusters: `test.extend({ clusterOptions: { from: "manifests", clock: "skipping" } })`. */
+  /** The options for both fixtures. Set them with `test.extend({ clusterOptions: { from: "manifests" } })`. */
   clusterOptions: ClusterOptions;
 }
 
@@ -114,6 +115,18 @@ const extended = base.extend<WorkerFixtures>({
     provideCluster("threadCluster", clusterOptions, task, use),
 });
 
+/**
+ * Vitest's `test`, with fixtures that give each test its own cluster.
+ *
+ * @example
+ * import { expect } from "vitest";
+ * import { test } from "mockube/vitest";
+ *
+ * test("the cluster has three nodes", async ({ cluster }) => {
+ *   expect(await cluster.list("nodes")).toHaveLength(3);
+ * });
+ */
 export const test = withHooks(extended as unknown as UntypedVitest, {}) as unknown as TestAPI<ClusterFixtures>;
 
+/** An alias of `test`. */
 export const it: typeof test = test;

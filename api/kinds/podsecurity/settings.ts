@@ -22,7 +22,7 @@ export interface PodSecuritySettings {
   readonly defaults?: { readonly [M in PodSecurityMode]?: PodSecurityLevel } & {
     readonly [M in `${PodSecurityMode}-version`]?: string;
   };
-  /** Pods that are not checked. */
+  /** Users, namespaces and RuntimeClasses whose pods are not checked. */
   readonly exemptions?: {
     /** Users who create pods. An exempt controller also exempts every user who can create its objects. */
     readonly usernames?: readonly string[];

@@ -1,8 +1,12 @@
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { OpenedStore, Store } from "../../../storage/index.js";
 
-/** The state of a cluster at one moment. It lives as long as the cluster, and needs almost no memory. */
+/**
+ * A saved cluster state, returned by `cluster.snapshot`. It uses almost no memory, and is valid until the cluster
+ * stops.
+ */
 export interface Snapshot {
+  /** The cluster's resource version when the snapshot was taken. */
   readonly revision: number;
 }
 

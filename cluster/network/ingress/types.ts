@@ -1,7 +1,8 @@
+/** The local ports that serve Ingresses. */
 export interface IngressSettings {
-  /** The port for HTTP; 0: any free port. */
+  /** The HTTP port. 0 picks a free port. */
   readonly port: number;
-  /** The port for HTTPS, with the certificates that Ingresses name. Absent: no HTTPS. */
+  /** The HTTPS port, which uses the TLS Secrets of the Ingresses. Default: no HTTPS. */
   readonly tlsPort?: number;
 }
 

@@ -4,13 +4,15 @@ import type { AdmissionPlugin } from "./types.js";
 
 /** The plugins in `--enable-admission-plugins` and `--disable-admission-plugins`. */
 export interface AdmissionPluginFlags {
+  /** Plugins to enable, as in kube-apiserver's `--enable-admission-plugins`. */
   readonly enable?: readonly string[];
+  /** Plugins to disable, as in kube-apiserver's `--disable-admission-plugins`. */
   readonly disable?: readonly string[];
 }
 
-/** All settings for admission plugins at the start of a cluster. */
+/** Admission plugin settings. */
 export interface AdmissionSettings extends AdmissionPluginFlags {
-  /** The defaults of the plugin PodSecurity for namespaces without labels, and its exemptions. */
+  /** Defaults and exemptions for the PodSecurity plugin. */
   readonly podSecurity?: PodSecuritySettings;
 }
 
