@@ -27,6 +27,7 @@ export const SYSTEM_TESTS = [
   "test/docs/commands/failures.test.ts",
   "test/docs/commands/tutorials.test.ts",
   "test/docs/one-apply.test.ts",
+  "test/docs/reference.test.ts",
   "test/examples/go-operator.test.ts",
   // suites that start many processes
   "test/acceptance/cli.test.ts",

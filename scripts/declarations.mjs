@@ -8,7 +8,7 @@ const STRING_OR_COMMENT = /\/\*[\s\S]*?\*\/|\/\/[^\n]*|"(?:[^"\\\n]|\\.)*"|'(?:[
 const WITH_BODY = /^(?:export )?(?:declare )?(?:abstract )?(?:interface|class|enum|namespace|module|global)\b/;
 
 /** The statements of a module, each with the comment before it. */
-function statementsOf(text) {
+export function statementsOf(text) {
   const statements = [];
   let from = 0;
   let code = -1;
@@ -81,16 +81,16 @@ function globalsIn(text) {
 }
 
 /**
- * The declarations that the module `entry` exports, as the text of one file. Throws if one of them needs types that a
- * user may not have.
+ * The declarations that the module `entry` exports or refers to, each with a unique name, and its exports. Throws if one
+ * of them needs types that a user may not have.
  */
-export function bundleDeclarations(entry) {
+export function collectDeclarations(entry) {
   const modules = new Map();
   const read = (file) => modules.get(file) ?? modules.set(file, moduleOf(file)).get(file);
   /** The name of each declaration in the bundle, by its place. */
   const names = new Map();
   const used = new Set();
-  const out = [];
+  const declarations = [];
   const faults = [];
 
   const find = ({ file, name }, why) => {
@@ -120,8 +120,9 @@ export function bundleDeclarations(entry) {
     used.add(name);
     names.set(key, name);
     const module = read(place.file);
-    const slot = out.push("") - 1;
-    out[slot] = module.own
+    const declaration = { name, file: place.file, text: "" };
+    declarations.push(declaration);
+    declaration.text = module.own
       .get(place.name)
       .map(({ comment, code }) => `${comment ? `${comment}\n` : ""}${rewritten(code, module, place.name, name, why)}`)
       .join("\n");
@@ -165,14 +166,18 @@ export function bundleDeclarations(entry) {
     const { handed, own, all } = read(file);
     return [...handed.keys(), ...own.keys(), ...all.flatMap(exportsOf)];
   };
-  for (const as of exportsOf(entry)) {
-    const name = include({ file: entry, name: as }, "the library");
-    exported.push(name === as ? as : `${name} as ${as}`);
-  }
+  for (const as of exportsOf(entry)) exported.push({ name: include({ file: entry, name: as }, "the library"), as });
   if (faults.length > 0) throw new Error(`callers may not have these types:\n${faults.join("\n")}`);
-  const text = out.join("\n\n");
+  return { declarations, exported };
+}
+
+/** The declarations that the module `entry` exports, as the text of one file. */
+export function bundleDeclarations(entry) {
+  const { declarations, exported } = collectDeclarations(entry);
+  const text = declarations.map((declaration) => declaration.text).join("\n\n");
+  const names = exported.map(({ name, as }) => (name === as ? as : `${name} as ${as}`));
   const head = /Symbol\.(?:async)?[dD]ispose|\bAsyncDisposable\b/.test(text)
     ? '/// <reference lib="esnext.disposable" />\n'
     : "";
-  return `${head}${globalsIn(text)}${text}\n\nexport { ${exported.join(", ")} };\n`;
+  return `${head}${globalsIn(text)}${text}\n\nexport { ${names.join(", ")} };\n`;
 }

@@ -17,16 +17,20 @@ export const runners = readdirSync(path.join(root, "testing/runners"))
 /** The path of the library, relative to them. */
 const library = (extension) => `../cluster/index${extension}`;
 
-/** The types are not checked, because `npm run typecheck` does that, and it takes three times as long. */
+/**
+ * Writes one declaration file for each module. The types are not checked, because `npm run typecheck` does that, and it
+ * takes three times as long.
+ */
+export async function emitDeclarations(folder) {
+  const tsc = path.join(root, "node_modules/typescript/bin/tsc");
+  const project = path.join(root, "tsconfig.build.json");
+  await promisify(execFile)(process.execPath, [tsc, "-p", project, "--outDir", folder], { cwd: root });
+}
+
 export async function writeTypes(outdir) {
   const apart = mkdtempSync(path.join(os.tmpdir(), "mockube-types-"));
   try {
-    const tsc = path.join(root, "node_modules/typescript/bin/tsc");
-    await promisify(execFile)(
-      process.execPath,
-      [tsc, "-p", path.join(root, "tsconfig.build.json"), "--outDir", apart],
-      { cwd: root },
-    );
+    await emitDeclarations(apart);
     const text = bundleDeclarations(path.join(apart, "cluster/index.d.ts"));
     for (const file of ["index.d.ts", "index.d.cts"]) writeFileSync(path.join(outdir, "cluster", file), text);
     for (const name of [...runners, "per-test"]) {
