@@ -2,10 +2,10 @@
  * Replaces load.ts for users' bundlers, which select it through the "module" condition in package.json. They can follow
  * a static import, but not a file that is read at run time.
  */
-// @ts-expect-error the build resolves this import to dist/bundle/mockube.cjs
 
 import type { Bundle } from "./bundle.js";
 import { instantiate } from "./instantiate.js";
+// @ts-expect-error the build resolves this import to dist/bundle/mockube.cjs
 import factory from "./mockube.cjs";
 
 export const load = (): Bundle => instantiate(factory, import.meta.url);
