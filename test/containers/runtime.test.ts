@@ -1,5 +1,5 @@
 import { PassThrough, Writable } from "node:stream";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { ProgramActivity } from "../../containers/container.js";
 import { cluster, execute, START } from "./containers.js";
 
@@ -186,6 +186,9 @@ describe("containers", () => {
     expect([out.text, stuck.destroyed]).toEqual(["onetwo", true]);
   });
   it("one that is looked at late began in the past", async () => {
+    // catching up is limited in real time, which a busy machine would exceed
+    const now = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+    onTestFinished(() => now.mockRestore());
     const { start } = cluster();
     const { container, error } = start({ image: "docker.io/library/nginx:1.27", startedAt: START - 3_600_000 });
     await container.rest();

@@ -60,7 +60,7 @@ function copyBuilt(from: string, to: string): void {
 
 // only root can change the root folder
 if (process.getuid?.() === 0)
-  describe("the image, in an empty root folder", { timeout: 120_000 }, () => {
+  describe("the image, in an empty root folder", () => {
     it("is made by the steps of the Dockerfile, starts as the user node, and answers its health check", async () => {
       const root = baseImage();
       const env = {

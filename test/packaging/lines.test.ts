@@ -78,7 +78,7 @@ function withPython(folder: string): NodeJS.ProcessEnv {
 }
 
 // npm unpacks and packs, and the machine may have other work
-describe("one line for each kind of user, outside the repository", { timeout: 120_000 }, () => {
+describe("one line for each kind of user, outside the repository", () => {
   // .ci/install.mjs tries git URLs: npm packs those once more, which takes longer than all else here
   it("Node: npm install, and npx mockube up", async () => {
     const folder = shop({ "package.json": "{}" });
@@ -146,7 +146,7 @@ describe("one line for each kind of user, outside the repository", { timeout: 12
     });
 });
 
-describe("the release", { timeout: 120_000 }, () => {
+describe("the release", () => {
   it("is the same each time, and has checksums", () => {
     const again = project({});
     release(again, REPOSITORY);

@@ -177,7 +177,7 @@ describe("a learner's cluster", () => {
 });
 
 describe("mockube class", () => {
-  it("goes on after kill -9: the same links, kubeconfigs and progress", { timeout: 60_000 }, async () => {
+  it("goes on after kill -9: the same links, kubeconfigs and progress", async () => {
     const state = path.join(folder, "killed");
     const flags = ["class", "--state", state, "--pace", "instant", "--language", "en"];
     const ready = /^ana +\S+ +(\S+)\n[\s\S]*board +(\S+)[\s\S]*kubectl +port (\d+)/m;
@@ -202,7 +202,7 @@ describe("mockube class", () => {
       stderr: expect.stringContaining("only this machine can open these links"),
     });
   });
-  it("says why the pages have no terminals, which learners can do without", { timeout: 60_000 }, async () => {
+  it("says why the pages have no terminals, which learners can do without", async () => {
     const programs = path.join(folder, "programs");
     mkdirSync(programs);
     symlinkSync(process.execPath, path.join(programs, "node"));
@@ -234,7 +234,7 @@ describe("mockube class", () => {
       (await mockube(["class", "--names-file", file, "--state", path.join(folder, "none")]).ended).stderr,
     ).toContain("this is not valid UTF-8");
   });
-  it("throws away what learners have done only with --again, and never their links", { timeout: 60_000 }, async () => {
+  it("throws away what learners have done only with --again, and never their links", async () => {
     const state = path.join(folder, "killed");
     const settings = { address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant" } as const;
     await expect(openClass({ ...settings, folder: path.join(folder, "none") })).rejects.toThrow(/who learns\?/);

@@ -38,7 +38,7 @@ describe("the labs of mockube", () => {
   beforeAll(async () => {
     plays = playAll(await Promise.all(played.map((name) => readLab(path.join(LABS, name)))), { isQuick: true });
   });
-  it.each(played)("%s: checks fail before the solution and hold after it", { timeout: 90_000 }, async (name) => {
+  it.each(played)("%s: checks fail before the solution and hold after it", async (name) => {
     expect(await plays[played.indexOf(name)]).toEqual([]);
   });
   it.each(names)("%s can be solved with the sed of every system", async (name) => {
@@ -75,9 +75,7 @@ describe("a lab that has begun, when mockube has moved", () => {
 });
 
 describe("mockube lab", () => {
-  it("leads through a lab: what is missing, hints, the next step, and back to its beginning", {
-    timeout: 90_000,
-  }, async () => {
+  it("leads through a lab: what is missing, hints, the next step, and back to its beginning", async () => {
     const script = `
       mockube lab check; mockube lab hint; mockube lab hint
       kubectl apply -f deployment.yaml; kubectl rollout status deployment/db --timeout=60s; kubectl delete $(kubectl get pods -l app=db -o name | head -1)
@@ -133,9 +131,7 @@ describe("the shell of a lab", () => {
 });
 
 describe("exams", () => {
-  it("help nobody until they are finished, take tasks in any order, and count points", {
-    timeout: 90_000,
-  }, async () => {
+  it("help nobody until they are finished, take tasks in any order, and count points", async () => {
     const script = `
       mockube lab check; mockube lab hint; mockube lab next
       kubectl create -n paint -f - <<'POD'
@@ -227,7 +223,7 @@ describe("what a check gets", () => {
     expect(await failuresOf(step, place, 600_000, 0)).toHaveLength(1);
     expect(revisions).toEqual(["3"]);
   });
-  it("is what kubectl would print", { timeout: 60_000 }, async () => {
+  it("is what kubectl would print", async () => {
     const cluster = await startCluster({ kubeconfig: path.join(folder, "get"), environment: "kind" });
     try {
       const api = await connect(path.join(folder, "get"));
@@ -257,7 +253,7 @@ describe("what a check gets", () => {
 });
 
 describe("labs of others", () => {
-  it("begin with one that works", { timeout: 60_000 }, async () => {
+  it("begin with one that works", async () => {
     const own = path.join(folder, "mine");
     expect((await mockube(["lab", "new", own]).ended).code).toBe(0);
     expect(await playLab(await readLab(own))).toEqual([]);
@@ -274,7 +270,7 @@ describe("labs of others", () => {
       /level is one of beginner.*\n.*steps\[0\]\.hint is not known.*\n.*holds is missing\n.*either get, with holds, or run, with prints\n.*there is no en\.md/,
     );
   });
-  it("fail where a check proves nothing, or the solution does not solve it", { timeout: 60_000 }, async () => {
+  it("fail where a check proves nothing, or the solution does not solve it", async () => {
     const own = path.join(folder, "bad");
     cpSync(path.join(LABS, "volumes"), own, { recursive: true });
     const name = path.join(own, "lab.yaml");
@@ -299,7 +295,7 @@ describe("labs of others", () => {
     const wrong = await playLab(await readLab(own), { patienceMs: 2000 });
     expect(wrong).toEqual(['bad, step 1: the check "running" fails after the solution']);
   });
-  it("fail where a check accepts what is wrong, or refuses what is right", { timeout: 60_000 }, async () => {
+  it("fail where a check accepts what is wrong, or refuses what is right", async () => {
     const own = path.join(folder, "tried");
     mkdirSync(own);
     const create = (count: number): string => `kubectl create configmap web --from-literal=count=${count}`;

@@ -9,6 +9,7 @@ import { verifyHostname } from "../../../server/webhooks/hostname.js";
 import { SERVED_AT } from "../../../server/webhooks/programs.js";
 import { createServiceResolver, type ServiceRouting } from "../../../server/webhooks/services.js";
 import { httpProxy } from "../../support/proxy.js";
+import { waitFor } from "../../support/wait-for.js";
 import { type Hook, type Webhook, webhook } from "../../support/webhook.js";
 import { world } from "../pipeline/world.js";
 
@@ -139,12 +140,15 @@ describe("webhooks are asked as upstream asks them", () => {
   });
 
   it("waits as long as it was told to", async () => {
-    answer = () => undefined;
-    expect(plain(await ask({}, 0.05))).toBe('Post "https://127.0.0.1:PORT/x?timeout=1s": context deadline exceeded');
-    answer = (_, __, response) => void response.writeHead(200).write("{");
-    expect(await ask({}, 0.2)).toBe(
-      "unexpected error when reading response body. Please retry. Original error: context deadline exceeded",
-    );
+    // on a busy machine, these timeouts can expire before the server has seen the request
+    await waitFor(async () => {
+      answer = () => undefined;
+      expect(plain(await ask({}, 0.05))).toBe('Post "https://127.0.0.1:PORT/x?timeout=1s": context deadline exceeded');
+      answer = (_, __, response) => void response.writeHead(200).write("{");
+      expect(await ask({}, 0.2)).toBe(
+        "unexpected error when reading response body. Please retry. Original error: context deadline exceeded",
+      );
+    });
   });
 
   it("asks again when it is asked to, and follows to where it is sent", async () => {

@@ -17,7 +17,7 @@ describe.each(settings)(
     const names = Object.keys(SCENARIOS).filter(
       (_, i) => LONG || (i + settings.indexOf(setting)) % settings.length === 0,
     );
-    it.each(names)("%s ends the same", { timeout: 60_000 }, async (name) => {
+    it.each(names)("%s ends the same", async (name) => {
       const deeds = SCENARIOS[name](setting);
       // grid.test.ts has the same run, and decides each write twice
       const undisturbed = await Arena.open({ decidesOnce: true });
