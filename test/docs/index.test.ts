@@ -46,7 +46,7 @@ describe("links to headings", () => {
 describe("files and folders", () => {
   const top = new Set(files.map((file) => file.split("/")[0]));
   it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/one-apply.md"])("that %s names exist", (page) => {
-    // such as `api/kinds/registry.ts`, and not `kinds/<group>/`
+    // such as `api/kinds/registry.ts`, and not `api/kinds/<group>/`
     const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)]
       .map(([, name]) => name.replace(/\/$/, ""))
       .filter((name) => top.has(name.split("/")[0]));

@@ -22,8 +22,8 @@ const textOf = (lines: readonly string[], marks: string): string =>
     .map((line) => line.slice(2) + (line[1] === "-" ? "" : "\n"))
     .join("");
 
-/** `bashonly.txt` has what bash adds, and how the others refuse it. */
-const cases = ["real.txt", "bashonly.txt"]
+/** `bash-only.txt` has what bash adds, and how the others refuse it. */
+const cases = ["real.txt", "bash-only.txt"]
   .flatMap((name) => readFileSync(new URL(name, import.meta.url), "utf8").split(/\n(?=\$ )/))
   .flatMap((text): Case[] => {
     const [head, ...results] = text.split(/^(?=(?:dash|ash|bash)[a-z ]*: \d+$)/m);

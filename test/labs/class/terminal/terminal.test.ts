@@ -7,6 +7,7 @@ import { type LabClass, openClass } from "../../../../labs/class/class.js";
 import { serverWith } from "../../../../ui/api.js";
 import type { CheckResult } from "../../../../ui/lab/state.js";
 import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../../ui/terminal/protocol.js";
+import { WAIT_MS } from "../../../support/wait-for.js";
 import { describeSandboxed, SANDBOX } from "./sandbox.js";
 
 const LAB =
@@ -42,7 +43,7 @@ class Screen {
   /** Resolves when the screen shows it after what was waited for last, with all text up to there. */
   shows(pattern: RegExp): Promise<string> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error(`no ${pattern} in ${JSON.stringify(this.text)}`)), 20_000);
+      const timer = setTimeout(() => reject(new Error(`no ${pattern} in ${JSON.stringify(this.text)}`)), WAIT_MS);
       this.look = () => {
         const found = pattern.exec(this.text);
         if (!found) return;
